@@ -120,8 +120,13 @@ def covers_all_tenants(request: HttpRequest) -> bool:
     return tenant_ids is None or not Tenant.objects.filter(is_active=True).exclude(id__in=tenant_ids).exists()
 
 
-def require_permission(request: HttpRequest, permission: str) -> None:
-    if not request.user.has_perm(permission):
+def may(request: HttpRequest, *permissions: str) -> bool:
+    """Return whether the user has all `permissions`. The app label "exports." is optional."""
+    return request.user.has_perms([each if "." in each else f"exports.{each}" for each in permissions])
+
+
+def require_permission(request: HttpRequest, *permissions: str) -> None:
+    if not may(request, *permissions):
         raise PermissionDenied
 
 

@@ -10,10 +10,12 @@ from django.db.models import Model, QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
 from django.template.defaultfilters import capfirst
 from django.template.loader import render_to_string
+from django.urls import URLPattern
 from django.utils.safestring import SafeString
 
 from exports.access import TenantScope
 from exports.admin.access import has_many_tenants, selected_scope, selected_tenant, tenant_scope
+from exports.admin.views import Route, build_urls
 from exports.compat.changelist import CursorChangeList, IncorrectLookupParameters
 from exports.compat.model_admin import RecordAdmin
 from exports.models import AuditEntry
@@ -67,10 +69,12 @@ class ConsoleAdmin(RecordAdmin):
 
     Attributes:
         tenant_path: The lookup from a row to its tenant's ID.
+        routes: Pages below the list's URL. They take precedence over Django's pages, and share their name prefix.
     """
 
     keyset: ClassVar[Keyset]
     tenant_path: ClassVar[str] = "tenant_id"
+    routes: ClassVar[tuple[Route, ...]] = ()
     list_title: ClassVar[str] = ""
     empty_text: ClassVar[str] = ""
 
@@ -79,6 +83,9 @@ class ConsoleAdmin(RecordAdmin):
     show_full_result_count = False
     show_facets = ShowFacets.NEVER
     sortable_by = ()
+
+    def get_urls(self) -> list[URLPattern]:
+        return [*build_urls(self.routes, name_prefix=self.url_prefix), *super().get_urls()]
 
     def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[KeysetChangeList]:  # noqa: ARG002 - the framework's signature
         return KeysetChangeList

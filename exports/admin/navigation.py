@@ -8,7 +8,7 @@ from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.urls import reverse
 from django.views.decorators.http import require_POST
 
-from exports.admin.access import TENANT_FIELD, available_tenants, has_many_tenants, selected_tenant
+from exports.admin.access import TENANT_FIELD, available_tenants, has_many_tenants, may, selected_tenant
 from exports.compat.redirects import is_local_url
 
 
@@ -25,33 +25,33 @@ class Entry:
     def url(self) -> str:
         return reverse(f"admin:{self.url_name}")
 
+    def get_label(self, request: HttpRequest) -> str:
+        return self.label if has_many_tenants(request) else self.single_tenant_label or self.label
 
-SECTIONS: Final[dict[str, list[Entry]]] = {
-    "": [
-        Entry("Overview", "index", "exports.view_exportjob"),
-        Entry("Exports", "exports_exportjob_changelist", "exports.view_exportjob"),
-        Entry("Needs attention", "attention", "exports.view_exportjob"),
-        Entry("Schedules", "exports_schedule_changelist", "exports.view_schedule"),
-    ],
-    "Data": [
-        Entry("Contacts", "exports_contact_changelist", "exports.view_contact"),
-        Entry("Imports", "imports", "exports.view_contactimport"),
-        Entry("Fields", "fields", "exports.view_contactfield"),
-        Entry("Lists", "lists", "exports.view_identifierlist"),
-        Entry("Privacy requests", "privacy_requests", "exports.view_privacyrequest"),
-    ],
-    "Setup": [
-        Entry("Partners", "exports_destination_changelist", "exports.view_destination"),
-        Entry("Notifications", "exports_subscription_changelist", "exports.view_exportjob"),
-        Entry("Team", "team", "exports.view_membership"),
-        Entry("API clients", "exports_client_changelist", "exports.view_client"),
-        Entry("Tenants", "exports_tenant_changelist", "exports.view_tenant", "Organization"),
-    ],
-    "System": [
-        Entry("Health", "health", "exports.view_exportjob"),
-        Entry("Holds", "exports_hold_changelist", "exports.view_hold"),
-        Entry("Audit log", "audit_log", "exports.view_auditentry"),
-    ],
+
+OVERVIEW: Final = Entry("Overview", "index", "view_exportjob")
+EXPORTS: Final = Entry("Exports", "exports_exportjob_changelist", "view_exportjob")
+ATTENTION: Final = Entry("Needs attention", "attention", "view_exportjob")
+SCHEDULES: Final = Entry("Schedules", "exports_schedule_changelist", "view_schedule")
+CONTACTS: Final = Entry("Contacts", "exports_contact_changelist", "view_contact")
+IMPORTS: Final = Entry("Imports", "imports", "view_contactimport")
+FIELDS: Final = Entry("Fields", "fields", "view_contactfield")
+LISTS: Final = Entry("Lists", "lists", "view_identifierlist")
+PRIVACY: Final = Entry("Privacy requests", "privacy_requests", "view_privacyrequest")
+PARTNERS: Final = Entry("Partners", "exports_destination_changelist", "view_destination")
+NOTIFICATIONS: Final = Entry("Notifications", "exports_subscription_changelist", "view_exportjob")
+TEAM: Final = Entry("Team", "team", "view_membership")
+CLIENTS: Final = Entry("API clients", "exports_client_changelist", "view_client")
+TENANTS: Final = Entry("Tenants", "exports_tenant_changelist", "view_tenant", "Organization")
+HEALTH: Final = Entry("Health", "health", "view_exportjob")
+HOLDS: Final = Entry("Holds", "exports_hold_changelist", "view_hold")
+AUDIT_LOG: Final = Entry("Audit log", "audit_log", "view_auditentry")
+
+SECTIONS: Final = {
+    "": (OVERVIEW, EXPORTS, ATTENTION, SCHEDULES),
+    "Data": (CONTACTS, IMPORTS, FIELDS, LISTS, PRIVACY),
+    "Setup": (PARTNERS, NOTIFICATIONS, TEAM, CLIENTS, TENANTS),
+    "System": (HEALTH, HOLDS, AUDIT_LOG),
 }
 
 
@@ -59,7 +59,7 @@ def build_sidebar(request: HttpRequest) -> dict[str, Any]:
     sections = [
         (heading, allowed)
         for heading, entries in SECTIONS.items()
-        if (allowed := [entry for entry in entries if request.user.has_perm(entry.permission)])
+        if (allowed := [entry for entry in entries if may(request, entry.permission)])
     ]
     matching = [
         entry

@@ -21,7 +21,7 @@ from django.views.generic import RedirectView
 from exports import __version__, models
 from exports.admin.access import TenantRequiredError
 from exports.admin.attention import AttentionView, count_view, get_cached_item_count, invalidate_item_count
-from exports.admin.contacts.urls import contact_urls
+from exports.admin.contacts.urls import CONTACT_ROUTES
 from exports.admin.exports.action_page import register_action
 from exports.admin.exports.cancel import CANCEL
 from exports.admin.exports.change_terms import TERMS
@@ -35,7 +35,7 @@ from exports.admin.notifications.pages import SubscriptionAdmin
 from exports.admin.overview import overview_context
 from exports.admin.partners import pages as partners
 from exports.admin.partners.forms import get_connection_form
-from exports.admin.privacy.urls import get_privacy_urls
+from exports.admin.privacy.urls import PRIVACY_ROUTES
 from exports.admin.schedules.pages import ScheduleAdmin
 from exports.admin.system.audit_log import AuditLogView
 from exports.admin.system.health import HealthView
@@ -52,7 +52,7 @@ from exports.admin.team.authentication import has_second_factor
 from exports.admin.team.clients import ClientAdmin
 from exports.admin.team.tenants import TenantAdmin
 from exports.admin.team.urls import team_urls
-from exports.admin.views import reject_null_characters, render_page
+from exports.admin.views import build_urls, reject_null_characters, render_page
 from exports.models import Hold
 from exports.queries.evidence_text import format_actor
 from exports.states import HoldCause, TransportKind
@@ -146,8 +146,7 @@ class ConsoleSite(AdminSite):
             path("health/", self.admin_view(HealthView.as_view()), name="health"),
             path("audit-log/", self.admin_view(AuditLogView.as_view()), name="audit_log"),
             path("rewind/", self.admin_view(RewindReviewView.as_view()), name="rewind"),
-            *get_privacy_urls(self),
-            *contact_urls(self.admin_view),
+            *build_urls((*PRIVACY_ROUTES, *CONTACT_ROUTES)),
             *team_urls(self.admin_view),
             path(
                 "exports/cancellationrequest/",

@@ -1,26 +1,30 @@
-"""Base classes for the console's views.
+"""The base classes of the console's pages. See "Add a console page" in docs/architecture.md."""
 
-Wrap each view in `AdminSite.admin_view()`, which authenticates the user.
-"""
-
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
-from typing import Any
+from typing import Any, ClassVar, Final, Generic, TypeVar
 
-from django.contrib import admin
+from allauth.account.decorators import reauthentication_required
+from django.contrib import admin, messages
 from django.contrib.auth.mixins import PermissionRequiredMixin
-from django.core.exceptions import BadRequest
-from django.forms import BaseForm
+from django.core.exceptions import BadRequest, ImproperlyConfigured, ValidationError
+from django.db import OperationalError
+from django.db.models import Model, QuerySet
+from django.forms import BaseForm, Form
 from django.http import HttpRequest, HttpResponse, HttpResponseBase, QueryDict
+from django.shortcuts import get_object_or_404, redirect
 from django.template.response import TemplateResponse
-from django.urls import reverse
+from django.urls import URLPattern, path, reverse
 from django.utils.safestring import SafeString
 from django.views.generic import FormView, TemplateView
 from django.views.generic.base import ContextMixin
 
-from exports.admin.access import current_tenant, has_many_tenants
+from exports.access import actor_name
+from exports.admin.access import current_tenant, has_many_tenants, may, require_permission, selected_scope, tenant_scope
+from exports.admin.navigation import Entry
+from exports.contacts.locks import is_lock_timeout
 from exports.models import Tenant
 
 REFRESH_HEADER = "X-Refresh"
@@ -28,6 +32,11 @@ REFRESH_HEADER = "X-Refresh"
 View = Callable[..., HttpResponseBase]
 Breadcrumbs = list[tuple[str, str]]
 """The label and URL of each parent page, outermost first."""
+Route = tuple[str, type["Page[Any]"], str]
+"""The path of a page, its class and its URL name."""
+ALWAYS: Final = ("GET", "HEAD", "POST")
+
+Record = TypeVar("Record", bound=Model)
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,6 +71,197 @@ def reject_null_characters(fields: QueryDict) -> None:
     """Raise BadRequest if a value contains a null character, which PostgreSQL rejects in text."""
     if any("\0" in value for _, values in fields.lists() for value in values):
         raise BadRequest("Null characters are not allowed.")
+
+
+@dataclass(frozen=True, eq=False, repr=False)
+class RecordType(Generic[Record]):
+    """A kind of record that has pages. Their URLs name the record as `pk`.
+
+    Attributes:
+        tenant_path: The lookup from a record to its tenant's ID.
+        section: The list that leads to the records.
+        url_name: The record's own page, if the pages about it should link back there.
+    """
+
+    rows: QuerySet[Record]
+    tenant_path: str
+    section: Entry
+    url_name: str = ""
+    get_title: Callable[[Record], str] = str
+
+    def filter_visible(self, request: HttpRequest) -> QuerySet[Record]:
+        return tenant_scope(request).narrow(self.rows.all(), self.tenant_path)
+
+    def filter_selected(self, request: HttpRequest) -> QuerySet[Record]:
+        """Return the records for a list page, which follows the tenant switcher."""
+        return selected_scope(request).narrow(self.rows.all(), self.tenant_path)
+
+    def find(self, request: HttpRequest, pk: Any) -> Record:
+        """Return a record. Raise the same Http404 whether it is missing or belongs to another tenant."""
+        return get_object_or_404(self.filter_visible(request), pk=pk)
+
+
+class Page(TemplateView, Generic[Record]):
+    """A console page. Before any handler runs, it checks the user's permission and the record's tenant.
+
+    Attributes:
+        parent: A section, or the type of the record that the page is about. It gives the breadcrumbs and `record`.
+        permission: The codename that the user needs, or several. An empty tuple admits every signed-in user.
+        title: A format string with the fields `record` and `page`. The default is the parent's title.
+        tenant_preposition: Appends the tenant to the title if the user has several, as in "New list in Nordwind".
+        reauthenticate_on: The HTTP methods for which the user must have authenticated in the last five minutes.
+    """
+
+    parent: ClassVar[Entry | RecordType[Any]]
+    permission: ClassVar[str | tuple[str, ...]]
+    title = ""
+    tenant_preposition = ""
+    reauthenticate_on: ClassVar[tuple[str, ...]] = ()
+    http_method_names = ["get", "head", "post"]
+
+    @classmethod
+    def list_permissions(cls) -> tuple[str, ...]:
+        return (cls.permission,) if isinstance(cls.permission, str) else cls.permission
+
+    @classmethod
+    def is_allowed(cls, request: HttpRequest) -> bool:
+        return may(request, *cls.list_permissions())
+
+    @cached_property
+    def record(self) -> Record:
+        if not isinstance(self.parent, RecordType):
+            raise ImproperlyConfigured(f"The parent of {type(self).__name__} is not a RecordType.")
+        record: Record = self.parent.find(self.request, self.kwargs["pk"])
+        return record
+
+    @cached_property
+    def tenant(self) -> Tenant:
+        """The current tenant, for pages that require a single tenant; see `current_tenant()`."""
+        return current_tenant(self.request)
+
+    @property
+    def actor(self) -> str:
+        return actor_name(self.request.user)
+
+    def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        self.check_access()
+        respond: View = (
+            reauthentication_required(self._respond) if request.method in self.reauthenticate_on else self._respond
+        )
+        return respond(request, *args, **kwargs)
+
+    def _respond(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        return self.intercept() or super().dispatch(request, *args, **kwargs)
+
+    def check_access(self) -> None:
+        """Raise PermissionDenied or Http404. Extend it with rules that depend on the record or the method."""
+        require_permission(self.request, *self.list_permissions())
+        if isinstance(self.parent, RecordType):
+            _ = self.record
+
+    def intercept(self) -> HttpResponseBase | None:
+        """Return the response that replaces this page, if the page does not apply to the record's state."""
+
+    @cached_property
+    def trail(self) -> Breadcrumbs:
+        """The section, and then the record's page. The last one may be this page."""
+        parent = self.parent
+        section = parent.section if isinstance(parent, RecordType) else parent
+        trail = [(section.get_label(self.request), section.url)]
+        if isinstance(parent, RecordType) and parent.url_name:
+            trail.append((parent.get_title(self.record), reverse(f"admin:{parent.url_name}", args=[self.record.pk])))
+        return trail
+
+    def get_breadcrumbs(self) -> Breadcrumbs:
+        return [(label, url) for label, url in self.trail if url != self.request.path]
+
+    def get_back_url(self) -> str:
+        return self.get_breadcrumbs()[-1][1]
+
+    def format(self, text: str) -> str:
+        return text.format(page=self, record=self.record if isinstance(self.parent, RecordType) else None)
+
+    def get_title(self) -> str:
+        title = self.format(self.title) or self.trail[-1][0]
+        if self.tenant_preposition and self.tenant and has_many_tenants(self.request):
+            return f"{title} {self.tenant_preposition} {self.tenant}"
+        return title
+
+    def get_shell_context(self) -> dict[str, Any]:
+        """Return the context that every response of this page needs, even one with another template."""
+        heading = {"title": self.get_title(), "breadcrumbs": self.get_breadcrumbs()}
+        return admin.site.each_context(self.request) | heading
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        return self.get_shell_context() | super().get_context_data(**kwargs)
+
+    def render(self, *, status: int = 200, **context: Any) -> HttpResponse:
+        return self.render_to_response(self.get_context_data(**context), status=status)
+
+    def render_template(self, template: str, *, status: int = 200, **context: Any) -> HttpResponse:
+        """Render another template under this page's title and breadcrumbs."""
+        return TemplateResponse(self.request, template, self.get_shell_context() | context, status=status)
+
+    def render_notice(self, notice: Notice, *, status: int | None = None) -> HttpResponse:
+        """Show a notice instead of the page. The default status is 409 if that refuses a POST request."""
+        status = status or (409 if self.request.method == "POST" else 200)
+        return self.render_template("admin/exports/notice.html", status=status, notice=notice)
+
+
+class FormPage(Page[Record], FormView):  # type: ignore[type-arg] # generic to the type checker only
+    """A console page with one form, or only a button. Subclasses implement `act()`.
+
+    Attributes:
+        effects: What submitting the form will do. For other text above the form, fill the template's `intro` block.
+        refusals: The exceptions of `act()` whose message is shown as an error of the form.
+        busy_message: The error if `act()` waits too long for a lock.
+        success_message: A format string, like `title`.
+    """
+
+    template_name = "admin/exports/form.html"
+    form_class: type[BaseForm] = Form
+    submit_label = "Save"
+    is_dangerous = False
+    effects: Sequence[str] = ()
+    refusals: ClassVar[tuple[type[Exception], ...]] = ()
+    busy_message = ""
+    success_message = ""
+
+    def act(self, form: Any) -> HttpResponse | None:
+        """Apply a valid form. Return None to show `success_message` and go back, or else the response.
+
+        Raise ValidationError to show the form again with that error.
+        """
+        raise NotImplementedError
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        buttons = {"button": self.submit_label, "is_dangerous": self.is_dangerous, "back": self.get_back_url()}
+        return buttons | {"effects": self.effects} | super().get_context_data(**kwargs)
+
+    def form_valid(self, form: BaseForm) -> HttpResponse:
+        try:
+            response = self.act(form)
+        except ValidationError as error:
+            form.add_error(None, error)
+        except self.refusals as error:
+            form.add_error(None, str(error))
+        except OperationalError as error:
+            if not (self.busy_message and is_lock_timeout(error)):
+                raise
+            form.add_error(None, self.busy_message)
+        else:
+            if response is None and self.success_message:
+                messages.success(self.request, self.format(self.success_message))
+            return response or redirect(self.get_back_url())
+        return self.form_invalid(form)
+
+    def form_invalid(self, form: BaseForm) -> HttpResponse:
+        return self.render(form=form, status=400)
+
+
+def build_urls(routes: Iterable[Route], *, name_prefix: str = "") -> list[URLPattern]:
+    """Return the URL patterns of pages. They admit only users who are signed in to the console."""
+    return [path(route, admin.site.admin_view(page.as_view()), name=name_prefix + name) for route, page, name in routes]
 
 
 def _get_shell_context(request: HttpRequest, title: str, breadcrumbs: Breadcrumbs) -> dict[str, Any]:

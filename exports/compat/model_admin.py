@@ -30,6 +30,10 @@ class RecordAdmin(_ModelAdmin):
     def view_permission(self) -> str:
         return f"{self.opts.app_label}.view_{self.opts.model_name}"
 
+    @property
+    def url_prefix(self) -> str:
+        return f"{self.opts.app_label}_{self.opts.model_name}_"
+
     def get_record_context(self, request: HttpRequest, obj: Any) -> dict[str, Any]:
         """Return extra context for the add and change pages. On the add page, `obj` is None."""
         raise NotImplementedError

@@ -7,15 +7,12 @@ from functools import cached_property
 from typing import Any, Final
 
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import get_object_or_404
-from django.urls import reverse
 
-from exports.access import actor_name
-from exports.admin.access import tenant_scope
+from exports.admin import navigation
 from exports.admin.contract_text import describe_explanation
 from exports.admin.lists import PAGE_SIZE, paginate
 from exports.admin.privacy.disclosures import get_disclosure_context
-from exports.admin.views import Breadcrumbs, ConsoleView, reject_null_characters
+from exports.admin.views import Page, RecordType, reject_null_characters
 from exports.contacts.fields import get_fields, get_summary_fields
 from exports.contacts.search import count_contacts, search_contacts
 from exports.models import AuditEntry, Contact, ContactField, ContactStore
@@ -27,12 +24,13 @@ from exports.queries.keyset import Keyset
 from exports.states import FieldRole, FieldType
 
 LISTED_FIELDS: Final = (FieldType.EMAIL, FieldRole.COMPANY, FieldRole.CITY, FieldType.COUNTRY)
+CONTACT: Final = RecordType(Contact.all_objects.all(), "tenant_id", navigation.CONTACTS)
 
 
-class ContactListView(ConsoleView):
-    permission_required = "exports.view_contact"
+class ContactListView(Page[Any]):
+    parent = navigation.CONTACTS
+    permission = "view_contact"
     template_name = "admin/exports/contacts/list.html"
-    title = "Contacts"
 
     def post(self, request: HttpRequest) -> HttpResponse:
         """Search for contacts. The search uses POST to keep names and addresses out of URLs and access logs."""
@@ -55,9 +53,7 @@ class ContactListView(ConsoleView):
         ]
         numbers = [contact.id for contact in contacts[:PAGE_SIZE]]
         action = "Searched contacts" if search else "Listed contacts"
-        AuditEntry.objects.record_contact_access(
-            actor_name(self.request.user), action, self.tenant.id, format_contact_numbers(numbers)
-        )
+        AuditEntry.objects.record_contact_access(self.actor, action, self.tenant.id, format_contact_numbers(numbers))
         return super().get_context_data(
             total=sum(map(count_contacts, ContactStore.objects.filter(tenant=self.tenant).only("revision"))),
             search=search,
@@ -69,30 +65,24 @@ class ContactListView(ConsoleView):
         )
 
 
-class ContactView(ConsoleView):
-    permission_required = "exports.view_contact"
+class ContactView(Page[Contact]):
+    parent = CONTACT
+    permission = "view_contact"
     template_name = "admin/exports/contacts/contact.html"
 
     @cached_property
-    def contact(self) -> Contact:
-        return get_object_or_404(tenant_scope(self.request).narrow(Contact.all_objects.all()), id=self.kwargs["pk"])
-
-    @cached_property
     def contact_fields(self) -> list[ContactField]:
-        return list(get_fields(self.contact.tenant_id).values())
+        return list(get_fields(self.record.tenant_id).values())
 
     def get_title(self) -> str:
-        return self.contact.get_title(self.contact_fields)
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("Contacts", reverse("admin:exports_contact_changelist"))]
+        return self.record.get_title(self.contact_fields)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        contact = self.contact
+        contact = self.record
         fields = self.contact_fields
         values = [(field, contact.get_original(field), contact.get_normalized(field)) for field in fields]
         AuditEntry.objects.record_contact_access(
-            actor_name(self.request.user), "Viewed contact", contact.tenant_id, f"Contact number: {contact.id}"
+            self.actor, "Viewed contact", contact.tenant_id, f"Contact number: {contact.id}"
         )
         return super().get_context_data(
             contact=contact,
@@ -108,4 +98,4 @@ class ContactView(ConsoleView):
             return answer, "", ""
         other = answer.explanation.sent_instead
         other_name = other.get_title(self.contact_fields) if other else ""
-        return answer, describe_explanation(answer.explanation, self.contact), other_name
+        return answer, describe_explanation(answer.explanation, self.record), other_name

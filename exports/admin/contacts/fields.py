@@ -1,21 +1,19 @@
 """The pages that list, add, change and delete a tenant's contact fields."""
 
-from functools import cached_property
-from typing import Any
+from typing import Any, Final
 
 from django import forms
-from django.db import OperationalError, transaction
+from django.core.exceptions import ValidationError
+from django.db import transaction
 from django.http import HttpResponse
-from django.shortcuts import get_object_or_404, redirect
-from django.urls import reverse
+from django.shortcuts import redirect
 
-from exports.access import actor_name
-from exports.admin.access import audit, tenant_scope
+from exports.admin import navigation
+from exports.admin.access import audit
 from exports.admin.contacts.forms import ParseForm
-from exports.admin.views import Breadcrumbs, ConsoleFormView, ConsoleView
+from exports.admin.views import FormPage, Page, RecordType
 from exports.contacts.currencies import list_currencies
 from exports.contacts.fields import ContactDataError, add_field
-from exports.contacts.locks import is_lock_timeout
 from exports.imports.field_changes import (
     find_partners_using,
     rename_field,
@@ -26,6 +24,9 @@ from exports.imports.field_changes import (
 from exports.imports.reading.import_settings import ImportSettings
 from exports.models import ContactField
 from exports.states import FieldRole, FieldType
+
+FIELD: Final = RecordType(ContactField.objects.all(), "tenant_id", navigation.FIELDS)
+BUSY: Final = "An import is running. Try again when it has finished."
 
 
 class FieldForm(forms.Form):
@@ -63,37 +64,45 @@ class ConvertibleFieldForm(ParseForm, ExistingFieldForm):
     )
 
 
-class FieldListView(ConsoleView):
-    permission_required = "exports.view_contactfield"
+class FieldListView(Page[Any]):
+    parent = navigation.FIELDS
+    permission = "view_contactfield"
     template_name = "admin/exports/contacts/fields.html"
-    title = "Fields"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         return super().get_context_data(contact_fields=ContactField.objects.filter(tenant=self.tenant), **kwargs)
 
 
-class FieldFormView(ConsoleFormView):
-    permission_required = "exports.change_contactfield"
+class AddFieldView(FormPage[Any]):
+    parent = navigation.FIELDS
+    permission = "change_contactfield"
+    form_class = FieldForm
+    title = "Add a field"
+    tenant_preposition = "to"
+    busy_message = BUSY
 
-    @cached_property
-    def field(self) -> ContactField | None:
-        fields = tenant_scope(self.request).narrow(ContactField.objects.all())
-        return get_object_or_404(fields, id=self.kwargs["pk"]) if self.kwargs else None
+    def act(self, form: FieldForm) -> None:
+        data = form.cleaned_data
+        try:
+            with transaction.atomic():
+                field = add_field(self.tenant.id, data["key"], data["label"], data["type"])
+                audit(self.request, "Added field", field, f"{field.key} ({field.type})")
+        except ContactDataError as error:
+            raise ValidationError({"key": str(error)}) from error
 
-    def get_title(self) -> str:
-        return self.field.label if self.field else self.name_tenant("Add a field", "to")
 
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("Fields", reverse("admin:fields"))]
+class FieldView(FormPage[ContactField]):
+    parent = FIELD
+    permission = "change_contactfield"
+    title = "{record}"
+    busy_message = BUSY
 
     def get_initial(self) -> dict[str, Any]:
-        return forms.model_to_dict(self.field) if self.field else {}
+        return forms.model_to_dict(self.record)
 
     def get_form(self, _form_class: type[forms.BaseForm] | None = None) -> FieldForm:
         """Return the form. If a contract uses the contact field, the field's key and type are read-only."""
-        if self.field is None:
-            return FieldForm(**self.get_form_kwargs())
-        if find_partners_using(self.field):
+        if find_partners_using(self.record):
             form = ExistingFieldForm(**self.get_form_kwargs())
             for name in ("key", "type"):
                 form.fields[name].disabled = True
@@ -103,23 +112,12 @@ class FieldFormView(ConsoleFormView):
         form.fields["type"].help_text = "A new type parses all values again with the formats below, after a preview."
         return form
 
-    def form_valid(self, form: FieldForm) -> HttpResponse:
+    def act(self, form: FieldForm) -> HttpResponse:
         try:
             with transaction.atomic():
-                return self._change(self.field, form) if self.field else self._add(form)
+                return self._change(self.record, form)
         except ContactDataError as error:
-            form.add_error("key", str(error))
-        except OperationalError as error:
-            if not is_lock_timeout(error):
-                raise
-            form.add_error(None, "An import is running. Try again when it has finished.")
-        return self.form_invalid(form)
-
-    def _add(self, form: FieldForm) -> HttpResponse:
-        data = form.cleaned_data
-        field = add_field(self.tenant.id, data["key"], data["label"], data["type"])
-        audit(self.request, "Added field", field, f"{field.key} ({field.type})")
-        return redirect("admin:fields")
+            raise ValidationError({"key": str(error)}) from error
 
     def _change(self, field: ContactField, form: FieldForm) -> HttpResponse:
         data = form.cleaned_data
@@ -136,33 +134,20 @@ class FieldFormView(ConsoleFormView):
             )
         if isinstance(form, ConvertibleFieldForm) and {"type", "currency"} & set(form.changed_data):
             settings = ImportSettings(currency=data["currency"], **form.get_parse_settings())
-            record = request_conversion(field, data["type"], settings, actor_name(self.request.user))
+            record = request_conversion(field, data["type"], settings, self.actor)
             return redirect("admin:import", record.id)
         if "role" in form.changed_data:
             role = FieldRole(data["role"]) if data["role"] else None
-            return redirect("admin:import", request_role(field, role, actor_name(self.request.user)).id)
+            return redirect("admin:import", request_role(field, role, self.actor).id)
         return redirect("admin:fields")
 
 
-class DeleteFieldView(ConsoleFormView):
-    permission_required = "exports.change_contactfield"
-    form_class = forms.Form
+class DeleteFieldView(FormPage[ContactField]):
+    parent = FIELD
+    permission = "change_contactfield"
+    title = "Delete the field {record} and its values?"
     submit_label = "Preview the deletion"
+    refusals = (ContactDataError,)
 
-    @cached_property
-    def field(self) -> ContactField:
-        return get_object_or_404(tenant_scope(self.request).narrow(ContactField.objects.all()), id=self.kwargs["pk"])
-
-    def get_title(self) -> str:
-        return f"Delete the field {self.field.label} and its values?"
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("Fields", reverse("admin:fields"))]
-
-    def form_valid(self, form: forms.Form) -> HttpResponse:
-        try:
-            record = request_deletion(self.field, actor_name(self.request.user))
-        except ContactDataError as error:
-            form.add_error(None, str(error))
-            return self.form_invalid(form)
-        return redirect("admin:import", record.id)
+    def act(self, _form: forms.Form) -> HttpResponse:
+        return redirect("admin:import", request_deletion(self.record, self.actor).id)

@@ -1,27 +1,25 @@
 """Pages for uploading, mapping and previewing a contact import, and for viewing past imports."""
 
 from collections.abc import Iterator
-from functools import cached_property
 from typing import Any, Final
 
 from django.contrib import messages
 from django.core.exceptions import BadRequest
 from django.http import HttpRequest, HttpResponse
-from django.http.response import HttpResponseBase
-from django.shortcuts import get_object_or_404, redirect
+from django.shortcuts import redirect
 from django.urls import reverse
 
 from exports.access import TenantScope, actor_name
-from exports.admin.access import authorize_preview, require_permission, selected_scope, tenant_scope
+from exports.admin import navigation
+from exports.admin.access import authorize_preview, may, require_permission, selected_scope
 from exports.admin.contacts.forms import IdentifierFileForm, MappingForm, UploadForm
 from exports.admin.contacts.preview import Preview
 from exports.admin.lists import paginate
 from exports.admin.views import (
     AttentionItem,
-    Breadcrumbs,
-    ConsoleFormView,
-    ConsoleMixin,
-    ConsoleView,
+    FormPage,
+    Page,
+    RecordType,
     reject_null_characters,
 )
 from exports.imports.background import describe_wait
@@ -32,6 +30,7 @@ from exports.models.imports import PAUSED_STATUSES
 from exports.queries.keyset import Keyset
 
 MAX_ATTENTION_ITEMS: Final = 20
+IMPORT: Final = RecordType(ContactImport.objects.all(), "tenant_id", navigation.IMPORTS)
 TONES: Final[dict[str, str]] = {
     ImportStatus.MAPPING: "amber",
     ImportStatus.QUEUED: "grey",
@@ -42,9 +41,9 @@ TONES: Final[dict[str, str]] = {
     ImportStatus.CANCELED: "grey",
 }
 PERMISSIONS: Final[dict[str, str]] = {
-    ImportTarget.CONTACTS: "exports.add_contactimport",
-    ImportTarget.LIST: "exports.change_identifierlist",
-    ImportTarget.OBJECTIONS: "exports.add_privacyrequest",
+    ImportTarget.CONTACTS: "add_contactimport",
+    ImportTarget.LIST: "change_identifierlist",
+    ImportTarget.OBJECTIONS: "add_privacyrequest",
 }
 """The permission to confirm, cancel or dismiss an import."""
 _MODES: Final[dict[tuple[str, str], str]] = {
@@ -72,7 +71,7 @@ class ImportSummary:
 
 
 def list_import_problems(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
-    if not request.user.has_perm("exports.view_contactimport"):
+    if not may(request, "view_contactimport"):
         return
     records = ContactImport.objects.filter(status__in=(ImportStatus.FAILED, *PAUSED_STATUSES), is_dismissed=False)
     records = records.exclude(source=ImportSource.SYNC, status=ImportStatus.FAILED)  # listed as stalled work
@@ -83,21 +82,10 @@ def list_import_problems(request: HttpRequest, scope: TenantScope) -> Iterator[A
         yield AttentionItem(item.tone, label, item.name, summary, record.created_at, "Review", item.url)
 
 
-class ImportsMixin(ConsoleMixin):
-    kwargs: dict[str, Any]
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("Imports", reverse("admin:imports"))]
-
-    @cached_property
-    def record(self) -> ContactImport:
-        return get_object_or_404(tenant_scope(self.request).narrow(ContactImport.objects.all()), id=self.kwargs["pk"])
-
-
-class ImportListView(ConsoleView):
-    permission_required = "exports.view_contactimport"
+class ImportListView(Page[Any]):
+    parent = navigation.IMPORTS
+    permission = "view_contactimport"
     template_name = "admin/exports/contacts/imports.html"
-    title = "Imports"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         scope = selected_scope(self.request)
@@ -111,17 +99,17 @@ class ImportListView(ConsoleView):
         )
 
 
-class UploadView(ImportsMixin, ConsoleFormView):
+class UploadView(FormPage[Any]):
     """The page for uploading a contact file. No contacts change until the user confirms the import's preview."""
 
-    permission_required = "exports.add_contactimport"
+    parent = navigation.IMPORTS
+    permission = "add_contactimport"
     template_name = "admin/exports/contacts/upload.html"
     form_class = UploadForm
+    title = "Import contacts"
+    tenant_preposition = "into"
 
-    def get_title(self) -> str:
-        return self.name_tenant("Import contacts", "into")
-
-    def form_valid(self, form: UploadForm) -> HttpResponse:
+    def act(self, form: UploadForm) -> HttpResponse:
         file = form.cleaned_data["file"]
         record = ContactImport(
             tenant=self.tenant,
@@ -133,7 +121,7 @@ class UploadView(ImportsMixin, ConsoleFormView):
             sample=form.sample,
             notes=form.notes,
             needs_review=True,
-            created_by=actor_name(self.request.user),
+            created_by=self.actor,
         )
         submit_import(record, file)
         return redirect("admin:import_mapping" if form.sample else "admin:import", record.id)
@@ -152,57 +140,54 @@ def submit_identifiers(request: HttpRequest, form: IdentifierFileForm, **values:
     return record
 
 
-class UploadObjectionsView(ConsoleFormView):
-    permission_required = "exports.add_privacyrequest"
+class UploadObjectionsView(FormPage[Any]):
+    parent = navigation.PRIVACY
+    permission = "add_privacyrequest"
     form_class = IdentifierFileForm
+    title = "Import objections"
+    tenant_preposition = "into"
     submit_label = "Preview"
 
-    def get_title(self) -> str:
-        return self.name_tenant("Import objections", "into")
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("Privacy requests", reverse("admin:privacy_requests"))]
-
-    def form_valid(self, form: IdentifierFileForm) -> HttpResponse:
+    def act(self, form: IdentifierFileForm) -> HttpResponse:
         values = {"tenant": self.tenant, "target": ImportTarget.OBJECTIONS, "needs_review": True}
         return redirect("admin:import", submit_identifiers(self.request, form, **values).id)
 
 
-class MappingView(ImportsMixin, ConsoleFormView):
+class MappingView(FormPage[ContactImport]):
     """The page that maps an import's columns to contact fields.
 
     It shows sample values, so the user also needs the permission to view contacts.
     """
 
-    permission_required = ("exports.add_contactimport", "exports.view_contact")
+    parent = IMPORT
+    permission = ("add_contactimport", "view_contact")
     template_name = "admin/exports/contacts/mapping.html"
     form_class = MappingForm
 
-    def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        """Redirect to the import's detail page if its column mapping cannot be changed."""
-        if self.has_permission() and not ImportSummary(self.record).can_map:
-            messages.warning(request, "The mapping of this import cannot be changed now.")
-            return redirect("admin:import", self.record.id)
-        return super().dispatch(request, *args, **kwargs)
+    def intercept(self) -> HttpResponse | None:
+        return None if ImportSummary(self.record).can_map else self._refuse()
+
+    def _refuse(self) -> HttpResponse:
+        messages.warning(self.request, "The mapping of this import cannot be changed now.")
+        return redirect(self.get_back_url())
 
     def get_title(self) -> str:
         return f"Map the columns of {ImportSummary(self.record).name}"
 
-    def get_cancel_url(self) -> str:
+    def get_back_url(self) -> str:
         return ImportSummary(self.record).url
 
     def get_form_kwargs(self) -> dict[str, Any]:
         authorize_preview(self.request, self.record.tenant_id, str(self.record))
         return {**super().get_form_kwargs(), "record": self.record}
 
-    def form_valid(self, form: MappingForm) -> HttpResponse:
-        if not request_preview(self.record, form.settings):
-            messages.warning(self.request, "The mapping of this import cannot be changed now.")
-        return redirect("admin:import", self.record.id)
+    def act(self, form: MappingForm) -> HttpResponse | None:
+        return None if request_preview(self.record, form.settings) else self._refuse()
 
 
-class ImportView(ImportsMixin, ConsoleView):
-    permission_required = "exports.view_contactimport"
+class ImportView(Page[ContactImport]):
+    parent = IMPORT
+    permission = "view_contactimport"
     template_name = "admin/exports/contacts/import.html"
 
     def get_title(self) -> str:
@@ -212,27 +197,26 @@ class ImportView(ImportsMixin, ConsoleView):
         record = self.record
         item = ImportSummary(record)
         if item.has_counts:
-            shows_file = self.request.user.has_perm("exports.view_contact")
+            shows_file = may(self.request, "view_contact")
             if record.status == ImportStatus.WAITING:  # its examples are contact data
                 shows_file = authorize_preview(self.request, record.tenant_id, str(record))
             kwargs["preview"] = Preview(record, shows_file=shows_file)
         elif record.status == ImportStatus.QUEUED:
             kwargs["wait"] = describe_wait(record)
-        may_decide = self.request.user.has_perm(PERMISSIONS[record.target])
+        may_decide = may(self.request, PERMISSIONS[record.target])
         return super().get_context_data(item=item, record=record, may_decide=may_decide, **kwargs)
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
         record = self.record
         require_permission(request, PERMISSIONS[record.target])
         reject_null_characters(request.POST)
-        actor = actor_name(request.user)
         match request.POST.get("action"):
             case "confirm":
-                is_done = confirm_import(record, request.POST.get("preview_digest", ""), actor)
+                is_done = confirm_import(record, request.POST.get("preview_digest", ""), self.actor)
             case "cancel":
-                is_done = cancel_import(record, actor)
+                is_done = cancel_import(record, self.actor)
             case "dismiss":
-                is_done = dismiss_import(record, actor)
+                is_done = dismiss_import(record, self.actor)
             case _:
                 raise BadRequest("Unknown action.")
         if not is_done:

@@ -1,24 +1,22 @@
 """The pages for viewing, creating, filling and deleting lists."""
 
-from functools import cached_property
 from pathlib import PurePath
 from typing import Any, Final
 
 from django import forms
 from django.contrib import messages
-from django.db import OperationalError, transaction
+from django.core.exceptions import ValidationError
+from django.db import transaction
 from django.db.models import Exists, OuterRef
 from django.http import HttpResponse
-from django.shortcuts import get_object_or_404, redirect
-from django.urls import reverse
+from django.shortcuts import redirect
 from django.utils import timezone
 
-from exports.access import actor_name
-from exports.admin.access import selected_scope, tenant_scope
+from exports.admin import navigation
 from exports.admin.contacts.forms import IdentifierFileForm
 from exports.admin.contacts.imports import ImportSummary, submit_identifiers
 from exports.admin.lists import paginate
-from exports.admin.views import Breadcrumbs, ConsoleFormView, ConsoleMixin, ConsoleView
+from exports.admin.views import FormPage, Page, RecordType
 from exports.contacts.fields import ContactDataError
 from exports.contacts.lists import (
     MAX_AGE_DAYS,
@@ -29,7 +27,6 @@ from exports.contacts.lists import (
     find_schedules,
     set_max_age,
 )
-from exports.contacts.locks import is_lock_timeout
 from exports.imports.lists import import_recipients
 from exports.models import (
     AuthorizedFile,
@@ -46,6 +43,7 @@ from exports.states import ListKind, Status
 from exports.support.dates import format_day
 
 MAX_OFFERED_EXPORTS: Final = 100
+LIST: Final = RecordType(IdentifierList.objects.all(), "tenant_id", navigation.LISTS, "list")
 
 _FILE_HELP: Final = (
     "CSV or XLSX. Phone numbers, email addresses and IDs need no header. "
@@ -121,73 +119,57 @@ class RecipientsForm(ModeForm):
         self.fields["export"].choices = {"": "Choose an export"} | labels  # type: ignore[attr-defined]
 
 
-class ListIndexView(ConsoleView):
-    permission_required = "exports.view_identifierlist"
+class ListIndexView(Page[Any]):
+    parent = navigation.LISTS
+    permission = "view_identifierlist"
     template_name = "admin/exports/contacts/lists.html"
-    title = "Lists"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        lists = selected_scope(self.request).narrow(IdentifierList.objects.select_related("tenant").order_by("name"))
+        lists = LIST.filter_selected(self.request).select_related("tenant").order_by("name")
         contracts = find_contracts(lists)
         return super().get_context_data(rows=[(each, contracts[each.id]) for each in lists], **kwargs)
 
 
-class NewListView(ConsoleFormView):
-    permission_required = "exports.change_identifierlist"
+class NewListView(FormPage[Any]):
+    parent = navigation.LISTS
+    permission = "change_identifierlist"
     form_class = NewListForm
+    title = "New list"
+    tenant_preposition = "in"
     submit_label = "Create list"
 
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("Lists", reverse("admin:lists"))]
-
-    def get_title(self) -> str:
-        return self.name_tenant("New list", "in")
-
-    def form_valid(self, form: NewListForm) -> HttpResponse:
+    def act(self, form: NewListForm) -> HttpResponse:
         data = form.cleaned_data
-        actor = actor_name(self.request.user)
         try:
             with transaction.atomic():
-                target = create_list(self.tenant.id, data["name"], ListKind(data["kind"]), actor, data["max_age_days"])
+                target = create_list(
+                    self.tenant.id, data["name"], ListKind(data["kind"]), self.actor, data["max_age_days"]
+                )
                 if data["file"]:
                     _submit(self, form, target, ImportMode.FULL)
         except ContactDataError as error:
-            form.add_error("name", str(error))
-            return self.form_invalid(form)
+            raise ValidationError({"name": str(error)}) from error
         return redirect("admin:list", target.id)
 
 
-def _submit(view: ConsoleMixin, form: IdentifierFileForm, target: IdentifierList, mode: ImportMode) -> None:
+def _submit(view: Page[Any], form: IdentifierFileForm, target: IdentifierList, mode: ImportMode) -> None:
     values = {"tenant": target.tenant, "target": ImportTarget.LIST, "target_list": target, "mode": mode}
     submit_identifiers(view.request, form, **values)
 
 
-class ListMixin(ConsoleMixin):
-    kwargs: dict[str, Any]
-
-    @cached_property
-    def target(self) -> IdentifierList:
-        return get_object_or_404(tenant_scope(self.request).narrow(IdentifierList.objects.all()), id=self.kwargs["pk"])
-
-
-class ListView(ListMixin, ConsoleView):
-    permission_required = "exports.view_identifierlist"
+class ListView(Page[IdentifierList]):
+    parent = LIST
+    permission = "view_identifierlist"
     template_name = "admin/exports/contacts/list_detail.html"
 
-    def get_title(self) -> str:
-        return self.target.name
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("Lists", reverse("admin:lists"))]
-
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        imports = self.target.imports.defer("sample", "problems", "settings")
+        imports = self.record.imports.defer("sample", "problems", "settings")
         page = paginate(self.request, imports, Keyset(("created_at", "id")))
         latest = imports.order_by("-created_at").first()
         return super().get_context_data(
-            target=self.target,
-            contracts=find_contracts([self.target])[self.target.id],
-            schedules=find_schedules(self.target),
+            target=self.record,
+            contracts=find_contracts([self.record])[self.record.id],
+            schedules=find_schedules(self.record),
             page=page,
             items=[ImportSummary(record) for record in page.rows],
             latest=ImportSummary(latest) if latest else None,
@@ -195,81 +177,58 @@ class ListView(ListMixin, ConsoleView):
         )
 
 
-class ListFormView(ListMixin, ConsoleFormView):
-    permission_required = "exports.change_identifierlist"
-
-    def get_title(self) -> str:
-        return self.title.format(self.target.name)
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("Lists", reverse("admin:lists")), (self.target.name, reverse("admin:list", args=[self.target.id]))]
-
-    def get_success_url(self) -> str:
-        return self.get_cancel_url()
-
-    def change(self, form: Any, actor: str) -> None:
-        raise NotImplementedError
-
-    def form_valid(self, form: forms.Form) -> HttpResponse:
-        try:
-            self.change(form, actor_name(self.request.user))
-        except ContactDataError as error:
-            form.add_error(None, str(error))
-        except OperationalError as error:
-            if not is_lock_timeout(error):
-                raise
-            form.add_error(None, "An import of this list is running. Try again when it has finished.")
-        return self.form_invalid(form) if form.errors else redirect(self.get_success_url())
+class ListFormView(FormPage[IdentifierList]):
+    parent = LIST
+    permission = "change_identifierlist"
+    refusals = (ContactDataError,)
+    busy_message = "An import of this list is running. Try again when it has finished."
 
 
 class FillListView(ListFormView):
     form_class = FillForm
-    title = "Upload a file to {}"
+    title = "Upload a file to {record}"
     submit_label = "Upload"
 
     def get_form(self, form_class: Any = None) -> Any:
         form = super().get_form(form_class)
-        if self.target.kind != ListKind.PHONE:
+        if self.record.kind != ListKind.PHONE:
             del form.fields["default_country"]
         return form
 
-    def change(self, form: FillForm, _actor: str) -> None:
-        _submit(self, form, self.target, form.cleaned_data["mode"])
+    def act(self, form: FillForm) -> None:
+        _submit(self, form, self.record, form.cleaned_data["mode"])
 
 
 class AddRecipientsView(ListFormView):
     form_class = RecipientsForm
-    title = "Fill {} with the recipients of an export"
+    title = "Fill {record} with the recipients of an export"
     submit_label = "Import recipients"
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        return super().get_form_kwargs() | {"target": self.target}
+        return super().get_form_kwargs() | {"target": self.record}
 
-    def change(self, form: RecipientsForm, actor: str) -> None:
+    def act(self, form: RecipientsForm) -> None:
         data = form.cleaned_data
-        import_recipients(self.target, form.jobs[data["export"]], data["mode"], ImportSource.CONSOLE, actor)
+        import_recipients(self.record, form.jobs[data["export"]], data["mode"], ImportSource.CONSOLE, self.actor)
 
 
 class ListSettingsView(ListFormView):
     form_class = ListSettingsForm
-    title = "Maximum age of {}"
+    title = "Maximum age of {record}"
 
     def get_initial(self) -> dict[str, Any]:
-        return {"max_age_days": self.target.max_age_days}
+        return {"max_age_days": self.record.max_age_days}
 
-    def change(self, form: ListSettingsForm, actor: str) -> None:
-        set_max_age(self.target, form.cleaned_data["max_age_days"], actor)
+    def act(self, form: ListSettingsForm) -> None:
+        set_max_age(self.record, form.cleaned_data["max_age_days"], self.actor)
 
 
 class DeleteListView(ListFormView):
-    form_class = forms.Form
-    title = "Delete the list {} and its entries?"
+    title = "Delete the list {record} and its entries?"
     submit_label = "Delete the list"
     is_dangerous = True
 
-    def get_success_url(self) -> str:
-        return reverse("admin:lists")
-
-    def change(self, _form: forms.Form, actor: str) -> None:
-        delete_list(self.target, actor)
-        messages.success(self.request, f"The list “{self.target.name}” was deleted.")
+    def act(self, _form: forms.Form) -> HttpResponse:
+        delete_list(self.record, self.actor)
+        messages.success(self.request, f"The list “{self.record}” was deleted.")
+        return redirect("admin:lists")

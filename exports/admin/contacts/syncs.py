@@ -1,24 +1,20 @@
 """The pages that set up, run and delete database syncs."""
 
 import ssl
-from functools import cached_property
 from typing import Any, Final
 
-from allauth.account.decorators import reauthentication_required
 from django import forms
 from django.db import transaction
 from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect
 from django.utils import timezone
 from django.utils.decorators import method_decorator
-from django.views import View
 from django.views.decorators.debug import sensitive_post_parameters
 
-from exports.access import actor_name
-from exports.admin.access import audit, tenant_scope
-from exports.admin.contacts.imports import ImportsMixin
+from exports.admin import navigation
+from exports.admin.access import audit
 from exports.admin.schedules.forms import find_first_run
-from exports.admin.views import ConsoleFormView
+from exports.admin.views import ALWAYS, FormPage, Page, RecordType
 from exports.compat.allauth import ReauthenticationRequired
 from exports.conf import get_settings
 from exports.contracts.checks import list_time_zones
@@ -26,6 +22,7 @@ from exports.imports.lifecycle import start_sync
 from exports.models import DatabaseEngine, DatabaseSync, ImportMode, ImportStatus, TlsMode
 from exports.support.credentials import Secret, encrypt
 
+SYNC: Final = RecordType(DatabaseSync.objects.all(), "tenant_id", navigation.IMPORTS)
 DEFAULT_PORTS: Final = {DatabaseEngine.POSTGRESQL: 5432, DatabaseEngine.MYSQL: 3306}
 PASSWORD_REMOVED: Final = "password_removed"  # noqa: S105 - the name of a form field
 """The name of a marker field in the POST data.
@@ -123,76 +120,77 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
             self.add_error("cron_line", "Enter minute, hour, day of the month, month and day of the week.")
 
 
-class SyncMixin(ImportsMixin):
-    permission_required = "exports.change_databasesync"
-
-    @cached_property
-    def sync(self) -> DatabaseSync:
-        return get_object_or_404(tenant_scope(self.request).narrow(DatabaseSync.objects.all()), id=self.kwargs["pk"])
-
-
 @method_decorator(sensitive_post_parameters("password"), name="dispatch")
-class SyncFormView(SyncMixin, ConsoleFormView):
+class SyncFormView(FormPage[DatabaseSync]):
+    permission = "change_databasesync"
     form_class = SyncForm
+    reauthenticate_on = ALWAYS
 
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        """Require the user to have authenticated recently.
-
-        During reauthentication, django-allauth stores the submitted form data in the session, unencrypted.
-        The form's `password` field is therefore cleared before the data is stored.
-        """
+        """Clear the password before a reauthentication, for which django-allauth stores the form unencrypted."""
         try:
-            response: HttpResponseBase = reauthentication_required(super().dispatch)(request, *args, **kwargs)
+            return super().dispatch(request, *args, **kwargs)
         except ReauthenticationRequired:
             if request.POST.get("password"):
                 data = request.POST.copy()
                 data["password"] = data[PASSWORD_REMOVED] = ""
                 request.POST = data  # type: ignore[assignment] # the stubs declare it immutable
             raise
-        return response
 
-    def get_title(self) -> str:
-        return self.sync.name if self.kwargs else self.name_tenant("Connect a database", "to")
-
-    def get_form_kwargs(self) -> dict[str, Any]:
-        return {**super().get_form_kwargs(), "instance": self.sync if self.kwargs else None}
-
-    def form_valid(self, form: SyncForm) -> HttpResponse:
+    def act(self, form: SyncForm) -> HttpResponse:
         """Save the settings of the database sync.
 
         If the server, password, query or mode has changed, also start an import. That import waits until the user
         has reviewed it.
         """
-        if not self.kwargs:
-            form.instance.tenant = self.tenant
         with transaction.atomic():
             sync = form.save()
             audit(self.request, "Saved database sync", sync, f"{sync.host}: {', '.join(form.changed)}")
             if set(form.changed) & {*SERVER_FIELDS, "password", "query", "mode"}:
-                return redirect("admin:import", start_sync(sync, actor_name(self.request.user), needs_review=True).id)
+                return redirect("admin:import", start_sync(sync, self.actor, needs_review=True).id)
         return redirect("admin:imports")
 
 
-class RunSyncView(SyncMixin, View):
+class AddSyncView(SyncFormView):
+    parent = navigation.IMPORTS
+    title = "Connect a database"
+    tenant_preposition = "to"
+
+    def act(self, form: SyncForm) -> HttpResponse:
+        form.instance.tenant = self.tenant
+        return super().act(form)
+
+
+class SyncView(SyncFormView):
+    parent = SYNC
+    title = "{record}"
+
+    def get_form_kwargs(self) -> dict[str, Any]:
+        return super().get_form_kwargs() | {"instance": self.record}
+
+
+class RunSyncView(Page[DatabaseSync]):
+    parent = SYNC
+    permission = "change_databasesync"
+    http_method_names = ["post"]
+
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
-        record = start_sync(self.sync, actor_name(request.user), needs_review="review" in request.POST)
+        record = start_sync(self.record, self.actor, needs_review="review" in request.POST)
         return redirect("admin:import", record.id)
 
 
-class DeleteSyncView(SyncMixin, ConsoleFormView):
+class DeleteSyncView(FormPage[DatabaseSync]):
     """The page that deletes a database sync and its password. Imported contacts and past imports are kept."""
 
-    form_class = forms.Form
+    parent = SYNC
+    permission = "change_databasesync"
+    title = "Delete {record}?"
     submit_label = "Delete the sync and keep its contacts"
     is_dangerous = True
 
-    def get_title(self) -> str:
-        return f"Delete {self.sync}?"
-
-    def form_valid(self, _form: forms.Form) -> HttpResponse:
+    def act(self, _form: forms.Form) -> None:
         with transaction.atomic():
-            sync = get_object_or_404(DatabaseSync.objects.select_for_update(), id=self.sync.id)
+            sync = get_object_or_404(DatabaseSync.objects.select_for_update(), id=self.record.id)
             sync.imports.all().finish(ImportStatus.CANCELED, detail="The sync was deleted.")
             audit(self.request, "Deleted database sync", sync)
             sync.delete()
-        return redirect("admin:imports")

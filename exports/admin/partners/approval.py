@@ -12,11 +12,11 @@ from django import forms
 from django.contrib import messages
 from django.core.exceptions import BadRequest
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import get_object_or_404, redirect
+from django.shortcuts import redirect
 from django.utils import timezone
 from pydantic import ValidationError
 
-from exports.access import UNCONFIRMED_ALIAS, actor_name
+from exports.access import UNCONFIRMED_ALIAS
 from exports.actions.change_contract import (
     ApprovalResult,
     decide_contract,
@@ -27,13 +27,14 @@ from exports.actions.change_contract import (
     propose_contract,
     request_connection_test,
 )
-from exports.admin.access import require_permission, tenant_scope
+from exports.admin import navigation
+from exports.admin.access import require_permission
 from exports.admin.contract_text import list_changes
 from exports.admin.forms import ActionForm, long_text, radio_choice
 from exports.admin.match_counts import may_count
-from exports.admin.partners.base import PartnerMixin, destination_url, find_public_key, version_url
+from exports.admin.partners.base import PartnerFormPage, destination_url, find_public_key, version_url
 from exports.admin.partners.effect import describe_effect
-from exports.admin.views import ConsoleFormView, Notice
+from exports.admin.views import Breadcrumbs, Notice, RecordType
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract, list_problems
 from exports.contracts.versions import find_contract, get_decision, load_versions, read_contract
@@ -42,6 +43,11 @@ from exports.queries.evidence_text import format_actor
 from exports.states import Approval, BaselineChoice
 from exports.transports.base import get_transport, get_transport_class
 
+VERSION: Final = RecordType(
+    DestinationContract.objects.select_related("destination__tenant", "decision"),
+    "destination__tenant_id",
+    navigation.PARTNERS,
+)
 REFRESH_SECONDS: Final = 2
 MAX_TEST_START_DELAY: Final = timedelta(seconds=30)
 """How soon a connection test is expected to start.
@@ -95,23 +101,23 @@ class DecisionForm(ActionForm):
             self.order_fields(["baseline"])
 
 
-class VersionView(PartnerMixin, ConsoleFormView):
+class VersionView(PartnerFormPage):
     """The page that shows one version of a contract.
 
     Each button submits an action in the `do` parameter: `test`, `adapt`, `approve` or `decline`.
     """
 
-    permission_required = "exports.view_destinationcontract"
+    parent = VERSION
+    permission = "view_destinationcontract"
     template_name = "admin/exports/partner/version.html"
     form_class = DecisionForm
+    title = "Contract with {record.destination}, version {record.version}"
     allows_archived = True
 
     @cached_property
     def version(self) -> DestinationContract:
-        """The contract version identified by the URL. It must belong to one of the user's tenants."""
-        versions = DestinationContract.objects.select_related("destination__tenant", "decision")
-        visible = tenant_scope(self.request).narrow(versions, "destination__tenant_id")
-        return get_object_or_404(visible, id=self.kwargs["contract_id"])
+        version: DestinationContract = self.record
+        return version
 
     @cached_property
     def destination(self) -> Destination:
@@ -140,7 +146,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
 
         This is true if the user is one of the version's authors and the tenant does not allow self-approval.
         """
-        is_author = may_be_author(actor_name(self.request.user), self.versions)
+        is_author = may_be_author(self.actor, self.versions)
         return is_author and not self.destination.tenant.allows_self_approval
 
     @cached_property
@@ -176,8 +182,8 @@ class VersionView(PartnerMixin, ConsoleFormView):
         found = get_transport(contract).find_overlap(self.destination, has_access=is_tested(self.version))
         return found.describe(self.destination.tenant_id) if found else ""
 
-    def get_title(self) -> str:
-        return f"Contract with {self.destination.name}, version {self.version.version}"
+    def get_breadcrumbs(self) -> Breadcrumbs:
+        return [*self.trail, (self.destination.name, destination_url(self.destination))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         version = self.version
@@ -219,25 +225,25 @@ class VersionView(PartnerMixin, ConsoleFormView):
         version = self.version
         match request.POST.get("do"):
             case "test":
-                require_permission(request, "exports.change_destination")
-                if request_connection_test(version, actor_name(request.user)):
+                require_permission(request, "change_destination")
+                if request_connection_test(version, self.actor):
                     return redirect(version_url(version))
                 return self._refuse(Notice("amber", "This version cannot be tested, because it is not in force."))
             case "adapt":
-                require_permission(request, "exports.add_destinationcontract")
+                require_permission(request, "add_destinationcontract")
                 return self._adapt_to_server()
             case "approve" | "decline":
-                require_permission(request, "exports.confirm_destinationcontract")
+                require_permission(request, "confirm_destinationcontract")
                 return super().post(request, *args, **kwargs)
         raise BadRequest("Unknown action.")
 
-    def form_valid(self, form: DecisionForm) -> HttpResponse:
+    def act(self, form: DecisionForm) -> HttpResponse:
         approves = self.request.POST["do"] == "approve"
         baseline = form.cleaned_data.get("baseline")
         result = decide_contract(
             self.version,
             Approval.CONFIRMED if approves else Approval.DECLINED,
-            decided_by=actor_name(self.request.user),
+            decided_by=self.actor,
             reason=form.cleaned_data["reason"],
             baseline=BaselineChoice(baseline) if baseline else None,
             accepts_overwrite_risk=form.cleaned_data.get("accepts_overwrite_risk", False),
@@ -251,7 +257,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
 
     def _refuse(self, notice: Notice) -> HttpResponse:
         form = DecisionForm(initial=self.request.POST.dict(), **self._get_questions())
-        return self.render_to_response(self.get_context_data(form=form, notice=notice), status=409)
+        return self.render(form=form, notice=notice, status=409)
 
     def _adapt_to_server(self) -> HttpResponse:
         version = self.version
@@ -268,7 +274,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
                 adapted,
                 expected_version=version.version,
                 reason=f"{version.reason}\nAdapted to the connection test of version {version.version}.",
-                proposed_by=actor_name(self.request.user),
+                proposed_by=self.actor,
             )
         return redirect(version_url(load_versions(self.destination).all[0]))
 
@@ -293,7 +299,7 @@ class VersionView(PartnerMixin, ConsoleFormView):
         if self.overlap:
             return Notice("amber", "This version cannot be approved.", (self.overlap,))
         if self.needs_other_approver:
-            is_author = actor_name(self.request.user) in self.versions.authors
+            is_author = self.actor in self.versions.authors
             note = "It is on their overview." if is_author else UNCONFIRMED_ALIAS
             return Notice("blue", "Ask a second person to approve this version.", (note,))
         return Notice("blue", "This version is waiting for approval.")

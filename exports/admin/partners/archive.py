@@ -7,21 +7,20 @@ from typing import Any, Final
 
 from django import forms
 from django.conf import settings
-from django.contrib import messages
+from django.core.exceptions import ValidationError
 from django.core.mail import EmailMessage
 from django.db.models import Exists, Max, Min, OuterRef, QuerySet
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpResponse
 from django.shortcuts import redirect
 from django.template.loader import render_to_string
 from django.utils import timezone
 
-from exports.access import actor_name
 from exports.actions.archive_destination import archive_destination, find_cancellable, find_delivering
 from exports.admin.access import audit, current_user
 from exports.admin.formats import counted
 from exports.admin.forms import ActionForm, long_text
-from exports.admin.partners.base import PartnerMixin, destination_url
-from exports.admin.views import ConsoleFormView, Notice
+from exports.admin.partners.base import PartnerFormPage, destination_url
+from exports.admin.views import Notice
 from exports.contracts.versions import find_contract
 from exports.models import Destination, ExportJob, StoredFile
 from exports.queries.responses import find_awaiting_response
@@ -51,14 +50,12 @@ class ArchiveForm(ActionForm):
     reason = long_text("Reason", help_text="Saved permanently in the audit log.", rows=2)
 
 
-class ArchiveView(PartnerMixin, ConsoleFormView):
-    permission_required = "exports.change_destination"
+class ArchiveView(PartnerFormPage):
+    permission = "change_destination"
     form_class = ArchiveForm
+    title = "Archive {record}"
     submit_label = "Archive permanently"
     is_dangerous = True
-
-    def get_title(self) -> str:
-        return f"Archive {self.destination.name}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         return super().get_context_data(effects=list(self._list_effects()), **kwargs)
@@ -89,11 +86,11 @@ class ArchiveView(PartnerMixin, ConsoleFormView):
             yield "Privacy notices can no longer be uploaded, so each one becomes a task."
         yield "Keeps the exports, receipts, contracts and the record of who was in each file."
 
-    def form_valid(self, form: ArchiveForm) -> HttpResponse:
+    def act(self, form: ArchiveForm) -> HttpResponse:
         destination = self.destination
         reason = form.cleaned_data["reason"]
-        if not archive_destination(destination, archived_by=actor_name(self.request.user), reason=reason):
-            return self.render_to_response(self.get_context_data(form=form, notice=UNFINISHED), status=409)
+        if not archive_destination(destination, archived_by=self.actor, reason=reason):
+            return self.render(form=form, notice=UNFINISHED, status=409)
         return self.respond_if_archived()
 
     def respond_if_archived(self) -> HttpResponse:
@@ -105,16 +102,19 @@ class DeletionRequestForm(ActionForm):
     to = forms.EmailField(label="Send to")
 
 
-class DeletionRequestView(PartnerMixin, ConsoleFormView):
+class DeletionRequestView(PartnerFormPage):
     """Shows a letter that asks an archived partner to delete its data (GDPR article 28(3)(g)), and emails it."""
 
-    permission_required = "exports.change_destination"
+    permission = "change_destination"
     template_name = "admin/exports/partner/deletion_request.html"
     form_class = DeletionRequestForm
+    title = "Ask {record} to delete its data"
+    success_message = "The deletion request was sent."
     allows_archived = True
 
-    def get_title(self) -> str:
-        return f"Ask {self.destination.name} to delete its data"
+    def intercept(self) -> HttpResponse | None:
+        applies = self.destination.archived_at and may_hold_data(self.destination)
+        return None if applies else redirect(self.get_back_url())
 
     @cached_property
     def letter(self) -> str:
@@ -132,27 +132,12 @@ class DeletionRequestView(PartnerMixin, ConsoleFormView):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         return super().get_context_data(subject=SUBJECT, can_send=settings.HAS_MAIL_SERVER, **kwargs)
 
-    def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        return super().get(request, *args, **kwargs) if self._applies() else self._leave()
-
-    def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        return super().post(request, *args, **kwargs) if self._applies() else self._leave()
-
-    def _applies(self) -> bool:
-        return self.destination.archived_at is not None and may_hold_data(self.destination)
-
-    def _leave(self) -> HttpResponse:
-        return redirect(destination_url(self.destination))
-
-    def form_valid(self, form: DeletionRequestForm) -> HttpResponse:
+    def act(self, form: DeletionRequestForm) -> None:
         address = form.cleaned_data["to"]
         sender = current_user(self.request).email
         try:
             EmailMessage(SUBJECT, self.letter, to=[address], reply_to=[sender] if sender else None).send()
         except OSError as error:
             logger.warning("deletion_request_not_sent", extra={"error": type(error).__name__})
-            form.add_error(None, "The email could not be sent. Copy the text, or check MAIL_URL.")
-            return self.form_invalid(form)
+            raise ValidationError("The email could not be sent. Copy the text, or check MAIL_URL.") from error
         audit(self.request, "Sent deletion request", self.destination, f"To {address}.")
-        messages.success(self.request, "The deletion request was sent.")
-        return self._leave()

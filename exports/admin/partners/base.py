@@ -1,26 +1,26 @@
 """Shared code for the partner pages: loading a partner, and building URLs and breadcrumbs."""
 
 from functools import cached_property
-from typing import Any, ClassVar
+from typing import Any, ClassVar, Final
 from uuid import UUID
 
 from django.http import HttpRequest, HttpResponse, HttpResponseBase
-from django.shortcuts import get_object_or_404
 from django.urls import reverse
 
-from exports.admin.access import tenant_scope
-from exports.admin.views import Breadcrumbs, ConsoleMixin, Notice, render_notice
+from exports.admin import navigation
+from exports.admin.views import FormPage, Notice, Page, RecordType
 from exports.contacts.fields import get_fields
 from exports.contracts.versions import Versions, load_versions
 from exports.errors import ArchivedError
 from exports.files.conditions import Fields
 from exports.models import Destination, DestinationContract, DestinationSecret
 
-
-def find_destination(request: HttpRequest, destination_id: UUID) -> Destination:
-    """Return a destination. Raise Http404 if it is missing or belongs to a tenant that the user may not access."""
-    destinations = Destination.objects.select_related("tenant", "active_contract")
-    return get_object_or_404(tenant_scope(request).narrow(destinations), id=destination_id)
+PARTNER: Final = RecordType(
+    Destination.objects.select_related("tenant", "active_contract"),
+    "tenant_id",
+    navigation.PARTNERS,
+    "exports_destination_change",
+)
 
 
 def find_public_key(credential_id: UUID | None) -> str | None:
@@ -37,31 +37,28 @@ def version_url(version: DestinationContract) -> str:
     return reverse("admin:exports_destinationcontract_change", args=[version.id])
 
 
-def get_breadcrumbs(destination: Destination | None = None) -> Breadcrumbs:
-    own = [(destination.name, destination_url(destination))] if destination else []
-    return [("Partners", reverse("admin:exports_destination_changelist")), *own]
+class PartnerPage(Page[Any]):
+    """A page about a partner. Unless `allows_archived` is set, it refuses an archived one."""
 
-
-class PartnerMixin(ConsoleMixin):
-    kwargs: dict[str, Any]
+    parent: ClassVar[RecordType[Any]] = PARTNER
     allows_archived: ClassVar[bool] = False
 
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        if self.has_permission() and self.destination.archived_at and not self.allows_archived:
-            return self.respond_if_archived()
         try:
             return super().dispatch(request, *args, **kwargs)
         except ArchivedError:
             return self.respond_if_archived()
 
+    def intercept(self) -> HttpResponse | None:
+        return self.respond_if_archived() if self.destination.archived_at and not self.allows_archived else None
+
     def respond_if_archived(self) -> HttpResponse:
-        notice = Notice("grey", str(ArchivedError()))
-        return render_notice(self.request, self.get_title(), self.get_breadcrumbs(), notice, status=409)
+        return self.render_notice(Notice("grey", str(ArchivedError())), status=409)
 
     @cached_property
     def destination(self) -> Destination:
-        """The partner identified by the URL. It must belong to one of the user's tenants."""
-        return find_destination(self.request, self.kwargs["destination_id"])
+        destination: Destination = self.record
+        return destination
 
     @cached_property
     def versions(self) -> Versions:
@@ -71,8 +68,9 @@ class PartnerMixin(ConsoleMixin):
     def contact_fields(self) -> Fields:
         return get_fields(self.destination.tenant_id)
 
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return get_breadcrumbs(self.destination)
-
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         return super().get_context_data(destination=self.destination, **kwargs)
+
+
+class PartnerFormPage(PartnerPage, FormPage[Any]):
+    """A form about a partner."""

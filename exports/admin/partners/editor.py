@@ -11,21 +11,25 @@ from django.http import HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import redirect
 from django.utils.decorators import method_decorator
 from django.utils.functional import SimpleLazyObject
-from django.views import View
 from django.views.decorators.debug import sensitive_post_parameters
 from pydantic import ValidationError
 
-from exports.access import actor_name
 from exports.actions.change_contract import propose_contract
 from exports.admin.access import authorize_preview
 from exports.admin.contract_text import get_label, list_changes
 from exports.admin.forms import ActionForm, long_text
 from exports.admin.match_counts import WITHHELD, may_count
-from exports.admin.partners.base import PartnerMixin, destination_url, find_public_key, version_url
+from exports.admin.partners.base import (
+    PartnerFormPage,
+    PartnerPage,
+    destination_url,
+    find_public_key,
+    version_url,
+)
 from exports.admin.partners.effect import describe_effect
 from exports.admin.partners.forms import ConnectionForm, FileForm, SelectionStepForm, StepForm, get_connection_form
 from exports.admin.partners.formsets import parse_header_row
-from exports.admin.views import ConsoleFormView, ConsoleView, reject_null_characters
+from exports.admin.views import reject_null_characters
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contracts.contract import ContentTerms, Contract, list_problems
 from exports.contracts.drafts import Draft, find_problems, make_preview_contract
@@ -45,15 +49,16 @@ STEPS: Final = {
 """Maps URL name suffixes to the titles of the editor's steps."""
 
 
-class EditorMixin(PartnerMixin):
-    """A view mixin for the contract editor. It loads the user's draft and provides the links between steps."""
+class EditorPage(PartnerPage):
+    """A page of the contract editor. It loads the user's draft and provides the links between steps."""
 
-    permission_required = "exports.add_destinationcontract"
+    permission = "add_destinationcontract"
+    title = "Contract with {record}"
     step: ClassVar[str]
 
     @cached_property
     def draft(self) -> Draft:
-        return Draft(self.destination, actor_name(self.request.user), self.versions)
+        return Draft(self.destination, self.actor, self.versions)
 
     @cached_property
     def step_forms(self) -> dict[str, type[StepForm]]:
@@ -82,9 +87,6 @@ class EditorMixin(PartnerMixin):
     def may_count(self, contract: ContentTerms) -> bool:
         return may_count(self.request, contract, find_contract(self.destination.active_contract_id))
 
-    def get_title(self) -> str:
-        return f"Contract with {self.destination.name}"
-
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         names = list(STEPS)
         earlier = names[: names.index(self.step)]
@@ -98,7 +100,7 @@ class EditorMixin(PartnerMixin):
         )
 
 
-class StepView(EditorMixin, ConsoleView):
+class StepView(EditorPage):
     """The base view for a step of the contract editor.
 
     Each button handles the input differently:
@@ -177,7 +179,7 @@ class StepView(EditorMixin, ConsoleView):
 
     def render_form(self, form: StepForm, terms: dict[str, Any], status: int = 200) -> HttpResponse:
         live = SimpleLazyObject(lambda: self.get_preview(terms))
-        return self.render_to_response(self.get_context_data(form=form, live=live), status=status)
+        return self.render(form=form, live=live, status=status)
 
 
 @method_decorator(sensitive_post_parameters(), name="dispatch")
@@ -227,7 +229,7 @@ class ProposalForm(ActionForm):
     reason = long_text("Reason", help_text="Shown to the approver and saved with this version.", rows=2)
 
 
-class ReviewStep(EditorMixin, ConsoleFormView):
+class ReviewStep(EditorPage, PartnerFormPage):
     """Step 4 of the contract editor, in which the user reviews and proposes the draft.
 
     Proposing the draft starts the connection test.
@@ -269,7 +271,7 @@ class ReviewStep(EditorMixin, ConsoleFormView):
             return redirect(version_url(self.versions.base))
         return super().post(request, *args, **kwargs)
 
-    def form_valid(self, form: ProposalForm) -> HttpResponse:
+    def act(self, form: ProposalForm) -> HttpResponse:
         if self.problems:
             return self.form_invalid(form)
         if form.cleaned_data["fingerprint"] == self.draft.fingerprint:
@@ -278,17 +280,17 @@ class ReviewStep(EditorMixin, ConsoleFormView):
                 Contract.from_flat(self.draft.terms),
                 expected_version=self.versions.latest_number,
                 reason=form.cleaned_data["reason"],
-                proposed_by=actor_name(self.request.user),
+                proposed_by=self.actor,
             )
             if version is not None:
                 self.draft.discard()
                 return redirect(version_url(version))
         messages.warning(self.request, "Nothing was submitted, because the contract has changed. Review it again.")
         form = ProposalForm(initial=self.get_initial() | {"reason": form.cleaned_data["reason"]})
-        return self.render_to_response(self.get_context_data(form=form), status=409)
+        return self.render(form=form, status=409)
 
 
-class DiscardDraftView(EditorMixin, View):
+class DiscardDraftView(EditorPage):
     def get(self, *_: Any, **__: Any) -> HttpResponse:
         """Redirect to the partner's page without discarding the draft contract.
 

@@ -4,19 +4,20 @@ Their fields, labels, help texts and validation come from the Pydantic models in
 """
 
 import json
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import astuple, dataclass
 from enum import StrEnum
 from importlib import import_module
 from typing import TYPE_CHECKING, Any, ClassVar, Final
 
 from django import forms
-from django.http import HttpRequest, HttpResponseBase, QueryDict
+from django.http import HttpRequest, QueryDict
 
 from exports.admin.conditions import ContractConditionFormSet, make_rule_inputs, read_rule
 from exports.admin.contract_text import describe_choice, get_label
 from exports.admin.partners.formsets import ColumnFormSet, ControlFileFormSet
 from exports.admin.rows import RowFormSet
+from exports.admin.views import Route
 from exports.contracts.base import Terms
 from exports.contracts.checks import list_time_zones
 from exports.contracts.connection import get_terms_class
@@ -168,8 +169,8 @@ class ConnectionForm(StepForm):
     """The transport's label on the page that adds a partner."""
     first_terms: ClassVar[tuple[str, ...]] = ()
     """The terms that are entered when the partner is added."""
-    pages: ClassVar[tuple[tuple[str, Callable[..., HttpResponseBase], str], ...]] = ()
-    """The transport's own pages about a partner: the route below the partner's URL, the view, and the name."""
+    pages: ClassVar[tuple[Route, ...]] = ()
+    """The transport's own pages about a partner, with paths below the partner's URL."""
     export_actions: ClassVar[tuple["ExportAction", ...]] = ()
 
     def __init__(self, data: QueryDict | None, *, draft: Draft, **kwargs: Any) -> None:

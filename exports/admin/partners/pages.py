@@ -13,23 +13,21 @@ from django.template.loader import render_to_string
 from django.urls import URLPattern, path, reverse
 from django.utils.html import format_html, format_html_join
 from django.utils.text import capfirst
-from django.views import View
 
-from exports.access import actor_name
-from exports.admin.access import tenant_scope
+from exports.admin.access import may, tenant_scope
 from exports.admin.exports.summaries import build_rows
 from exports.admin.formats import counted, time_tag
 from exports.admin.lists import ConsoleAdmin, KeysetChangeList
 from exports.admin.partners.approval import VersionView
 from exports.admin.partners.archive import ArchiveView, DeletionRequestView, may_hold_data
-from exports.admin.partners.base import PartnerMixin, destination_url, find_public_key, get_breadcrumbs
+from exports.admin.partners.base import PartnerPage, destination_url, find_public_key
 from exports.admin.partners.editor import ConnectionStep, DiscardDraftView, FileStep, ReviewStep, SelectionStep
 from exports.admin.partners.forms import get_connection_form
 from exports.admin.partners.resend import ResendView
 from exports.admin.partners.settings import AddPartnerView, SettingsView
 from exports.admin.partners.summary import Summary
 from exports.admin.system.holds import end_links
-from exports.admin.views import Breadcrumbs, ConsoleView
+from exports.admin.views import Route, build_urls
 from exports.contacts.fields import get_fields
 from exports.contracts.contract import Contract
 from exports.contracts.pgp import find_expiry
@@ -65,16 +63,10 @@ def _find_completion_times(destination: Destination | OuterRef) -> QuerySet[Any]
     return latest_first.values_list("delivery_authorized_at", flat=True)
 
 
-class PartnerView(PartnerMixin, ConsoleView):
-    permission_required = "exports.view_destination"
+class PartnerView(PartnerPage):
+    permission = "view_destination"
     template_name = "admin/exports/partner/partner.html"
     allows_archived = True
-
-    def get_title(self) -> str:
-        return self.destination.name
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return get_breadcrumbs()
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         request = self.request
@@ -89,11 +81,13 @@ class PartnerView(PartnerMixin, ConsoleView):
             partner_state=get_state(destination, is_held=bool(holds)),
             holds=holds,
             more=list(self._list_further_actions(contract, [hold for hold, _ in holds])),
-            may_edit=self._may("add_destinationcontract") and not is_archived,
-            offers_deletion_request=is_archived and self._may("change_destination") and may_hold_data(destination),
+            may_edit=may(self.request, "add_destinationcontract") and not is_archived,
+            offers_deletion_request=is_archived
+            and may(self.request, "change_destination")
+            and may_hold_data(destination),
             versions=versions,
             other_versions=[each for each in versions.all if each != versions.active],
-            draft=destination.drafts.filter(author=actor_name(request.user)).exclude(changes={}).first(),
+            draft=destination.drafts.filter(author=self.actor).exclude(changes={}).first(),
             last_completed_at=_find_completion_times(destination).first(),
             recent=build_rows(request, list(jobs.order_by("-created_at", "-id")[:MAX_RECENT])),
             schedules=destination.schedules.order_by("next_run_at"),
@@ -109,29 +103,26 @@ class PartnerView(PartnerMixin, ConsoleView):
             context["unreadable"] = evaluate_contract(versions.active.id)
         return context
 
-    def _may(self, permission: str) -> bool:
-        return self.request.user.has_perm(f"exports.{permission}")
-
     def _list_further_actions(self, contract: Contract | None, holds: list[Hold]) -> Iterator[tuple[str, str]]:
         destination = self.destination
         query = {"destination": str(destination.id)}
         if destination.is_enabled:
-            if self._may("add_schedule") and not destination.is_download:
+            if may(self.request, "add_schedule") and not destination.is_download:
                 yield "Add a schedule", reverse("admin:exports_schedule_add", query=query)
-            if self._may("add_exportjob") and contract and contract.only_changes:
+            if may(self.request, "add_exportjob") and contract and contract.only_changes:
                 yield "Resend all contacts", destination_url(destination, "resend")
-            if self._may("add_hold") and all(hold.cause != HoldCause.PAUSED for hold in holds):
+            if may(self.request, "add_hold") and all(hold.cause != HoldCause.PAUSED for hold in holds):
                 yield "Pause", reverse("admin:exports_hold_pause", query=query)
-        if self._may("change_destination"):
+        if may(self.request, "change_destination"):
             yield "Settings", destination_url(destination, "settings")
             if not destination.archived_at:
                 yield "Archive", destination_url(destination, "archive")
 
 
-class CountView(PartnerMixin, View):
+class CountView(PartnerPage):
     """Counts the contacts that the approved contract selects. The partner's page does not wait for this."""
 
-    permission_required = "exports.view_destination"
+    permission = "view_destination"
 
     def get(self, *_: Any, **__: Any) -> HttpResponse:
         text = "the contacts below"
@@ -165,28 +156,27 @@ class DestinationAdmin(ConsoleAdmin):
         return PartnerChangeList
 
     def get_urls(self) -> list[URLPattern]:
-        pages = (
-            ("", self.changelist_view, "changelist"),
-            ("add-partner/", AddPartnerView.as_view(), "new"),
-            ("<uuid:destination_id>/change/", PartnerView.as_view(), "change"),
+        routes: tuple[Route, ...] = (
+            ("add-partner/", AddPartnerView, "new"),
+            ("<uuid:pk>/change/", PartnerView, "change"),
             *(
-                (f"<uuid:destination_id>/{route}", view, name)
+                (f"<uuid:pk>/{route}", view, name)
                 for kind in TransportKind
                 for route, view, name in get_connection_form(kind).pages
             ),
-            ("<uuid:destination_id>/settings/", SettingsView.as_view(), "settings"),
-            ("<uuid:destination_id>/count/", CountView.as_view(), "count"),
-            ("<uuid:destination_id>/archive/", ArchiveView.as_view(), "archive"),
-            ("<uuid:destination_id>/deletion-request/", DeletionRequestView.as_view(), "deletion_request"),
-            ("<uuid:destination_id>/resend/", ResendView.as_view(), "resend"),
-            ("<uuid:destination_id>/contract/", ConnectionStep.as_view(), ConnectionStep.step),
-            ("<uuid:destination_id>/contract/selection/", SelectionStep.as_view(), SelectionStep.step),
-            ("<uuid:destination_id>/contract/file/", FileStep.as_view(), FileStep.step),
-            ("<uuid:destination_id>/contract/review/", ReviewStep.as_view(), ReviewStep.step),
-            ("<uuid:destination_id>/contract/discard/", DiscardDraftView.as_view(), "contract_discard"),
+            ("<uuid:pk>/settings/", SettingsView, "settings"),
+            ("<uuid:pk>/count/", CountView, "count"),
+            ("<uuid:pk>/archive/", ArchiveView, "archive"),
+            ("<uuid:pk>/deletion-request/", DeletionRequestView, "deletion_request"),
+            ("<uuid:pk>/resend/", ResendView, "resend"),
+            ("<uuid:pk>/contract/", ConnectionStep, ConnectionStep.step),
+            ("<uuid:pk>/contract/selection/", SelectionStep, SelectionStep.step),
+            ("<uuid:pk>/contract/file/", FileStep, FileStep.step),
+            ("<uuid:pk>/contract/review/", ReviewStep, ReviewStep.step),
+            ("<uuid:pk>/contract/discard/", DiscardDraftView, "contract_discard"),
         )
-        protect = self.admin_site.admin_view
-        return [path(route, protect(view), name=f"exports_destination_{name}") for route, view, name in pages]
+        changelist = path("", self.admin_site.admin_view(self.changelist_view), name=f"{self.url_prefix}changelist")
+        return [changelist, *build_urls(routes, name_prefix=self.url_prefix)]
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Destination]:
         partners: QuerySet[Destination] = super().get_queryset(request)
@@ -196,7 +186,7 @@ class DestinationAdmin(ConsoleAdmin):
         )
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        may_add = request.user.has_perm("exports.add_destination")
+        may_add = may(request, "add_destination")
         return [("Add a partner", reverse("admin:exports_destination_new"))] if may_add else []
 
     @admin.display(description="state")
@@ -234,13 +224,7 @@ class DestinationContractAdmin(ConsoleAdmin):
     list_title = "Contract versions"
     list_display = ("partner", "version", "outcome", "reason", "author")
     list_select_related = ("destination", "decision")
-
-    def get_urls(self) -> list[URLPattern]:
-        view = self.admin_site.admin_view(VersionView.as_view())
-        return [
-            path("<uuid:contract_id>/change/", view, name="exports_destinationcontract_change"),
-            *super().get_urls(),
-        ]
+    routes = (("<uuid:pk>/change/", VersionView, "change"),)
 
     @admin.display(description="partner")
     def partner(self, version: DestinationContract) -> str:

@@ -4,12 +4,12 @@ import uuid
 from typing import Any, Final
 
 from django import forms
-from django.contrib import messages
+from django.core.exceptions import ValidationError
 from django.http import HttpResponse
 from django.shortcuts import redirect
 
-from exports.access import actor_name
 from exports.actions.change_destination import change_destination, create_destination
+from exports.admin import navigation
 from exports.admin.access import audit
 from exports.admin.forms import (
     ActionForm,
@@ -20,9 +20,9 @@ from exports.admin.forms import (
     long_text,
     radio_choice,
 )
-from exports.admin.partners.base import PartnerMixin, destination_url, get_breadcrumbs
+from exports.admin.partners.base import PartnerFormPage, destination_url
 from exports.admin.partners.forms import get_connection_form, make_input
-from exports.admin.views import Breadcrumbs, ConsoleFormView
+from exports.admin.views import FormPage
 from exports.contracts.drafts import Draft, find_problems
 from exports.contracts.versions import load_versions
 from exports.models import ExportJob
@@ -69,21 +69,18 @@ class AddPartnerForm(ActionForm):
                     self.add_error(name, message)
 
 
-class AddPartnerView(ConsoleFormView):
-    permission_required = ("exports.add_destination", "exports.add_destinationcontract")
+class AddPartnerView(FormPage[Any]):
+    parent = navigation.PARTNERS
+    permission = ("add_destination", "add_destinationcontract")
     form_class = AddPartnerForm
+    title = "Add a partner"
+    tenant_preposition = "of"
     submit_label = "Continue"
-
-    def get_title(self) -> str:
-        return self.name_tenant("Add a partner", "of")
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return get_breadcrumbs()
 
     def get_initial(self) -> dict[str, Any]:
         return {"destination_id": uuid.uuid4()}
 
-    def form_valid(self, form: AddPartnerForm) -> HttpResponse:
+    def act(self, form: AddPartnerForm) -> HttpResponse:
         data = form.cleaned_data
         is_repeated = self.tenant.destinations.filter(id=data["destination_id"]).exists()
         destination = create_destination(
@@ -91,13 +88,11 @@ class AddPartnerView(ConsoleFormView):
         )
         if destination is None:
             if self.tenant.destinations.filter(name=data["name"]).exists():
-                form.add_error("name", NAME_TAKEN)
-            else:
-                form.add_error(None, "This form was already used. Open it again from the list of partners.")
-            return self.form_invalid(form)
+                raise ValidationError({"name": NAME_TAKEN})
+            raise ValidationError("This form was already used. Open it again from the list of partners.")
         if not is_repeated:
             audit(self.request, "Added partner", destination)
-            draft = Draft(destination, actor_name(self.request.user), load_versions(destination))
+            draft = Draft(destination, self.actor, load_versions(destination))
             draft.save(form.terms)
             get_connection_form(destination.kind).begin(self.request, draft)
         return redirect(destination_url(destination, "contract"))
@@ -109,9 +104,11 @@ class SettingsForm(ActionForm):
     reason = long_text("Reason", help_text="Saved permanently in the audit log.")
 
 
-class SettingsView(PartnerMixin, ConsoleFormView):
-    permission_required = "exports.change_destination"
+class SettingsView(PartnerFormPage):
+    permission = "change_destination"
     form_class = SettingsForm
+    title = "Settings of {record}"
+    success_message = "The settings were saved."
     allows_archived = True  # so that its name can be freed for a new partner
 
     def get_form(self, form_class: Any = None) -> Any:
@@ -120,25 +117,20 @@ class SettingsView(PartnerMixin, ConsoleFormView):
             form.fields["state"] = forms.CharField(widget=forms.HiddenInput, disabled=True)
         return form
 
-    def get_title(self) -> str:
-        return f"Settings of {self.destination.name}"
-
     def get_initial(self) -> dict[str, Any]:
         return {"name": self.destination.name, "state": ENABLED if self.destination.is_enabled else DISABLED}
 
-    def form_valid(self, form: SettingsForm) -> HttpResponse:
+    def act(self, form: SettingsForm) -> HttpResponse | None:
         data = form.cleaned_data
         step = current_step(self.request, form)
         if step is FormStep.FILL_IN:
-            return self.render_to_response(self.get_context_data(form=form))
+            return self.render(form=form)
         if step is FormStep.REVIEW and self.destination.is_enabled and data["state"] == DISABLED:
             return self._confirm_disabling(form)
         if not change_destination(self.destination, name=data["name"], is_enabled=data["state"] == ENABLED):
-            form.add_error("name", NAME_TAKEN)
-            return self.form_invalid(form)
+            raise ValidationError({"name": NAME_TAKEN})
         audit(self.request, "Changed partner", self.destination, f"{data['name']}, {data['state']}: {data['reason']}")
-        messages.success(self.request, "The settings were saved.")
-        return redirect(destination_url(self.destination))
+        return None
 
     def _confirm_disabling(self, form: SettingsForm) -> HttpResponse:
         queued = ExportJob.objects.filter(destination=self.destination, status=Status.QUEUED).count()
@@ -148,5 +140,4 @@ class SettingsView(PartnerMixin, ConsoleFormView):
             "To delay exports without rejecting them, pause the partner instead.",
         )
         self.template_name = "admin/exports/check.html"
-        context = self.get_context_data(form=form, effects=effects, button="Disable partner", is_dangerous=True)
-        return self.render_to_response(context)
+        return self.render(form=form, effects=effects, button="Disable partner", is_dangerous=True)

@@ -6,7 +6,7 @@ from typing import Any, Final
 
 from django import forms
 from django.contrib import messages
-from django.core.exceptions import BadRequest
+from django.core.exceptions import BadRequest, ValidationError
 from django.db import OperationalError
 from django.db.models import prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
@@ -14,14 +14,21 @@ from django.shortcuts import get_object_or_404, redirect
 from django.template.defaultfilters import pluralize
 from django.urls import reverse
 
-from exports.access import TenantScope, actor_name
-from exports.admin.access import audit, require_permission, selected_scope, tenant_scope
+from exports.access import TenantScope
+from exports.admin import navigation
+from exports.admin.access import audit, may, require_permission
 from exports.admin.lists import paginate
 from exports.admin.privacy.disclosures import download_disclosures, get_disclosure_context
 from exports.admin.privacy.matches import ContactNumbersField, describe_matches, preselect
 from exports.admin.privacy.search import BUSY
 from exports.admin.privacy.summary import summarize
-from exports.admin.views import REFRESH_HEADER, AttentionItem, Breadcrumbs, ConsoleFormView, ConsoleMixin, ConsoleView
+from exports.admin.views import (
+    REFRESH_HEADER,
+    AttentionItem,
+    FormPage,
+    Page,
+    RecordType,
+)
 from exports.models import (
     Destination,
     DestinationContract,
@@ -40,11 +47,12 @@ from exports.queries.keyset import Keyset
 from exports.states import LinkState
 
 MAX_ATTENTION_ITEMS: Final = 20
+REQUEST: Final = RecordType(PrivacyRequest.objects.all(), "tenant_id", navigation.PRIVACY, "privacy_request")
 
 
 def list_undecided_matches(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
     """Yield a "Needs attention" item for each request with undecided matches, erasures first (rule 5)."""
-    if not request.user.has_perm("exports.view_privacyrequest"):
+    if not may(request, "view_privacyrequest"):
         return
     undecided = PrivacyLink.objects.filter(state__in=[each for each in LinkState if each.is_undecided])
     waiting = scope.narrow(PrivacyRequest.objects.filter(lifted_at=None, id__in=undecided.values("request_id")))
@@ -61,39 +69,27 @@ def list_undecided_matches(request: HttpRequest, scope: TenantScope) -> Iterator
         )
 
 
-class RequestListView(ConsoleView):
-    permission_required = "exports.view_privacyrequest"
+class RequestListView(Page[Any]):
+    parent = navigation.PRIVACY
+    permission = "view_privacyrequest"
     template_name = "admin/exports/privacy/list.html"
-    title = "Privacy requests"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        rows = selected_scope(self.request).narrow(PrivacyRequest.objects.select_related("tenant"))
+        rows = REQUEST.filter_selected(self.request).select_related("tenant")
         page = paginate(self.request, rows.prefetch_related("notices", "links"), Keyset(("created_at", "id")))
         return super().get_context_data(page=page, **kwargs)
 
 
-class RequestMixin(ConsoleMixin):
-    kwargs: dict[str, Any]
-
-    @cached_property
-    def privacy_request(self) -> PrivacyRequest:
-        """The privacy request identified by the URL. Raises Http404 if the user may not access its tenant."""
-        visible = tenant_scope(self.request).narrow(PrivacyRequest.objects.all())
-        return get_object_or_404(visible, id=self.kwargs["request_id"])
+class RequestPage(Page[PrivacyRequest]):
+    parent = REQUEST
 
     def list_matches(self) -> list[Match]:
         """Return the request's contacts, and record in the audit log that the user saw their values."""
-        matches = find_matches(self.privacy_request)
+        matches = find_matches(self.record)
         numbers = [each.contact.id for each in matches if not each.contact.deleted_at]
         if numbers and REFRESH_HEADER not in self.request.headers:
-            audit(self.request, "Viewed matches", self.privacy_request, format_contact_numbers(numbers))
+            audit(self.request, "Viewed matches", self.record, format_contact_numbers(numbers))
         return matches
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("Privacy requests", reverse("admin:privacy_requests"))]
-
-    def get_success_url(self) -> str:
-        return reverse("admin:privacy_request", args=[self.privacy_request.id])
 
 
 class DecisionForm(forms.Form):
@@ -101,15 +97,12 @@ class DecisionForm(forms.Form):
     decision = forms.ChoiceField(choices=[("same", "Same person"), ("other", "Someone else")])
 
 
-class RequestView(RequestMixin, ConsoleView):
-    permission_required = "exports.view_privacyrequest"
+class RequestView(RequestPage):
+    permission = "view_privacyrequest"
     template_name = "admin/exports/privacy/request.html"
 
-    def get_title(self) -> str:
-        return str(self.privacy_request)
-
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        shown = self.privacy_request
+        shown = self.record
         prefetch_related_objects([shown], "links", "notices")
         is_unplanned = not (shown.planned_at or shown.lifted_at)
         mentions = DestinationContract.objects.filter(id__in=shown.mentioned_in)
@@ -133,28 +126,25 @@ class RequestView(RequestMixin, ConsoleView):
         )
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
-        shown = self.privacy_request
+        shown = self.record
         if "download" in request.POST:
             audit(request, "Downloaded disclosure records", shown)
             return download_disclosures(shown.tenant_id, find_confirmed_disclosures(shown))
-        require_permission(request, "exports.change_privacyrequest")
+        require_permission(request, "change_privacyrequest")
         if "decision" in request.POST:
             self._decide(DecisionForm(request.POST))
         else:
             shown.notices.filter(closed_at=None).exclude(problem="").update(problem="", due_at=ClockTimestamp())
-        return redirect(self.get_success_url())
+        return redirect(request.path)
 
     def _decide(self, form: DecisionForm) -> None:
         if not form.is_valid():
             raise BadRequest("Invalid decision.")
         is_same_person = form.cleaned_data["decision"] == "same"
-        if is_same_person and self.privacy_request.kind == RequestKind.ERASURE:
-            require_permission(self.request, "exports.add_privacyrequest")
-        actor = actor_name(self.request.user)
+        if is_same_person and self.record.kind == RequestKind.ERASURE:
+            require_permission(self.request, "add_privacyrequest")
         try:
-            requests.decide_match(
-                self.privacy_request, form.cleaned_data["contact"], actor, is_same_person=is_same_person
-            )
+            requests.decide_match(self.record, form.cleaned_data["contact"], self.actor, is_same_person=is_same_person)
         except (SubjectError, requests.DecidedError, OperationalError) as error:
             messages.error(self.request, BUSY if isinstance(error, OperationalError) else str(error))
 
@@ -167,20 +157,17 @@ class ReasonForm(forms.Form):
     )
 
 
-class ActionView(RequestMixin, ConsoleFormView):
+class ActionView(RequestPage, FormPage[PrivacyRequest]):
     """The base class for pages on which a user confirms an action on a privacy request.
 
     The `effect` attribute is the text that describes what the action will do.
     """
 
-    permission_required = "exports.change_privacyrequest"
+    permission = "change_privacyrequest"
     template_name = "admin/exports/privacy/action.html"
     form_class: type[forms.Form] = ReasonForm
     is_dangerous = True
     effect: str
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [*super().get_breadcrumbs(), (str(self.privacy_request), self.get_success_url())]
 
 
 class LiftView(ActionView):
@@ -190,9 +177,8 @@ class LiftView(ActionView):
         "Unsent notices are dismissed. Erased values are not restored."
     )
 
-    def form_valid(self, form: ReasonForm) -> HttpResponse:
-        requests.lift_request(self.privacy_request, actor_name(self.request.user), form.cleaned_data["reason"])
-        return super().form_valid(form)
+    def act(self, form: ReasonForm) -> None:
+        requests.lift_request(self.record, self.actor, form.cleaned_data["reason"])
 
 
 class EraseForm(forms.Form):
@@ -200,10 +186,12 @@ class EraseForm(forms.Form):
 
 
 class EraseView(ActionView):
-    permission_required = "exports.add_privacyrequest"
+    permission = "add_privacyrequest"
     template_name = "admin/exports/privacy/erase.html"
     form_class = EraseForm
     title = submit_label = "Erase this person"
+    refusals = (SubjectError, requests.DecidedError)
+    busy_message = BUSY
     effect = (
         "The person's values are deleted permanently, and later imports skip them. Partners are notified again. "
         "Unfinished imports are cancelled and stored downloads are deleted, because they may contain the person."
@@ -212,20 +200,15 @@ class EraseView(ActionView):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Extend the context with the contacts that match now (rule 4)."""
         matches = [each for each in self.list_matches() if each.state is not LinkState.REJECTED]
-        rows = describe_matches(self.privacy_request.tenant_id, matches)
+        rows = describe_matches(self.record.tenant_id, matches)
         return super().get_context_data(matches=rows, checked=preselect(matches), **kwargs)
 
-    def form_valid(self, form: forms.Form) -> HttpResponse:
-        if self.privacy_request.kind != RequestKind.OBJECTION or self.privacy_request.lifted_at:
-            form.add_error(None, "Only an objection that is in force can become an erasure.")
-            return self.form_invalid(form)
-        try:
-            erasure = requests.escalate_to_erasure(
-                self.privacy_request, actor_name(self.request.user), requests.Decisions(form.cleaned_data["contacts"])
-            )
-        except (SubjectError, requests.DecidedError, OperationalError) as error:
-            form.add_error(None, BUSY if isinstance(error, OperationalError) else str(error))
-            return self.form_invalid(form)
+    def act(self, form: EraseForm) -> HttpResponse:
+        if self.record.kind != RequestKind.OBJECTION or self.record.lifted_at:
+            raise ValidationError("Only an objection that is in force can become an erasure.")
+        erasure = requests.escalate_to_erasure(
+            self.record, self.actor, requests.Decisions(form.cleaned_data["contacts"])
+        )
         return redirect("admin:privacy_request", erasure.id)
 
 
@@ -235,13 +218,12 @@ class DismissView(ActionView):
     Each step, such as sending a notice, applies to one partner.
     """
 
+    title = "{page.submit_label}: {page.destination}"
+
     @cached_property
     def destination(self) -> Destination:
         """The partner identified by the URL. Raises Http404 unless it belongs to the privacy request's tenant."""
-        return get_object_or_404(Destination, tenant=self.privacy_request.tenant_id, id=self.kwargs["destination_id"])
-
-    def get_title(self) -> str:
-        return f"{self.submit_label}: {self.destination}"
+        return get_object_or_404(Destination, tenant=self.record.tenant_id, id=self.kwargs["destination_id"])
 
 
 class DismissNoticeView(DismissView):
@@ -250,10 +232,8 @@ class DismissNoticeView(DismissView):
         "The notice will not be sent. Inform the partner first: after an erasure, we can no longer name the person."
     )
 
-    def form_valid(self, form: ReasonForm) -> HttpResponse:
-        actor = actor_name(self.request.user)
-        requests.dismiss_notices(self.privacy_request, self.destination, actor, form.cleaned_data["reason"])
-        return super().form_valid(form)
+    def act(self, form: ReasonForm) -> None:
+        requests.dismiss_notices(self.record, self.destination, self.actor, form.cleaned_data["reason"])
 
 
 class DismissRemovalView(DismissView):
@@ -266,7 +246,5 @@ class DismissRemovalView(DismissView):
     submit_label = "Dismiss removal row"
     effect = "The person's key is deleted, so no later file will remove the person from this partner's list."
 
-    def form_valid(self, form: ReasonForm) -> HttpResponse:
-        actor = actor_name(self.request.user)
-        requests.dismiss_removal(self.privacy_request, self.destination, actor, form.cleaned_data["reason"])
-        return super().form_valid(form)
+    def act(self, form: ReasonForm) -> None:
+        requests.dismiss_removal(self.record, self.destination, self.actor, form.cleaned_data["reason"])

@@ -11,13 +11,12 @@ from django import forms
 from django.db import OperationalError
 from django.http import HttpResponse
 from django.shortcuts import redirect
-from django.urls import reverse
 
-from exports.access import actor_name
+from exports.admin import navigation
 from exports.admin.access import audit, require_permission
 from exports.admin.privacy.disclosures import download_disclosures, get_disclosure_context
 from exports.admin.privacy.matches import ContactNumbersField, describe_contacts, describe_matches, preselect
-from exports.admin.views import Breadcrumbs, ConsoleFormView
+from exports.admin.views import FormPage
 from exports.contacts.search import find_by_name, split_terms
 from exports.models import PrivacyRequest, RequestKind
 from exports.models.audit import format_contact_numbers
@@ -84,29 +83,26 @@ class ConfirmationForm(forms.Form):
             self.add_error("confirms_erasure", "To erase this person, confirm that it cannot be undone.")
 
 
-class SearchView(ConsoleFormView):
-    permission_required = "exports.view_privacyrequest"
+class SearchView(FormPage[Any]):
+    parent = navigation.PRIVACY
+    permission = "view_privacyrequest"
     template_name = "admin/exports/privacy/search.html"
     form_class = SearchForm
     title = "Find a person"
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("Privacy requests", reverse("admin:privacy_requests"))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the selected tenant to the context. Raise TenantRequiredError if no tenant is selected."""
         return super().get_context_data(tenant=self.tenant, **kwargs)
 
-    def form_valid(self, form: SearchForm) -> HttpResponse:
+    def act(self, form: SearchForm) -> HttpResponse:
         subject = form.get_subject()
         if subject is None:
-            return self.render_to_response(self.get_context_data(form=form, **self._list_candidates(form)))
+            return self.render(form=form, **self._list_candidates(form))
         try:
             matches, earlier = search_person(self.tenant.id, subject)
         except SubjectError as error:
             form.add_error(None, str(error))
-            context = self.get_context_data(form=form, asks_about_shared=isinstance(error, SharedValueError))
-            return self.render_to_response(context, status=400)
+            return self.render(form=form, asks_about_shared=isinstance(error, SharedValueError), status=400)
         confirmation = ConfirmationForm(self.request.POST if "request_id" in self.request.POST else None)
         contact_ids = [each.contact.id for each in matches]
         if confirmation.is_valid():
@@ -122,7 +118,8 @@ class SearchView(ConsoleFormView):
                 confirmation.add_error(None, BUSY)
         self._audit("Viewed disclosure records", contact_ids)
         candidates = {} if matches or not subject.name else self._list_candidates(form)
-        context = self.get_context_data(
+        return self.render(
+            status=400 if confirmation.errors else 200,
             form=form,
             confirmation=confirmation,
             asks_about_shared=subject.allow_shared,
@@ -132,7 +129,6 @@ class SearchView(ConsoleFormView):
             **(candidates if candidates.get("candidates") else {}),
             **get_disclosure_context(self.tenant.id, find_disclosures(self.tenant.id, contact_ids)),
         )
-        return self.render_to_response(context, status=400 if confirmation.errors else 200)
 
     def _list_candidates(self, form: SearchForm) -> dict[str, Any]:
         data = form.cleaned_data
@@ -153,9 +149,10 @@ class SearchView(ConsoleFormView):
     def _record(
         self, subject: Subject, request_id: uuid.UUID, contacts: list[int], kind: str, reference: str
     ) -> HttpResponse:
-        require_permission(self.request, "exports.add_privacyrequest")
-        actor = actor_name(self.request.user)
-        request = PrivacyRequest(id=request_id, tenant=self.tenant, kind=kind, reference=reference, created_by=actor)
+        require_permission(self.request, "add_privacyrequest")
+        request = PrivacyRequest(
+            id=request_id, tenant=self.tenant, kind=kind, reference=reference, created_by=self.actor
+        )
         record_request(request, subject, Decisions(contacts))
         return redirect("admin:privacy_request", request.id)
 

@@ -45,7 +45,7 @@ class SftpForm(ConnectionForm):
     template = "admin/exports/transports/sftp/step_connection.html"
     choice = "SFTP: files are sent to the partner's server"
     first_terms = ("host", "port")
-    pages = (("host-key/", HostKeyView.as_view(), "host_key"),)
+    pages = (("host-key/", HostKeyView, "host_key"),)
     main_terms = ("host", "port", "user", "folder")
     custom_terms = ("credential_id", "host_keys")
 

@@ -7,10 +7,8 @@ from django import forms
 from django.http import Http404, HttpResponse, HttpResponseRedirect
 from pydantic import ValidationError
 
-from exports.access import actor_name
 from exports.actions.change_contract import propose_contract
-from exports.admin.partners.base import PartnerMixin, version_url
-from exports.admin.views import ConsoleFormView
+from exports.admin.partners.base import PartnerFormPage, version_url
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract
 from exports.states import TransportKind
@@ -29,14 +27,14 @@ class HostKeyForm(forms.Form):
     )
 
 
-class HostKeyView(PartnerMixin, ConsoleFormView):
+class HostKeyView(PartnerFormPage):
     """The page that proposes a new contract version after the partner's host key has changed.
 
     The new version is a copy of the active contract, except that it has the new host key. No credential is sent to the
     server until the version is approved.
     """
 
-    permission_required = "exports.add_destinationcontract"
+    permission = "add_destinationcontract"
     template_name = "admin/exports/transports/sftp/host_key.html"
     form_class = HostKeyForm
     title = "Review new host key"
@@ -83,21 +81,23 @@ class HostKeyView(PartnerMixin, ConsoleFormView):
             **kwargs,
         )
 
-    def form_valid(self, form: HostKeyForm) -> HttpResponse:
+    def act(self, form: HostKeyForm) -> HttpResponse:
         if self.contract and form.cleaned_data["host_key"] == self.server_key and self.versions.proposed is None:
             try:
                 contract = Contract.from_flat(self.contract.flat_terms | {"host_keys": (self.server_key,)})
             except ValidationError:  # A rule has been tightened since the active version was proposed.
-                form.add_error(None, "The contract needs other changes too. Enter the new host key in its editor.")
-                return self.form_invalid(form)
+                raise forms.ValidationError(
+                    "The contract needs other changes too. Enter the new host key in its editor."
+                ) from None
             version = propose_contract(
                 self.destination,
                 contract,
                 expected_version=self.versions.latest_number,
                 reason=f"New host key. {form.cleaned_data['reason']}",
-                proposed_by=actor_name(self.request.user),
+                proposed_by=self.actor,
             )
             if version is not None:
                 return HttpResponseRedirect(version_url(version))
-        form.add_error(None, "The host key or the contract has changed since you opened this page. Open it again.")
-        return self.form_invalid(form)
+        raise forms.ValidationError(
+            "The host key or the contract has changed since you opened this page. Open it again."
+        )
