@@ -9,7 +9,7 @@ from django.db.models import Q
 from psycopg import sql
 
 from exports.contacts.fields import get_fields, get_roles, original_sql
-from exports.contacts.identifiers import get_hasher, squeeze
+from exports.contacts.matching.identifiers import get_hasher, squeeze
 from exports.contacts.normalization import fold
 from exports.models import Contact, ContactField, ContactStore
 from exports.models.contacts import LookupHashes

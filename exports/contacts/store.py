@@ -17,9 +17,9 @@ from pydantic_core import to_json
 
 from exports.contacts.field_types import get_parser
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
-from exports.contacts.identifiers import IdentifierReader, Identifiers, get_hasher
-from exports.contacts.links import Linker
 from exports.contacts.locks import lock_store
+from exports.contacts.matching.identifiers import IdentifierReader, Identifiers, get_hasher
+from exports.contacts.matching.links import Linker
 from exports.contacts.normalization import (
     DEFAULT_OPTIONS,
     ParseOptions,

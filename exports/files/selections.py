@@ -13,7 +13,7 @@ from pydantic import TypeAdapter, ValidationError
 
 from exports.contacts.conditions import Conditions, Entry, OneRowPer
 from exports.contacts.fields import get_fields
-from exports.contacts.identifiers import get_hasher
+from exports.contacts.matching.identifiers import get_hasher
 from exports.contacts.normalization import normalize_id
 from exports.contracts.contract import ContentTerms, Contract
 from exports.errors import NewerDataError, SelectionError

@@ -9,7 +9,7 @@ from typing import IO, Final, NamedTuple
 import phonenumbers
 
 from exports.contacts.fields import ContactDataError, get_fields
-from exports.contacts.identifiers import find_emails
+from exports.contacts.matching.identifiers import find_emails
 from exports.contacts.normalization import normalize_country
 from exports.contacts.phones import find_phones
 from exports.contacts.values import describe_unreadable, is_readable

@@ -5,8 +5,8 @@ from contextlib import AbstractContextManager, nullcontext
 from typing import IO, Final
 
 from exports.contacts.fields import ContactDataError
-from exports.contacts.identifiers import Hasher, Identifiers, get_hasher, remove_invisible
 from exports.contacts.lists import NewEntries
+from exports.contacts.matching.identifiers import Hasher, Identifiers, get_hasher, remove_invisible
 from exports.contacts.normalization import normalize_id
 from exports.imports.identifier_rows import IdentifierImporter, Row, describe_invalid_phone
 from exports.imports.importer import Importer

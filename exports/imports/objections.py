@@ -7,8 +7,8 @@ from typing import Final
 from uuid import UUID
 
 from exports.contacts.fields import ContactDataError
-from exports.contacts.identifiers import find_emails, get_hasher
 from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_links, wait_for_lock
+from exports.contacts.matching.identifiers import find_emails, get_hasher
 from exports.imports.identifier_rows import IDENTIFYING_PARTS, IdentifierImporter, Row, describe_invalid_phone
 from exports.imports.lifecycle import supersede_imports
 from exports.imports.reading.tables import Table

@@ -17,7 +17,7 @@ from django.db.models import Max
 from pyroaring import BitMap64
 
 from exports.contacts.fields import ContactDataError, get_fields
-from exports.contacts.identifiers import get_hasher
+from exports.contacts.matching.identifiers import get_hasher
 from exports.contacts.normalization import PARSER_VERSION, normalize_email, normalize_id
 from exports.contacts.store import (
     BATCH_SIZE,

@@ -10,7 +10,7 @@ from itertools import groupby
 from operator import itemgetter
 from typing import Any, Final, Literal, NamedTuple
 
-from exports.contacts.identifiers import Hasher
+from exports.contacts.matching.identifiers import Hasher
 from exports.contacts.normalization import DateOrder
 from exports.imports.reading.import_settings import ImportSettings
 from exports.imports.reading.tables import Table

@@ -17,8 +17,8 @@ from uuid import UUID
 from django.db import Error, close_old_connections, transaction
 
 from exports.contacts.fields import ContactDataError
-from exports.contacts.identifiers import get_hasher, get_store
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, is_lock_timeout, lock_fields, wait_for_lock
+from exports.contacts.matching.identifiers import get_hasher, get_store
 from exports.errors import NewerDataError, redact
 from exports.imports.contacts import ContactImporter, FieldImporter
 from exports.imports.importer import Importer

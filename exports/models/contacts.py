@@ -125,7 +125,7 @@ class Contact(models.Model):
 
     `id` is an internal number that identifies the contact. It is never given to another contact, and stays
     the same if the contact is deleted and imported again (invariant I14). A tombstone has no external ID
-    and no values, only the hashes of the identifiers that it had last (see `exports.contacts.identifiers`).
+    and no values, only the hashes of the identifiers that it had last (see `exports.contacts.matching.identifiers`).
 
     The arrays `originals` and `normalized` are indexed by `ContactField.position`, and may be shorter than
     the list of fields. An empty value is NULL in both arrays. An invalid value is NULL only in

@@ -119,7 +119,7 @@ class PrivacyIdentifier(models.Model):
 
 
 class PrivacyLink(models.Model):
-    """A contact that is listed on a privacy request. Only `exports.contacts.links` writes these rows."""
+    """A contact that is listed on a privacy request. Only `exports.contacts.matching.links` writes these rows."""
 
     pk = models.CompositePrimaryKey("request_id", "contact_id")
     request = models.ForeignKey(PrivacyRequest, on_delete=models.PROTECT, related_name="links", db_index=False)

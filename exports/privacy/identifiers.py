@@ -8,7 +8,7 @@ from uuid import UUID
 from psycopg import sql
 
 from exports.contacts.fields import get_fields, normalized_sql
-from exports.contacts.identifiers import Hasher, get_hasher
+from exports.contacts.matching.identifiers import Hasher, get_hasher
 from exports.contracts.versions import read_contract
 from exports.files.columns import compose_cell
 from exports.models import ContactField, PrivacyRequest

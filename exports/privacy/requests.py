@@ -10,9 +10,15 @@ from uuid import UUID
 
 from django.db import IntegrityError, transaction
 
-from exports.contacts.identifiers import get_hasher
-from exports.contacts.links import StoredDirectory, adding_requests, changing_requests, load_people, save_people
-from exports.contacts.matching import ENTERED, Person, get_kinds
+from exports.contacts.matching.identifiers import get_hasher
+from exports.contacts.matching.links import (
+    StoredDirectory,
+    adding_requests,
+    changing_requests,
+    load_people,
+    save_people,
+)
+from exports.contacts.matching.rules import ENTERED, Person, get_kinds
 from exports.errors import ExportError
 from exports.models import AuditEntry, Destination, PrivacyRequest, RequestKind
 from exports.models.base import ClockTimestamp

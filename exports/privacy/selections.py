@@ -7,8 +7,8 @@ from uuid import UUID
 from exports.contacts.conditions import Condition, Stored, read_stored, rewrite_stored, walk
 from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import EXTERNAL_ID, get_fields
-from exports.contacts.identifiers import get_hasher
-from exports.contacts.matching import ENTERED
+from exports.contacts.matching.identifiers import get_hasher
+from exports.contacts.matching.rules import ENTERED
 from exports.contacts.normalization import ParseOptions, normalize_id
 from exports.models import Contact, ContractDraft, DestinationContract, FormerIdentifiers, PrivacyRequest, Selection
 from exports.privacy.subjects import find_shared

@@ -12,9 +12,9 @@ import phonenumbers
 from django.db.models import Count, Q, QuerySet
 from django.db.models.functions import Coalesce
 
-from exports.contacts.identifiers import Hasher, get_hasher, remove_invisible
-from exports.contacts.links import StoredDirectory, load_people
-from exports.contacts.matching import (
+from exports.contacts.matching.identifiers import Hasher, get_hasher, remove_invisible
+from exports.contacts.matching.links import StoredDirectory, load_people
+from exports.contacts.matching.rules import (
     ENTERED,
     MIN_SHARING_NAMES,
     SHAREABLE,

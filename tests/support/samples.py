@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 import openpyxl
 from django.db import connection
 
-from exports.contacts.identifiers import get_hasher
+from exports.contacts.matching.identifiers import get_hasher
 from exports.models import Tenant
 from tests.support.constants import COLUMNS
 

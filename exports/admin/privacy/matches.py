@@ -9,7 +9,7 @@ from django import forms
 from django.utils.text import get_text_list
 
 from exports.contacts.fields import get_fields, get_summary_fields
-from exports.contacts.matching import ENTERED
+from exports.contacts.matching.rules import ENTERED
 from exports.models import Contact, ContactField
 from exports.privacy.subjects import Match
 from exports.states import FieldRole, FieldType, IdentifierKind, LinkState

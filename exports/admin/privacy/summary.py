@@ -3,7 +3,7 @@
 from django.template.defaultfilters import pluralize
 
 from exports.admin.views import Notice
-from exports.contacts.matching import MAX_AUTOMATIC_LINKS
+from exports.contacts.matching.rules import MAX_AUTOMATIC_LINKS
 from exports.models import PrivacyRequest, RequestKind
 from exports.states import LinkState
 

@@ -12,7 +12,7 @@ from io import BytesIO
 from typing import Any
 from uuid import UUID, uuid4
 
-from exports.contacts.links import BATCH_SIZE
+from exports.contacts.matching.links import BATCH_SIZE
 from exports.files.builder import build
 from exports.imports.runner import import_file
 from exports.models import Contact, ContactImport, ImportMode, ImportTarget, PrivacyRequest, RequestKind, Tenant

@@ -24,7 +24,7 @@ from tqdm import tqdm
 
 from exports.contacts import store
 from exports.contacts.fields import get_fields
-from exports.contacts.identifiers import get_hasher
+from exports.contacts.matching.identifiers import get_hasher
 from exports.imports.lease import Progress
 from exports.imports.lifecycle import cancel_import, confirm_import
 from exports.imports.pipeline import Pipeline

@@ -13,7 +13,7 @@ import pytest
 from django.db import connection
 
 from config.embedded.processes import PROJECT
-from exports.contacts.matching import MIN_SHARING_NAMES
+from exports.contacts.matching.rules import MIN_SHARING_NAMES
 from exports.delivery.evidence import Evidence, NotPublishedReason
 from exports.files.contact_set import PART_SIZE, ContactSet
 from exports.files.counts import BuildCounts

@@ -8,8 +8,9 @@ from unittest.mock import patch
 import pytest
 from psycopg import sql
 
-from exports.contacts import matching, normalization
+from exports.contacts import normalization
 from exports.contacts.fields import original_sql
+from exports.contacts.matching import rules
 from exports.files.baseline import apply_contract_change
 from exports.files.source import ContactQuery
 from exports.privacy.disclosures import Disclosure
@@ -20,7 +21,7 @@ from tests.support.oracle.simulation import run_oracle
 pytestmark = [pytest.mark.mutants, pytest.mark.django_db(transaction=True, databases="__all__")]
 
 
-def _learn_only_once(person: matching.Person, source: int, identifiers: set[matching.Identifier]) -> bool:
+def _learn_only_once(person: rules.Person, source: int, identifiers: set[rules.Identifier]) -> bool:
     is_new = source not in person.sources
     person.sources.setdefault(source, set(identifiers))
     return is_new
@@ -67,10 +68,10 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
     ),
     "yes is read as no": (patch.dict(normalization._BOOLEANS, {"yes": "false"}), "I1[13]"),
     "a request forgets the addresses that a contact gains": (
-        patch.object(matching.Person, "learn", _learn_only_once),
+        patch.object(rules.Person, "learn", _learn_only_once),
         "I1[45]",
     ),
-    "a placeholder links strangers": (patch("exports.contacts.links.MIN_SHARING_NAMES", 100), "I1[356]"),
+    "a placeholder links strangers": (patch("exports.contacts.matching.links.MIN_SHARING_NAMES", 100), "I1[356]"),
     "authorization ignores changed values": (
         patch_function("exports_contains_changed", "c.is_deletion = deleted", "c.is_deletion AND deleted"),
         "I11: .* had changed before authorization",

@@ -2,7 +2,7 @@
 
 import pytest
 
-from exports.contacts.identifiers import Hasher, find_emails
+from exports.contacts.matching.identifiers import Hasher, find_emails
 from exports.contacts.phones import find_phones
 
 HASHER = Hasher(b"key")

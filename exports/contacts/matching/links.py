@@ -1,6 +1,6 @@
 """Keeps the links between privacy requests and contacts up to date (invariant I15).
 
-The rules in `matching` are applied when a request changes, and in every transaction that changes contacts. Builds
+The `rules` are applied when a request changes, and in every transaction that changes contacts. Builds
 therefore only read the stored links.
 
 Both sides write links under `lock_links`, which a writer of contacts takes only just before it commits. So an objection
@@ -17,9 +17,9 @@ from uuid import UUID
 from django.db import transaction
 from django.db.models import Max
 
-from exports.contacts.identifiers import Identifiers, get_store
 from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_links, share_store, try_sharing_store, wait_for_lock
-from exports.contacts.matching import (
+from exports.contacts.matching.identifiers import Identifiers, get_store
+from exports.contacts.matching.rules import (
     ENTERED,
     MIN_SHARING_NAMES,
     SHAREABLE,
