@@ -32,8 +32,8 @@ MAX_QUEUE_LENGTH = 100
 More tasks would only duplicate those already in the queue.
 """
 
-TASK_MODULES = {"worker": "exports.tasks", "acknowledger": "reconciliation.tasks"}
-"""Maps each database role to the module that defines its Celery tasks other than background jobs.
+TASK_MODULES = {"worker": ("exports.tasks", "reconciliation.tasks"), "acknowledger": ("reconciliation.tasks",)}
+"""Maps each database role to the modules that define its Celery tasks. Any other background job gets a generated task.
 
 Celery's autodiscovery is not used, because it would import every module in every process.
 """
@@ -116,8 +116,7 @@ def _register_task(job: Job) -> None:
 
     @app.task(name=job.name)
     def run() -> None:
-        if (seconds := jobs.run(job)) is not None:
-            jobs.waker.wake(job, seconds)
+        jobs.run_task(job.name)
 
 
 class BoundedScheduler(Scheduler):
@@ -190,11 +189,11 @@ def prepare_worker(sender: Any, **_: object) -> None:
 def _load_tasks(queues: Collection[str]) -> None:
     from exports.queue.heartbeats import receive_ping  # noqa: PLC0415 - requires loaded apps
 
-    if module := TASK_MODULES.get(settings.EXPORT_ROLE):
+    for module in TASK_MODULES.get(settings.EXPORT_ROLE, ()):
         import_module(module)
     app.task(name=PING)(receive_ping)
     for job in settings.BACKGROUND_JOBS:
-        if job.queue:
+        if job.queue and job.name not in app.tasks:
             _register_task(job)
         if job.queue in queues:
             job.load()

@@ -18,30 +18,28 @@ from django.db.models.functions import Coalesce, Greatest, Now
 from django.utils import timezone
 
 from exports.access import TenantScope
+from exports.actions.bulk_action import BULK_ACTIONS
+from exports.actions.change_contract import CONNECTION_TESTS
+from exports.actions.run_schedules import SCHEDULES
 from exports.conf import QUEUES, RETENTION_EVERY_SECONDS
 from exports.errors import INTERNAL_ERROR
-from exports.imports.background import describe_wait
+from exports.imports.background import INTERRUPTED, QUEUED, SYNCS, describe_wait
 from exports.models import (
     BackgroundJob,
-    BulkAction,
     BulkActionItem,
-    ConnectionTest,
     ContactImport,
-    DatabaseSync,
     Destination,
     ExportJob,
     FeedEvent,
     Hold,
     ImportSource,
     ImportStatus,
-    PrivacyNotice,
-    PrivacyRequest,
     RunOutcome,
-    Schedule,
     ScheduleRun,
-    StoredFile,
 )
-from exports.notifications.sending import find_active_subscriptions
+from exports.notifications.sending import ACTIVE_SUBSCRIPTIONS, UNNUMBERED_EVENTS
+from exports.privacy.notices import NOTICES
+from exports.privacy.processing import REQUESTS, STORED_FILES
 from exports.queries.attention import STALLED_AFTER, find_stuck_uploads, find_waiting
 from exports.queries.exports import visible_exports
 from exports.queries.rewinds import find_open_rewind
@@ -255,11 +253,10 @@ def _find_expired_attempts(scope: TenantScope) -> Iterator[Stall]:
 
 
 def _find_schedules(scope: TenantScope) -> Iterator[Stall]:
-    enabled = Schedule.objects.filter(next_run_at__isnull=False).select_related("destination")
-    enabled = scope.narrow(enabled, "destination__tenant_id")
+    enabled = scope.narrow(SCHEDULES.rows.exclude(next_run_at=None), "destination__tenant_id")
     runs = ScheduleRun.objects.filter(schedule=OuterRef("id")).order_by("-due_at")
     previous = Subquery(runs.filter(outcome=RunOutcome.STARTED).values("job__status")[:1])
-    for schedule in _list_overdue(enabled.annotate(previous=previous), F("next_run_at"), or_failed=~Q(problem="")):
+    for schedule in _list_overdue(enabled.annotate(previous=previous), SCHEDULES.due_at, or_failed=~Q(problem="")):
         stall = Stall(Work.SCHEDULES, schedule, schedule.destination.name, schedule.due)
         if schedule.waits and schedule.previous not in {None, *TERMINAL}:
             stall = replace(stall, cause=Cause.BUSY, reason="It waits until its previous export has ended.")
@@ -274,28 +271,28 @@ def _find_schedules(scope: TenantScope) -> Iterator[Stall]:
 
 
 def _find_bulk_actions(scope: TenantScope) -> Iterator[Stall]:
-    pending = BulkAction.objects.filter(confirmed_at__isnull=False, finished_at=None)
+    pending = BULK_ACTIONS.rows
     items = scope.narrow(BulkActionItem.objects.filter(action=OuterRef("id")), "job__tenant_id")
     visible = pending.annotate(item=Subquery(items.values("id")[:1])).filter(item__isnull=False)
-    for action in _list_overdue(visible, Greatest("confirmed_at", "lease_expires_at")):
+    for action in _list_overdue(visible, BULK_ACTIONS.due_at):
         stall = Stall(Work.BULK_ACTIONS, action, f"{action.kind.capitalize()} exports", action.due)
         is_busy = pending.filter(lease_expires_at__gt=Now()).exists()
         yield replace(stall, cause=Cause.BUSY, reason="It waits for an earlier bulk action.") if is_busy else stall
 
 
 def _find_connection_tests(scope: TenantScope) -> Iterator[Stall]:
-    tests = ConnectionTest.objects.filter(finished_at=None, started_at=None).select_related("contract__destination")
-    for test in _list_overdue(scope.narrow(tests, "contract__destination__tenant_id"), F("requested_at")):
+    tests = CONNECTION_TESTS.rows.select_related("contract__destination")
+    for test in _list_overdue(scope.narrow(tests, "contract__destination__tenant_id"), CONNECTION_TESTS.due_at):
         yield Stall(Work.CONNECTION_TESTS, test.contract, test.contract.destination.name, test.due)
 
 
 def _find_imports(scope: TenantScope) -> Iterator[Stall]:
     records = scope.narrow(ContactImport.objects.defer("sample", "problems", "settings"))
-    for record in _list_overdue(records.filter(status=ImportStatus.QUEUED), F("queued_at")):
+    for record in _list_overdue(records & QUEUED.rows, QUEUED.due_at):
         stall = Stall(Work.IMPORTS, record, record.name or str(record), record.due)
         is_busy = ContactImport.objects.filter(status=ImportStatus.RUNNING, lease_expires_at__gt=Now()).exists()
         yield replace(stall, cause=Cause.BUSY, reason=describe_wait(record)) if is_busy else stall
-    for record in _list_overdue(records.filter(status=ImportStatus.RUNNING), F("lease_expires_at")):
+    for record in _list_overdue(records & INTERRUPTED.rows, INTERRUPTED.due_at):
         reason = "Its process stopped, and it has not been restarted."
         yield Stall(Work.IMPORT_RESTARTS, record, record.name or str(record), record.due, reason=reason)
     failed = records.filter(source=ImportSource.SYNC, status=ImportStatus.FAILED, is_dismissed=False)
@@ -304,20 +301,18 @@ def _find_imports(scope: TenantScope) -> Iterator[Stall]:
 
 
 def _find_syncs(scope: TenantScope) -> Iterator[Stall]:
-    syncs = scope.narrow(DatabaseSync.objects.filter(tenant__is_active=True, next_run_at__lte=Now()))
-    for sync in _list_overdue(syncs, F("next_run_at"), or_failed=~Q(problem="")):
+    for sync in _list_overdue(scope.narrow(SYNCS.find_due()), SYNCS.due_at, or_failed=~Q(problem="")):
         yield _blame(Stall(Work.SYNCS, sync, sync.name, sync.due), sync.problem)
 
 
 def _find_privacy_requests(scope: TenantScope) -> Iterator[Stall]:
-    unfinished = scope.narrow(PrivacyRequest.objects.filter(process_at__isnull=False))
-    for request in _list_overdue(unfinished, F("process_at"), or_failed=~Q(problem="")):
+    for request in _list_overdue(scope.narrow(REQUESTS.rows), REQUESTS.due_at, or_failed=~Q(problem="")):
         since = request.created_at if request.problem else request.due  # Each failure postpones the next try.
         yield _blame(Stall(Work.PRIVACY_REQUESTS, request, "Privacy request", since), request.problem)
 
 
 def _find_notices(scope: TenantScope) -> Iterator[Stall]:
-    unsent = PrivacyNotice.objects.filter(closed_at=None).select_related("destination")
+    unsent = NOTICES.rows.select_related("destination")
     # Not `due_at`, which each try postpones.
     for notice in _list_overdue(
         scope.narrow(unsent, "destination__tenant_id"), F("created_at"), or_failed=~Q(problem="")
@@ -326,14 +321,14 @@ def _find_notices(scope: TenantScope) -> Iterator[Stall]:
 
 
 def _find_expired_files(scope: TenantScope) -> Iterator[Stall]:
-    files = scope.narrow(StoredFile.objects.with_content()).select_related("job__destination")
-    for file in _list_overdue(files, F("expires_at")):
+    files = scope.narrow(STORED_FILES.rows).select_related("job__destination")
+    for file in _list_overdue(files, STORED_FILES.due_at):
         yield Stall(Work.EXPIRED_FILES, file.job, file.job.destination.name, file.due)
 
 
 def _find_notifications(scope: TenantScope) -> Iterator[Stall]:
     # A failing webhook's cursor may have moved on, because its rejected events are retried separately.
-    pending = scope.narrow(find_active_subscriptions()).filter(Q(newest__gt=F("cursor")) | ~Q(failing_since=None))
+    pending = scope.narrow(ACTIVE_SUBSCRIPTIONS).filter(Q(newest__gt=F("cursor")) | ~Q(failing_since=None))
     events = FeedEvent.objects.filter(tenant=OuterRef("tenant"), number__gt=OuterRef("cursor")).order_by("number")
     next_try = Greatest("due_at", "lease_expires_at", Subquery(events.values("recorded_at")[:1]))
     for subscription in _list_overdue(pending, Coalesce("failing_since", next_try)):
@@ -341,7 +336,7 @@ def _find_notifications(scope: TenantScope) -> Iterator[Stall]:
             next((each["problem"] for each in subscription.recent_attempts), "") if subscription.failing_since else ""
         )
         yield _blame(Stall(Work.NOTIFICATIONS, subscription, subscription.host or "Email", subscription.due), problem)
-    for event in _list_overdue(scope.narrow(FeedEvent.objects.filter(number=None)), F("recorded_at"))[:1]:
+    for event in _list_overdue(scope.narrow(UNNUMBERED_EVENTS.rows), UNNUMBERED_EVENTS.due_at)[:1]:
         yield Stall(Work.NOTIFICATIONS, event, "Event feed", event.due)
 
 

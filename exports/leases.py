@@ -1,4 +1,4 @@
-"""Leases and retry delays for background work that uses a database table as its queue.
+"""Backlogs, leases and retry delays for background work that uses a database table as its queue.
 
 A worker claims a row in a short transaction, and then works without holding a lock. If the worker dies,
 the lease expires and another worker claims the row. The work must therefore be idempotent.
@@ -7,19 +7,38 @@ Export attempts use a separate protocol, which is stricter.
 """
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
 from datetime import timedelta
-from typing import Final, TypeVar
+from typing import Any, Final, Generic, TypeVar
 
 from django.db import transaction
 from django.db.models import Min, Model, Q, QuerySet
 from django.db.models.expressions import Combinable
+from django.db.models.lookups import LessThanOrEqual
 
 from exports.models.base import ClockTimestamp
 
 RowT = TypeVar("RowT", bound=Model)
 
 IS_UNLEASED: Final = Q(lease_expires_at=None) | Q(lease_expires_at__lt=ClockTimestamp())
+
+
+@dataclass(frozen=True, slots=True)
+class Backlog(Generic[RowT]):
+    """The rows that a job has yet to process. The job, its timer and its health check share this one definition.
+
+    Attributes:
+        rows: The pending rows, whether or not they are due. The queryset is shared, so never evaluate it directly.
+        due_at: When a row is due. Null means never.
+    """
+
+    rows: QuerySet[RowT]
+    due_at: Combinable
+
+    def find_due(self) -> QuerySet[RowT]:
+        """Return the rows that are due by the database's clock, the most overdue first."""
+        return self.rows.filter(LessThanOrEqual(self.due_at, ClockTimestamp())).order_by(self.due_at)
 
 
 def lock_next(due: QuerySet[RowT]) -> RowT | None:
@@ -69,12 +88,7 @@ def run_until_idle(process_next: Callable[[], bool], max_seconds: float) -> None
         pass
 
 
-def time_until(pending: QuerySet[RowT], due_at: str | Combinable) -> timedelta | None:
-    """Return the time until the earliest `due_at` of the rows: negative if it has passed, or None if there is none."""
-    remaining: timedelta | None = pending.aggregate(remaining=Min(due_at) - ClockTimestamp())["remaining"]
-    return remaining
-
-
-def earliest(*times: timedelta | None) -> timedelta | None:
-    """Return the smallest result of several `time_until()` calls."""
+def get_time_until_due(backlogs: Iterable[Backlog[Any]]) -> timedelta | None:
+    """Return the time until the earliest row is due: negative if that has passed, or None if there is no row."""
+    times = (each.rows.aggregate(time=Min(each.due_at) - ClockTimestamp())["time"] for each in backlogs)
     return min((each for each in times if each is not None), default=None)

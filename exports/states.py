@@ -375,33 +375,6 @@ class BaselineChoice(StrEnum):
     NEW_LIST = "NewList"
 
 
-class FeedKind(StrEnum):
-    """The event types of the notification feed.
-
-    Each type has the form `subject.Name`, such as `export.Completed`. For status changes and holds, a
-    database trigger derives `Name` from the status of the export or the cause of the hold.
-    """
-
-    COMPLETED = "export.Completed"
-    FAILED = "export.Failed"
-    OUTCOME_UNKNOWN = "export.OutcomeUnknown"
-    REJECTED = "export.Rejected"
-    REJECTED_BY_PARTNER = "export.RejectedByPartner"
-    STOPPED = "export.Stopped"
-    CANCELED = "export.Canceled"
-    WAITING = "export.Waiting"
-    GUARDED = "export.Guard"
-    UNREACHABLE = "destination.Unreachable"
-    REFUSING = "destination.Refused"
-    PROPOSED = "contract.Proposed"
-    IMPORT_FAILED = "import.Failed"
-    IMPORT_WAITING = "import.Waiting"
-    MISSED = "schedule.Missed"
-    SKIPPED = "schedule.Skipped"
-    SWITCHED_OFF = "webhook.SwitchedOff"
-    GIVEN_UP = "webhook.GivenUp"
-
-
 class Operator(StrEnum):
     IS = "is"
     IS_NOT = "is_not"

@@ -1,4 +1,4 @@
-"""The export worker's Celery task and signal handlers. Background jobs are listed in `config.jobs`."""
+"""The Celery tasks of the export worker and the sweeper. `config.jobs` has the beat schedule of all background jobs."""
 
 from functools import partial
 from typing import Any
@@ -10,7 +10,7 @@ from exports.compat.celery_requests import ManualAckTask
 from exports.conf import get_settings
 from exports.database import rewinds
 from exports.files import spool
-from exports.queue import broker
+from exports.queue import broker, jobs
 from exports.queue.heartbeats import worker_activity
 from exports.support.periodic import PeriodicThread
 from exports.worker import spool_clean_up
@@ -27,6 +27,15 @@ def run_export(job_id: str) -> None:
         lambda acknowledge: worker.threads.run(partial(run_wake_up, UUID(job_id), acknowledge, worker)),
         wait=worker.drain.wait_until_begun,
     )
+
+
+@shared_task(name="exports.sweep")
+def sweep() -> None:
+    """Wake the queued exports whose wake-up may have been lost, with `exports.queue.sweeper` (invariant I5).
+
+    Celery beat sends this task every EXPORT_SWEEP_EVERY_SECONDS.
+    """
+    jobs.run_task("exports.sweep")
 
 
 @signals.worker_ready.connect

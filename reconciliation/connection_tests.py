@@ -5,6 +5,7 @@ from datetime import timedelta
 from functools import partial
 from uuid import UUID
 
+from exports.actions.change_contract import CONNECTION_TESTS
 from exports.contracts.connection_report import MAX_TEST_SECONDS, ConnectionReport
 from exports.contracts.versions import find_contract, load_versions
 from exports.leases import claim_next
@@ -17,7 +18,7 @@ logger = logging.getLogger(__name__)
 
 def run_connection_tests(destination_id: UUID) -> None:
     """Run the pending connection tests for a destination. Each test runs only once."""
-    pending = ConnectionTest.objects.filter(contract__destination_id=destination_id, started_at=None)
+    pending = CONNECTION_TESTS.find_due().filter(contract__destination_id=destination_id)
     while test := claim_next(pending.select_related("contract"), started_at=ClockTimestamp()):
         _save_report(test, _test_connection(test))
         ConnectionTest.objects.filter(id=test.id).update(finished_at=ClockTimestamp())

@@ -8,13 +8,14 @@ from functools import partial
 from typing import Final
 from uuid import UUID
 
-from django.db.models import Exists, F, OuterRef, Q, QuerySet
+from django.db.models import Exists, F, OuterRef, Q
 from django.db.models.functions import Coalesce
 
+from exports.actions.change_contract import CONNECTION_TESTS
 from exports.contracts.versions import find_contract
 from exports.delivery.control_files import are_control_files_missing
-from exports.leases import earliest, time_until
-from exports.models import ConnectionTest, Destination, ExportJob, Hold
+from exports.leases import Backlog
+from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_cases
 from exports.queue.holds import find_waiting_exports, is_destination_held, plan_retry
@@ -24,7 +25,7 @@ from exports.transports.base import get_transport
 from reconciliation.acknowledgments import complete_if_proved
 from reconciliation.connection_tests import end_interrupted_tests, run_connection_tests
 from reconciliation.remote_file_checks import check_remote_files
-from reconciliation.rewind_scans import create_scans, find_due_scans, run_scans
+from reconciliation.rewind_scans import SCANS, create_scans, run_scans
 
 RESPONSE_POLL_INTERVAL: Final = timedelta(minutes=1)
 """How often a partner is polled while an acknowledgment or rejection file is awaited."""
@@ -34,9 +35,24 @@ CLEAN_UP_INTERVAL: Final = timedelta(hours=1)
 """How often a partner is polled for a day after a delivery, and while an outcome is unknown."""
 IDLE_POLL_INTERVAL: Final = timedelta(days=1)
 """How often any other partner is polled, provided that it has had an export."""
-NEXT_RETRY: Final = Coalesce("retry_at", F("created_at") + timedelta(seconds=10))
-"""When the server of an `Unreachable` hold is polled next."""
 MAX_DUE_DESTINATIONS: Final = 100
+
+# During a manual hold or a freeze, only connection tests and rewind scans contact the partner.
+_ACTIVE: Final = Destination.objects.filter(
+    ~Q(is_destination_held(ignore=AUTOMATIC_HOLDS)),
+    is_enabled=True,
+    tenant__is_active=True,
+    active_contract__isnull=False,
+)
+_OUTAGES: Final = Hold.objects.filter(cause=HoldCause.UNREACHABLE, ended_at=None)
+_RETRIES: Final = Backlog(
+    _OUTAGES.filter(destination__in=_ACTIVE), Coalesce("retry_at", F("created_at") + timedelta(seconds=10))
+)
+_COLLECTIONS: Final = Backlog(
+    _ACTIVE.filter(Exists(find_waiting_exports(OuterRef("pk")))), F("polled_at") + COLLECTION_POLL_INTERVAL
+)
+BACKLOGS: Final = (CONNECTION_TESTS, SCANS, _RETRIES, _COLLECTIONS)
+"""The polls that a user or an export waits for. Other polls can be a little late."""
 
 
 def poll_due_destinations() -> dict[str, int]:
@@ -48,35 +64,16 @@ def poll_due_destinations() -> dict[str, int]:
 
 
 def start_poll_cycle() -> list[UUID]:
-    """Start a round of partner polls, and return the IDs of the destinations to poll.
-
-    Before choosing the destinations, this function also:
-
-    - Records a heartbeat.
-    - Marks interrupted connection tests as failed.
-    - Schedules any scans of partner servers that are needed after a database restore or failover.
-    """
+    """End interrupted tests, plan the scans after a rewind, and return the IDs of the destinations to poll."""
     end_interrupted_tests()
     create_scans()
     return find_due_destinations()
 
 
-def get_time_until_due() -> timedelta | None:
-    """Return the time until the next poll that a user or an export waits for. Other polls can be a little late."""
-    active = Destination.objects.filter(_is_active())
-    uncollected = active.filter(Exists(find_waiting_exports(OuterRef("pk"))))
-    return earliest(
-        time_until(ConnectionTest.objects.filter(started_at=None), "requested_at"),
-        time_until(find_due_scans(), "rewind__detected_at"),
-        time_until(_find_outages().filter(destination__in=active), NEXT_RETRY),
-        time_until(uncollected, F("polled_at") + COLLECTION_POLL_INTERVAL),
-    )
-
-
 def find_due_destinations() -> list[UUID]:
     """Return the IDs of the destinations with pending work, least recently polled first."""
-    tests = ConnectionTest.objects.filter(contract__destination=OuterRef("pk"), started_at=None)
-    scans = find_due_scans().filter(destination=OuterRef("pk"))
+    tests = CONNECTION_TESTS.find_due().filter(contract__destination=OuterRef("pk"))
+    scans = SCANS.find_due().filter(destination=OuterRef("pk"))
     due = Destination.objects.filter(Exists(tests) | Exists(scans) | _is_due())
     return list(due.order_by(F("polled_at").asc(nulls_first=True)).values_list("id", flat=True)[:MAX_DUE_DESTINATIONS])
 
@@ -98,7 +95,7 @@ def _run_pending_work(destination_id: UUID) -> None:
     destination = Destination.objects.filter(_is_due(), id=destination_id).annotate(now=ClockTimestamp()).first()
     if destination is None:
         return
-    outage = _find_outages().filter(destination_id=destination_id).first()
+    outage = _OUTAGES.filter(destination_id=destination_id).first()
     if outage:
         plan_retry(outage, destination.now)
     else:
@@ -126,22 +123,17 @@ def _is_due() -> Q:
     retry delay is used instead of the poll interval.
     """
     now = ClockTimestamp()
-    outages = _find_outages().filter(destination_id=OuterRef("pk")).alias(next_retry=NEXT_RETRY)
+    is_own = Q(destination_id=OuterRef("pk"))
     responds = Q(active_contract__response_hours__isnull=False)
     interval_elapsed = Q(Exists(ExportJob.objects.filter(destination_id=OuterRef("pk")))) & (
         Q(polled_at=None)
         | Q(polled_at__lt=now - IDLE_POLL_INTERVAL)
         | Q(_may_await(within=IDLE_POLL_INTERVAL), polled_at__lt=now - CLEAN_UP_INTERVAL)
         | Q(responds, _may_await(within=RESPONSE_POLL_INTERVAL), polled_at__lt=now - RESPONSE_POLL_INTERVAL)
-        | Q(Exists(find_waiting_exports(OuterRef("pk"))), polled_at__lt=now - COLLECTION_POLL_INTERVAL)
+        | Q(pk__in=_COLLECTIONS.find_due())
     )
-    return _is_active() & (Exists(outages.filter(next_retry__lte=now)) | (~Exists(outages) & interval_elapsed))
-
-
-def _is_active() -> Q:
-    # During a manual hold or a freeze, only connection tests and rewind scans contact the partner.
-    is_enabled = Q(is_enabled=True, tenant__is_active=True, active_contract__isnull=False)
-    return is_enabled & ~Q(is_destination_held(ignore=AUTOMATIC_HOLDS))
+    is_reachable = Q(~Exists(_OUTAGES.filter(is_own)), pk__in=_ACTIVE)
+    return Exists(_RETRIES.find_due().filter(is_own)) | (is_reachable & interval_elapsed)
 
 
 def _may_await(*, within: timedelta) -> Q:
@@ -150,7 +142,3 @@ def _may_await(*, within: timedelta) -> Q:
         destination_id=OuterRef("pk"), delivery_authorized_at__gt=OuterRef("polled_at") - within
     )
     return Q(responses_unread_since__isnull=False) | Q(Exists(recent))
-
-
-def _find_outages() -> QuerySet[Hold]:
-    return Hold.objects.filter(cause=HoldCause.UNREACHABLE, ended_at=None)

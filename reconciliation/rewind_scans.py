@@ -10,12 +10,13 @@ from collections.abc import Iterable
 from datetime import timedelta
 from uuid import UUID
 
-from django.db.models import F, Q, QuerySet
+from django.db.models import F
+from django.db.models.functions import Coalesce
 
 from exports.contracts.contract import Contract
 from exports.contracts.name_patterns import depends_only_on_key, is_unique, list_parts, parse_name
 from exports.contracts.versions import find_contract, load_versions
-from exports.leases import claim_next
+from exports.leases import Backlog, claim_next
 from exports.models import ExportJob, RewindScan
 from exports.models.base import ClockTimestamp
 from exports.queries.rewind_review import (
@@ -32,6 +33,7 @@ LEASE = timedelta(minutes=3)
 
 After the lease expires, another worker may repeat the scan.
 """
+SCANS = Backlog(RewindScan.objects.filter(finished_at=None), Coalesce(F("started_at") + LEASE, "rewind__detected_at"))
 
 
 def create_scans() -> None:
@@ -47,14 +49,8 @@ def create_scans() -> None:
         outdated.exclude(finished_at=None).update(started_at=None, finished_at=None)
 
 
-def find_due_scans() -> QuerySet[RewindScan]:
-    """Return the scans that are waiting to run. This includes unfinished scans whose lease has expired."""
-    is_free = Q(started_at=None) | Q(started_at__lt=ClockTimestamp() - LEASE)
-    return RewindScan.objects.filter(is_free, finished_at=None)
-
-
 def run_scans(destination_id: UUID) -> None:
-    due = find_due_scans().filter(destination_id=destination_id)
+    due = SCANS.find_due().filter(destination_id=destination_id)
     while scan := claim_next(due.select_related("destination", "rewind"), started_at=ClockTimestamp()):
         names, error = _search(scan)
         files = sorted({*scan.files, *names})

@@ -1,13 +1,15 @@
-"""Runs each partner poll as its own Celery task, so that an unresponsive server does not delay the others."""
+"""The Celery tasks of recovery and of partner polls. `config.jobs` has the beat schedule of all background jobs."""
 
 from uuid import UUID
 
 from celery import shared_task
 from django.db import connection
 
+from exports.queue import jobs
 from exports.support.network import before_remote_wait
 from reconciliation import polling
 
+BACKLOGS = polling.BACKLOGS
 POLL_EXPIRY_SECONDS = 10.0
 """How long a polling task may stay in the queue before Celery discards it.
 
@@ -15,7 +17,17 @@ Discarding the task is harmless. The poll remains due, so a later task polls the
 """
 
 
+@shared_task(name="reconciliation.recover")
+def recover() -> None:
+    """Take over the attempts whose lease has expired, with `reconciliation.recovery` (invariants I1 and I3).
+
+    Celery beat sends this task every EXPORT_RECOVER_EVERY_SECONDS.
+    """
+    jobs.run_task("reconciliation.recover")
+
+
 def start_polls() -> None:
+    """Send a task for each due poll, so that an unresponsive server does not delay the others."""
     for destination_id in polling.start_poll_cycle():
         poll_destination.apply_async(
             (str(destination_id),), queue="acknowledgments", expires=POLL_EXPIRY_SECONDS, retry=False

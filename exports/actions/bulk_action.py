@@ -22,7 +22,7 @@ from exports.actions.create_replacement import Answers, ReplacementExists, Repla
 from exports.actions.dismiss_export import dismiss_export
 from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.actors import AccessChangedError, Actor, guard_writes
-from exports.leases import lease_next, run_until_idle, time_until
+from exports.leases import Backlog, lease_next, run_until_idle
 from exports.models import BulkAction, BulkActionItem
 from exports.models.base import ClockTimestamp
 from exports.sql import execute
@@ -53,6 +53,11 @@ MAX_BATCH_SECONDS = 5.0
 
 After each batch, the worker releases its lease on the action.
 """
+BULK_ACTIONS = Backlog(
+    BulkAction.objects.filter(confirmed_at__isnull=False, finished_at=None),
+    Greatest("confirmed_at", "lease_expires_at"),
+)
+BACKLOGS = (BULK_ACTIONS,)
 LEASE = timedelta(seconds=30)
 """The duration of a worker's lease on a bulk action. It must exceed MAX_BATCH_SECONDS plus the lock timeout."""
 MAX_RUN_SECONDS = 20.0
@@ -168,19 +173,13 @@ def run() -> None:
     run_until_idle(run_batch, MAX_RUN_SECONDS)
 
 
-def get_time_until_due() -> timedelta | None:
-    pending = BulkAction.objects.filter(confirmed_at__isnull=False, finished_at=None)
-    return time_until(pending, Greatest("confirmed_at", "lease_expires_at"))
-
-
 def run_batch() -> bool:
     """Process the next batch of items in the oldest confirmed bulk action.
 
     Bulk actions that are finished or currently leased are skipped. Return False if there is no bulk action
     to process.
     """
-    pending = BulkAction.objects.filter(confirmed_at__isnull=False, finished_at=None)
-    action = lease_next(pending.order_by("confirmed_at"), LEASE)
+    action = lease_next(BULK_ACTIONS.find_due().order_by("confirmed_at"), LEASE)
     if action is None:
         return False
     remaining = action.items.select_related("action", "job").filter(outcome=None)

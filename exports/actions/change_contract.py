@@ -11,6 +11,7 @@ from enum import Enum, auto
 from typing import Final
 
 from django.db import transaction
+from django.db.models import F
 
 from exports.access import find_possible_aliases
 from exports.actions.change_destination import lock_unarchived
@@ -19,6 +20,7 @@ from exports.contracts.columns import derive_columns
 from exports.contracts.contract import Contract
 from exports.contracts.versions import Versions, get_decision, load_versions, read_contract
 from exports.files.baseline import apply_contract_change, list_choices
+from exports.leases import Backlog
 from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, DestinationSecret, Hold
 from exports.models.base import ClockTimestamp
 from exports.queue.holds import request_wake_ups
@@ -30,6 +32,7 @@ from exports.transports.base import get_transport, get_transport_class
 logger = logging.getLogger(__name__)
 
 OVERWRITE_RISK_ACCEPTED: Final = "Accepted that the server overwrites a file that appears just before publishing."
+CONNECTION_TESTS: Final = Backlog(ConnectionTest.objects.filter(started_at=None, finished_at=None), F("requested_at"))
 
 
 def store_credential(

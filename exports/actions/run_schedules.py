@@ -1,82 +1,48 @@
 """Starts scheduled exports. At most one export is created for each scheduled run, even with concurrent workers."""
 
 import logging
-import time
 from datetime import datetime, timedelta
-from uuid import UUID
 
-from django.db import transaction
+from django.db.models import F
 
 from exports.actions.create_export import get_cancellation_window
-from exports.errors import describe_internal_error
-from exports.leases import time_until
+from exports.cron import run_due
+from exports.leases import Backlog
 from exports.models import ExportJob, RunOutcome, Schedule, ScheduleRun
-from exports.models.base import ClockTimestamp
 from exports.queries.rewinds import find_open_rewind
 from exports.states import TERMINAL, derive_delivery_key
 
 logger = logging.getLogger(__name__)
 
-MAX_RUN_SECONDS = 20.0
-"""The time limit for each call to `run()`. Any schedules that are still due wait for the next call."""
+SCHEDULES = Backlog(Schedule.objects.select_related("destination__tenant"), F("next_run_at"))
+BACKLOGS = (SCHEDULES,)
 
 
 def run() -> None:
-    """Process all schedules that are due.
+    run_due(SCHEDULES, _start)
 
-    If one schedule raises an error, the other schedules still run. The failed schedule is retried later.
+
+def _start(schedule: Schedule, now: datetime) -> datetime | None:
+    """Record the outcome of a schedule's due run, and return its due time. A missed or skipped run creates no export.
+
+    Return None if the run must wait until the previous export finishes, or until a database rewind is reviewed.
     """
-    deadline = time.monotonic() + MAX_RUN_SECONDS
-    due = Schedule.objects.filter(next_run_at__lte=ClockTimestamp()).order_by("next_run_at")
-    for schedule_id in list(due.values_list("id", flat=True)):
-        try:
-            while time.monotonic() < deadline and run_next(schedule_id):
-                pass
-        except Exception as error:
-            logger.exception("schedule_run_failed", extra={"schedule_id": str(schedule_id)})
-            Schedule.objects.filter(id=schedule_id).update(problem=describe_internal_error(error))
-
-
-def get_time_until_due() -> timedelta | None:
-    return time_until(Schedule.objects.all(), "next_run_at")
-
-
-def run_next(schedule_id: UUID) -> bool:
-    """Process a schedule's next run.
-
-    A single transaction creates the export, records the run and advances the schedule. A missed or skipped
-    run creates no export. All times come from the database's clock.
-
-    Returns:
-        True if the schedule was advanced. False in these cases:
-
-        - No run is due.
-        - Another worker has locked the schedule.
-        - The run must wait until the previous export finishes, or until a database rewind is reviewed.
-    """
-    with transaction.atomic(durable=True):
-        due = Schedule.objects.filter(id=schedule_id, next_run_at__lte=ClockTimestamp())
-        locked = due.select_related("destination__tenant").select_for_update(skip_locked=True, of=("self",))
-        schedule = locked.annotate(now=ClockTimestamp()).first()
-        if schedule is None or schedule.next_run_at is None:
-            return False
-        if find_open_rewind() is not None:
-            return False  # The run may already have been delivered; the review decides.
-        due_at = schedule.next_run_at
-        following = next(schedule.due_times(due_at), None)
-        # A due time can recur if the clock was set back and the schedule was then edited.
-        if not schedule.runs.filter(due_at=due_at).exists():
-            is_late = schedule.now - due_at > timedelta(hours=schedule.window_hours)
-            is_overtaken = following is not None and following <= schedule.now
-            is_blocked = _is_previous_unfinished(schedule)
-            outcome = decide(is_late=is_late or is_overtaken, is_blocked=is_blocked, waits=schedule.waits)
-            if not (schedule.destination.is_enabled and schedule.destination.tenant.is_active):
-                outcome = RunOutcome.DISABLED  # The policy would reject the export.
-            if outcome is None:
-                return False
-            record_run(schedule, due_at, outcome)
-        Schedule.objects.filter(id=schedule.id).update(next_run_at=following, problem="")
-    return True
+    due_at = schedule.next_run_at
+    if due_at is None or find_open_rewind() is not None:
+        return None  # The run may already have been delivered; the review decides.
+    # A due time can recur if the clock was set back and the schedule was then edited.
+    if not schedule.runs.filter(due_at=due_at).exists():
+        following = schedule.get_next_run(due_at)
+        is_late = now - due_at > timedelta(hours=schedule.window_hours)
+        is_overtaken = following is not None and following <= now
+        is_blocked = _is_previous_unfinished(schedule)
+        outcome = decide(is_late=is_late or is_overtaken, is_blocked=is_blocked, waits=schedule.waits)
+        if not (schedule.destination.is_enabled and schedule.destination.tenant.is_active):
+            outcome = RunOutcome.DISABLED  # The policy would reject the export.
+        if outcome is None:
+            return None
+        record_run(schedule, due_at, outcome)
+    return due_at
 
 
 def decide(*, is_late: bool, is_blocked: bool, waits: bool) -> RunOutcome | None:

@@ -5,34 +5,35 @@ import takes: a small file can delete a million contacts, and a sync depends on 
 a short one. If it turns out long while the other threads run long ones, it is rolled back and waits for them.
 """
 
-import logging
 import threading
 import time
 import uuid
-from datetime import timedelta
-from typing import Final
+from datetime import datetime, timedelta
+from typing import Final, cast
 
-from django.db import transaction
 from django.db.models import Exists, F, OuterRef, Q, QuerySet
-from django.utils import timezone
 
 from exports import metrics
 from exports.conf import IMPORT_THREADS
-from exports.errors import describe_internal_error
+from exports.cron import run_due
 from exports.imports.lease import ImportStoppedError, lease_expiry
 from exports.imports.lifecycle import start_scheduled_sync
 from exports.imports.runner import run_import
-from exports.leases import claim_next, earliest, time_until
+from exports.leases import Backlog, claim_next
 from exports.models import ContactImport, DatabaseSync, ImportSource, ImportStatus
 from exports.models.base import ClockTimestamp
-from exports.models.imports import PAUSED_STATUSES
-
-logger = logging.getLogger(__name__)
+from exports.models.imports import PAUSED_STATUSES, ContactImportQuerySet
 
 MAX_SHORT_SECONDS: Final = 10
 MAX_INTERRUPTIONS: Final = 2
 MAX_PAUSE: Final = timedelta(days=7)
 """How long an uploaded file is kept while its import is waiting for a user's confirmation."""
+
+QUEUED: Final = Backlog(ContactImport.objects.filter(status=ImportStatus.QUEUED), F("queued_at"))
+INTERRUPTED: Final = Backlog(ContactImport.objects.filter(status=ImportStatus.RUNNING), F("lease_expires_at"))
+SYNCS: Final = Backlog(DatabaseSync.objects.filter(tenant__is_active=True), F("next_run_at"))
+BACKLOGS: Final = (QUEUED,)
+SCHEDULING_BACKLOGS: Final = (INTERRUPTED, SYNCS)
 
 _long_slots = threading.BoundedSemaphore(IMPORT_THREADS - 1)
 
@@ -81,29 +82,12 @@ def schedule_imports() -> None:
     _recover_interrupted()
     abandoned = ContactImport.objects.filter(status__in=PAUSED_STATUSES, created_at__lt=ClockTimestamp() - MAX_PAUSE)
     abandoned.finish(ImportStatus.FAILED, detail=f"The import was not confirmed within {MAX_PAUSE.days} days.")
-    now = timezone.now()
-    due = DatabaseSync.objects.filter(next_run_at__lte=now, tenant__is_active=True)
-    for sync_id in list(due.order_by("next_run_at").values_list("id", flat=True)):
-        row = due.filter(id=sync_id)
-        try:
-            with transaction.atomic():
-                if sync := row.select_for_update(skip_locked=True, no_key=True, of=("self",)).first():
-                    start_scheduled_sync(sync)
-                    row.update(next_run_at=sync.get_next_run(now), problem="")
-        except Exception as error:
-            logger.exception("sync_not_queued", extra={"sync_id": str(sync_id)})
-            row.update(problem=describe_internal_error(error))
+    run_due(SYNCS, _start_sync)
 
 
-def get_time_until_due() -> timedelta | None:
-    return time_until(ContactImport.objects.filter(status=ImportStatus.QUEUED), "queued_at")
-
-
-def get_time_until_scheduling() -> timedelta | None:
-    return earliest(
-        time_until(ContactImport.objects.filter(status=ImportStatus.RUNNING), "lease_expires_at"),
-        time_until(DatabaseSync.objects.filter(tenant__is_active=True), "next_run_at"),
-    )
+def _start_sync(sync: DatabaseSync, now: datetime) -> datetime:
+    start_scheduled_sync(sync)
+    return now  # One run makes up for all that were missed.
 
 
 def _run_next() -> bool:
@@ -129,7 +113,7 @@ def _find_ahead(tenant_id: object, created_at: object) -> QuerySet[ContactImport
 
 def _claim(*, may_be_long: bool) -> ContactImport | None:
     ahead = _find_ahead(OuterRef("tenant_id"), OuterRef("created_at"))
-    queued = ContactImport.objects.filter(~Exists(ahead), status=ImportStatus.QUEUED)
+    queued = QUEUED.rows.filter(~Exists(ahead))
     record = claim_next(
         queued.order_by("created_at") if may_be_long else queued.filter(is_long=False).order_by("size", "created_at"),
         status=ImportStatus.RUNNING,
@@ -143,7 +127,7 @@ def _claim(*, may_be_long: bool) -> ContactImport | None:
 
 
 def _recover_interrupted() -> None:
-    expired = ContactImport.objects.filter(status=ImportStatus.RUNNING, lease_expires_at__lt=ClockTimestamp())
+    expired = cast("ContactImportQuerySet", INTERRUPTED.find_due())
     # The file of a command-line import was only on the machine that ran the command.
     is_final = Q(interruptions__gte=MAX_INTERRUPTIONS) | Q(source=ImportSource.COMMAND, size=None)
     expired.filter(is_final).finish(ImportStatus.FAILED, detail="The importing process stopped unexpectedly.")

@@ -5,17 +5,12 @@ import threading
 from dataclasses import asdict
 from typing import Any
 
-from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError, CommandParser
 from django.db import close_old_connections
 
 from exports.errors import ExportError
 from exports.queue.jobs import run_and_record
 from exports.support.periodic import Job, stop_on_signal
-
-
-def find_job(name: str) -> Job:
-    return next(job for job in settings.BACKGROUND_JOBS if job.name == name)
 
 
 class JobCommand(BaseCommand):

@@ -1,14 +1,14 @@
 """Contact imports, their uploaded files, and database syncs."""
 
 import uuid
-from datetime import datetime, timedelta
+from datetime import timedelta
 from typing import Any, Final
 
 from django.db import models, transaction
 
 from exports.models.base import ClockTimestamp, VersionedJSONField
 from exports.models.lists import IdentifierList
-from exports.models.schedules import due_times
+from exports.models.schedules import Recurring
 from exports.models.tenants import Tenant
 from exports.stored_formats import IMPORT_SETTINGS
 
@@ -66,7 +66,7 @@ class TlsMode(models.TextChoices):
     OFF = "off", "Do not encrypt"
 
 
-class DatabaseSync(models.Model):
+class DatabaseSync(Recurring):
     """A read-only query that imports contacts from a company's database, on a schedule or on demand."""
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -82,11 +82,6 @@ class DatabaseSync(models.Model):
     ca_certificate = models.TextField(blank=True)
     query = models.TextField()
     mode = models.TextField()
-    cron_line = models.CharField(max_length=100, blank=True)
-    time_zone = models.TextField()
-    next_run_at = models.DateTimeField(null=True)
-    problem = models.TextField(default="", db_default="")
-    """The internal error that keeps the due run from being queued, if any."""
 
     class Meta:
         db_table = "database_syncs"
@@ -94,10 +89,6 @@ class DatabaseSync(models.Model):
 
     def __str__(self) -> str:
         return self.name
-
-    def get_next_run(self, after: datetime) -> datetime | None:
-        """Return the first scheduled time that is later than `after`, or None if the sync runs only on demand."""
-        return next(due_times(self.cron_line, self.time_zone, after), None) if self.cron_line else None
 
 
 class ContactImportQuerySet(models.QuerySet["ContactImport"]):

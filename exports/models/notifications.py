@@ -7,8 +7,8 @@ from django.conf import settings
 from django.db import models
 from django.db.models import Q
 
+from exports.feed_kinds import FeedKind
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
-from exports.states import FeedKind
 
 
 class FeedEvent(models.Model):

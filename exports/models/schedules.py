@@ -34,7 +34,26 @@ def due_times(cron_line: str, time_zone: str, after: datetime) -> Iterator[datet
             after = due_at
 
 
-class Schedule(models.Model):
+class Recurring(models.Model):
+    """Something that `exports.cron` runs on a cron expression. Without one, it runs only on demand."""
+
+    cron_line = models.CharField(max_length=100, blank=True)
+    time_zone = models.TextField()
+    next_run_at = models.DateTimeField(null=True)
+    problem = models.TextField(default="", db_default="")
+    """The internal error that keeps the due run from starting, if any."""
+
+    class Meta:
+        abstract = True
+
+    def due_times(self, after: datetime) -> Iterator[datetime]:
+        return due_times(self.cron_line, self.time_zone, after)
+
+    def get_next_run(self, after: datetime) -> datetime | None:
+        return next(self.due_times(after), None) if self.cron_line else None
+
+
+class Schedule(Recurring):
     """A cron schedule of exports to a destination.
 
     Attributes:
@@ -52,12 +71,9 @@ class Schedule(models.Model):
     name = models.TextField(default="")
     column_values = models.JSONField(default=dict)
     cron_line = models.TextField()
-    time_zone = models.TextField()
     window_hours = models.PositiveIntegerField(default=12)
     waits = models.BooleanField(default=False)
     next_run_at = models.DateTimeField(null=True, db_index=True)
-    problem = models.TextField(default="", db_default="")
-    """The internal error that keeps the due run from starting, if any."""
 
     class Meta:
         db_table = "schedules"
@@ -82,9 +98,6 @@ class Schedule(models.Model):
         The ID is derived from the schedule and `due_at`, so one run can never create two exports.
         """
         return derive_id(self.id, due_at.astimezone(UTC).isoformat())
-
-    def due_times(self, after: datetime) -> Iterator[datetime]:
-        return due_times(self.cron_line, self.time_zone, after)
 
 
 class RunOutcome(models.TextChoices):

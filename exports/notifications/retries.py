@@ -13,10 +13,10 @@ from typing import Final
 
 from django.db.models.functions import Greatest
 
+from exports.feed_kinds import FeedKind
 from exports.leases import get_retry_delay
 from exports.models import Channel, FeedEvent, RefusedEvent, Subscription
 from exports.models.base import ClockTimestamp
-from exports.states import FeedKind
 
 MIN_RETRY_DELAY = timedelta(seconds=1)
 MAX_RETRY_DELAY = timedelta(hours=6)

@@ -16,14 +16,14 @@ from uuid import UUID
 from django.contrib.auth.models import User
 from django.core.mail import EmailMessage
 from django.db import transaction
-from django.db.models import Exists, F, OuterRef, Q, QuerySet
+from django.db.models import Case, Exists, F, OuterRef, Q, Subquery, When
 from django.db.models.functions import Greatest
 from django.utils import timezone
 from standardwebhooks import Webhook
 
 from exports.conf import get_settings
 from exports.errors import describe_internal_error, redact
-from exports.leases import IS_UNLEASED, earliest, lease_next, time_until
+from exports.leases import Backlog, lease_next
 from exports.models import Channel, Destination, FeedEvent, RefusedEvent, Subscription
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import NotificationError, post
@@ -48,6 +48,21 @@ MAX_EVENTS_PER_MESSAGE = 10_000
 MAX_LOGGED_ATTEMPTS = 20
 AUTH_BACKEND = "django.contrib.auth.backends.ModelBackend"
 
+_VIEWERS = User.objects.with_perm("exports.view_exportjob", backend=AUTH_BACKEND)
+_MEMBERS = _VIEWERS.filter(Q(is_superuser=True) | Q(memberships__tenant=OuterRef("tenant")), id=OuterRef("user"))
+ACTIVE_SUBSCRIPTIONS = Subscription.objects.filter(
+    Q(user=None) | Exists(_MEMBERS), is_active=True, tenant__is_active=True
+)
+"""The active subscriptions, except those of users who may no longer view the tenant's exports."""
+_HAS_NEW_EVENTS = Q(newest__gt=F("cursor"))
+_RETRIES = RefusedEvent.objects.filter(subscription=OuterRef("id"), due_at__isnull=False).order_by("due_at")
+MESSAGES = Backlog(
+    ACTIVE_SUBSCRIPTIONS.filter(_HAS_NEW_EVENTS | Exists(_RETRIES)),
+    Greatest("due_at", "lease_expires_at", Case(When(~_HAS_NEW_EVENTS, then=Subquery(_RETRIES.values("due_at")[:1])))),
+)
+UNNUMBERED_EVENTS = Backlog(FeedEvent.objects.filter(number=None), F("recorded_at"))
+BACKLOGS = (UNNUMBERED_EVENTS, MESSAGES)
+
 _threads = TenantThreads()
 
 
@@ -57,17 +72,7 @@ def run() -> None:
 
 def _find_due_tenants() -> list[UUID]:
     number_events()
-    return list_tenants(_find_due().filter(IS_UNLEASED), "tenant_id", "due_at")
-
-
-def get_time_until_due() -> timedelta | None:
-    active = find_active_subscriptions()
-    refused = RefusedEvent.objects.filter(subscription__in=active, due_at__isnull=False)
-    return earliest(
-        time_until(FeedEvent.objects.filter(number=None), "recorded_at"),
-        time_until(active.filter(newest__gt=F("cursor")), Greatest("due_at", "lease_expires_at")),
-        time_until(refused, Greatest("due_at", "subscription__due_at", "subscription__lease_expires_at")),
-    )
+    return list_tenants(MESSAGES.find_due(), "tenant_id", "due_at")
 
 
 def send_next(tenant_id: UUID | None = None) -> bool:
@@ -75,7 +80,7 @@ def send_next(tenant_id: UUID | None = None) -> bool:
 
     Return False if no subscription is due.
     """
-    due = _find_due().filter(tenant_id=tenant_id) if tenant_id else _find_due()
+    due = MESSAGES.find_due().filter(tenant_id=tenant_id) if tenant_id else MESSAGES.find_due()
     subscription = lease_next(due.order_by("due_at"), LEASE)
     if subscription is None:
         return False
@@ -96,18 +101,6 @@ def send_next(tenant_id: UUID | None = None) -> bool:
     _record(subscription, events, problem, timedelta(seconds=time.monotonic() - started_at))
     failpoint("notification.after")
     return True
-
-
-def find_active_subscriptions() -> QuerySet[Subscription]:
-    """Return the active subscriptions, except those of users who may no longer view the tenant's exports."""
-    viewers = User.objects.with_perm("exports.view_exportjob", backend=AUTH_BACKEND)
-    members = viewers.filter(Q(is_superuser=True) | Q(memberships__tenant=OuterRef("tenant")), id=OuterRef("user"))
-    return Subscription.objects.filter(Q(user=None) | Exists(members), is_active=True, tenant__is_active=True)
-
-
-def _find_due() -> QuerySet[Subscription]:
-    refused = RefusedEvent.objects.filter(subscription=OuterRef("id"), due_at__lte=ClockTimestamp())
-    return find_active_subscriptions().filter(Q(newest__gt=F("cursor")) | Exists(refused), due_at__lte=ClockTimestamp())
 
 
 def _find_events(subscription: Subscription) -> list[FeedEvent]:

@@ -15,7 +15,7 @@ from typing import Any, Final
 from uuid import UUID
 
 from django.core.mail import EmailMessage
-from django.db.models import QuerySet
+from django.db.models import F, QuerySet
 
 from exports.contracts.contract import Contract
 from exports.contracts.file_format import Compression
@@ -23,7 +23,7 @@ from exports.contracts.versions import load_versions, read_contract
 from exports.errors import ExportError, describe_internal_error, redact
 from exports.files.baseline import resend_keys
 from exports.files.packing import pack
-from exports.leases import claim_next
+from exports.leases import Backlog, claim_next
 from exports.models import Channel, PrivacyNotice, PrivacyRequest, RequestKind, Subscription
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import post
@@ -44,6 +44,7 @@ notice concurrently.
 """
 RETRY_AFTER: Final = timedelta(hours=1)
 MAX_FILE_NAMES: Final = 20
+NOTICES: Final = Backlog(PrivacyNotice.objects.filter(closed_at=None), F("due_at"))
 
 
 class NoticeError(ExportError):
@@ -95,7 +96,7 @@ def close_notice(notice: PrivacyNotice, content: Content, **values: str) -> bool
 
 
 def find_due_notices() -> QuerySet[PrivacyNotice]:
-    due = PrivacyNotice.objects.filter(closed_at=None, due_at__lte=ClockTimestamp())
+    due = NOTICES.find_due()
     if rewind := find_open_rewind():
         # The rewind may have lost the lifting of an earlier request, or a change of the address for notices.
         due = due.filter(request__created_at__gt=rewind.detected_at)
@@ -104,16 +105,15 @@ def find_due_notices() -> QuerySet[PrivacyNotice]:
 
 def send_next_notice(tenant_id: UUID) -> bool:
     """Try to send a tenant's most overdue privacy notice, and record the result. Return False if none is due."""
-    unsent = PrivacyNotice.objects.filter(closed_at=None)
     due = find_due_notices().filter(destination__tenant_id=tenant_id)
-    notice = claim_next(due.order_by("due_at"), due_at=ClockTimestamp() + LEASE)
+    notice = claim_next(due, due_at=ClockTimestamp() + LEASE)
     if notice is None:
         return False
     try:
         _send_and_record(notice, due)
     except Exception as error:  # one notice must not block the others
         logger.exception("privacy_notice_failed", exc_info=redact(error), extra={"notice_id": str(notice.id)})
-        unsent.filter(id=notice.id).update(problem=describe_internal_error(error))  # Retried when its lease ends.
+        NOTICES.rows.filter(id=notice.id).update(problem=describe_internal_error(error))  # Retried after its lease.
     return True
 
 

@@ -9,17 +9,16 @@ from typing import Final
 from uuid import UUID
 
 from django.db import transaction
-from django.db.models import F, QuerySet
-from django.db.models.functions import Now
+from django.db.models import F
 from django.utils import timezone
 
 from exports.errors import describe_internal_error, redact
-from exports.leases import earliest, get_retry_delay, lock_next, time_until
+from exports.leases import Backlog, get_retry_delay, lock_next
 from exports.models import DeletionCause, ExportAttemptEvent, PrivacyNotice, PrivacyRequest, RequestKind, StoredFile
 from exports.models.base import ClockTimestamp
 from exports.privacy.disclosures import Disclosure, find_confirmed_disclosures
 from exports.privacy.erasure import continue_erasure
-from exports.privacy.notices import find_due_notices, send_next_notice
+from exports.privacy.notices import NOTICES, find_due_notices, send_next_notice
 from exports.queries.rewinds import find_disclosure_gaps, find_open_rewind
 from exports.queue.tenant_threads import TenantThreads, list_tenants
 from exports.states import EventKind, Status
@@ -40,6 +39,11 @@ COMMIT_MARGIN: Final = timedelta(minutes=1)
 An export or correction that starts before the transaction commits may miss the request.
 """
 
+REQUESTS: Final = Backlog(PrivacyRequest.objects.filter(process_at__isnull=False), F("process_at"))
+# A new file needs no wake-up: the job's slow poll finds it long before it expires.
+STORED_FILES: Final = Backlog(StoredFile.objects.with_content(), F("expires_at"))
+BACKLOGS: Final = (REQUESTS, NOTICES, STORED_FILES)
+
 _threads = TenantThreads()
 
 
@@ -49,29 +53,16 @@ def run() -> None:
     Several workers can safely run this function at the same time.
     """
     _threads.run(_find_due_tenants, lambda id_: _process_next_request(id_) or send_next_notice(id_), MAX_RUN_SECONDS)
-    StoredFile.objects.filter(expires_at__lte=Now()).delete_content(DeletionCause.EXPIRY)
+    StoredFile.objects.filter(pk__in=STORED_FILES.find_due()).delete_content(DeletionCause.EXPIRY)
 
 
 def _find_due_tenants() -> list[UUID]:
-    requests = list_tenants(_find_due_requests(), "tenant_id", "process_at")
+    requests = list_tenants(REQUESTS.find_due(), "tenant_id", "process_at")
     return requests + list_tenants(find_due_notices(), "destination__tenant_id", "due_at")
 
 
-def _find_due_requests() -> QuerySet[PrivacyRequest]:
-    return PrivacyRequest.objects.filter(process_at__lte=ClockTimestamp())
-
-
-def get_time_until_due() -> timedelta | None:
-    return earliest(
-        time_until(PrivacyRequest.objects.all(), "process_at"),
-        time_until(PrivacyNotice.objects.filter(closed_at=None), "due_at"),
-        # A new file needs no wake-up: the job's slow poll finds it long before it expires.
-        time_until(StoredFile.objects.with_content(), "expires_at"),
-    )
-
-
 def _process_next_request(tenant_id: UUID) -> bool:
-    due = _find_due_requests().filter(tenant_id=tenant_id).order_by("process_at")
+    due = REQUESTS.find_due().filter(tenant_id=tenant_id)
     with transaction.atomic():
         request = lock_next(due)
         if request is None:

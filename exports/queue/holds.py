@@ -26,7 +26,7 @@ from exports import metrics, sql
 from exports.conf import get_settings
 from exports.contracts.versions import find_contract
 from exports.files.safety import Finding
-from exports.leases import earliest, get_retry_delay, time_until
+from exports.leases import Backlog, get_retry_delay
 from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.states import HoldCause, Status
@@ -65,6 +65,11 @@ The exports of such a destination cannot start, so no concurrency limit applies.
 MAX_HOLDS_PER_RUN: Final = 200
 WATCH_INTERVAL: Final = timedelta(seconds=1)
 """How often the job runs while a `Full` or `Refused` hold is open. These holds depend on running attempts."""
+_UNRELEASED: Final = Hold.objects.filter(released_at=None)
+BACKLOGS: Final = (
+    Backlog(_UNRELEASED, Coalesce("ended_at", "until")),
+    Backlog(_UNRELEASED.filter(cause__in=(HoldCause.FULL, HoldCause.REFUSED)), ClockTimestamp() + WATCH_INTERVAL),
+)
 MAINTENANCE: Final = "the maintenance worker"
 _IS_FULL: Final = """
     SELECT EXISTS (
@@ -206,12 +211,6 @@ def run() -> WakeResult:
     return result
 
 
-def get_time_until_due() -> timedelta | None:
-    unreleased = Hold.objects.filter(released_at=None)
-    is_watching = unreleased.filter(cause__in=(HoldCause.FULL, HoldCause.REFUSED)).exists()
-    return earliest(time_until(unreleased, Coalesce("ended_at", "until")), WATCH_INTERVAL if is_watching else None)
-
-
 def run_once() -> WakeResult:
     """End expired holds, and send wake-up messages for exports that are no longer on hold.
 
@@ -233,8 +232,7 @@ def run_once() -> WakeResult:
     unpolled = holds.filter(is_disabled, cause=HoldCause.UNREACHABLE, ended_at=None)
     unpolled.update(ended_at=ClockTimestamp(), ended_by=MAINTENANCE, ended_reason="The partner is disabled.")
     woken = _wake_requested()
-    unreleased = holds.filter(released_at=None)
-    ended = list(unreleased.exclude(ended_at=None).order_by("ended_at")[:MAX_HOLDS_PER_RUN])
+    ended = list(_UNRELEASED.exclude(ended_at=None).order_by("ended_at")[:MAX_HOLDS_PER_RUN])
     on_exports = [hold for hold in ended if hold.job_id is not None]
     released = 0
     if on_exports:
@@ -244,7 +242,7 @@ def run_once() -> WakeResult:
         if hold.job_id is None and hold.ended_at is not None:
             woken += _wake_scope(hold, hold.ended_at)
             released += _release(hold)
-    for full in unreleased.filter(cause=HoldCause.FULL, ended_at=None).annotate(now=ClockTimestamp()):
+    for full in _UNRELEASED.filter(cause=HoldCause.FULL, ended_at=None).annotate(now=ClockTimestamp()):
         woken += _wake_scope(full, full.now - IN_FLIGHT_WINDOW)
         released += _release(full)
     return WakeResult(woken, released)

@@ -3,7 +3,7 @@
 A job finds its work in the database, so its message is only a hint, like an export's wake-up. There are three hints:
 
 - When a row changes, the trigger function `exports_wake` notifies the workers that run the job.
-- After each run, the worker asks the job when its next work is due, and sets a timer.
+- After each run, the worker sets a timer for the next row of the job's backlogs.
 - Celery beat sends each job at a long interval, in case the other two hints were lost.
 """
 
@@ -19,9 +19,9 @@ from typing import Final, TypeVar
 from django.conf import settings
 from django.db import DatabaseError, InterfaceError, connection
 from django.db.models import QuerySet
-from django.utils.module_loading import import_string
 
 from exports.database.listener import Listener
+from exports.leases import get_time_until_due
 from exports.models import BackgroundJob, ExportJob
 from exports.queue import broker
 from exports.queue.heartbeats import MAX_PROCESS_AGE_SECONDS, get_process_name
@@ -108,6 +108,17 @@ def _name_step(job: ExportJob) -> str:
     return f"export:{job.id}:{job.status}:{job.attempt_count}"
 
 
+def find_job(name: str) -> Job:
+    return next(job for job in settings.BACKGROUND_JOBS if job.name == name)
+
+
+def run_task(name: str) -> None:
+    """Run a job as its Celery task, and set the timer for its next run."""
+    job = find_job(name)
+    if (seconds := run(job)) is not None:
+        waker.wake(job, seconds)
+
+
 def run(job: Job) -> float | None:
     """Run a job unless it is already running. Return the seconds until it should run again, or None. Never raises."""
     try:
@@ -118,7 +129,7 @@ def run(job: Job) -> float | None:
                 if not is_locked:
                     return RETRY_SECONDS[0]  # The other run may have looked for work before this work arrived.
                 run_and_record(job.name, job.load())
-        return _get_delay(import_string(job.due)()) if job.due else None
+        return _get_delay(get_time_until_due(job.load_backlogs()))
     except broker.TRANSIENT_ERRORS as error:
         logger.warning("job_interrupted", extra={"job": job.name, "error": type(error).__name__, "detail": str(error)})
         connection.close()

@@ -4,9 +4,9 @@ import atexit
 import logging
 import signal
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import Self
+from typing import Any, Self
 
 from django.db import close_old_connections, connections
 from django.utils.module_loading import import_string
@@ -24,8 +24,7 @@ class Job:
             idempotent, and correct even if it runs concurrently with itself.
         queue: The Celery queue, which determines the database role. None if only a command runs the job.
         seconds: The interval at which the job runs even if nothing wakes it.
-        due: For a job that is woken on demand, the dotted path of a function that returns the time until the
-            earliest pending work is due: a `timedelta`, negative if it is overdue, or None if there is no work.
+        due: For a job that is woken on demand, the name of its tuple of `Backlog` objects, in the function's module.
         may_overlap: Whether several runs may be active, because each leases one long item.
     """
 
@@ -39,6 +38,9 @@ class Job:
     def load(self) -> Callable[[], object]:
         function: Callable[[], object] = import_string(self.function)
         return function
+
+    def load_backlogs(self) -> Sequence[Any]:
+        return import_string(f"{self.function.rpartition('.')[0]}.{self.due}") if self.due else ()
 
 
 class PeriodicThread:

@@ -8,22 +8,19 @@ from django.http import HttpRequest
 from exports.admin.access import current_user, tenant_scope
 from exports.admin.forms import conditional, hide_only_tenant
 from exports.admin.selections import PartnerField
+from exports.feed_kinds import FeedKind
 from exports.models import Channel, Destination, Interval, Subscription, Tenant
 from exports.notifications.connections import NotificationError, find_addresses
-from exports.notifications.messages import TEXTS
-from exports.states import FeedKind
 
 MANAGE_WEBHOOKS: Final = "exports.change_client"
 """The permission to manage webhooks and chat channels. A user's own email notifications do not require it."""
-ROUTINE_KINDS: Final = (FeedKind.COMPLETED, FeedKind.CANCELED, FeedKind.STOPPED, FeedKind.PROPOSED)
-"""The kinds of event that do not indicate a problem. `SubscriptionForm` preselects all other kinds."""
 
 
 class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
     kinds = forms.MultipleChoiceField(
         label="Notify about",
-        choices=[(kind.value, title) for kind, (title, _meaning) in TEXTS.items()],
-        initial=[kind.value for kind in TEXTS if kind not in ROUTINE_KINDS],
+        choices=[(kind.value, kind.label) for kind in FeedKind],
+        initial=[kind.value for kind in FeedKind if kind.is_problem],
         widget=forms.CheckboxSelectMultiple,
     )
     url = conditional(

@@ -23,12 +23,11 @@ from exports.admin.formats import time_tag
 from exports.admin.lists import ConsoleAdmin
 from exports.admin.notifications.forms import MANAGE_WEBHOOKS, SubscriptionForm
 from exports.admin.views import Breadcrumbs, ConsoleFormView, render_page
+from exports.feed_kinds import FeedKind
 from exports.models import AuditEntry, Channel, FeedEvent, Subscription
-from exports.notifications.messages import TEXTS
 from exports.notifications.retries import MAX_REFUSED_EVENTS
 from exports.notifications.subscribe import SECRET_OVERLAP, change_subscription, issue_secret, redeliver, subscribe
 from exports.queries.keyset import Keyset
-from exports.states import FeedKind
 
 
 def find_subscriptions(request: HttpRequest) -> QuerySet[Subscription]:
@@ -38,7 +37,7 @@ def find_subscriptions(request: HttpRequest) -> QuerySet[Subscription]:
 
 
 def _get_title(kind: str) -> str:
-    return TEXTS[FeedKind(kind)][0]
+    return FeedKind(kind).label
 
 
 class AddSubscriptionView(ConsoleFormView):

@@ -2,7 +2,8 @@
 
 from dataclasses import replace
 
-from exports.management.job_command import JobCommand, find_job
+from exports.management.job_command import JobCommand
+from exports.queue.jobs import find_job
 
 
 class Command(JobCommand):

@@ -1,6 +1,7 @@
 """The `recover` management command."""
 
-from exports.management.job_command import JobCommand, find_job
+from exports.management.job_command import JobCommand
+from exports.queue.jobs import find_job
 
 
 class Command(JobCommand):

@@ -15,12 +15,13 @@ from django.db import connection
 from config.embedded.processes import PROJECT
 from exports.contacts.matching.rules import MIN_SHARING_NAMES
 from exports.delivery.evidence import Evidence, NotPublishedReason
+from exports.feed_kinds import FeedKind
 from exports.files.contact_set import PART_SIZE, ContactSet
 from exports.files.counts import BuildCounts
 from exports.models import Contact
 from exports.models.contacts import LookupHashes
 from exports.privacy.processing import COMMIT_MARGIN
-from exports.states import AUTOMATIC_HOLDS, TERMINAL, FeedKind, FieldRole, FieldType, Status
+from exports.states import AUTOMATIC_HOLDS, TERMINAL, FieldRole, FieldType, Status
 from tests.support.database.guards import Sandbox
 
 SOURCES = {
@@ -64,7 +65,9 @@ def test_feed_has_an_event_for_every_status_that_the_trigger_reports() -> None:
     silent = find(r"NEW\.status NOT IN \((.*?)\)", "feed_events_write")
 
     assert set(Status) - silent == TERMINAL
-    assert {f"export.{status}" for status in TERMINAL} <= set(FeedKind)
+    outcomes = {f"export.{status}" for status in TERMINAL}
+    assert outcomes <= set(FeedKind)
+    assert set(re.findall(r"'(export\.\w+)'", SQL_FILES["feed_outcome_mismatch"])) == outcomes
 
 
 def test_constants_agree() -> None:

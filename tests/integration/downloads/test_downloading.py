@@ -13,6 +13,7 @@ from django.core.management import call_command
 from django.db import ProgrammingError
 
 from exports.contacts.store import save_contacts
+from exports.leases import get_time_until_due
 from exports.models import AuditEntry, Download, ExportedContacts, ExportJob, StoredFile, StoredFileChunk
 from exports.privacy import processing
 from exports.privacy.requests import lift_request
@@ -201,7 +202,11 @@ def test_download_resumes_when_its_obstacles_are_gone(shop: PrintShop, local_wor
 
 def test_privacy_job_deletes_a_file_when_it_expires(shop: PrintShop, local_worker: LocalWorker) -> None:
     expired, current = shop.store(local_worker), shop.store(local_worker)
-    assert timedelta(minutes=50) < (run_as("worker", processing.get_time_until_due) or timedelta()) < timedelta(hours=1)
+    assert (
+        timedelta(minutes=50)
+        < (run_as("worker", get_time_until_due, processing.BACKLOGS) or timedelta())
+        < timedelta(hours=1)
+    )
     expire(expired)
 
     process_requests()

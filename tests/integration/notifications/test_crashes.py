@@ -19,10 +19,10 @@ from django.db.models import F, Q
 
 from config.dev.demo.receivers import MailServer, WebhookReceiver, _WebhookHandler
 from config.service_urls import mail_options
+from exports.feed_kinds import FeedKind
 from exports.models import ExportJob, FeedEvent, RefusedEvent, Subscription
-from exports.notifications.messages import TEXTS
 from exports.notifications.subscribe import issue_secret
-from exports.states import TERMINAL, FeedKind
+from exports.states import TERMINAL
 from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
 from tests.support.factories import (
@@ -169,7 +169,7 @@ def test_subscribers_receive_all_outcomes_despite_crashes(count: int, partner: P
 
 def count_mailed(server: MailServer) -> Counter[str]:
     """Count the exports that are reported in the emails on `server`, grouped by event kind."""
-    kinds = {str(title): kind.value for kind, (title, _meaning) in TEXTS.items()}
+    kinds = {kind.label: kind.value for kind in FeedKind}
     text = "\n".join(mail.get_content() for mail in server.mails)
     found: Counter[str] = Counter()
     for title, number in re.findall(r"^(.+): ([\d,]+) exports? to ", text, re.MULTILINE):

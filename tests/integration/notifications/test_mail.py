@@ -17,10 +17,11 @@ from django.utils import timezone
 
 from config.dev.demo.receivers import MailServer
 from config.service_urls import mail_options
+from exports.feed_kinds import FeedKind
 from exports.models import FeedEvent, Membership
 from exports.notifications.subscribe import change_subscription
 from exports.queue.holds import hold_destination
-from exports.states import FeedKind, HoldCause
+from exports.states import HoldCause
 from tests.support.console.pages import sign_in_as, submit_form
 from tests.support.contacts import import_text
 from tests.support.factories import ExportFactory, FeedEventFactory, SubscriptionFactory, UserFactory

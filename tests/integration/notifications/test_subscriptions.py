@@ -10,8 +10,8 @@ import pytest
 from standardwebhooks import Webhook
 
 from config.dev.demo.receivers import WebhookReceiver
+from exports.feed_kinds import FeedKind
 from exports.models import AuditEntry, Interval, Subscription
-from exports.states import FeedKind
 from tests.support.console.pages import fields_of, get_choices, sign_in_as, text_of
 from tests.support.factories import (
     DestinationFactory,

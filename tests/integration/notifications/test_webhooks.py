@@ -19,12 +19,12 @@ from django.utils import timezone
 
 from config.dev.demo.receivers import WebhookReceiver
 from config.embedded.processes import PROJECT
+from exports.feed_kinds import FeedKind
 from exports.models import Channel, FeedEvent, Subscription, SubscriptionSecret
 from exports.notifications import connections as receivers
 from exports.notifications.retries import MAX_RETRY_PERIOD
 from exports.notifications.sending import send_next
 from exports.notifications.subscribe import issue_secret, redeliver
-from exports.states import FeedKind
 from tests.support.factories import DestinationFactory, ExportFactory, FeedEventFactory, SubscriptionFactory
 from tests.support.processes import worker_environment
 from tests.support.roles import run_as

@@ -8,7 +8,6 @@ import pytest
 from django.core.mail import EmailMessage
 
 from exports.actions import run_schedules
-from exports.management.job_command import find_job
 from exports.models import (
     BackgroundJob,
     ContactImport,
@@ -22,6 +21,7 @@ from exports.models import (
 from exports.notifications import sending
 from exports.privacy import processing
 from exports.queue import jobs
+from exports.queue.jobs import find_job
 from exports.states import HoldCause, Status
 from reconciliation import polling
 from tests.support.alerts import check_firing, read_labels, scrape_metrics

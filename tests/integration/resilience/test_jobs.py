@@ -96,7 +96,7 @@ def test_role_cannot_lock_another_roles_job(monkeypatch: pytest.MonkeyPatch) -> 
 def test_exception_is_recorded_logged_and_retried(
     monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
-    on_demand = replace(JOB, due="exports.queue.holds.get_time_until_due")
+    on_demand = replace(JOB, function="exports.queue.holds.run", due="BACKLOGS")
 
     assert run(monkeypatch, lambda: 1 / 0, on_demand) == jobs.RETRY_SECONDS[1]
     row = BackgroundJob.objects.get()

@@ -9,6 +9,7 @@ import psycopg
 import pytest
 
 from config.dev.partner import PartnerAccount
+from exports.leases import get_time_until_due
 from exports.models import ExportJob, Hold
 from exports.queue import holds
 from exports.states import EventKind, HoldCause, Status
@@ -102,7 +103,7 @@ def test_exports_with_one_start_time_are_woken_in_bounded_batches() -> None:
     first = run_as("worker", holds.run_once)
 
     assert first == holds.WakeResult(woken=4, released=holds.MAX_HOLDS_PER_RUN)
-    due_in = run_as("worker", holds.get_time_until_due)
+    due_in = run_as("worker", get_time_until_due, holds.BACKLOGS)
     assert due_in is not None
     assert due_in.total_seconds() < 0
     assert Hold.objects.filter(cause=HoldCause.FULL, ended_at=None).count() == 1

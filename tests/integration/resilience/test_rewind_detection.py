@@ -190,7 +190,8 @@ def test_interrupted_delivery_has_an_unknown_outcome_after_a_database_rewind(
 def test_schedules_do_not_run_while_exports_are_frozen(recipient: Recipient) -> None:
     schedule = ScheduleFactory.create(destination=recipient.destination)
     rewind_database()
-    assert not run_as("api", run_schedules.run_next, schedule.id)
+    run_as("api", run_schedules.run)
+    assert not schedule.runs.exists()
     assert not ExportJob.objects.exists()
 
 

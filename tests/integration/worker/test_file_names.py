@@ -12,10 +12,10 @@ from django.db import IntegrityError
 
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
+from exports.actions import run_schedules
 from exports.actions.change_terms import Changed, TermsEdit, change_terms
 from exports.actions.create_export import Created
 from exports.actions.create_replacement import ReplacementRefused
-from exports.actions.run_schedules import run_next
 from exports.contracts.contract import Contract
 from exports.files.names import advance_sequence, reserve_name
 from exports.models import ExportJob, ExportRejection, FileName
@@ -116,10 +116,10 @@ def test_old_acknowledgment_is_ignored_after_the_sftp_account_changes(
 def test_scheduled_export_uses_its_due_time_in_the_file_name(series: ExportSeries) -> None:
     series.change_contract(file_name="c_{unix}.csv")
     due_at = datetime.now(UTC) - timedelta(minutes=30)
-    schedule = ScheduleFactory.create(
+    ScheduleFactory.create(
         destination=series.recipient.destination, cron_line="0 0 29 2 *", time_zone="UTC", next_run_at=due_at
     )
-    assert run_as("api", run_next, schedule.id)
+    run_as("api", run_schedules.run)
 
     series.deliver(ExportJob.objects.get())
 

@@ -18,6 +18,7 @@ from exports import metrics
 from exports.conf import ExportSettings
 from exports.database.roles import DEFAULTS
 from exports.delivery.proof_rules import RULES, UNPROVEN
+from exports.feed_kinds import FeedKind
 from exports.states import TRANSITIONS
 from tests.support.docs.pages import DOCS
 
@@ -107,7 +108,13 @@ def render_statements() -> str:
     return _format_table(("Statement", "Effect"), rows)
 
 
+def render_events() -> str:
+    rows = ((f"`{kind}`", kind.label, "Yes" if kind.is_problem else "") for kind in FeedKind)
+    return _format_table(("Type", "In the console", "May need a person"), rows)
+
+
 TABLES: dict[str, Callable[[], str]] = {
+    "events": render_events,
     "metrics": render_metrics,
     "processes": render_processes,
     "settings": render_settings,

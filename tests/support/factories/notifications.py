@@ -7,9 +7,9 @@ from django.utils import timezone
 from factory.django import DjangoModelFactory
 
 from exports.conf import get_settings
+from exports.feed_kinds import FeedKind
 from exports.models import Channel, FeedEvent, Interval, RefusedEvent, Subscription, SubscriptionSecret
 from exports.notifications.subscribe import subscribe
-from exports.states import FeedKind
 from exports.support.credentials import Secret, encrypt
 from tests.support.factories.accounts import TenantFactory, UserFactory
 from tests.support.roles import run_as

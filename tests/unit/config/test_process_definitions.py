@@ -2,13 +2,19 @@
 
 import re
 from collections import Counter
+from typing import Any
 
+import pytest
 from django.conf import settings
-from django.utils.module_loading import import_string
 
 from config.celery import PING, app
 from config.processes import PROCESSES
 from exports.conf import QUEUES, QUEUES_BY_ROLE
+from exports.leases import Backlog
+from exports.queue import jobs
+from exports.support.periodic import Job
+from exports.tasks import sweep
+from reconciliation.tasks import recover
 from tests.support.installation import run_python
 
 
@@ -32,8 +38,19 @@ def test_preload_module_reads_no_settings_and_starts_no_threads() -> None:
 
 
 def test_every_job_refers_to_existing_functions() -> None:
-    paths = [path for job in settings.BACKGROUND_JOBS for path in (job.function, job.due) if path]
-    assert all(callable(import_string(path)) for path in paths)
+    for job in settings.BACKGROUND_JOBS:
+        assert callable(job.load())
+        assert {type(each) for each in job.load_backlogs()} == ({Backlog} if job.due else set())
+
+
+@pytest.mark.parametrize("task", [sweep, recover])
+def test_beat_sends_the_sweeper_and_recovery(task: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+    runs: list[Job] = []
+    monkeypatch.setattr(jobs, "run", runs.append)
+
+    task()
+
+    assert [job.name for job in runs] == [app.conf.beat_schedule[task.name]["task"]]
 
 
 def test_every_monitored_queue_is_pinged() -> None:

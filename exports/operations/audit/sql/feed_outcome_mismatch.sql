@@ -7,7 +7,8 @@ CROSS JOIN LATERAL (
     SELECT count(*) AS ends, string_agg(f.kind, ', ' ORDER BY f.id) AS events,
            coalesce((array_agg(f.kind ORDER BY f.id DESC))[1] = 'export.' || j.status, false) AS is_right
     FROM feed_events f
-    WHERE f.job_id = j.id AND f.kind NOT IN ('export.Waiting', 'export.Guard', 'export.RejectedByPartner')) feed
+    WHERE f.job_id = j.id AND f.kind IN ('export.Completed', 'export.Failed', 'export.OutcomeUnknown', 'export.Rejected',
+                                         'export.Stopped', 'export.Canceled')) feed
 WHERE j.created_at > now() - interval '90 days'
   AND CASE WHEN j.status IN ('Queued', 'Running', 'Delivering') THEN feed.ends > 0
            ELSE NOT feed.is_right OR feed.ends <> 1 + (
