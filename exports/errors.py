@@ -47,6 +47,7 @@ class BuildStoppedError(ExportError):
 class PartnerUnavailableError(ExportError):
     """The partner's server cannot be reached, or refuses what every export needs. The message is shown to users."""
 
+    is_credential_rejected = False
     has_new_host_key = False
 
 

@@ -365,6 +365,21 @@ class TransportKind(StrEnum):
     DOWNLOAD = "download"
 
 
+class Proof(StrEnum):
+    """What a verdict on a delivery rests on; see `exports.delivery.proof_rules`."""
+
+    CONTENT = "content"
+    SIZE = "size"
+    RESPONSE = "response"
+    TAKEN = "taken"
+    REPLACEMENT = "replacement"
+    NOT_PUBLISHED = "not_published"
+    REFUSED = "refused"
+    ACKNOWLEDGMENT = "acknowledgment"
+    STATEMENT = "statement"
+    NONE = "none"
+
+
 class BaselineChoice(StrEnum):
     """The starting point for delta files after a contract change.
 

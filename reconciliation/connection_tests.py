@@ -31,7 +31,7 @@ def _test_connection(test: ConnectionTest) -> ConnectionReport:
     if load_versions(test.contract.destination).redirects_credential(test.contract.terms):
         return ConnectionReport(problem="The stored credential belongs to another server. Enter it again.")
     try:
-        return get_transport(contract).test_connection(partial(_save_report, test))
+        return get_transport(contract, test.contract.destination).test_connection(partial(_save_report, test))
     except Exception:
         logger.exception("connection_test_failed", extra={"connection_test_id": str(test.id)})
         return ConnectionReport(problem="The test failed with an internal error. See the worker's log.")

@@ -101,7 +101,7 @@ def _run_pending_work(destination_id: UUID) -> None:
     else:
         Destination.objects.filter(id=destination_id).update(polled_at=destination.now)
     if contract := find_contract(destination.active_contract_id):
-        _act_on_evidence(get_transport(contract).poll(destination, outage, destination.now))
+        _act_on_evidence(get_transport(contract, destination).poll(outage, destination.now))
 
 
 def _act_on_evidence(unknown: list[ExportJob]) -> None:

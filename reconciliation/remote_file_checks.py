@@ -83,7 +83,7 @@ def _check_destination(jobs: list[ExportJob], observed_by: str) -> None:
         contracts = load_contracts(jobs)
         for contract, group in groupby(jobs, lambda job: contracts[job.id]):
             if contract is not None:
-                get_transport(contract).check_files(list(group), observed_by)
+                get_transport(contract, jobs[0].destination).check_files(list(group), observed_by)
     except (PartnerUnavailableError, DatabaseError, InterfaceError) as error:
         context = {"destination_id": str(jobs[0].destination_id), "error": type(error).__name__, "detail": str(error)}
         logger.warning("remote_file_check_failed", extra=context)

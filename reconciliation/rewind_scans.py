@@ -86,7 +86,7 @@ def _search_under(contract: Contract | None, scan: RewindScan) -> tuple[set[str]
     """
     if contract is None:
         return set(), "The contract is damaged, or comes from a newer release."
-    names, error = get_transport(contract).scan(_predict_names(scan, contract))
+    names, error = get_transport(contract, scan.destination).scan(_predict_names(scan, contract))
     return _filter_unrecorded(names, scan, contract), error
 
 

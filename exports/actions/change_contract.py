@@ -26,7 +26,7 @@ from exports.models.base import ClockTimestamp
 from exports.queue.holds import request_wake_ups
 from exports.sql import execute
 from exports.states import Approval, BaselineChoice, HoldCause
-from exports.support.credentials import Secret, encrypt
+from exports.support.credentials import Credential, encrypt
 from exports.transports.base import get_transport, get_transport_class
 
 logger = logging.getLogger(__name__)
@@ -36,7 +36,7 @@ CONNECTION_TESTS: Final = Backlog(ConnectionTest.objects.filter(started_at=None,
 
 
 def store_credential(
-    destination: Destination, secret: Secret, created_by: str, public_key: str = ""
+    destination: Destination, secret: Credential, created_by: str, public_key: str = ""
 ) -> DestinationSecret:
     """Encrypt and store a credential for use in a future contract version. `public_key` is shown to users."""
     with transaction.atomic():
@@ -249,7 +249,7 @@ def _overlaps(version: DestinationContract, *, has_access: bool) -> bool:
         return False
     lock = {"account": f"approval {contract.connection.account}"}
     execute("SELECT pg_advisory_xact_lock(hashtextextended(%(account)s, 0))", lock, prepare=False)
-    if found := get_transport(contract).find_overlap(version.destination, has_access=has_access):
+    if found := get_transport(contract, version.destination).find_overlap(has_access=has_access):
         # The approver is not told about another tenant's partner, so the log is the only way to find it.
         ids = {"destination_id": str(version.destination_id), "other_destination_id": str(found.destination.id)}
         logger.warning("contract_overlaps", extra=ids)

@@ -33,6 +33,13 @@ class Terms(ContractPart):
     def list_terms(cls) -> dict[str, FieldInfo]:
         return dict(cls.model_fields)
 
+    @classmethod
+    def list_own_terms_first(cls) -> dict[str, FieldInfo]:
+        """Return the terms of this class before the inherited ones, which is the reverse of Pydantic's order."""
+        owners = [each for each in cls.__mro__ if issubclass(each, Terms)]
+        names = sorted(cls.model_fields, key=lambda name: sum(name in owner.model_fields for owner in owners))
+        return {name: cls.model_fields[name] for name in names}
+
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
         """Yield (field name, message) for each field that conflicts with another. Overrides must call super()."""
         yield from ()

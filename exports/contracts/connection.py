@@ -14,7 +14,7 @@ from pydantic.fields import FieldInfo
 
 from exports.contracts.base import UNLESS_DOWNLOADED, Line, Terms
 from exports.contracts.delivery import ControlFile
-from exports.states import TransportKind
+from exports.states import Proof, TransportKind
 
 if TYPE_CHECKING:
     from exports.contracts.contract import Contract
@@ -24,6 +24,8 @@ if TYPE_CHECKING:
 class ProofTerms:
     """What verdicts and other shared code need to know about a transport's terms. The defaults promise nothing."""
 
+    proofs: frozenset[Proof] = frozenset()
+    """Which observations on the server prove an outcome. Our own records and the partner's word always do."""
     has_reusable_name: bool = False
     """Unrelated exports can publish under the same name, so files must arrive in order."""
     overwrites: bool = False
@@ -44,7 +46,7 @@ class ProofTerms:
 
 
 class ConnectionTerms(Terms):
-    """The base class of each transport's terms. The names of terms must be unique among all transports."""
+    """The base class of each transport's terms. Transports share a term's name only by inheriting the term."""
 
     method: ClassVar[str]
     """Completes "The partner gets a file", such as "over SFTP"."""
@@ -61,8 +63,7 @@ class ConnectionTerms(Terms):
 
     @classmethod
     def list_terms(cls) -> dict[str, FieldInfo]:
-        names = sorted(cls.model_fields, key=ConnectionTerms.model_fields.__contains__)
-        return {name: cls.model_fields[name] for name in names if name != "kind"}
+        return {name: info for name, info in cls.list_own_terms_first().items() if name != "kind"}
 
     @classmethod
     def list_groups(cls) -> tuple[type[Terms], ...]:

@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Final, assert_never
 
+from exports.contracts.connection import ProofTerms
 from exports.delivery.evidence import (
     AccessRevoked,
     Binding,
@@ -32,6 +33,7 @@ from exports.delivery.facts import (
     is_same_file,
     read_facts,
 )
+from exports.states import Proof
 
 
 class Conclusion(StrEnum):
@@ -42,19 +44,6 @@ class Conclusion(StrEnum):
     NOT_DELIVERED = "NotDelivered"
     FINAL_NAME_OCCUPIED = "FinalNameOccupied"
     ORIGINAL_DELIVERED = "OriginalDelivered"
-
-
-class Proof(StrEnum):
-    CONTENT = "content"
-    SIZE = "size"
-    RESPONSE = "response"
-    TAKEN = "taken"
-    REPLACEMENT = "replacement"
-    NOT_PUBLISHED = "not_published"
-    REFUSED = "refused"
-    ACKNOWLEDGMENT = "acknowledgment"
-    STATEMENT = "statement"
-    NONE = "none"
 
 
 class Evaluator(StrEnum):
@@ -216,8 +205,14 @@ UNPROVEN: Final = Verdict(
 _INCOMPLETE: Final = replace(UNPROVEN, reason="Some evidence was deleted after the retention period, or is unreadable.")
 
 
-def apply_rules(facts: Facts) -> Verdict:
-    return next((rule.verdict for rule in RULES if rule.applies(facts)), UNPROVEN)
+def apply_rules(facts: Facts, terms: ProofTerms) -> Verdict:
+    """Return the verdict of the first rule that matches, among those whose proof the transport accepts."""
+    proofs = terms.proofs | {Proof.REPLACEMENT, Proof.NOT_PUBLISHED}
+    return next((rule.verdict for rule in RULES if rule.verdict.proof in proofs and rule.applies(facts)), UNPROVEN)
+
+
+def evaluate_file(case: Case, file: ExpectedFile) -> Verdict:
+    return apply_rules(read_facts(case, file), case.terms)
 
 
 STORED: Final = Verdict(Conclusion.COMPLETED, Proof.CONTENT, "The file was stored for download.")
@@ -237,7 +232,7 @@ def evaluate(case: Case, evaluator: Evaluator) -> Verdict:
 
 def evaluate_files(case: Case) -> Verdict:
     """Apply the proof rules to each file of a delivery. The verdict is `Completed` only if every file arrived."""
-    verdict = STORED if case.is_stored else apply_rules(read_facts(case, case.files[0]))
+    verdict = STORED if case.is_stored else evaluate_file(case, case.files[0])
     if verdict.conclusion is Conclusion.NOT_DELIVERED:
         # These rules rely on what the attempt did not record.
         return _INCOMPLETE if case.is_incomplete else _explain_not_delivered(case, verdict)
@@ -253,7 +248,7 @@ def find_missing_files(case: Case) -> list[ExpectedFile]:
 
     If the data file itself has no proof of delivery, return an empty list.
     """
-    arrived = [apply_rules(read_facts(case, file)).conclusion is Conclusion.COMPLETED for file in case.files]
+    arrived = [evaluate_file(case, file).conclusion is Conclusion.COMPLETED for file in case.files]
     return [file for file, has_arrived in zip(case.files, arrived, strict=True) if arrived[0] and not has_arrived]
 
 

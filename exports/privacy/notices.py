@@ -166,7 +166,7 @@ def _send(notice: PrivacyNotice, content: Content) -> str:
     if contract.notices_to.startswith("/"):
         if notice.destination.archived_at:
             raise NoticeError("The partner is archived, so the notice cannot be uploaded. Contact the partner.")
-        get_transport(contract).put_notice(name, body)
+        get_transport(contract, notice.destination).put_notice(name, body)
     elif "://" in contract.notices_to:
         _post(notice, contract, body)
     else:

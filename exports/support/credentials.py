@@ -6,7 +6,7 @@ The first key encrypts, and any key can decrypt. A credential never appears in a
 import json
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field, fields
-from typing import Final, Self
+from typing import Final, Self, TypeVar
 
 from cryptography.fernet import Fernet, InvalidToken, MultiFernet
 
@@ -14,19 +14,16 @@ from exports.errors import ExportError
 
 _MAX_SECRET_LENGTH: Final = 65_536  # In characters of JSON. The largest real keys have fewer than 20,000.
 
+AnyCredential = TypeVar("AnyCredential", bound="Credential")
+
 
 class SecretError(ExportError):
     """A credential could not be encrypted or decrypted. The message contains no part of the credential."""
 
 
 @dataclass(frozen=True)
-class Secret:
-    """A password, a private key, or both. Keys and certificates are OpenSSH or PEM text."""
-
-    password: str = field(default="", repr=False)
-    private_key: str = field(default="", repr=False)
-    passphrase: str = field(default="", repr=False)
-    certificate: str = field(default="", repr=False)
+class Credential:
+    """The base of each kind of credential. A subclass declares text fields, each with a default and `repr=False`."""
 
     @classmethod
     def from_text(cls, text: str) -> Self:
@@ -47,7 +44,17 @@ class Secret:
         return json.dumps({name: value for name, value in asdict(self).items() if value})
 
 
-def encrypt(secret: Secret, keys: Sequence[str]) -> bytes:
+@dataclass(frozen=True)
+class Secret(Credential):
+    """A password, a private key, or both. Keys and certificates are OpenSSH or PEM text."""
+
+    password: str = field(default="", repr=False)
+    private_key: str = field(default="", repr=False)
+    passphrase: str = field(default="", repr=False)
+    certificate: str = field(default="", repr=False)
+
+
+def encrypt(secret: Credential, keys: Sequence[str]) -> bytes:
     text = secret.to_text()
     if len(text) > _MAX_SECRET_LENGTH:
         raise SecretError("The credential is too long.")
@@ -55,13 +62,17 @@ def encrypt(secret: Secret, keys: Sequence[str]) -> bytes:
 
 
 def decrypt(token: bytes, keys: Sequence[str]) -> Secret:
+    return decrypt_as(Secret, token, keys)
+
+
+def decrypt_as(kind: type[AnyCredential], token: bytes, keys: Sequence[str]) -> AnyCredential:
     """Decrypt a stored credential. Raise SecretError if none of the encryption keys can decrypt it."""
     try:
         text = _load_keyring(keys).decrypt(token)
     except InvalidToken:
         # `from None`: the token is in the library's frames, and tracebacks are logged.
         raise SecretError("No key in CREDENTIAL_KEYS decrypts the stored credential.") from None
-    return Secret.from_text(text.decode())
+    return kind.from_text(text.decode())
 
 
 def rotate(token: bytes, keys: Sequence[str]) -> bytes:

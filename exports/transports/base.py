@@ -1,7 +1,5 @@
 """The interface between a transport and the worker, the background jobs and the approval of contracts."""
 
-# ruff: noqa: ARG002 - the defaults ignore their arguments
-
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -12,9 +10,9 @@ from uuid import UUID
 
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract
-from exports.errors import PartnerUnavailableError
 from exports.files.spool import ExportFile
 from exports.models import Destination, ExportJob, Hold
+from exports.models.base import ClockTimestamp
 from exports.states import TransportKind
 
 if TYPE_CHECKING:
@@ -59,60 +57,67 @@ class OverlappingDestination:
 
 
 class Transport(ABC):
-    """What a transport does under one contract version. The defaults suit a transport without a server.
+    """What a transport does for one partner, under one contract version. No operation has a default.
 
     A transport calls `network.before_remote_wait.get()()` before it blocks on a partner, so that a silent server
     holds no database connection.
     """
 
-    report_class: ClassVar[type[ConnectionReport]] = ConnectionReport
+    report_class: ClassVar[type[ConnectionReport]]
 
-    def __init__(self, contract: Contract) -> None:
+    def __init__(self, contract: Contract, destination: Destination) -> None:
         self.contract = contract
+        self.destination = destination
 
+    @abstractmethod
     def is_ready(self, attempt: "Attempt") -> bool:
         """Return whether the file is worth building now. The result and the errors are as in `Delivery.prepare()`."""
-        return True
 
     @abstractmethod
     def start(self, attempt: "Attempt", file: ExportFile) -> Delivery:
         """Plan the delivery of a file, without contacting the partner."""
 
+    @abstractmethod
     def test_connection(self, save: Callable[[ConnectionReport], None]) -> ConnectionReport:
         """Test the terms without sending contact data, passing the partial report to `save` after each step."""
-        return self.report_class()
 
-    def find_overlap(self, destination: Destination, *, has_access: bool) -> OverlappingDestination | None:
+    @abstractmethod
+    def find_overlap(self, *, has_access: bool) -> OverlappingDestination | None:
         """Return another destination whose files could be mistaken for this contract's, or destroyed by them (I8).
 
         `has_access` is whether the contract has signed in to its account.
         """
-        return None
 
-    def poll(self, destination: Destination, outage: Hold | None, now: datetime) -> list[ExportJob]:
+    @abstractmethod
+    def poll(self, outage: Hold | None, now: datetime) -> list[ExportJob]:
         """Do the partner's periodic work, and end its `Unreachable` hold, `outage`, if its server works again.
 
         Return the exports with an unknown outcome for which there may be new evidence.
         """
-        return []
 
-    def check_files(self, jobs: Sequence[ExportJob], observed_by: str) -> None:  # noqa: B027 - optional
+    @abstractmethod
+    def check_files(self, jobs: Sequence[ExportJob], observed_by: str) -> None:
         """Look for the files of exports that were authorized under this contract, and record what is found.
 
         Raises:
             PartnerUnavailableError: Some exports were not checked.
         """
 
+    @abstractmethod
     def scan(self, predicted: Sequence[str]) -> tuple[set[str], str]:
         """Return the names of the data files that the partner shows any trace of, and why the list may be incomplete.
 
         `predicted` has names to ask for in case the server hides the content of its folders.
         """
-        return set(), ""
 
+    @abstractmethod
     def put_notice(self, name: str, body: bytes) -> None:
         """Publish a privacy notice in the folder that `notices_to` names, or raise PartnerUnavailableError."""
-        raise PartnerUnavailableError("The partner has no folder for notices. Contact the partner.")
+
+
+def end_outage(outage: Hold) -> None:
+    held = Hold.objects.filter(id=outage.id, ended_at=None)
+    held.update(ended_at=ClockTimestamp(), ended_by="the partner poll", ended_reason="The destination works again.")
 
 
 def get_transport_class(kind: str) -> type[Transport]:
@@ -120,5 +125,5 @@ def get_transport_class(kind: str) -> type[Transport]:
     return transport
 
 
-def get_transport(contract: Contract) -> Transport:
-    return get_transport_class(contract.connection.kind)(contract)
+def get_transport(contract: Contract, destination: Destination) -> Transport:
+    return get_transport_class(contract.connection.kind)(contract, destination)

@@ -9,7 +9,9 @@ the export's row.
 import logging
 from dataclasses import dataclass
 from functools import partial
-from typing import Final, assert_never
+from typing import Final, assert_never, cast
+
+from django.utils.functional import SimpleLazyObject
 
 from exports import metrics
 from exports.delivery.evidence import NotPublished, NotPublishedReason
@@ -23,6 +25,7 @@ from exports.errors import (
 from exports.files.builder import build
 from exports.files.selections import get_conditions, get_rule
 from exports.files.spool import ExportFile
+from exports.models import Destination
 from exports.queue.holds import hold_for_review
 from exports.states import Authorization, FailureReason, HoldCause
 from exports.support.failpoints import failpoint
@@ -63,7 +66,9 @@ def prepare(attempt: Attempt) -> Prepared | None:
     file: ExportFile | None = None
     delivery: Delivery | None = None
     is_authorized = False
-    transport = get_transport(attempt.contract)
+    # Few deliveries need the partner's row, so they do not pay for its query.
+    destination = SimpleLazyObject(lambda: attempt.read(lambda: attempt.job.destination))
+    transport = get_transport(attempt.contract, cast("Destination", destination))
     try:
         if not transport.is_ready(attempt):
             return None

@@ -15,7 +15,7 @@ from exports.privacy.requests import Decisions, record_request
 from exports.privacy.subjects import Subject, search_person
 from exports.states import Status
 from exports.support import failpoints
-from exports.transports.sftp.delivery_connection import DeliveryAbortedError
+from exports.transports.remote.retries import DeliveryAbortedError
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.queries import reload
 from tests.support.roles import role, run_as

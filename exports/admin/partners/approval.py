@@ -179,7 +179,7 @@ class VersionView(PartnerFormPage):
         contract = find_contract(self.version.id)
         if contract is None or not (self.is_proposed and self.is_ready):
             return ""
-        found = get_transport(contract).find_overlap(self.destination, has_access=is_tested(self.version))
+        found = get_transport(contract, self.destination).find_overlap(has_access=is_tested(self.version))
         return found.describe(self.destination.tenant_id) if found else ""
 
     def get_breadcrumbs(self) -> Breadcrumbs:

@@ -3,21 +3,25 @@
 The intent to publish, the file and the outcome commit together, so the outcome is never unknown.
 """
 
+# ruff: noqa: ARG002 - most operations need a server
+
 import logging
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from datetime import datetime
 from typing import TYPE_CHECKING, Final
 
 from django.db import transaction
 
 from exports.contacts.locks import share_links
+from exports.contracts.connection_report import ConnectionReport
 from exports.delivery.evidence import AboutToPublish, NotPublished, NotPublishedReason, encode
-from exports.delivery.proof_rules import STORED, Conclusion, Proof, Verdict
-from exports.errors import ExportBuildError, ExportError
+from exports.delivery.proof_rules import STORED, Conclusion, Verdict
+from exports.errors import ExportBuildError, ExportError, PartnerUnavailableError
 from exports.files.spool import ExportFile
-from exports.models import ExportAttemptEvent, ExportJob
-from exports.states import PublishingResult, Status, WriteResult
+from exports.models import ExportAttemptEvent, ExportJob, Hold
+from exports.states import Proof, PublishingResult, Status, WriteResult
 from exports.support.failpoints import failpoint
-from exports.transports.base import Transport
+from exports.transports.base import Transport, end_outage
 from exports.transports.download.storage import FileUnreadableError, store_file
 
 if TYPE_CHECKING:
@@ -116,11 +120,35 @@ class DownloadDelivery:
 
 
 class DownloadTransport(Transport):
+    """There is no server, so there is nothing to test, to share with another partner, or to look at."""
+
+    report_class = ConnectionReport
+
+    def is_ready(self, attempt: "Attempt") -> bool:
+        return True
+
     def start(self, attempt: "Attempt", file: ExportFile) -> DownloadDelivery:
         return DownloadDelivery(attempt, file)
 
-    def scan(self, predicted: Sequence[str]) -> tuple[set[str], str]:  # noqa: ARG002 - there is nowhere to look
+    def test_connection(self, save: Callable[[ConnectionReport], None]) -> ConnectionReport:
+        return ConnectionReport()
+
+    def find_overlap(self, *, has_access: bool) -> None:
+        return None
+
+    def poll(self, outage: Hold | None, now: datetime) -> list[ExportJob]:
+        if outage:
+            end_outage(outage)
+        return []
+
+    def check_files(self, jobs: Sequence[ExportJob], observed_by: str) -> None:
+        pass
+
+    def scan(self, predicted: Sequence[str]) -> tuple[set[str], str]:
         return set(), "Downloads cannot be checked. Ask the downloaders which files they have passed on."
+
+    def put_notice(self, name: str, body: bytes) -> None:
+        raise PartnerUnavailableError("The partner has no folder for notices. Contact the partner.")
 
 
 TRANSPORT: Final = DownloadTransport

@@ -4,20 +4,16 @@ After use, a session stays in a pool for a short time, so that the next export t
 """
 
 import threading
-import time
 from collections import defaultdict
 from dataclasses import dataclass
 from typing import Final
 from uuid import UUID
 
-from django.db import DatabaseError, InterfaceError
-
 from exports import metrics
 from exports.conf import get_settings
-from exports.database.lost_response import retry_idempotent
-from exports.models import DestinationSecret
-from exports.support.credentials import Secret, SecretError, decrypt
+from exports.support.credentials import Secret, SecretError
 from exports.support.stop_signal import StopSignal
+from exports.transports.remote.credentials import read_credential
 from exports.transports.sftp.client.connection import ConnectError, ConnectFailure, SftpConnection
 from exports.transports.sftp.host_keys import HOST_KEY_TYPES
 from exports.transports.sftp.session import SftpSession
@@ -71,17 +67,8 @@ def _create_connection(host: str, port: int, timeout_seconds: float) -> SftpConn
 
 
 def _read_secret(terms: SftpTerms) -> Secret:
-    stored = DestinationSecret.objects.filter(id__in=[terms.credential_id])
     try:
-        row = retry_idempotent(stored.first, deadline=time.monotonic() + terms.timeout_seconds)
-    except (DatabaseError, InterfaceError) as error:
-        raise ConnectError(
-            ConnectFailure.CREDENTIAL, "The stored credential could not be read from the database."
-        ) from error
-    if row is None:
-        raise ConnectError(ConnectFailure.CREDENTIAL, "No password or key is stored for this destination.")
-    try:
-        return decrypt(bytes(row.ciphertext), get_settings().credential_keys)
+        return read_credential(Secret, terms)
     except SecretError as error:
         raise ConnectError(ConnectFailure.CREDENTIAL, str(error)) from error
 

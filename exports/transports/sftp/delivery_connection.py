@@ -12,21 +12,18 @@ from exports.errors import BuildStoppedError, PartnerUnavailableError
 from exports.states import HoldCause, PublishingResult
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopSignal
+from exports.transports.remote.retries import (
+    BACKOFF_SECONDS,
+    GRACE_SECONDS,
+    MAX_DISCONNECTED_SECONDS,
+    DeliveryAbortedError,
+    RetryableError,
+)
 from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.connections import SessionPool
 from exports.transports.sftp.session import SftpSession
 from exports.transports.sftp.terms import SftpTerms
 
-BACKOFF_SECONDS: Final = (0.0, 1.0, 2.0, 5.0, 10.0, 20.0, 30.0)
-"""The successive delays between retries of a delivery step. The last value applies to all further retries."""
-MAX_DISCONNECTED_SECONDS: Final = 600.0
-"""How long the partner's server may be unreachable before a delivery is aborted."""
-GRACE_SECONDS: Final = 60.0
-"""How long the SFTP connection stays usable after the delivery deadline.
-
-During this period, the worker can still check the remote files. The worker cannot publish a file,
-because the database does not permit publishing after the deadline.
-"""
 SHUTDOWN_TIMEOUT_SECONDS: Final = 5.0
 """How long pending SFTP requests may take to finish when the worker shuts down.
 
@@ -34,26 +31,6 @@ The process manager must wait longer than this before it kills the worker.
 """
 
 T = TypeVar("T")
-
-
-class RetryableError(Exception):
-    """A delivery step failed and can be retried.
-
-    `is_refusal` is true if the server refused an operation that every export needs, such as writing a file.
-    """
-
-    def __init__(self, step: str, text: str, *, is_refusal: bool = False) -> None:
-        self.step: Final = step
-        self.text: Final = text
-        self.is_refusal: Final = is_refusal
-        super().__init__(f"{step}: {text}")
-
-
-class DeliveryAbortedError(Exception):
-    def __init__(self, reason: NotPublishedReason, text: str = "") -> None:
-        self.reason: Final = reason
-        self.text: Final = text
-        super().__init__(f"{reason}: {text}")
 
 
 class DeliveryRecorder(Protocol):

@@ -5,18 +5,14 @@ Such files are left behind when a worker is killed or a connection breaks.
 
 import logging
 from collections import defaultdict
-from datetime import timedelta
 from typing import Final
 from uuid import UUID
 
-from django.db.models import Max, Q
-
 from exports import metrics
-from exports.delivery.evidence import CleanedUp, Reply, encode
-from exports.models import Destination, ExportAttemptEvent, ExportJob
-from exports.models.base import ClockTimestamp
-from exports.states import EventKind, Status
-from exports.transports.sftp.delivery_connection import GRACE_SECONDS
+from exports.delivery.evidence import Reply
+from exports.models import Destination, ExportJob
+from exports.states import Status
+from exports.transports.remote.clean_up import has_ended, record_clean_up
 from exports.transports.sftp.session import SftpSession
 from exports.transports.sftp.temporary_files import parse_temporary_name
 from exports.transports.sftp.terms import SftpTerms
@@ -40,7 +36,7 @@ def remove_orphaned_files(session: SftpSession, terms: SftpTerms, destination: D
     for attempt_id, names in names_by_attempt.items():
         if removed >= MAX_REMOVALS_PER_POLL:
             return
-        if _has_ended(attempt_id, terms, destination):
+        if has_ended(attempt_id, terms, destination):
             results = [_remove(session, terms, destination, attempt_id, name) for name in names]
             removed += len(names)
             if all(results):
@@ -59,24 +55,4 @@ def _record_clean_up(attempt_id: UUID) -> None:
     """Record the removal, so that the contacts of a failed delivery no longer count as received (invariant I14)."""
     failed = ExportJob.objects.filter(attempt_id=attempt_id, status=Status.FAILED, delivery_authorized_at__isnull=False)
     if job := failed.first():
-        ExportAttemptEvent.objects.append_evidence(
-            job_id=job.id, attempt_id=attempt_id, observed_by="rule:clean-up", detail=encode(CleanedUp())
-        )
-
-
-def _has_ended(attempt_id: UUID, terms: SftpTerms, destination: Destination) -> bool:
-    """Return whether an export attempt has ended, so that its temporary files can be removed.
-
-    The attempt must belong to the destination's tenant. Its last event must be older than the contract's
-    `deadline_seconds` plus `GRACE_SECONDS`.
-
-    Return False while the attempt is running or delivering. Also return False while the outcome is
-    unknown, because the temporary files are needed as delivery evidence.
-    """
-    attempt_events = ExportAttemptEvent.objects.filter(attempt_id=attempt_id)
-    jobs = attempt_events.filter(kind=EventKind.CLAIMED, job__tenant_id=destination.tenant_id).values("job_id")
-    events = attempt_events.filter(job_id__in=jobs)
-    needed = Q(job__attempt_id=attempt_id, job__status__in=(Status.RUNNING, Status.DELIVERING, Status.OUTCOME_UNKNOWN))
-    last = events.exclude(needed).aggregate(at=Max("recorded_at"), now=Max(ClockTimestamp()))
-    min_age = timedelta(seconds=terms.deadline_seconds + GRACE_SECONDS)
-    return last["at"] is not None and last["now"] - last["at"] > min_age
+        record_clean_up(job.id, attempt_id)

@@ -1,6 +1,9 @@
 """Checks the partner's server before a delivery is authorized. No contact data is sent."""
 
+import io
+import logging
 import time
+import uuid
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
@@ -8,7 +11,9 @@ from exports.delivery.evidence import Found, Reply, StatResult
 from exports.errors import BuildStoppedError, PartnerUnavailableError
 from exports.support.stop_signal import StopSignal
 from exports.transports.sftp.session import SftpSession
-from exports.transports.sftp.terms import SftpTerms
+from exports.transports.sftp.terms import Publishing, SftpTerms
+
+logger = logging.getLogger(__name__)
 
 
 @dataclass(frozen=True)
@@ -68,3 +73,22 @@ def require_visibility(terms: SftpTerms, results: Collection[StatResult], *, has
         raise PartnerUnavailableError(
             "The server hides its files, so a reusable name is unsafe. Add {nnn} to the file name."
         )
+
+
+def accepts_files(session: SftpSession, terms: SftpTerms) -> bool:
+    """Return whether the partner's server accepts files.
+
+    To test this, upload an empty temporary file. Skip the upload if the contract specifies direct uploads,
+    which use no temporary files.
+    """
+    name = terms.temporary_name.replace("{name}", f"reconnect-{uuid.uuid4()}")
+    if terms.needs_visible_files and session.stat_many([name])[name].found is Found.HIDDEN:
+        return False
+    if terms.publishing is Publishing.DIRECT:
+        return True
+    response = session.put(name, terms.temporary_folder, io.BytesIO(), 0)
+    stat = session.stat_many([name], terms.temporary_folder)[name]
+    session.remove(name, terms.temporary_folder)  # A refused removal does not prevent deliveries.
+    if response.reply is not Reply.ACCEPTED:
+        logger.info("partner_refuses_files", extra={"detail": response.text})
+    return response.reply is Reply.ACCEPTED and stat.found is not Found.ABSENT

@@ -47,22 +47,16 @@ from exports.errors import BuildStoppedError, PartnerUnavailableError
 from exports.states import HoldCause, PublishingResult
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopSignal
+from exports.transports.remote.responses import find_earlier_acknowledgment
+from exports.transports.remote.retries import BACKOFF_SECONDS, DeliveryAbortedError, RetryableError
+from exports.transports.remote.reused_names import find_existing_responses
 from exports.transports.sftp.client.connection import ConnectError, ConnectFailure
 from exports.transports.sftp.client.packets import UNSUPPORTED
 from exports.transports.sftp.client.upload import Progress
 from exports.transports.sftp.connections import SessionPool
-from exports.transports.sftp.delivery_connection import (
-    BACKOFF_SECONDS,
-    SHUTDOWN_TIMEOUT_SECONDS,
-    DeliveryAbortedError,
-    DeliveryConnection,
-    DeliveryRecorder,
-    RetryableError,
-)
+from exports.transports.sftp.delivery_connection import SHUTDOWN_TIMEOUT_SECONDS, DeliveryConnection, DeliveryRecorder
 from exports.transports.sftp.final_names import NOT_OBSERVED, FinalNames
 from exports.transports.sftp.preflight import EarlierFile, remove_earlier_files, require_visibility
-from exports.transports.sftp.responses import find_earlier_acknowledgment
-from exports.transports.sftp.reused_names import find_existing_responses
 from exports.transports.sftp.session import SftpSession
 from exports.transports.sftp.temporary_files import CollectedOnCloseError, File, TemporaryFiles, list_local_files
 from exports.transports.sftp.terms import Publishing
@@ -337,7 +331,9 @@ class PartnerDelivery:
         """Remove delivered files from `_unpublished`, and return a `Facts` object for each remaining file."""
         known = [(file, read_facts(self._case, file.expected)) for file in self._unpublished]
         remaining = [
-            (file, facts) for file, facts in known if apply_rules(facts).conclusion is not Conclusion.COMPLETED
+            (file, facts)
+            for file, facts in known
+            if apply_rules(facts, self._case.terms).conclusion is not Conclusion.COMPLETED
         ]
         self._unpublished = [file for file, _ in remaining]
         return [facts for _, facts in remaining]

@@ -7,14 +7,17 @@ thread.
 """
 
 import time
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from functools import cache
 from typing import BinaryIO, Final
 
 from exports.delivery.evidence import Found, Reply, ServerResponse, StatResult
+from exports.errors import PartnerUnavailableError
 from exports.support.periodic import PeriodicThread
+from exports.transports.remote.session import RemoteFile
 from exports.transports.sftp.client.channel import ConnectionLostError, StatusError
 from exports.transports.sftp.client.connection import SftpConnection
 from exports.transports.sftp.client.packets import (
@@ -178,6 +181,26 @@ class SftpSession:
         with suppress(StatusError, ConnectionLostError):
             return self._requests.download(self._path(name, folder), max_bytes)
         return None
+
+    def list_files(self, folder: str = "") -> list[RemoteFile]:
+        directory = folder or self._terms.folder
+        try:
+            found = self._requests.list_names(directory)
+        except (StatusError, ConnectionLostError) as error:
+            raise PartnerUnavailableError(f"The folder {directory} cannot be listed (“{error.text}”).") from error
+        if found is None:
+            raise PartnerUnavailableError(f"The folder {directory} has too many files to be listed.")
+        return [
+            RemoteFile(name.decode(errors="replace"), each.size, _to_datetime(each.modified_at))
+            for name, each in found.items()
+            if each.is_regular is not False and name not in {b".", b".."}
+        ]
+
+    def stream(self, name: str, folder: str = "") -> Iterator[bytes]:
+        try:
+            yield from self._requests.stream(self._path(name, folder))
+        except (StatusError, ConnectionLostError) as error:
+            raise PartnerUnavailableError(f"The file cannot be read (“{error.text}”).") from error
 
     def create(self, name: str, folder: str = "", *, replace: bool = False) -> OpenFile | ServerResponse:
         """Create an empty remote file, and return it as an `OpenFile`.
@@ -432,6 +455,10 @@ def _to_stat_result(call: Callable[[], Attributes]) -> StatResult:
         return StatResult(found=found, text="" if found is Found.ABSENT else status.text)
     except ConnectionLostError as lost:
         return StatResult(found=Found.NO_RESPONSE, text=lost.text)
+
+
+def _to_datetime(seconds: int | None) -> datetime | None:
+    return None if seconds is None else datetime.fromtimestamp(seconds, UTC)
 
 
 def _describe(attributes: Attributes) -> StatResult:

@@ -18,8 +18,8 @@ from exports.delivery.control_files import render_control_file
 from exports.delivery.evidence import Found, Reply, ServerResponse, StatResult
 from exports.delivery.facts import ExpectedFile
 from exports.support.failpoints import failpoint
+from exports.transports.remote.retries import RetryableError
 from exports.transports.sftp.client.upload import Progress
-from exports.transports.sftp.delivery_connection import RetryableError
 from exports.transports.sftp.session import OpenFile, SftpSession
 from exports.transports.sftp.terms import SftpTerms
 

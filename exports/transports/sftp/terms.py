@@ -1,21 +1,22 @@
 """The contract terms of the SFTP transport: the server, how files are published, and what proves a delivery."""
 
-import posixpath
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import replace
 from enum import StrEnum
 from typing import Annotated, Final, Literal
-from uuid import UUID
 
 from pydantic import AfterValidator, BeforeValidator, Field
 
-from exports.contracts import checks, name_patterns
+from exports.contracts import checks
 from exports.contracts.base import Applies, Folder, Line, ShownAs, Terms
-from exports.contracts.connection import ConnectionTerms, ProofTerms
+from exports.contracts.connection import ProofTerms
 from exports.contracts.contract import Contract
-from exports.contracts.delivery import MAX_CONTROL_FILES, ControlFile, expand_name
-from exports.states import TransportKind
+from exports.states import Proof, TransportKind
+from exports.transports.remote.terms import AccountTerms, FolderTerms, RemoteTerms
 from exports.transports.sftp.host_keys import check_host_key, describe_host_key, split_host_keys
+
+_PROOFS: Final = frozenset({Proof.CONTENT, Proof.SIZE, Proof.RESPONSE, Proof.TAKEN, Proof.REFUSED})
+"""A rename consumes the temporary file, so the two names together show what happened."""
 
 
 def _check_temporary_name(value: str) -> str:
@@ -25,25 +26,8 @@ def _check_temporary_name(value: str) -> str:
     return checks.check_pattern(value, "{name}")
 
 
-def _check_acknowledgment_name(value: str) -> str:
-    """Validate the path pattern of an acknowledgment file. An empty value is allowed.
-
-    The file name part of the path must contain {name} or {stem} exactly once.
-    """
-    if value:
-        folder, _, name = value.rpartition("/")
-        checks.check_folder(folder)
-        checks.check_pattern(name, "{stem}" if "{stem}" in name else "{name}")
-    return value
-
-
-def _describe_credential(credential_id: UUID) -> str:
-    return f"Stored credential {str(credential_id)[:8]}"
-
-
 Host = Annotated[str, AfterValidator(checks.check_host)]
 HostKey = Annotated[str, AfterValidator(check_host_key)]
-ResponseName = Annotated[str, AfterValidator(_check_acknowledgment_name)]
 
 
 class Publishing(StrEnum):
@@ -65,38 +49,7 @@ class ExistenceCheck(StrEnum):
         return {ExistenceCheck.STAT: "Check each name", ExistenceCheck.LIST: "List the folder"}.get(self, "Not allowed")
 
 
-class AcknowledgedBy(StrEnum):
-    """Whether the partner acknowledges receipt by creating a file or by removing one."""
-
-    APPEARS = "appears"
-    DISAPPEARS = "disappears"
-
-
-class IfNameTaken(StrEnum):
-    """What to do if an earlier file with the same name is still on the partner's server."""
-
-    WAIT = "wait"
-    OVERWRITE = "overwrite"
-
-
-@dataclass(frozen=True, slots=True)
-class ResponseFile:
-    """A file that signals a partner's acknowledgment or rejection of a delivery.
-
-    The partner creates the file or, if `disappears` is true, removes it.
-    """
-
-    folder: str
-    name: str
-    accepted: bool
-    disappears: bool
-
-    @property
-    def path(self) -> str:
-        return posixpath.join(self.folder, self.name)
-
-
-class ServerTerms(ConnectionTerms):
+class ServerTerms(AccountTerms):
     method = "over SFTP"
     server_terms = ("host", "port", "user", "host_keys")
 
@@ -107,20 +60,12 @@ class ServerTerms(ConnectionTerms):
     """Usually 22."""
     user: Line = Field(min_length=1)
     """Our user name on the partner's server."""
-    credential_id: Annotated[UUID | None, ShownAs(_describe_credential)] = Field(None, title="Password or key")
-    """The stored password or private key. It is encrypted and kept outside the contract."""
     host_keys: Annotated[tuple[HostKey, ...], BeforeValidator(split_host_keys), ShownAs(describe_host_key)] = Field(
         min_length=1, max_length=10
     )
     """Public keys that identify the server. Add a new key before the partner switches to it."""
     folder: Folder = Field(min_length=1)
     """The folder in which the partner expects the files."""
-    test_writes_files: bool = Field(default=True, title="The connection test uploads files")
-    """Clear this if the partner processes every upload and has no test folder. The test then only authenticates."""
-    test_folder: Annotated[Folder, Applies.when("test_writes_files")] = ""
-    """The folder for the connection test's files. Leave empty to use the delivery folder."""
-    timeout_seconds: int = Field(60, ge=1, le=600, title="Response timeout (seconds)")
-    """How long to wait for one response from the server."""
 
     @property
     def account(self) -> str:
@@ -144,15 +89,15 @@ class ServerTerms(ConnectionTerms):
         return self.model_dump(include={"host", "port", "user", "folder"})
 
     @property
-    def credential(self) -> UUID | None:
-        return self.credential_id
+    def delivery_folder(self) -> str:
+        return self.folder
 
     @property
     def _host_name(self) -> str:
         return self.host.lower().removesuffix(".")
 
 
-class PublishingTerms(Terms):
+class PublishingTerms(FolderTerms):
     """How files are published and acknowledged. The defaults suit an ordinary OpenSSH server."""
 
     publishing: Publishing = Publishing.RENAME
@@ -173,31 +118,6 @@ class PublishingTerms(Terms):
     """Count a file as delivered once the server accepts it. Use this if the server hides delivered files."""
     size_identifies: bool = Field(default=False, title="Name and size identify a file")
     """The partner agrees that no other file can have the same name and size."""
-    control_files: tuple[ControlFile, ...] = Field((), max_length=MAX_CONTROL_FILES)
-    """Small files that are published after the data file, in this order."""
-    if_name_taken: Annotated[IfNameTaken, Applies.unless("file_name", pattern=name_patterns.UNIQUE_PART)] = Field(
-        IfNameTaken.WAIT, title="If a reusable name is taken"
-    )
-    """Whether to wait until the partner collects the previous file of the same name, or to overwrite that file."""
-    overwrite_agreement: Annotated[Line, Applies.when("if_name_taken", pattern=IfNameTaken.OVERWRITE)] = ""
-    """Who at the partner agreed that files may be overwritten, and where that is recorded."""
-
-    acknowledgment_name: ResponseName = Field("", title="Acknowledgment file")
-    """The file with which the partner confirms receipt, such as done/{name}, or {stem}.ok to drop the extension."""
-    acknowledged_by: Annotated[AcknowledgedBy, Applies.when("acknowledgment_name")] = Field(
-        AcknowledgedBy.APPEARS, title="Acknowledged when that file"
-    )
-    """Whether the acknowledgment file appears or disappears on receipt."""
-    rejection_name: ResponseName = Field("", title="Rejection file")
-    """The file with which the partner rejects a delivery, such as {name}_rejected."""
-    acknowledgment_hours: Annotated[int, Applies.when("acknowledgment_name", "rejection_name")] = Field(
-        24, ge=1, le=720, title="Acknowledgment deadline (hours)"
-    )
-    """How long the partner may take to acknowledge a file."""
-    acknowledgment_completes: Annotated[bool, Applies.when("acknowledgment_name")] = Field(
-        default=False, title="Acknowledgments reconcile unknown outcomes"
-    )
-    """An acknowledgment automatically completes an export whose outcome is unknown."""
 
     @property
     def needs_visible_files(self) -> bool:
@@ -209,48 +129,20 @@ class PublishingTerms(Terms):
         """Whether the contract allows at least one way to check a remote file: `stat`, listing or downloading."""
         return self.existence_check is not ExistenceCheck.NOT_ALLOWED or self.may_read
 
-    @property
-    def overwrites(self) -> bool:
-        return self.if_name_taken is IfNameTaken.OVERWRITE
-
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
         yield from super().find_conflicts()
-        yield from self._find_overwrite_conflicts()
-        acknowledges = bool(self.acknowledgment_name)
+        if self.overwrites and not (self.may_read or self.acknowledgment_name):
+            yield "if_name_taken", "Size cannot prove an overwrite. Read files back, or name an acknowledgment file."
         if self.needs_visible_files and not self.can_check_files:
             yield (
                 "existence_check",
                 "Nothing could prove a delivery. Allow a check, or accept the server's response as proof.",
             )
-        if self.acknowledgment_completes and not acknowledges:
-            yield "acknowledgment_completes", "Name the file by which the partner acknowledges."
-        own_patterns = ["{name}", *(control.pattern for control in self.control_files)]
-        disappears = self.acknowledged_by is AcknowledgedBy.DISAPPEARS
-        if acknowledges and disappears and self.acknowledgment_name not in own_patterns:
-            yield (
-                "acknowledgment_name",
-                "Only a file we write can disappear. Name the file or one of its control files.",
-            )
         if self.publishing is Publishing.DIRECT and self.temporary_folder:
             yield "temporary_folder", "Writing directly uses no temporary folder. Leave it empty."
 
-    def _find_overwrite_conflicts(self) -> Iterator[tuple[str, str]]:
-        if not self.overwrites:
-            if self.overwrite_agreement:
-                yield "overwrite_agreement", "Files are not overwritten. Remove the agreement, or choose to overwrite."
-            return
-        if not self.overwrite_agreement.strip():
-            yield "overwrite_agreement", "Record the partner's agreement that files may be overwritten."
-        if not (self.may_read or self.acknowledgment_name):
-            yield "if_name_taken", "Size cannot prove an overwrite. Read files back, or name an acknowledgment file."
-        if self.control_files:
-            yield (
-                "if_name_taken",
-                "An old control file would vouch for the new file. Choose to wait, or remove the control files.",
-            )
 
-
-class SftpTerms(PublishingTerms, ServerTerms):
+class SftpTerms(PublishingTerms, ServerTerms, RemoteTerms):
     @classmethod
     def list_groups(cls) -> tuple[type[Terms], ...]:
         return ServerTerms, PublishingTerms
@@ -261,67 +153,24 @@ class SftpTerms(PublishingTerms, ServerTerms):
 
     def get_proof_terms(self, file_name: str) -> ProofTerms:
         renames = self.publishing is Publishing.RENAME
-        return ProofTerms(
-            has_reusable_name=not name_patterns.is_unique(file_name),
-            overwrites=self.overwrites,
-            control_files=self.control_files,
+        return replace(
+            super().get_proof_terms(file_name),
+            proofs=_PROOFS,
             uses_temporary_files=renames,
             can_fence=renames and self.may_remove,
             can_check_files=self.can_check_files,
             immediate_pickup=self.immediate_pickup,
             accepted_is_delivered=self.accepted_is_delivered,
             size_identifies=self.size_identifies,
-            response_hours=self.acknowledgment_hours if self.acknowledgment_name or self.rejection_name else None,
-            may_reject=bool(self.rejection_name),
-            acknowledgment_completes=self.acknowledgment_completes,
         )
 
-    def list_responses(self, file_name: str) -> Iterator[ResponseFile]:
-        """Yield the response files that the partner may use to accept or reject the data file `file_name`.
-
-        There are two kinds: an acknowledgment file and a rejection file. Each is yielded only if the
-        contract defines it.
-        """
-        for pattern, accepted in ((self.acknowledgment_name, True), (self.rejection_name, False)):
-            if pattern:
-                folder, name = posixpath.split(posixpath.join(self.folder, expand_name(pattern, file_name)))
-                disappears = accepted and self.acknowledged_by is AcknowledgedBy.DISAPPEARS
-                yield ResponseFile(folder, name, accepted, disappears)
-
     def find_contract_conflicts(self, contract: Contract) -> Iterator[tuple[str, str]]:
-        has_reusable_name = contract.proof.has_reusable_name
-        if self.overwrites and contract.only_changes:
-            yield "if_name_taken", "Overwriting an uncollected file would lose its changes. Choose to wait."
-        elif self.overwrites and not has_reusable_name:
-            yield "if_name_taken", "A name with {key} or a sequence number is never overwritten. Choose to wait."
-        if has_reusable_name and not self.can_check_files:
+        yield from super().find_contract_conflicts(contract)
+        if contract.proof.has_reusable_name and not self.can_check_files:
             yield (
                 "existence_check",
                 "A reusable name needs a check for the previous file. Allow one, or add {nnn} to the name.",
             )
-        if has_reusable_name and contract.only_changes and self.rejection_name:
-            yield "rejection_name", "A rejection must identify one file. Add {nnn} or {key} to the file name."
-        yield from self._find_related_name_conflicts(contract.file_name)
-
-    def _find_related_name_conflicts(self, file_name: str) -> Iterator[tuple[str, str]]:
-        """Yield naming conflicts for control files, acknowledgment files and rejection files.
-
-        Their names must differ from each other and from the data file's name. Each name must also contain
-        every placeholder in the data file's name pattern.
-        """
-        patterns = [("control_files", control.pattern) for control in self.control_files]
-        if self.acknowledgment_name and self.acknowledged_by is AcknowledgedBy.APPEARS:
-            patterns.append(("acknowledgment_name", self.acknowledgment_name))
-        if self.rejection_name:
-            patterns.append(("rejection_name", self.rejection_name))
-        taken = {file_name}
-        for field, pattern in patterns:
-            name = expand_name(pattern, file_name)
-            if name in taken:
-                yield field, f"Another file of the delivery is already named {name}. Choose a different name."
-            elif name.count("{") < file_name.count("{"):
-                yield field, "The file name's extension contains a placeholder, so it cannot be replaced."
-            taken.add(name)
 
 
 TERMS: Final = SftpTerms
@@ -330,8 +179,3 @@ TERMS: Final = SftpTerms
 def get_terms(contract: Contract) -> SftpTerms:
     assert isinstance(contract.connection, SftpTerms), "a partner's kind never changes"  # noqa: S101
     return contract.connection
-
-
-def waits_for_collection(proof: ProofTerms) -> bool:
-    """Return whether an export must wait until the partner has removed the previous file of the same name."""
-    return proof.has_reusable_name and not proof.overwrites

@@ -2,35 +2,63 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
-from datetime import datetime
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from typing import TYPE_CHECKING, Final
+from uuid import UUID
 
-from exports.contracts.contract import Contract
+from exports.contracts.connection import ConnectionTerms
+from exports.delivery.evidence import AboutToPublish, PublishedFile
+from exports.delivery.facts import Case
+from exports.errors import BuildStoppedError
 from exports.files.spool import ExportFile
-from exports.models import Destination, ExportJob, Hold
-from exports.transports.base import OverlappingDestination, Transport
-from exports.transports.sftp import contract_overlaps, file_checks, notices, polling, scans
+from exports.support.credentials import Credential, Secret
+from exports.transports.remote.transport import RemoteTransport
+from exports.transports.sftp import notices, preflight
+from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.connection_test import run_connection_test
-from exports.transports.sftp.connections import SessionPool, open_session
-from exports.transports.sftp.delivery import SftpDelivery, hold_if_name_taken, hold_if_overlapping
+from exports.transports.sftp.connections import SessionPool, connect, open_session
+from exports.transports.sftp.control_files import deliver_missing_files
+from exports.transports.sftp.delivery import SftpDelivery
+from exports.transports.sftp.orphaned_files import remove_orphaned_files
 from exports.transports.sftp.report import SftpReport
-from exports.transports.sftp.terms import get_terms
+from exports.transports.sftp.session import SftpSession
+from exports.transports.sftp.terms import ExistenceCheck, SftpTerms, get_terms
 
 if TYPE_CHECKING:
     from exports.worker.attempt import Attempt
 
 
-class SftpTransport(Transport):
+class SftpTransport(RemoteTransport[SftpSession]):
     report_class = SftpReport
+    credential_class = Secret
 
-    def __init__(self, contract: Contract) -> None:
-        super().__init__(contract)
-        self._terms: Final = get_terms(contract)
+    @property
+    def _terms(self) -> SftpTerms:
+        return get_terms(self.contract)
 
-    def is_ready(self, attempt: Attempt) -> bool:
+    @classmethod
+    def open_folder(cls, terms: ConnectionTerms, credential: Credential | None, tenant_id: UUID) -> SftpSession:  # noqa: ARG003
+        assert isinstance(terms, SftpTerms)  # noqa: S101 - a caller's bug
+        assert isinstance(credential, Secret)  # noqa: S101 - a caller's bug
+        return connect(terms, credential)
+
+    def open_session(self) -> SftpSession:
+        return open_session(self._terms)
+
+    @contextmanager
+    def borrow_session(self, attempt: Attempt) -> Iterator[SftpSession]:
         pool = SessionPool(attempt.contract_id, self._terms)
-        return not (hold_if_overlapping(attempt, pool) or hold_if_name_taken(attempt, pool))
+        try:
+            session = pool.open(attempt.stop)
+        except ConnectError:
+            if attempt.stop.is_set:
+                raise BuildStoppedError from None
+            raise
+        try:
+            yield session
+        finally:
+            pool.release(session)
 
     def start(self, attempt: Attempt, file: ExportFile) -> SftpDelivery:
         return SftpDelivery(attempt, file, SessionPool(attempt.contract_id, self._terms))
@@ -38,17 +66,22 @@ class SftpTransport(Transport):
     def test_connection(self, save: Callable[[SftpReport], None]) -> SftpReport:
         return run_connection_test(self._terms, open_session, save)
 
-    def find_overlap(self, destination: Destination, *, has_access: bool) -> OverlappingDestination | None:
-        return contract_overlaps.find_overlap(destination, self.contract, has_access=has_access)
+    def accepts_files(self, session: SftpSession) -> bool:
+        return preflight.accepts_files(session, self._terms)
 
-    def poll(self, destination: Destination, outage: Hold | None, now: datetime) -> list[ExportJob]:
-        return polling.poll(destination, self.contract, outage, now)
+    def clean_up(self, session: SftpSession) -> None:
+        if self._terms.may_remove:
+            remove_orphaned_files(session, self._terms, self.destination)
 
-    def check_files(self, jobs: Sequence[ExportJob], observed_by: str) -> None:
-        file_checks.check_files(self._terms, jobs, observed_by)
+    def publish_missing_files(
+        self, session: SftpSession, case: Case, attempt_id: UUID, record_intent: Callable[[AboutToPublish], bool]
+    ) -> Iterator[PublishedFile]:
+        return deliver_missing_files(session, self._terms, case, attempt_id, record_intent)
 
     def scan(self, predicted: Sequence[str]) -> tuple[set[str], str]:
-        return scans.scan(self._terms, self.contract.file_name, predicted)
+        if self._terms.existence_check is ExistenceCheck.NOT_ALLOWED:
+            return set(), "The contract does not allow listing files."
+        return super().scan(predicted)
 
     def put_notice(self, name: str, body: bytes) -> None:
         notices.put_notice(self._terms, self.contract.notices_to, name, body)

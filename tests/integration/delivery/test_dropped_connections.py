@@ -9,6 +9,7 @@ import pytest
 
 from exports.delivery.proof_rules import Conclusion
 from exports.errors import ExportError
+from exports.transports.remote.retries import BACKOFF_SECONDS
 from exports.transports.sftp import delivery_connection, final_names, publishing
 from tests.support.sftp.flaky_server import Behaviour, collect_files_immediately, run_flaky_server
 from tests.support.sftp.partner import DeliveryAttempt, TestPartner
@@ -20,10 +21,8 @@ def _shorten_waits(monkeypatch: pytest.MonkeyPatch) -> None:
 
     This is safe because the test server never completes a rename after dropping the connection.
     """
-    monkeypatch.setattr(
-        delivery_connection, "BACKOFF_SECONDS", tuple(each / 100 for each in delivery_connection.BACKOFF_SECONDS)
-    )
-    monkeypatch.setattr(publishing, "BACKOFF_SECONDS", delivery_connection.BACKOFF_SECONDS)
+    for module in (delivery_connection, publishing):
+        monkeypatch.setattr(module, "BACKOFF_SECONDS", tuple(each / 100 for each in BACKOFF_SECONDS))
     monkeypatch.setattr(final_names, "MIN_RENAME_WAIT_SECONDS", 0.02)
 
 

@@ -17,8 +17,8 @@ import asyncssh
 import pytest
 
 from exports.delivery.evidence import AboutToPublish, Published, Reply
-from exports.delivery.proof_rules import Conclusion, Proof
-from exports.states import HoldCause
+from exports.delivery.proof_rules import Conclusion
+from exports.states import HoldCause, Proof
 from exports.support.stop_signal import StopSignal
 from exports.transports.sftp import delivery_connection, final_names, temporary_files
 from exports.transports.sftp.preflight import EarlierFile

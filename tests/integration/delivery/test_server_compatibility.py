@@ -1,19 +1,25 @@
 """Tests for compatibility with restricted or unusual SFTP servers."""
 
+import os
 import subprocess
+from contextlib import closing
 from dataclasses import replace
+from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
 from typing import Any
+from uuid import uuid4
 
 import asyncssh
 import pytest
 
 from exports.delivery.evidence import ServerResponse
-from exports.delivery.proof_rules import Conclusion, Proof
+from exports.delivery.proof_rules import Conclusion
 from exports.errors import PartnerUnavailableError
-from exports.states import HoldCause
+from exports.states import HoldCause, Proof
 from exports.support.credentials import Secret
+from exports.transports.remote.session import RemoteFile
+from exports.transports.remote.transport import get_remote_class
 from exports.transports.sftp import connections
 from exports.transports.sftp.client.keys import InvalidCredentialError, KeyType, generate_private_key, get_public_key
 from exports.transports.sftp.connection_test import run_connection_test
@@ -158,3 +164,42 @@ def test_suggested_command_converts_a_putty_key(tmp_path: Path) -> None:
     subprocess.run(convert.split(), cwd=tmp_path, check=True, timeout=30)
 
     assert get_public_key(Secret(private_key=(tmp_path / "key").read_text())).startswith("ssh-ed25519 ")
+
+
+def test_login_script_that_prints_text_is_named_as_the_cause(tmp_path: Path) -> None:
+    with run_openssh(tmp_path, "ForceCommand echo Welcome to Acme; exec cat") as partner:
+        problem = run_test(partner).problem
+
+    assert "printed text instead of starting SFTP" in problem
+    assert "login scripts" in problem
+
+
+def test_folder_is_listed_and_streamed_without_being_changed(tmp_path: Path) -> None:
+    content = os.urandom(3_000_001)
+    written_at = datetime(2026, 3, 1, 2, 30, tzinfo=UTC)
+    with run_openssh(tmp_path, "ForceCommand internal-sftp -R") as partner:
+        (partner.root / "archive").mkdir()
+        (partner.root / "kontakte-märz.csv").write_bytes(content)
+        os.utime(partner.root / "kontakte-märz.csv", (0, written_at.timestamp()))
+
+        with closing(get_remote_class("sftp").open_folder(partner.terms, partner.secret, uuid4())) as folder:
+            assert folder.list_files() == [RemoteFile("kontakte-märz.csv", len(content), written_at)]
+            assert b"".join(folder.stream("kontakte-märz.csv")) == content
+            with pytest.raises(PartnerUnavailableError, match="No such file"):
+                list(folder.stream("missing.csv"))
+            with pytest.raises(PartnerUnavailableError, match="cannot be listed"):
+                folder.list_files("/missing")
+
+
+def test_stream_is_complete_although_the_server_shortens_every_read(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def read(_self: FlakyFiles, file: Any, offset: int, size: int) -> bytes:
+        return os.pread(file.fileno(), min(size, 10_000), offset)
+
+    monkeypatch.setattr(FlakyFiles, "read", read)
+    content = os.urandom(500_000)
+    with run_flaky_server(tmp_path, Behaviour()) as partner, partner.session() as session:
+        (partner.root / "contacts.csv").write_bytes(content)
+
+        assert b"".join(session.stream("contacts.csv")) == content

@@ -16,7 +16,7 @@ pytestmark = pytest.mark.mutants
 
 RULES = {
     "exports.delivery.proof_rules": "tests/unit/delivery/test_proof_rules.py",
-    "exports.transports.sftp.overlaps": "tests/unit/contracts/test_overlaps.py",
+    "exports.transports.remote.overlaps": "tests/unit/contracts/test_overlaps.py",
 }
 """Modules in which every condition is mutated, each with the unit tests that must notice."""
 
@@ -71,12 +71,12 @@ GUARDS = [
     ("actions.change_contract", "pg_advisory_xact_lock", "", _APPROVAL),
     ("actions.change_contract", "is_approval and _overlaps(", "False and _overlaps(", _APPROVAL),
     (
-        "transports.sftp.delivery",
+        "transports.remote.readiness",
         "not attempt.read(partial(was_approved_untested, attempt.contract_id))",
         "True",
         _APPROVAL,
     ),
-    ("transports.sftp.responses", " or file.path in case.stale_responses", "", _CORRECTIONS),
+    ("transports.remote.responses", " or file.path in case.stale_responses", "", _CORRECTIONS),
     ("queue.tenant_threads", "len(self._busy) < MAX_THREADS", "not self._busy", _RECEIVERS),
     ("actions.change_contract", "is_risky and not accepts_overwrite_risk", "False", _APPROVAL),
     ("transports.base", "self.destination.tenant_id == tenant_id", "True", _APPROVAL),
@@ -96,7 +96,7 @@ GUARDS = [
     ("worker.runner", "worker.threads.has_room_for(job.destination_id)", "True", _SLOW),
     ("worker.threads", "self._leave_if_slow(helper)", "False", _SLOW),
     ("reconciliation.polling", "if is_locked:", "if True:", _POLLING),
-    ("transports.sftp.polling", "is_delivering or ", "", _POLLING),
+    ("transports.remote.polling", "is_delivering or ", "", _POLLING),
     ("reconciliation.polling", "responds, _may_await(within=RESPONSE_POLL_INTERVAL)", "responds", _POLLING),
     ("transports.download.transport", "share_links(attempt.job.tenant_id)", "pass", _DOWNLOAD_RACES),
     ("transports.download.transport", "sends_contacts=True", "sends_contacts=False", _DOWNLOAD_RACES),

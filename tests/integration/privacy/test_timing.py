@@ -19,7 +19,7 @@ from exports.privacy.disclosures import find_disclosures
 from exports.queries.evidence_text import failure_detail
 from exports.states import FailureReason, Status
 from exports.support import failpoints
-from exports.transports.sftp.delivery_connection import DeliveryAbortedError
+from exports.transports.remote.retries import DeliveryAbortedError
 from exports.transports.sftp.session import SftpSession
 from reconciliation.polling import poll_destination
 from tests.support.contacts import delete

@@ -20,7 +20,8 @@ from exports.models import Destination, ExportAttemptEvent, ExportJob, Hold
 from exports.queries.delivery_case import load_evidence
 from exports.states import EventKind, Status
 from exports.support import failpoints
-from exports.transports.sftp.terms import AcknowledgedBy, ExistenceCheck
+from exports.transports.remote.terms import AcknowledgedBy
+from exports.transports.sftp.terms import ExistenceCheck
 from reconciliation.polling import poll_destination
 from tests.support import decisions
 from tests.support.constants import ALIASES, CONTENT

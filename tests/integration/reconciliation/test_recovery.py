@@ -21,7 +21,7 @@ from exports.models import Destination, DestinationContract, ExportAttemptEvent,
 from exports.queries.delivery_case import load_evidence
 from exports.states import Authorization, EventKind, Status
 from exports.support import failpoints
-from exports.transports.sftp import file_checks
+from exports.transports.sftp import transport
 from exports.transports.sftp.connections import open_session
 from exports.transports.sftp.terms import ExistenceCheck
 from reconciliation import recovery, remote_file_checks
@@ -253,7 +253,7 @@ def test_recovery_opens_one_connection_per_destination(
     reachable: Destination, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     opened = Mock(side_effect=open_session)
-    monkeypatch.setattr(file_checks, "open_session", opened)
+    monkeypatch.setattr(transport, "open_session", opened)
     jobs = [crash_before_publish(reachable) for _ in range(8)]
     for job in jobs:
         put_file(partner, job)

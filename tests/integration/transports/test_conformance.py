@@ -49,7 +49,7 @@ def job(counterpart: Counterpart) -> ExportJob:
 def test_every_transport_package_is_registered() -> None:
     packages = {each.name for each in pkgutil.iter_modules(transports.__path__) if each.ispkg}
 
-    assert packages == set(TransportKind)
+    assert packages == {*TransportKind, "remote"}
 
 
 def test_no_two_terms_share_a_name() -> None:
@@ -161,13 +161,13 @@ def test_background_work_changes_nothing_at_the_partner(
     local_worker.run(job)
     job = reload(job)
     destination = counterpart.destination
-    transport = get_transport(get_terms(destination))
+    transport = get_transport(get_terms(destination), destination)
 
     assert run_as("acknowledger", transport.test_connection, lambda _: None).problem == ""
-    assert run_as("acknowledger", transport.poll, destination, None, timezone.now()) == []
+    assert run_as("acknowledger", transport.poll, None, timezone.now()) == []
     names, problem = run_as("acknowledger", transport.scan, [])
     assert names <= {job.expected_file_name}
     assert bool(problem) == (transport.contract.connection.server is None), "without a server, no scan is complete"
-    assert run_as("api", transport.find_overlap, destination, has_access=True) is None
+    assert run_as("api", transport.find_overlap, has_access=True) is None
     run_as("worker", transport.check_files, [job], "a test")
     assert counterpart.receive() == [FILE]

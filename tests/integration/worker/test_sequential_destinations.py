@@ -19,7 +19,7 @@ from exports.queue.holds import run_once
 from exports.queue.replacements import SEQUENTIAL
 from exports.states import HoldCause, Status
 from exports.support import failpoints
-from exports.transports.sftp import file_checks
+from exports.transports.remote import file_checks
 from reconciliation import remote_file_checks
 from reconciliation.actions import DecisionResult
 from tests.support import decisions, transitions

@@ -57,7 +57,7 @@ from exports.states import BaselineChoice, FieldType, LinkState, Status
 from exports.support import failpoints
 from exports.support.credentials import Secret
 from exports.support.stop_signal import StopSignal
-from exports.transports.sftp.delivery_connection import DeliveryAbortedError
+from exports.transports.remote.retries import DeliveryAbortedError
 from exports.transports.sftp.terms import SftpTerms
 from reconciliation.actions import DecisionResult
 from reconciliation.polling import poll_destination

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from exports.contracts.contract import Contract
-from exports.transports.sftp.overlaps import Overlap, compare_contracts
+from exports.transports.remote.overlaps import Overlap, compare_contracts
 
 HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f"
 BASE: dict[str, Any] = {"host": "a.example", "user": "us", "columns": ("email",), "host_keys": (HOST_KEY,)}

@@ -38,12 +38,14 @@ from exports.delivery.evidence import (
 )
 from exports.delivery.facts import After, Before, Case, ExpectedFile, Facts, Temporary, read_facts
 from exports.delivery.proof_rules import Conclusion, Evaluator, apply_rules, evaluate, find_obstacle
-from exports.transports.sftp.terms import IfNameTaken, Publishing
+from exports.transports.remote.terms import IfNameTaken
+from exports.transports.sftp.terms import Publishing
 
 HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f"
 CONTRACT = Contract.from_flat(
     {"host": "partner.example", "user": "acme", "columns": ("email",), "host_keys": (HOST_KEY,), "folder": "/in"}
 )
+SFTP = CONTRACT.proof
 FILE = ExpectedFile("contacts-k1.csv", 10, "aa" * 32)
 MARKER = ExpectedFile("contacts-k1.csv.ready", 0, "bb" * 32)
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
@@ -86,14 +88,14 @@ def expect(facts: Facts) -> Conclusion:
 
 
 def test_proof_rules_always_agree_with_the_reference_implementation() -> None:
-    assert [each for each in EVERY_COMBINATION if apply_rules(each).conclusion is not expect(each)] == []
+    assert [each for each in EVERY_COMBINATION if apply_rules(each, SFTP).conclusion is not expect(each)] == []
 
 
 @pytest.mark.parametrize("rule", proof_rules.RULES, ids=lambda rule: rule.name)
 def test_every_proof_rule_is_necessary(rule: proof_rules.Rule, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(proof_rules, "RULES", tuple(each for each in proof_rules.RULES if each is not rule))
 
-    assert any(apply_rules(each).conclusion is not expect(each) for each in EVERY_COMBINATION)
+    assert any(apply_rules(each, SFTP).conclusion is not expect(each) for each in EVERY_COMBINATION)
 
 
 def plan(before: StatResult = ABSENT, *, directly: bool = False) -> AboutToPublish:

@@ -45,6 +45,10 @@ class ConnectionLostError(Exception):
         super().__init__(self.text)
 
 
+class UnexpectedTextError(ConnectionLostError):
+    """The server sent `text` before its first packet. OpenSSH starts SFTP through the shell, which may print."""
+
+
 class StatusError(Exception):
     """The server responded to a request with an error status. The connection remains usable."""
 
@@ -75,6 +79,7 @@ class SftpChannel:
 
     def start(self) -> None:
         self._buffer(uint32(_HEADER_BYTES) + bytes([PacketType.INIT]) + uint32(PROTOCOL_VERSION))
+        self._reject_text()
         kind, reader = self._receive_packet()
         try:
             version = reader.uint32() if kind is PacketType.VERSION else 0
@@ -85,6 +90,13 @@ class SftpChannel:
             raise self.fail(str(error)) from error
         if version < PROTOCOL_VERSION:
             raise self.fail("the server offers no usable version of SFTP")
+
+    def _reject_text(self) -> None:
+        first = self._receive(1)
+        self._received[:0] = first
+        if first != b"\0":  # Every valid packet length starts with a zero byte.
+            text = self._received.partition(b"\0")[0].decode(errors="replace")
+            raise UnexpectedTextError(" ".join(text.split()))
 
     def request(self, handler: ResponseHandler, kind: PacketType, *fields: bytes) -> None:
         self._request_id = (self._request_id + 1) & 0xFFFFFFFF

@@ -16,7 +16,7 @@ from exports.support.credentials import Secret
 from exports.support.network import AddressError, Network, OutboundConnection, before_remote_wait, resolve
 from exports.support.printable import make_printable
 from exports.transports.sftp.client.authentication import AuthenticationError, authenticate
-from exports.transports.sftp.client.channel import ConnectionLostError, SftpChannel
+from exports.transports.sftp.client.channel import ConnectionLostError, SftpChannel, UnexpectedTextError
 from exports.transports.sftp.client.keys import InvalidCredentialError
 from exports.transports.sftp.client.requests import OPENSSH_ONLY
 
@@ -51,6 +51,7 @@ class ConnectError(PartnerUnavailableError):
     def __init__(self, kind: ConnectFailure, message: str, offered_key: str = "") -> None:
         self.kind: Final = kind
         self.offered_key: Final = offered_key
+        self.is_credential_rejected = kind is ConnectFailure.AUTHENTICATION
         self.has_new_host_key = kind is ConnectFailure.HOST_KEY
         super().__init__(message)
 
@@ -190,6 +191,12 @@ class SftpConnection:
                 return ConnectError(ConnectFailure.CREDENTIAL, detail)
             case AuthenticationError():
                 return ConnectError(ConnectFailure.AUTHENTICATION, f"Authentication at {self._host} failed: {detail}.")
+            case UnexpectedTextError():
+                message = (
+                    f"{self._host} accepted the credential, but printed text instead of starting SFTP: “{error.text}”. "
+                    "Ask the partner to silence the account's shell and login scripts, or to use internal-sftp."
+                )
+                return ConnectError(ConnectFailure.SFTP, message)
             case ConnectionLostError() | paramiko.ChannelException() if not self._tcp.is_aborted:
                 message = f"{self._host} accepted the credential but opened no SFTP session ({detail})."
                 return ConnectError(ConnectFailure.SFTP, f"{message} Ask the partner to allow SFTP.")

@@ -70,6 +70,8 @@ class Attributes:
 
     size: int | None
     is_regular: bool | None
+    modified_at: int | None = None
+    """In seconds since 1970."""
 
 
 def string(value: str | bytes) -> bytes:
@@ -125,11 +127,10 @@ class PacketReader:
         if flags & _ATTR_OWNER:
             self.raw(8)
         mode = self.uint32() if flags & _ATTR_PERMISSIONS else None
-        if flags & _ATTR_TIMES:
-            self.raw(8)
+        _accessed_at, modified_at = (self.uint32(), self.uint32()) if flags & _ATTR_TIMES else (None, None)
         if flags & _ATTR_EXTENDED:
             self._skip_extended()
-        return Attributes(size, _is_regular(mode))
+        return Attributes(size, _is_regular(mode), modified_at)
 
     def _skip_extended(self) -> None:
         count = self.uint32()

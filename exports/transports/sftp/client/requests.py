@@ -6,6 +6,7 @@ there is no valid response.
 
 import hashlib
 import itertools
+from collections import deque
 from collections.abc import Callable, Iterator
 from typing import Final, TypeVar
 
@@ -41,6 +42,8 @@ _MAX_HANDLE_BYTES: Final = 256  # Set by the protocol.
 _MAX_LISTED_NAMES: Final = 20_000
 
 _READ_BYTES: Final = 32_256
+_MIN_READ_BYTES: Final = 4_096
+_STREAM_WINDOW: Final = 32
 _MIN_WRITE_LIMIT: Final = 1_024
 """An SFTP server's write size limit is ignored if it is below this number of bytes.
 
@@ -163,6 +166,10 @@ class Requests:
                 return None
         return bytes(content)
 
+    def stream(self, path: str) -> Iterator[bytes]:
+        """Yield the blocks of a file of any size."""
+        return self._download(self.begin_open(path), window=_STREAM_WINDOW)
+
     def list_names(self, folder: str) -> dict[bytes, Attributes] | None:
         """Return a dictionary that maps each name in a folder to its attributes.
 
@@ -200,24 +207,35 @@ class Requests:
         except MalformedPacketError as error:
             raise self._channel.fail(str(error)) from error
 
-    def _download(self, opened: Callable[[], bytes], size: int | None = None) -> Iterator[bytes]:
-        """Yield a file's blocks in order, then close the file."""
+    def _download(self, opened: Callable[[], bytes], size: int | None = None, *, window: int = 1) -> Iterator[bytes]:
+        """Yield a file's blocks in order, with up to `window` requests in flight, then close the file."""
         handle = opened()
         offset = 0
+        length = _READ_BYTES
+        pending: deque[Callable[[], PacketReader]] = deque()
         try:
-            while (size is None or offset < size) and (block := self._read_block(handle, offset)):
+            while size is None or offset < size:
+                while len(pending) < window:
+                    position = uint64(offset + len(pending) * length)
+                    pending.append(
+                        self._channel.send(PacketType.DATA, PacketType.READ, string(handle), position, uint32(length))
+                    )
+                if not (block := self._read_block(pending.popleft())):
+                    return
                 offset += len(block)
+                if len(block) != length and pending:
+                    # The later requests have the wrong offsets. Some servers always return less than was asked for.
+                    pending.clear()
+                    length = min(max(len(block), _MIN_READ_BYTES), _READ_BYTES)
                 yield block
         finally:
             if self._channel.error is None:
                 self.begin_close(handle)  # The response is not needed.
 
-    def _read_block(self, handle: bytes, offset: int) -> bytes:
+    def _read_block(self, wait: Callable[[], PacketReader]) -> bytes:
         """Return the next block of a download, or empty bytes at the end of the file."""
         try:
-            reader = self._channel.call(
-                PacketType.DATA, PacketType.READ, string(handle), uint64(offset), uint32(_READ_BYTES)
-            )
+            reader = wait()
         except StatusError as status:
             if status.code == EOF:
                 return b""

@@ -11,14 +11,12 @@ from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_case
 from exports.states import Status
 from exports.support.failpoints import failpoint
-from exports.transports.sftp.connections import open_session
-from exports.transports.sftp.control_files import deliver_missing_files
-from exports.transports.sftp.terms import SftpTerms
+from exports.transports.remote.server import ServerTransport, Session
 
 
-def check_files(terms: SftpTerms, jobs: Sequence[ExportJob], observed_by: str) -> None:
-    with closing(open_session(terms)) as session:
-        session.set_deadline(terms.deadline_seconds)  # Reading back a large file takes time.
+def check_files(transport: ServerTransport[Session], jobs: Sequence[ExportJob], observed_by: str) -> None:
+    with closing(transport.open_session()) as session:
+        session.set_deadline(transport.contract.connection.deadline_seconds)  # Reading back a large file takes time.
         for job in jobs:
             case = load_case(job)
             if case is None:
@@ -26,7 +24,7 @@ def check_files(terms: SftpTerms, jobs: Sequence[ExportJob], observed_by: str) -
             needs_control_files = job.status == Status.OUTCOME_UNKNOWN and are_control_files_missing(case)
             record_intent = partial(_record_intent, job, observed_by=observed_by)
             if needs_control_files and (
-                published := tuple(deliver_missing_files(session, terms, case, job.get_attempt_id(), record_intent))
+                published := tuple(transport.publish_missing_files(session, case, job.get_attempt_id(), record_intent))
             ):
                 _append(job, Published(files=published), observed_by)
             failpoint("recover.stat.before")

@@ -1,13 +1,14 @@
 """Reads a partner's acknowledgment and rejection files."""
 
+import hashlib
 import re
 from collections.abc import Sequence
 from typing import Final
 
 from exports.delivery.evidence import Acknowledged, Binding, Found, StatResult
 from exports.delivery.facts import Case, ExpectedFile
-from exports.transports.sftp.session import SftpSession
-from exports.transports.sftp.terms import ResponseFile, SftpTerms
+from exports.transports.remote.session import RemoteSession
+from exports.transports.remote.terms import RemoteTerms, ResponseFile
 
 MAX_RESPONSE_BYTES: Final = 16_384
 """The size limit for reading a partner's acknowledgment or rejection file.
@@ -18,7 +19,7 @@ A file within the limit is searched for SHA-256 hashes. The content of a larger 
 _HASH: Final = re.compile(rb"(?<![0-9A-Za-z])[0-9A-Fa-f]{64}(?![0-9A-Za-z])")
 
 
-def read_hashes(session: SftpSession, file: ResponseFile, stat: StatResult, sent: Sequence[ExpectedFile]) -> set[str]:
+def read_hashes(session: RemoteSession, file: ResponseFile, stat: StatResult, sent: Sequence[ExpectedFile]) -> set[str]:
     """Return the SHA-256 hashes that appear in a response. Its content is never stored, as it may quote contacts.
 
     Some partners respond by moving the exported file. If the response is one of the files `sent`, return its hash.
@@ -30,7 +31,16 @@ def read_hashes(session: SftpSession, file: ResponseFile, stat: StatResult, sent
     return {found.decode().lower() for found in _HASH.findall(content)}
 
 
-def find_earlier_acknowledgment(session: SftpSession, terms: SftpTerms, case: Case) -> Acknowledged | None:
+def inspect_response(session: RemoteSession, file: ResponseFile) -> StatResult:
+    """Check whether a response exists, with its SHA-256 if it can be read."""
+    result = session.inspect(file.name, file.folder)
+    if result.found is not Found.PRESENT or result.sha256 or not result.is_file:
+        return result
+    content = session.read(file.name, file.folder, MAX_RESPONSE_BYTES)
+    return result if content is None else result.model_copy(update={"sha256": hashlib.sha256(content).hexdigest()})
+
+
+def find_earlier_acknowledgment(session: RemoteSession, terms: RemoteTerms, case: Case) -> Acknowledged | None:
     """Look for the acknowledgment of a file that a replacement would repeat (invariant I8).
 
     The result is evidence for the original. Polls cannot be relied on for it, because they skip failed exports.

@@ -16,6 +16,7 @@ from uuid import UUID
 
 from django.db.models import Q, QuerySet
 
+from exports.contracts.contract import Contract
 from exports.delivery.evidence import AboutToPublish, Acknowledged, Binding, Found, Published, Reply, StatResult, encode
 from exports.delivery.facts import Case
 from exports.models import ExportAttemptEvent, ExportJob
@@ -23,9 +24,9 @@ from exports.queries.delivery_case import find_same_name_exports, load_cases, lo
 from exports.queries.responses import COLLECTOR, find_awaiting_response, has_response
 from exports.states import Status
 from exports.support.failpoints import failpoint
-from exports.transports.sftp.responses import read_hashes
-from exports.transports.sftp.session import SftpSession
-from exports.transports.sftp.terms import ResponseFile, SftpTerms, get_terms
+from exports.transports.remote.responses import inspect_response, read_hashes
+from exports.transports.remote.session import RemoteSession
+from exports.transports.remote.terms import RemoteTerms, ResponseFile, get_terms
 
 MAX_EXPORTS_PER_POLL: Final = 500
 """The maximum number of exports that one poll checks for acknowledgments.
@@ -37,7 +38,7 @@ If more exports are waiting, the poll takes a random sample, so that every expor
 @dataclass(frozen=True, slots=True)
 class AwaitedResponse:
     job: ExportJob
-    terms: SftpTerms
+    contract: Contract
     case: Case
     file: ResponseFile
 
@@ -48,7 +49,7 @@ def find_unacknowledged(destination_id: UUID, since: datetime) -> list[ExportJob
 
 
 def list_awaited_responses(jobs: list[ExportJob], now: datetime) -> dict[str, list[AwaitedResponse]]:
-    """Return the responses that are still expected from partners, grouped by SFTP account.
+    """Return the responses that are still expected from partners, grouped by account.
 
     Args:
         jobs: The exports to consider, as returned by `find_unacknowledged()`.
@@ -61,11 +62,11 @@ def list_awaited_responses(jobs: list[ExportJob], now: datetime) -> dict[str, li
         if (case := cases[job.id]) and (contract := contracts[job.id]):
             terms = get_terms(contract)
             for file in _list_awaited(job, terms, case, now):
-                by_account[terms.account].append(AwaitedResponse(job, terms, case, file))
+                by_account[terms.account].append(AwaitedResponse(job, contract, case, file))
     return by_account
 
 
-def collect_responses(session: SftpSession, responses: list[AwaitedResponse]) -> None:
+def collect_responses(session: RemoteSession, responses: list[AwaitedResponse]) -> None:
     """Look on the partner's server for files that acknowledge or reject a delivery.
 
     Each acknowledgment or rejection is recorded as delivery evidence.
@@ -81,7 +82,7 @@ def collect_responses(session: SftpSession, responses: list[AwaitedResponse]) ->
                 _append(session, each, result)
 
 
-def _list_awaited(job: ExportJob, terms: SftpTerms, case: Case, now: datetime) -> Iterator[ResponseFile]:
+def _list_awaited(job: ExportJob, terms: RemoteTerms, case: Case, now: datetime) -> Iterator[ResponseFile]:
     """Yield the acknowledgments and rejections that are still expected from the partner for an export.
 
     Some partners respond by removing the delivered file. A removal counts as a response only if the file
@@ -100,7 +101,7 @@ def _was_published(case: Case, name: str) -> bool:
     return any(file.response.reply is Reply.ACCEPTED or file.after.found is Found.PRESENT for file in files)
 
 
-def _append(session: SftpSession, awaited: AwaitedResponse, stat: StatResult) -> None:
+def _append(session: RemoteSession, awaited: AwaitedResponse, stat: StatResult) -> None:
     """Store a partner's acknowledgment or rejection as delivery evidence.
 
     A stale response is ignored, unless it refers to the export that this one replaces. A response about an
@@ -142,7 +143,7 @@ def _append_to_failed_original(replacement: ExportJob, file: ResponseFile) -> No
         )
 
 
-def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) -> bool:
+def _is_stale(session: RemoteSession, awaited: AwaitedResponse, hashes: set[str]) -> bool:
     """Return whether a response predates this delivery.
 
     A response that existed before the export was published is stale, unless the response has changed and
@@ -156,7 +157,7 @@ def _is_stale(session: SftpSession, awaited: AwaitedResponse, hashes: set[str]) 
         return False
     if before.sha256 is None or hashes != {case.files[0].sha256}:
         return True
-    return session.inspect(file.name, file.folder).sha256 in (None, before.sha256)
+    return inspect_response(session, file).sha256 in (None, before.sha256)
 
 
 def _is_for_other_export(awaited: AwaitedResponse, hashes: set[str]) -> bool:
@@ -207,4 +208,8 @@ def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
     candidates = Q(delivery_authorized_at__gt=job.delivery_authorized_at)
     if not awaited.file.disappears:
         candidates |= ~Q(has_response(binding=Binding.ATTEMPT))
-    return find_same_name_exports(job, awaited.terms.location).exclude(status=Status.FAILED).filter(candidates)
+    return (
+        find_same_name_exports(job, awaited.contract.connection.location)
+        .exclude(status=Status.FAILED)
+        .filter(candidates)
+    )

@@ -6,7 +6,7 @@ from itertools import product
 
 from exports.contracts import name_patterns
 from exports.contracts.contract import Contract
-from exports.transports.sftp.terms import get_terms
+from exports.transports.remote.terms import get_terms
 
 
 class Overlap(StrEnum):
@@ -43,7 +43,7 @@ def _share_sequence(first: Contract, second: Contract) -> bool:
 def _list_written(contract: Contract) -> list[str]:
     terms = get_terms(contract)
     names = [contract.file_name, *(control.get_name(contract.file_name) for control in terms.control_files)]
-    return [posixpath.join(terms.folder, name) for name in names]
+    return [posixpath.join(terms.delivery_folder, name) for name in names]
 
 
 def _list_responses(contract: Contract) -> list[str]:

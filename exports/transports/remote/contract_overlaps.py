@@ -12,8 +12,7 @@ from exports.models import ConnectionTest, Destination, DestinationContract, Exp
 from exports.queries.responses import find_awaiting_response
 from exports.states import EventKind, Status
 from exports.transports.base import OverlappingDestination
-from exports.transports.sftp.overlaps import compare_contracts
-from exports.transports.sftp.terms import get_terms
+from exports.transports.remote.overlaps import compare_contracts
 
 
 def find_overlap(destination: Destination, contract: Contract, *, has_access: bool) -> OverlappingDestination | None:
@@ -25,11 +24,7 @@ def find_overlap(destination: Destination, contract: Contract, *, has_access: bo
     Anyone can write an account's name into a contract. Contracts of different tenants are therefore compared only
     if both have signed in to the account, which `has_access` states for this one.
     """
-    terms = get_terms(contract)
-    # One server can have several host names.
-    same_account = DestinationContract.objects.filter(
-        account__startswith=f"{terms.user}@", account__endswith=f":{terms.port}"
-    )
+    same_account = DestinationContract.objects.filter(account=contract.connection.account)
     others = same_account.exclude(destination_id=destination.id)
     if not has_access:
         others = others.filter(destination__tenant_id=destination.tenant_id)

@@ -13,12 +13,12 @@ from exports.models import ExportJob
 from exports.models.base import ClockTimestamp
 from exports.queue.holds import find_uncollected_holds, find_waiting_exports
 from exports.states import Status
-from exports.transports.sftp.reused_names import stat_final_names
-from exports.transports.sftp.session import SftpSession
-from exports.transports.sftp.terms import get_terms, waits_for_collection
+from exports.transports.remote.reused_names import stat_final_names
+from exports.transports.remote.session import RemoteSession
+from exports.transports.remote.terms import get_terms, waits_for_collection
 
 
-def release_waiting_exports(session: SftpSession, destination_id: UUID, contract: Contract) -> None:
+def release_waiting_exports(session: RemoteSession, destination_id: UUID, contract: Contract) -> None:
     """End the holds on exports whose file name is no longer in use.
 
     Only the oldest export whose name is free is released, because its file will occupy the name again. None is

@@ -5,12 +5,13 @@ acknowledgment or rejection files.
 """
 
 from exports.delivery.evidence import Found, StatResult
-from exports.transports.sftp.delivery_connection import RetryableError
-from exports.transports.sftp.session import SftpSession
-from exports.transports.sftp.terms import SftpTerms
+from exports.transports.remote.responses import inspect_response
+from exports.transports.remote.retries import RetryableError
+from exports.transports.remote.session import RemoteSession
+from exports.transports.remote.terms import RemoteTerms
 
 
-def stat_final_names(session: SftpSession, terms: SftpTerms, name: str) -> set[Found]:
+def stat_final_names(session: RemoteSession, terms: RemoteTerms, name: str) -> set[Found]:
     """Check whether the data file `name` and its control files exist on the partner's server.
 
     Return the set of results. For example, `{Found.ABSENT}` means that none of the files exists.
@@ -20,7 +21,7 @@ def stat_final_names(session: SftpSession, terms: SftpTerms, name: str) -> set[F
 
 
 def find_existing_responses(
-    session: SftpSession, terms: SftpTerms, name: str, *, has_reusable_name: bool
+    session: RemoteSession, terms: RemoteTerms, name: str, *, has_reusable_name: bool
 ) -> dict[str, StatResult]:
     """Return any existing acknowledgment and rejection files for the data file `name`, keyed by path.
 
@@ -35,7 +36,7 @@ def find_existing_responses(
     existing = {}
     for response in terms.list_responses(name):
         if not response.disappears:
-            result = session.inspect(response.name, response.folder)
+            result = inspect_response(session, response)
             if session.is_broken:
                 raise RetryableError("stat", result.text)
             if result.found is Found.PRESENT or (has_reusable_name and result.found is not Found.ABSENT):

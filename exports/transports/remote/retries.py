@@ -1,0 +1,36 @@
+"""How the steps of a delivery fail, and for how long they are retried."""
+
+from typing import Final
+
+from exports.delivery.evidence import NotPublishedReason
+
+BACKOFF_SECONDS: Final = (0.0, 1.0, 2.0, 5.0, 10.0, 20.0, 30.0)
+"""The successive delays between retries of a delivery step. The last value applies to all further retries."""
+MAX_DISCONNECTED_SECONDS: Final = 600.0
+"""How long the partner's server may be unreachable before a delivery is aborted."""
+GRACE_SECONDS: Final = 60.0
+"""How long the connection stays usable after the delivery deadline.
+
+During this period, the worker can still check the remote files. The worker cannot publish a file,
+because the database does not permit publishing after the deadline.
+"""
+
+
+class RetryableError(Exception):
+    """A delivery step failed and can be retried.
+
+    `is_refusal` is true if the server refused an operation that every export needs, such as writing a file.
+    """
+
+    def __init__(self, step: str, text: str, *, is_refusal: bool = False) -> None:
+        self.step: Final = step
+        self.text: Final = text
+        self.is_refusal: Final = is_refusal
+        super().__init__(f"{step}: {text}")
+
+
+class DeliveryAbortedError(Exception):
+    def __init__(self, reason: NotPublishedReason, text: str = "") -> None:
+        self.reason: Final = reason
+        self.text: Final = text
+        super().__init__(f"{reason}: {text}")

@@ -1,0 +1,60 @@
+"""What the shared code needs from a transport with a server."""
+
+from abc import abstractmethod
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, closing
+from typing import TYPE_CHECKING, ClassVar, Generic, Self, TypeVar
+from uuid import UUID
+
+from exports.contracts.connection import ConnectionTerms
+from exports.contracts.contract import Contract
+from exports.contracts.versions import find_contract, load_versions
+from exports.delivery.evidence import AboutToPublish, PublishedFile
+from exports.delivery.facts import Case
+from exports.support.credentials import Credential
+from exports.transports.base import Transport
+from exports.transports.remote.session import RemoteSession
+
+if TYPE_CHECKING:
+    from exports.worker.attempt import Attempt
+
+Session = TypeVar("Session", bound=RemoteSession)
+
+
+class ServerTransport(Transport, Generic[Session]):
+    """The operations that differ between servers. `RemoteTransport` builds the rest of `Transport` on them."""
+
+    credential_class: ClassVar[type[Credential]]
+
+    @classmethod
+    @abstractmethod
+    def open_folder(cls, terms: ConnectionTerms, credential: Credential | None, tenant_id: UUID) -> RemoteSession:
+        """Sign in outside any contract, only to read. Raise PartnerUnavailableError on failure."""
+
+    @abstractmethod
+    def open_session(self) -> Session:
+        """Sign in with the contract's credential, or raise PartnerUnavailableError."""
+
+    def borrow_session(self, attempt: "Attempt") -> AbstractContextManager[Session]:  # noqa: ARG002
+        """Sign in for a check before the build. A transport may keep the session for the attempt's delivery."""
+        return closing(self.open_session())
+
+    def for_account_of(self, earlier: Contract) -> Self:
+        """Return the transport for the account of an earlier version, with its latest approved credential."""
+        approved = (find_contract(version.id) for version in load_versions(self.destination).approved)
+        same_account = (each for each in approved if each and each.connection.account == earlier.connection.account)
+        return type(self)(next(same_account, earlier), self.destination)
+
+    @abstractmethod
+    def accepts_files(self, session: Session) -> bool:
+        """Return whether a delivery would get past its preparation. This must not publish anything."""
+
+    @abstractmethod
+    def clean_up(self, session: Session) -> None:
+        """Remove the incomplete uploads of attempts that have ended, and record `CleanedUp` (invariant I14)."""
+
+    @abstractmethod
+    def publish_missing_files(
+        self, session: Session, case: Case, attempt_id: UUID, record_intent: Callable[[AboutToPublish], bool]
+    ) -> Iterator[PublishedFile]:
+        """Publish the control files that the partner lacks, each only if `record_intent` returns True."""
