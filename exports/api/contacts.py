@@ -1,5 +1,6 @@
 """API endpoints that read, write and delete individual contacts."""
 
+from dataclasses import replace
 from typing import Any, ClassVar, Final
 
 from drf_spectacular.utils import OpenApiParameter, extend_schema_field
@@ -11,9 +12,11 @@ from exports.api import schema
 from exports.api.clients import ClientViewSet
 from exports.api.errors import RETRY_AFTER_SECONDS, error_response
 from exports.api.strict import StrictSerializer, TenantQuery
+from exports.contacts.currencies import suggest_currency
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.locks import is_lock_timeout
-from exports.contacts.normalization import TAG_SEPARATORS, DateOrder, ParseOptions, normalize_country, normalize_id
+from exports.contacts.normalization import DateOrder, ParseOptions, is_ambiguous_number, normalize_country, normalize_id
+from exports.contacts.spreadsheets import unwrap
 from exports.contacts.store import (
     MAX_ID_LENGTH,
     Outcome,
@@ -22,10 +25,12 @@ from exports.contacts.store import (
     is_valid_id,
     save_contacts,
 )
-from exports.contacts.values import UNREADABLE, to_text
+from exports.contacts.tags import TAG_SEPARATORS
+from exports.contacts.values import UNREADABLE, read_array, to_text
 from exports.imports.reading.import_settings import PARSE_SETTINGS
 from exports.models import AuditEntry, ClientScope, Contact
 from exports.queries.explanations import Answer, explain_for_partners
+from exports.states import FieldType
 
 
 class CountryQuery(TenantQuery):
@@ -41,21 +46,32 @@ class CountryQuery(TenantQuery):
 
 
 class ParseQuery(CountryQuery):
-    """Query parameters that control how dates, tags and phone numbers in the request body are parsed."""
+    """Query parameters that control how dates, numbers, tags and phone numbers in the request body are parsed."""
 
     date_order = serializers.ChoiceField([each.value for each in DateOrder], required=False)
+    decimal_separator = serializers.ChoiceField(
+        [".", ","], required=False, help_text="Without it, an amount such as `1.000 €` is invalid."
+    )
     tag_separator = serializers.ChoiceField(TAG_SEPARATORS, required=False, help_text="By default, each of them.")
 
 
-@extend_schema_field({"oneOf": [{"type": "string", "nullable": True}, {"type": "number"}, {"type": "boolean"}]})
+@extend_schema_field(
+    {
+        "oneOf": [
+            {"type": "string", "nullable": True},
+            {"type": "number"},
+            {"type": "boolean"},
+            {"type": "array", "items": {"type": "string"}},
+        ]
+    }
+)
 class ValueField(serializers.JSONField):
-    """A serializer field that accepts a JSON scalar and converts it to text."""
+    """A serializer field that accepts a JSON scalar or an array of tags, and converts it to text."""
 
     def to_internal_value(self, data: object) -> Any:
-        """Return the value as text. Raise ValidationError for an array, an object or a null character."""
         text = to_text(data)
-        if UNREADABLE in text:
-            raise serializers.ValidationError("Expected text, a number, a boolean or null.")
+        if UNREADABLE in read_array(text):
+            raise serializers.ValidationError("Expected text, a number, a boolean, an array of tags or null.")
         return text
 
 
@@ -153,8 +169,11 @@ class ContactViewSet(ClientViewSet):
         if not is_valid_id(external_id):
             message = f"Use up to {MAX_ID_LENGTH} printable characters, without surrounding spaces."
             raise exceptions.ValidationError({EXTERNAL_ID: [message]})
-        given = self.read_body(ContactBody)["values"]
-        options = ParseOptions(**{name: self.query[name] for name in PARSE_SETTINGS if name in self.query})
+        given = self._read_values()
+        # A number in JSON has a decimal point, but an amount with its currency was formatted for people.
+        is_in_doubt = suggest_currency(filter(is_ambiguous_number, given.values()))
+        chosen = {name: self.query[name] for name in PARSE_SETTINGS if name in self.query}
+        options = replace(ParseOptions(decimal_separator="" if is_in_doubt else "."), **chosen)
         with changing_contacts(self.tenant.id):
             keys = (get_fields(self.tenant.id).keys() - {EXTERNAL_ID}) | given.keys()
             try:
@@ -184,6 +203,13 @@ class ContactViewSet(ClientViewSet):
                 503, "Busy", "An import is saving its changes. Repeat the request.", retry_after=RETRY_AFTER_SECONDS
             )
         return super().handle_exception(exc)
+
+    def _read_values(self) -> dict[str, str]:
+        values = {key: text or "" for key, text in self.read_body(ContactBody)["values"].items()}
+        tags = {key for key, field in get_fields(self.tenant.id).items() if field.type == FieldType.TAGS}
+        if arrays := [key for key, text in values.items() if UNREADABLE in text and key not in tags]:
+            raise exceptions.ValidationError({"values": {key: ["Only tags can be an array."] for key in arrays}})
+        return {key: unwrap(read_array(text)) for key, text in values.items()}
 
     def _find(self, external_id: str) -> Contact:
         contacts = Contact.objects.filter(tenant=self.tenant)

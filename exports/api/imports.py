@@ -93,7 +93,6 @@ class ImportQuery(FileQuery, ParseQuery):
     mode = serializers.ChoiceField(ImportMode.values, default="merge", help_text="`full` deletes missing contacts.")
     id_column = serializers.CharField(required=False, help_text="The column that identifies a contact.")
     unknown_columns = serializers.ChoiceField([each.value for each in UnknownColumns], default="reject")
-    decimal_separator = serializers.ChoiceField([".", ","], required=False)
 
 
 class ImportConfirmation(StrictSerializer):

@@ -27,6 +27,10 @@ class ContactDataError(ExportError):
     """
 
 
+class MappingError(ContactDataError):
+    """Raised when an import fails for a reason that another mapping of its columns could remove."""
+
+
 def get_fields(tenant_id: UUID) -> dict[str, ContactField]:
     """Return a tenant's contact fields in order, as a dictionary that maps each key to its field.
 

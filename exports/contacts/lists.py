@@ -145,21 +145,26 @@ class NewEntries:
 
     def __init__(self) -> None:
         self._ranges = {number: array("q") for number in _RANGES}
+        self._removed: set[int] = set()
 
     def add(self, hashes: Iterable[int]) -> None:
         for each in hashes:
             self._ranges[each >> _RANGE_BITS].append(each)
+            self._removed.discard(each)
+
+    def remove(self, hashes: Iterable[int]) -> None:
+        """Take entries off the list, unless they are added again later."""
+        self._removed.update(hashes)
 
     def save(self, target: IdentifierList, *, replaces: bool, checkpoint: Callable[[], None]) -> Difference:
         """Write only what differs from the stored entries. The transaction must have locked the list's row."""
         added = unchanged = deleted = 0
         for number, first, last in _list_ranges():
             ((hashes,),) = execute(_READ, {"list": target.id, "first": first, "last": last})
-            stored, new = set(hashes), set(self._ranges[number])
+            stored, new = set(hashes), set(self._ranges[number]) - self._removed
             added += _write(_INSERT, target, new - stored)
             unchanged += len(new & stored)
-            if replaces:
-                deleted += _write(_DELETE, target, stored - new)
+            deleted += _write(_DELETE, target, stored - new if replaces else stored & self._removed)
             checkpoint()
         return Difference(added, unchanged, deleted)
 

@@ -19,8 +19,9 @@ from typing import Final, Literal
 import pycountry
 
 from exports.contacts.currencies import split_currency
+from exports.contacts.tags import split_tags
 
-PARSER_VERSION: Final = (6, version("phonenumbers"), version("pycountry"))
+PARSER_VERSION: Final = (7, version("phonenumbers"), version("pycountry"))
 """The version of the parsing rules.
 
 Increase it when a rule changes, so that the next import does not skip unchanged rows.
@@ -28,16 +29,22 @@ Increase it when a rule changes, so that the next import does not skip unchanged
 
 MAX_EMAIL_LENGTH: Final = 254
 MAX_NUMBER_LENGTH: Final = 50
-TAG_SEPARATORS: Final = (",", ";", "|")
 
 _EMAIL: Final = re.compile(r'[^@\s<>,;:()"]+@[^@\s<>,;:()"/.]+(\.[^@\s<>,;:()"/.]+)+')
-_TIME: Final = r"(?:(?:T|,? )\d{1,2}:\d\d(?::\d\d(?:\.\d+)?)? ?(?:[AaPp][Mm]|Z|UTC|[+-]\d\d(?::?\d\d)?)?)?"
+_TIME: Final = (
+    r"(?:(?:T|,? | at )\d{1,2}:\d\d(?::\d\d(?:[.,]\d+)?)?(?: ?[AaPp]\.? ?[Mm]\.?| Uhr)?"
+    r"(?: ?(?:[A-Z]{1,5}|[+-]\d\d?(?::?\d\d)?|[A-Z][a-z]+/[\w/-]+)){0,3}"  # the zone, as in "+0000 UTC" or "GMT+1"
+    r"(?: ?\[[\w/+-]+\]| m=[+-][\d.]+)?)?"  # appended by Java and Go
+)
+_DIRECTION_MARKS: Final = str.maketrans("", "", "\u200e\u200f")
 _YEAR_FIRST: Final = re.compile(rf"(\d{{4}})[-/.](\d\d?)[-/.](\d\d?){_TIME}")
 _YEAR_LAST: Final = re.compile(rf"(\d\d?)[-/.] ?(\d\d?)[-/.] ?(\d{{4}}){_TIME}")
 _NUMBERS: Final = {
-    ".": re.compile(r"([+-]?)(\d*|[1-9]\d{0,2}(?:[, ']\d{3})+)(?:\.(\d+))?", re.ASCII),
+    ".": re.compile(r"([+-]?)(\d*|[1-9]\d{0,2}(?:(?:[, ']\d{3})+|(?:,\d\d)+,\d{3}))(?:\.(\d+))?", re.ASCII),
     ",": re.compile(r"([+-]?)(\d*|[1-9]\d{0,2}(?:[. ']\d{3})+)(?:,(\d+))?", re.ASCII),
 }
+_NUMBER_SIGNS: Final = str.maketrans("\N{MINUS SIGN}\N{RIGHT SINGLE QUOTATION MARK}", "-'") | _DIRECTION_MARKS
+_AMBIGUOUS_NUMBER: Final = re.compile(r"[+-]?[1-9]\d{0,2}[.,]\d{3}")
 _MAX_PIECE_LENGTH: Final = 500
 _PIECE: Final = re.compile(rf".{{1,{_MAX_PIECE_LENGTH}}}(?![^\0-\x7f])|.{{{_MAX_PIECE_LENGTH}}}", re.DOTALL)
 _TRUE: Final = "true t yes y 1 1.0 -1 on x ✓ checked wahr ja j vrai oui verdadero si sí sì vero sim waar"
@@ -77,8 +84,9 @@ class ParseOptions:
     date_order: DateOrder = DateOrder.YMD
     default_country: str = ""
     decimal_separator: str = "."
+    """If empty, it is a point, but a number that the other format would read differently is invalid."""
     tag_separator: str = ""
-    """One of TAG_SEPARATORS. If empty, each of them separates tags."""
+    """One of `tags.TAG_SEPARATORS`, or empty for each of them. A line break reads the text as one tag."""
     currency: str = ""
     """The ISO 4217 code of the field being parsed, if it has one."""
 
@@ -117,9 +125,11 @@ def normalize_country(text: str) -> str | None:
 
 def normalize_date(text: str, order: DateOrder = DateOrder.YMD) -> str | None:
     """Return a date as YYYY-MM-DD, without any time of day. A two-digit year is invalid: its century is unknown."""
-    if match := _YEAR_FIRST.fullmatch(text.strip()):
+    # Formatting libraries put a narrow no-break space before "PM", and direction marks between the parts.
+    text = " ".join((text if text.isascii() else text.translate(_DIRECTION_MARKS)).split())
+    if match := _YEAR_FIRST.fullmatch(text):
         year, month, day = match.groups()
-    elif order != DateOrder.YMD and (match := _YEAR_LAST.fullmatch(text.strip())):
+    elif order != DateOrder.YMD and (match := _YEAR_LAST.fullmatch(text)):
         day, month, year = match.groups() if order == DateOrder.DMY else match.group(2, 1, 3)
     else:
         return None
@@ -131,8 +141,10 @@ def normalize_date(text: str, order: DateOrder = DateOrder.YMD) -> str | None:
 
 def normalize_number(text: str, decimal_separator: str = ".") -> str | None:
     """Return a number as a plain decimal without grouping or redundant zeros, such as -1234.5."""
-    text = " ".join(text.replace("\N{MINUS SIGN}", "-").split())
-    match = _NUMBERS[decimal_separator].fullmatch(text) if len(text) <= MAX_NUMBER_LENGTH else None
+    text = " ".join((text if text.isascii() else text.translate(_NUMBER_SIGNS)).split())
+    if len(text) > MAX_NUMBER_LENGTH or (not decimal_separator and _AMBIGUOUS_NUMBER.fullmatch(text)):
+        return None
+    match = _NUMBERS[decimal_separator or "."].fullmatch(text)
     if match is None or not (match[2] or match[3]):
         return None
     sign, grouped, fraction = match.groups("")
@@ -149,12 +161,17 @@ def normalize_amount(text: str, decimal_separator: str = ".", currency: str = ""
     return normalize_number(amount, decimal_separator) if currency in currencies else None
 
 
+def is_ambiguous_number(text: str) -> bool:
+    """Return whether a number or an amount, such as `1.000 €`, has a different value in each number format."""
+    return _AMBIGUOUS_NUMBER.fullmatch(split_currency(text[:MAX_NUMBER_LENGTH])[0].strip()) is not None
+
+
 def normalize_tags(text: str, separator: str = "") -> str | None:
-    """Return the distinct tags in a cell, normalized like text, sorted, and one per line."""
-    for each in separator or TAG_SEPARATORS:
-        text = text.replace(each, "\n")
-    tags = {" ".join(line.split()) for line in normalize_text(text).splitlines()}
-    return "\n".join(sorted(tags - {""})) or None
+    """Return the distinct tags in a cell, normalized like text, sorted, and one per line. For `[]`, that is ""."""
+    if (items := [text] if separator == "\n" else split_tags(text, separator)) is None:
+        return None
+    tags = {" ".join(line.split()) for line in normalize_text("\n".join(items)).splitlines()}
+    return "\n".join(sorted(tags - {""})) or (None if items else "")
 
 
 def normalize_boolean(text: str) -> str | None:

@@ -46,6 +46,12 @@ def find_phones(text: str, country: str = "") -> list[str]:
     return list(dict.fromkeys(filter(None, _parse_all(text[: 4 * MAX_TEXT_LENGTH], country))))
 
 
+def is_assigned(text: str) -> bool:
+    """Return whether an international number is in a range that is in use, rather than merely of a possible length."""
+    number = _try_parse(text, "")
+    return number is not None and phonenumbers.is_valid_number(number)
+
+
 def _parse_all(text: str, country: str) -> list[str | None]:
     """Return one item for each part of `text` that should be a number. It is None if that part is invalid."""
     if _PLAIN.fullmatch(text) and (number := _parse_common(text.translate(_PUNCTUATION), country)):

@@ -295,6 +295,8 @@ class ContactWriter:
             originals[index] = text
             if index not in self._phones:
                 normalized[index] = None if text in SPREADSHEET_ERRORS else parse(text)
+                if normalized[index] == "":  # an empty list of tags
+                    originals[index] = normalized[index] = None
         country = self._get_own_country(originals, normalized)
         has_new_country = country not in {None, old_country}  # without a country, a number stays as it was read
         for index, key in self._phones.items():

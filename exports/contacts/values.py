@@ -3,6 +3,7 @@
 This module must not import Django, because it is used by the child processes that parse untrusted input.
 """
 
+import json
 from collections.abc import Iterable
 from decimal import Decimal
 from typing import Final
@@ -43,7 +44,10 @@ def describe_unreadable(cells: Iterable[str]) -> str:
 
 
 def to_text(value: object) -> str:
-    """Convert a value from a workbook, a database or JSON to text that the normalization functions can parse."""
+    """Convert a value from a workbook, a database or JSON to text that the normalization functions can parse.
+
+    An array of text is unreadable, except for `read_array()`.
+    """
     match value:
         case str():
             return value
@@ -53,6 +57,13 @@ def to_text(value: object) -> str:
             return "true" if value else "false"
         case float():
             return format(Decimal(repr(value)).normalize(), "f")
+        case list() if all(isinstance(each, str) for each in value):
+            return UNREADABLE + json.dumps(value, ensure_ascii=False)
         case dict() | list():
             return UNREADABLE
     return str(value)
+
+
+def read_array(text: str) -> str:
+    """Return a value of a tags field, which unlike other fields can hold an array from `to_text()`."""
+    return text[1:] if text.startswith((f"{UNREADABLE}[", f"{NOT_TEXT}[")) else text

@@ -11,7 +11,7 @@ from psycopg import sql
 from exports.contacts.fields import EXTERNAL_ID, is_spreadsheet_error_sql, normalized_sql, original_sql
 from exports.contracts.column_formats import FORMATS, ColumnFormat
 from exports.contracts.contract import ContentTerms
-from exports.contracts.file_format import LineBreaks
+from exports.contracts.file_format import Encoding, LineBreaks
 from exports.contracts.selection import Column
 from exports.errors import SelectionError
 from exports.files.conditions import Fields, get_field
@@ -24,6 +24,7 @@ FORMULA_STARTS: Final = "=+-@\t\r\n\uff1d\uff0b\uff0d\uff20"
 The last four are the full-width forms of `=`, `+`, `-` and `@`.
 """
 
+_MAX_NFC_BYTES: Final = 40_000
 _BREAKS: Final = "\r\n\v\f\u0085\u2028\u2029"
 _SPACES: Final = " \t\u00a0"
 _LINE_BREAK: Final = f"[{_BREAKS}]+"
@@ -108,9 +109,19 @@ def _compose_text(column: Column, fields: Fields, contract: ContentTerms) -> sql
         value = sql.SQL(definition.sql).format(
             *column.words, value=normalized_sql(field), stored=_compose_stored(field)
         )
+    if definition.is_free_text and (column.max_length or contract.encoding not in {Encoding.UTF_8, Encoding.UTF_8_SIG}):
+        value = _compose_nfc(value, [field, *joined])
     if definition.is_free_text and (replacement := _LINE_BREAK_REPLACEMENTS.get(contract.line_breaks)):
         value = sql.SQL("regexp_replace({}, {}, {}, 'g')").format(value, _LINE_BREAK, replacement)
     return _escape_formula(value, contract)
+
+
+def _compose_nfc(value: sql.Composable, fields: list[ContactField]) -> sql.Composed:
+    """Join letters with their combining accents, which a cut would drop and a one-byte encoding lacks."""
+    # Most values are ASCII. The limit is needed because sorting a run of accents takes quadratic time.
+    stored = sql.SQL("concat({})").format(sql.SQL(", ").join(map(original_sql, fields)))
+    template = "CASE WHEN octet_length({0}) BETWEEN length({0}) + 1 AND {2} THEN normalize({1}) ELSE {1} END"
+    return sql.SQL(template).format(stored if len(fields) > 1 else original_sql(fields[0]), value, _MAX_NFC_BYTES)
 
 
 def _compose_stored(field: ContactField) -> sql.Composed:

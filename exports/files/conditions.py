@@ -16,6 +16,7 @@ from exports.contacts.conditions import LIST_FIELDS, POSTAL_ADDRESS, WITH_DAYS, 
 from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import EXTERNAL_ID, get_roles, is_invalid_sql, normalized_sql, original_sql
 from exports.contacts.normalization import ParseOptions, normalize_id
+from exports.contacts.tags import strip_notation
 from exports.errors import SelectionError
 from exports.files.list_conditions import compose_list_condition
 from exports.models import ContactField
@@ -84,6 +85,9 @@ def _compose_comparison(condition: Condition, fields: Fields, time_zone: str) ->
 
     today = datetime.now(ZoneInfo(time_zone)).date()
     operands = [_parse_operand(text, condition.operator, field, today) for text in condition.values]
+    if condition.operator in {Operator.HAS_ANY, Operator.HAS_NONE}:
+        # An approved contract may name a tag with the quotes that it was stored with, and must keep its meaning.
+        operands = list(dict.fromkeys([*operands, *map(strip_notation, operands)]))
     template = _TEMPLATES[condition.operator]
     if condition.include_empty:
         template += " OR {original} IS NULL"

@@ -80,11 +80,13 @@ def compose_versions(conditions: Iterable[Condition], fields: Mapping[str, Conta
 
 
 def count_listed(tenant_id: UUID) -> dict[str, int]:
-    counts = {}
-    for target in IdentifierList.objects.filter(tenant_id=tenant_id).order_by("name"):
-        query = _COUNT.format(tenant_id, _compose_is_listed(target))
-        ((counts[target.name],),) = execute(query.as_string(), prepare=False)
-    return counts
+    lists = IdentifierList.objects.filter(tenant_id=tenant_id).order_by("name")
+    return {each.name: count_on_list(each) for each in lists}
+
+
+def count_on_list(target: IdentifierList) -> int:
+    ((count,),) = execute(_COUNT.format(target.tenant_id, _compose_is_listed(target)).as_string(), prepare=False)
+    return int(count)
 
 
 def _compose_is_listed(target: IdentifierList) -> sql.Composed:

@@ -1,20 +1,23 @@
 """Reads a file whose rows only identify people: the entries of a list, or objections."""
 
+import re
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
-from itertools import chain
+from itertools import chain, filterfalse, groupby
 from typing import IO, Final, NamedTuple
 
 import phonenumbers
 
 from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.matching.identifiers import find_emails
-from exports.contacts.normalization import normalize_country
+from exports.contacts.normalization import DateOrder, normalize_country, normalize_date
 from exports.contacts.phones import find_phones
+from exports.contacts.spreadsheets import ROUNDED_ID, IdSpellings, is_rounded, may_be_wrapped, unwrap
 from exports.contacts.values import describe_unreadable, is_readable
 from exports.imports.importer import Importer
 from exports.imports.reading.aliases import ALIASES, KNOWN_HEADERS, count_known_headers, simplify
+from exports.imports.reading.phone_columns import AREA_CODE, CALLING_CODE, find_code_columns, find_split_phones
 from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
 from exports.imports.reading.tables import MIN_PHONE_DIGITS, Table, open_table
 from exports.imports.report import Report, Risk
@@ -25,6 +28,20 @@ MAX_UNREADABLE_PERCENT: Final = 10
 MIN_COUNTRY_SHARE: Final = 0.9
 """The share of contacts' phone numbers that one country must have to become the default for national numbers."""
 
+CHANGE: Final = "change"
+"""The column of a change list that says whether a row adds or deletes its entry."""
+
+_ADDITIONS: Final = frozenset({"", "a", "add", "added", "addition", "i", "insert", "new", "+"})
+_DELETIONS: Final = frozenset({"d", "del", "delete", "deleted", "deletion", "r", "remove", "removed", "removal", "-"})
+_NOT_LITERAL: Final = {
+    "external_id": re.compile(r"\*|\dE\+\d"),
+    "email": re.compile(r"\*|%@|(?:^|[\s;,])@"),
+    "phone": re.compile(r"\d[ -]?(?:[*%?…]|[Xx]{2})|\*[ -]?\d|\d ?(?:\.\.|to|bis) ?[+\d]\d\d"),
+}
+"""What marks a wildcard, a range, a whole domain or a masked value, by part."""
+_DIGEST: Final = re.compile(r"[0-9a-f]{32}|[0-9a-f]{40}|[0-9a-f]{64}|[0-9a-f]{128}", re.IGNORECASE)
+_COMPACT_TIME: Final = re.compile(r"1[2-9]\d{8}(\d{3})?|(19|20)\d\d[01]\d[0-3]\d([0-2]\d[0-5]\d[0-5]\d)?")
+"""A Unix time, or a date without separators. Some phone numbers look the same."""
 _SAMPLED_CONTACTS: Final = 1_000
 _CELL_SEPARATOR: Final = "; "
 
@@ -70,6 +87,9 @@ class IdentifierImporter(Importer):
     """The base of the importers that read `Row` objects. Columns are found by their header, or else by their values."""
 
     rows_read = 0
+    deletion_effect: str
+    """What the importer does with the rows that a change list marks as deletions, as a sentence."""
+    _partly_unusable = 0
 
     def open(self, file: IO[bytes] | None) -> AbstractContextManager[Table]:
         if file is None:
@@ -83,21 +103,29 @@ class IdentifierImporter(Importer):
         is_header_certain = columns.keys() & table.header or self.settings.header_line or self.settings.is_json_lines
         if not is_header_certain and _may_be_data(table.header, only_part):
             _read_header_as_data(table)
-        _check_mapping(columns, table, parts)
+        _check_mapping(columns, table, list_mappable(parts))
         for part in [each for each in parts if each not in columns.values()]:
             columns |= dict.fromkeys(_find_named(table, part, columns), part)
         # A surplus entry on a list does little harm, but a guessed column of objections could name strangers.
         certain = {part for name, part in columns.items() if not self.is_doubtful_id(name)}
         if only_part or IDENTIFYING_PARTS.isdisjoint(certain):
-            columns = _guess_columns(table, parts) | columns
+            columns = _guess_columns(table, parts, columns) | columns
+        _refuse_digests(table, columns, only_part)
         if len(table.header) == 1 and not columns and only_part:
             columns = {table.header[0]: only_part}
+        phones = [name for name, part in columns.items() if part == "phone"]
+        columns |= {
+            name: kind for name, kind in find_code_columns(table, phones).items() if name not in self.settings.columns
+        }
+        if CHANGE not in columns.values():
+            columns |= dict.fromkeys(_find_change_columns(table, columns)[:1], CHANGE)
         settings = self.settings.replace(columns=columns)
         if "phone" in columns.values():
             country = settings.default_country or self._suggest_country()
             settings = settings.replace(default_country=country)
             if country:
                 table.notes.append(f"Phone numbers without a country code were read as numbers of {country}.")
+        self.suggested_settings = settings
         return Report(settings)
 
     def is_doubtful_id(self, header: str) -> bool:
@@ -105,25 +133,74 @@ class IdentifierImporter(Importer):
         return simplify(header) == "id" and header not in self.settings.columns
 
     def read_rows(self, table: Table, report: Report) -> Iterator[list[tuple[int, Row]]]:
-        """Yield batches of (line, row). A row's `country` is an ISO alpha-2 code, or empty if it is unknown."""
+        """Yield batches of (line, row). A row's `country` is an ISO alpha-2 code, or empty if it is unknown.
+
+        A row that a change list marks as a deletion is passed to `delete_row()` instead, in the order of the file.
+        """
         settings = report.settings
         mapped = [settings.columns.get(name) for name in table.header]
         indexes = [[index for index, each in enumerate(mapped) if each == part] for part in Row._fields]
         default_country = settings.default_country or ""
+        phones = [name for name, part in settings.columns.items() if part == "phone"]
+        split_phones = find_split_phones(table, phones, settings.columns)
+        spellings = IdSpellings(self.record.tenant_id)
         for read in table.read(settings, report):
             table.note_null_marker(read.records)
-            rows = read.list_rows()
+            rows = [
+                list(map(unwrap, record.split(SEPARATOR))) if may_be_wrapped(record) else record.split(SEPARATOR)
+                for record in read.records
+            ]
+            for phone in split_phones:
+                for cells in rows:
+                    cells[phone.number] = phone.join(cells)
             *columns, countries = (_join_cells(rows, each) for each in indexes)
             codes = {text: (normalize_country(text) or "") if text else default_country for text in set(countries)}
             batch = list(zip(read.lines, map(Row, *columns, map(codes.__getitem__, countries)), strict=True))
             if not is_readable("".join(chain(*columns))):
                 batch = [(line, row) for line, row in batch if _accept_text(line, row, report)]
-            yield batch
+            batch = _respell_ids(_keep_literal(batch, report), spellings, report)
+            if mapped.count("phone") > 1:
+                self._check_each_phone(batch, report)
+            if CHANGE in mapped:
+                changes = dict(zip(read.lines, _join_cells(rows, [mapped.index(CHANGE)]), strict=True))
+                yield from self._follow_changes(batch, changes, report)
+            else:
+                yield batch
             self.rows_read += len(rows)
             self.checkpoint(self.rows_read, table.get_percent())
 
-    def check_unreadable(self, table: Table, report: Report) -> None:
-        """Ask for confirmation if many rows were left out, because those people would still be exported."""
+    def delete_row(self, line: int, row: Row, report: Report) -> None:
+        raise NotImplementedError
+
+    def _follow_changes(
+        self, batch: list[tuple[int, Row]], changes: Mapping[int, str], report: Report
+    ) -> Iterator[list[tuple[int, Row]]]:
+        for is_deletion, run in groupby(batch, lambda each: changes[each[0]].lower() in _DELETIONS):
+            if not is_deletion:
+                yield list(run)
+                continue
+            for line, row in run:
+                report.counts["marked"] += 1
+                self.delete_row(line, row, report)
+
+    def _check_each_phone(self, batch: list[tuple[int, Row]], report: Report) -> None:
+        """Report an invalid number beside a valid one, which may come from a column that was guessed wrongly."""
+        for line, row in batch:
+            cells = [cell for cell in row.phone.split(_CELL_SEPARATOR) if any(map(str.isdigit, cell))]
+            if len(cells) > 1 and len({bool(find_phones(cell, row.country)) for cell in cells}) > 1:
+                report.remark(line, "Ignored a value: one of the phone numbers is not valid.")
+                self._partly_unusable += 1
+
+    def check_rows(self, table: Table, report: Report) -> None:
+        """Ask for confirmation if rows may have been left out wrongly, because those people would still be exported."""
+        # "Remove" can also be a person's wish, and "D" a country.
+        if (marked := report.counts["marked"]) and CHANGE not in self.settings.columns.values():
+            name = next(name for name, part in report.settings.columns.items() if part == CHANGE)
+            summary = f"Rows that “{name}” seems to mark as deletions: {marked:,}."
+            report.risks.append(Risk(summary, f"{self.deletion_effect} If it means something else, ignore the column."))
+        if 100 * self._partly_unusable > MAX_UNREADABLE_PERCENT * self.rows_read:
+            summary = f"{self._partly_unusable:,} of {self.rows_read:,} rows have a phone number that cannot be used."
+            report.risks.append(Risk(summary, "Are these the right columns?"))
         count = report.counts["unreadable"] + table.hidden_rows
         total = max(self.rows_read + table.hidden_rows, count)
         if 100 * count > MAX_UNREADABLE_PERCENT * total:
@@ -152,6 +229,15 @@ class IdentifierImporter(Importer):
         return ""
 
 
+def list_mappable(parts: Collection[str]) -> list[str]:
+    """Return what a column can be mapped to in a file whose rows have `parts`."""
+    return [*parts, *((CALLING_CODE, AREA_CODE) if "phone" in parts else ()), CHANGE]
+
+
+def label_part(part: str) -> str:
+    return {"external_id": "Contact ID", CHANGE: "Add or delete"}.get(part) or part.replace("_", " ").capitalize()
+
+
 def describe_invalid_phone(row: Row) -> str:
     if row.country or row.phone.startswith("+"):
         return "the phone number is not valid"
@@ -171,24 +257,47 @@ def _find_named(table: Table, part: str, taken: Collection[str]) -> list[str]:
     return named if part in _REPEATABLE else named[:1]
 
 
-def _guess_columns(table: Table, parts: Collection[str]) -> dict[str, str]:
+def _guess_columns(table: Table, parts: Collection[str], mapped: Mapping[str, str]) -> dict[str, str]:
     """Map the columns without a known header that hold email addresses or phone numbers."""
-    return {
-        name: part
-        for part in _REPEATABLE
-        for index, name in enumerate(table.header)
-        if part in parts and simplify(name) not in KNOWN_HEADERS and _holds(part, [row[index] for row in table.sample])
-    }
+    cells = {name: _list_cells(table, name) for name in table.header if simplify(name) not in KNOWN_HEADERS}
+    guessed = {name: part for part in _REPEATABLE for name in cells if part in parts and _holds(part, cells[name])}
+    times = {name for name in guessed if all(map(_COMPACT_TIME.fullmatch, cells[name]))}
+    has_other = any(part == "phone" and name not in times for name, part in (guessed | dict(mapped)).items())
+    return {name: part for name, part in guessed.items() if not (has_other and name in times)}
+
+
+def _find_change_columns(table: Table, taken: Collection[str]) -> list[str]:
+    """Return the columns that say "add" or "delete" in every sample row. The first deletion may come later."""
+    words = {name: set(map(str.lower, _list_cells(table, name))) for name in table.header if name not in taken}
+    return [name for name, found in words.items() if found - {"-"} and found <= _ADDITIONS | _DELETIONS]
+
+
+def _refuse_digests(table: Table, columns: Mapping[str, str], only_part: str) -> None:
+    """Raise ContactDataError for a file that has hashes of email addresses or phone numbers in their place."""
+    names = [name for name, part in columns.items() if part] or table.header
+    if only_part == "external_id" or "external_id" in columns.values():
+        return
+    cells = [_list_cells(table, name) for name in names]
+    is_hashed = [bool(each) and all(map(_DIGEST.fullmatch, each)) for each in cells]
+    if all(is_hashed) if any(columns.values()) else any(is_hashed):
+        raise ContactDataError(
+            "The file holds hashes, such as MD5 or SHA-256, which cannot be compared with contacts. "
+            "Ask its sender for the plain values. Or send them a hashed column, and let them return the IDs that match."
+        )
+
+
+def _list_cells(table: Table, name: str) -> list[str]:
+    index = table.header.index(name)
+    return [row[index] for row in table.sample if row[index]]
 
 
 def _holds(part: str, cells: Sequence[str]) -> bool:
-    values = list(filter(None, cells))
-    return 2 * sum(bool(find_emails(text)) if part == "email" else _is_phone(text) for text in values) > len(values)
+    return 2 * sum(bool(find_emails(text)) if part == "email" else _is_phone(text) for text in cells) > len(cells)
 
 
 def _is_phone(text: str) -> bool:
     digits = sum(map(str.isdigit, text))
-    is_date = len(text) == len("2027-01-31") and digits == len("20270131") and " " not in text
+    is_date = ":" in text or any(normalize_date(text, order) for order in DateOrder)
     return digits >= MIN_PHONE_DIGITS and not is_date and not any(map(str.isalpha, text))
 
 
@@ -215,6 +324,36 @@ def _join_cells(rows: Sequence[list[str]], indexes: Sequence[int]) -> list[str]:
     if len(columns) == 1:
         return columns[0]
     return [_CELL_SEPARATOR.join(filter(None, each)) for each in zip(*columns, strict=True)]
+
+
+def _keep_literal(batch: list[tuple[int, Row]], report: Report) -> list[tuple[int, Row]]:
+    """Report and remove the values that stand for many people, or for someone who cannot be told."""
+    rows = dict(batch)
+    for part, pattern in _NOT_LITERAL.items():
+        texts = {line: getattr(row, part) for line, row in rows.items()}
+        if not pattern.search("\n".join(texts.values())):
+            continue
+        for line, text in texts.items():
+            if not pattern.search(text):
+                continue
+            reason = ROUNDED_ID if is_rounded(text) else "wildcards, ranges and whole domains are not supported"
+            kept = _CELL_SEPARATOR.join(filterfalse(pattern.search, text.split(_CELL_SEPARATOR)))
+            rows[line] = rows[line]._replace(**{part: kept})
+            if any(getattr(rows[line], each) for each in IDENTIFYING_PARTS):
+                report.remark(line, f"Ignored a value: {reason}.")
+            else:
+                report.reject(line, reason)
+                del rows[line]
+    return list(rows.items())
+
+
+def _respell_ids(batch: list[tuple[int, Row]], spellings: IdSpellings, report: Report) -> list[tuple[int, Row]]:
+    stored = spellings.respell(row.external_id for _, row in batch if row.external_id)
+    for index, (line, row) in enumerate(batch if stored else ()):
+        if row.external_id in stored:
+            batch[index] = line, row._replace(external_id=stored[row.external_id])
+            report.remark(line, "The ID was matched to a contact that has it in another notation, such as with zeros.")
+    return batch
 
 
 def _accept_text(line: int, row: Row, report: Report) -> bool:

@@ -26,6 +26,7 @@ class Importer(ABC):
     def __init__(self, record: ContactImport, checkpoint: Progress) -> None:
         self.record = record
         self.settings = ImportSettings.model_validate(record.settings)
+        self.suggested_settings = self.settings  # what the mapping page starts from, after a MappingError
         self._checkpoint = checkpoint
         self._progress = (0, 0)
         self._pinged_at = time.monotonic()

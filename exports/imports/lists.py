@@ -4,10 +4,11 @@ from abc import abstractmethod
 from contextlib import AbstractContextManager, nullcontext
 from typing import IO, Final
 
-from exports.contacts.fields import ContactDataError
+from exports.contacts.fields import ContactDataError, MappingError
 from exports.contacts.lists import NewEntries
 from exports.contacts.matching.identifiers import Hasher, Identifiers, get_hasher, remove_invisible
 from exports.contacts.normalization import normalize_id
+from exports.files.list_conditions import count_on_list
 from exports.imports.identifier_rows import IdentifierImporter, Row, describe_invalid_phone
 from exports.imports.importer import Importer
 from exports.imports.lifecycle import supersede_imports
@@ -34,7 +35,7 @@ MAX_REMOVED_PERCENT: Final = 10
 """The share of a list's entries that a replacement may lack without confirmation."""
 BATCH_SIZE: Final = 5_000
 
-_PARTS: Final = {
+PARTS: Final = {
     ListKind.ID: ("external_id",),
     ListKind.EMAIL: ("email",),
     ListKind.PHONE: ("phone", "country"),
@@ -42,9 +43,9 @@ _PARTS: Final = {
     ListKind.NAME_POSTAL: ("name", "given_name", "family_name", "street", "postal_code"),
 }
 _MISSING_COLUMNS: Final = {
-    ListKind.ID: "No ID column was found. Name it external_id.",
-    ListKind.EMAIL: "No column with email addresses was found. Name it email.",
-    ListKind.PHONE: "No column with phone numbers was found. Name it phone.",
+    ListKind.ID: "No ID column was found. Map it, or name it external_id.",
+    ListKind.EMAIL: "No column with email addresses was found. Map it, or name it email.",
+    ListKind.PHONE: "No column with phone numbers was found. Map it, or name it phone.",
     ListKind.POSTAL: "The file needs the columns street and postal_code.",
     ListKind.NAME_POSTAL: "The file needs the columns street and postal_code, and name or given_name and family_name.",
 }
@@ -77,6 +78,9 @@ class ListImporter(Importer):
         difference = entries.save(target, replaces=replaces, checkpoint=lambda: self.checkpoint(self.rows_read, 99))
         report.counts.update(difference._asdict())
         report.record_replaced(target.version)
+        matched = count_on_list(target)
+        advice = "" if matched else " If you expected some, check the columns and the kind of list."
+        table.notes.append(f"With this import, the list matches {matched:,} of your contacts.{advice}")
         if 100 * difference.deleted > MAX_REMOVED_PERCENT * target.size:
             summary = f"This would remove {difference.deleted:,} of the list’s {target.size:,} entries."  # noqa: RUF001
             report.risks.append(Risk(summary, "Is the new list complete?"))
@@ -87,7 +91,7 @@ class ListImporter(Importer):
     def on_completed(self, report: Report) -> None:
         target, record = self._list, self.record
         # Adding nothing is what a broken job does, and must not make the list look current.
-        if not (report.imported or record.mode == ImportMode.FULL):
+        if not (report.imported or report.counts["deleted"] or record.mode == ImportMode.FULL):
             return
         added, deleted = report.counts["added"], report.counts["deleted"]
         if added or deleted or not target.version:
@@ -102,22 +106,32 @@ class ListImporter(Importer):
 
 
 class ListFileImporter(IdentifierImporter, ListImporter):
+    deletion_effect = "They would be taken off the list."
+
     def collect(self, table: Table, kind: ListKind, entries: NewEntries) -> Report:
-        report = self.map_columns(table, _PARTS[kind])
+        report = self.map_columns(table, PARTS[kind])
         found = set(report.settings.columns.values())
         if "name" in found:
             found |= {"given_name", "family_name"}
-        if set(_PARTS[kind]) - {"name", "country"} - found:
-            raise ContactDataError(_MISSING_COLUMNS[kind])
-        hasher = get_hasher(self.record.tenant_id)
+        if set(PARTS[kind]) - {"name", "country"} - found:
+            raise MappingError(_MISSING_COLUMNS[kind])
+        self._entries = entries
+        self._hasher = hasher = get_hasher(self.record.tenant_id)
         for batch in self.read_rows(table, report):
             for line, row in batch:
                 if hashes := _hash_row(row, kind, hasher):
                     entries.add(hashes)
                 else:
                     report.reject(line, describe_invalid_phone(row) if row.phone else _UNUSABLE_ROWS[kind])
-        self.check_unreadable(table, report)
+        self.check_rows(table, report)
         return report
+
+    def delete_row(self, line: int, row: Row, report: Report) -> None:
+        kind = ListKind(self._list.kind)
+        if "street" in PARTS[kind]:  # several people's entries can have a hash in common
+            report.reject(line, "a postal address cannot be deleted by itself; replace the list instead")
+        else:
+            self._entries.remove(_hash_row(row, kind, self._hasher))
 
 
 def _hash_row(row: Row, kind: ListKind, hasher: Hasher) -> list[int]:

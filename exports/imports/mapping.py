@@ -11,10 +11,18 @@ from typing import Final
 
 from django.db.models import QuerySet
 
-from exports.contacts.currencies import suggest_currency
+from exports.contacts.currencies import split_currency, suggest_currency
 from exports.contacts.field_types import normalize
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields, get_roles
-from exports.contacts.normalization import DateOrder, ParseOptions, fold, normalize_date
+from exports.contacts.normalization import (
+    DateOrder,
+    ParseOptions,
+    fold,
+    is_ambiguous_number,
+    normalize_date,
+    normalize_number,
+)
+from exports.contacts.tags import has_list_notation
 from exports.contacts.values import ARRAY_SUFFIX
 from exports.imports.reading.aliases import ALIASES, simplify
 from exports.imports.reading.import_settings import (
@@ -75,7 +83,7 @@ def suggest_settings(record: ContactImport, header: Sequence[str]) -> ImportSett
     id_column = id_column or find_id_column(header)
     inherited = {name: getattr(remembered, name) for name in REMEMBERED_SETTINGS if getattr(given, name) is None}
     if given.is_json_lines:
-        inherited["decimal_separator"] = "."
+        inherited["decimal_separator"] = None
     column_order = given.column_order or remembered.column_order
     return given.replace(id_column=id_column, columns=columns, column_order=column_order, **inherited)
 
@@ -103,12 +111,26 @@ def resolve_settings(record: ContactImport, table: Table) -> ImportSettings:
         types = suggest_types(table.header, table.sample)
         settings = with_new_fields(settings, {name: types[name] for name in unknown}, fields)
     validate_columns(settings, fields)
+    if not record.settings.get("decimal_separator"):
+        settings = settings.replace(decimal_separator=_detect_decimal_separator(table, settings, fields))
     is_unattended = not record.needs_review and not record.preview_digest
     if is_unattended and (missing := describe_missing_columns(record, settings, table.header)):
         raise ContactDataError(f"{missing} Restore them, or change the mapping to ignore them.")
     uses = Counter(filter(None, settings.columns.values()))
     shared = [name for name in table.header if uses[settings.columns.get(name, "")] > 1]
     return settings.replace(column_order=settings.sort_columns(shared))
+
+
+def _detect_decimal_separator(table: Table, settings: ImportSettings, fields: Mapping[str, ContactField]) -> str:
+    numbers = list_numbers(table.header, table.sample, settings, fields)
+    separator = suggest_decimal_separator(
+        numbers, settings.decimal_separator or ("." if table.has_typed_numbers else "")
+    )
+    if table.has_typed_numbers and separator == "," != settings.decimal_separator:
+        separator = ""  # a comma would misread the numbers that are not text
+    if not separator and any(map(is_ambiguous_number, numbers)):
+        table.notes.append("Numbers such as 1.000 or 1,000 are invalid until you choose the decimal separator.")
+    return separator
 
 
 def find_guessed_columns(record: ContactImport, settings: ImportSettings) -> dict[str, str]:
@@ -196,16 +218,41 @@ def suggest_date_order(sample: Sequence[Sequence[str]]) -> DateOrder:
     return DateOrder.YMD
 
 
+def list_numbers(
+    header: Sequence[str], sample: Sequence[Sequence[str]], settings: ImportSettings, fields: Mapping[str, ContactField]
+) -> list[str]:
+    """Return the sample's cells in the columns that are mapped to number fields."""
+    types = {key: field.type for key, field in fields.items()} | settings.field_types
+    indexes = [i for i, name in enumerate(header) if types.get(settings.columns.get(name, "")) == FieldType.NUMBER]
+    return [row[index] for index in indexes for row in sample]
+
+
+def suggest_decimal_separator(numbers: Sequence[str], usual: str = "") -> str:
+    """Return the separator that the sample numbers call for, or "" if they allow both or neither.
+
+    `usual` is that of earlier imports. It stands, unless it would give an amount three decimals, as in `1.000 €`.
+    """
+    # A file can have amounts that were formatted for people beside plain numbers, such as coordinates.
+    amounts = [amount for amount, currencies in map(split_currency, numbers) if currencies]
+    if ambiguous := list(filter(is_ambiguous_number, amounts)):
+        numbers = amounts
+    if usual and not any(usual in each for each in ambiguous):
+        return usual
+    point, comma = ({text for text in {*numbers, *amounts} if normalize_number(text, each)} for each in ".,")
+    return "." if point > comma else "," if comma > point else ""
+
+
 def _suggest_type(name: str, values: Sequence[str]) -> FieldType:
     currency = suggest_currency(values)
 
+    separator = suggest_decimal_separator(values) or "."
+
     def fits(field_type: FieldType, order: DateOrder = DateOrder.YMD) -> bool:
-        valid = sum(
-            normalize(field_type, value, ParseOptions(order, currency=currency)) is not None for value in values
-        )
+        options = ParseOptions(order, decimal_separator=separator, currency=currency)
+        valid = sum(normalize(field_type, value, options) is not None for value in values)
         return bool(values) and valid >= MIN_TYPE_SHARE * len(values)
 
-    if name.endswith(ARRAY_SUFFIX):
+    if name.endswith(ARRAY_SUFFIX) or any(map(has_list_notation, values)):
         return FieldType.TAGS
     for field_type in (FieldType.BOOLEAN, FieldType.EMAIL):
         if fits(field_type):

@@ -6,7 +6,7 @@ from dataclasses import astuple, replace
 from typing import Final
 from uuid import UUID
 
-from exports.contacts.fields import ContactDataError
+from exports.contacts.fields import MappingError
 from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_links, wait_for_lock
 from exports.contacts.matching.identifiers import find_emails, get_hasher
 from exports.imports.identifier_rows import IDENTIFYING_PARTS, IdentifierImporter, Row, describe_invalid_phone
@@ -33,10 +33,12 @@ WHERE id = ANY (ARRAY(SELECT exports_suppressed_contacts(%(tenant)s))) AND exter
 class ObjectionImporter(IdentifierImporter):
     """Counts a row as unchanged if the same row has already recorded a request that is still in force."""
 
+    deletion_effect = "They would not be recorded."
+
     def apply(self, table: Table) -> Report:
         report = self.map_columns(table, Row._fields)
         if IDENTIFYING_PARTS.isdisjoint(report.settings.columns.values()):
-            raise ContactDataError(
+            raise MappingError(
                 "No column identifies a person. Use the headers external_id, email, phone, "
                 "or name, street and postal_code."
             )
@@ -44,7 +46,7 @@ class ObjectionImporter(IdentifierImporter):
         before = self._count_excluded()
         for batch in self.read_rows(table, report):
             self._record([(line, _read_subject(line, row, report)) for line, row in batch], report)
-        self.check_unreadable(table, report)
+        self.check_rows(table, report)
         excluded = self._count_excluded() - before
         total = Contact.objects.filter(tenant_id=self.record.tenant_id).count()
         table.notes.append(f"Contacts that these objections newly leave out: {excluded:,} of {total:,}.")
@@ -61,6 +63,9 @@ class ObjectionImporter(IdentifierImporter):
         detail = f"New requests: {report.counts['added']:,}."
         AuditEntry.objects.record(record.created_by, "Imported objections", record, detail)
         supersede_imports(record)
+
+    def delete_row(self, line: int, _row: Row, report: Report) -> None:
+        report.skip(line, "the row is marked as a deletion; to withdraw an objection, lift its request")
 
     def _ignore_doubtful_id(self, table: Table, report: Report) -> None:
         """Beside other identifiers, "ID" may number the objections, and would then name strangers to partners."""

@@ -8,7 +8,7 @@ longer than reading the file, and contacts are locked only briefly.
 import pickle
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
-from itertools import chain, islice
+from itertools import chain, compress, islice
 from operator import itemgetter
 from typing import IO, Final, NamedTuple
 from uuid import UUID
@@ -19,6 +19,7 @@ from pyroaring import BitMap64
 from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.matching.identifiers import get_hasher
 from exports.contacts.normalization import PARSER_VERSION, normalize_email, normalize_id
+from exports.contacts.spreadsheets import ROUNDED_ID, IdSpellings, is_rounded, may_be_wrapped, unwrap
 from exports.contacts.store import (
     BATCH_SIZE,
     Change,
@@ -29,10 +30,11 @@ from exports.contacts.store import (
     Stored,
     is_valid_id,
 )
-from exports.contacts.values import describe_unreadable, is_readable
+from exports.contacts.values import describe_unreadable, is_readable, read_array
 from exports.imports.checks import Checks
 from exports.imports.lease import Progress
 from exports.imports.mapping import FALLBACK_TYPES
+from exports.imports.reading.phone_columns import find_code_columns, find_split_phones
 from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
 from exports.imports.reading.tables import Table
 from exports.imports.report import ColumnReport, Report
@@ -120,11 +122,17 @@ class Pipeline:
         self._get_cells: Callable[[list[str]], Sequence[str]] = (
             itemgetter(id_index, *indexes) if indexes else lambda cells: [cells[id_index]]
         )
-        self._ignores_columns = len({id_index, *indexes}) < len(table.header)
+        self._id_index = id_index
+        phones = [name for name in headers if fields[settings.columns[name]].type == FieldType.PHONE]
+        self._split_phones = find_split_phones(table, phones, find_code_columns(table, phones))
+        codes = [index for each in self._split_phones for index in each.codes.values()]
+        report.joined_columns.update(table.header[index] for index in codes)
+        self._get_hashed_cells = itemgetter(id_index, *indexes, *codes) if codes else self._get_cells
+        self._ignores_columns = len({id_index, *indexes, *codes}) < len(table.header)
         # Everything that affects parsing is part of each row's hash.
         targets = [(each.key, each.position, each.type, each.currency, each.role) for each in self._fields]
         clears_absent = is_full and settings.is_json_lines
-        order = None if self._ignores_columns else (id_index, indexes)
+        order = None if self._ignores_columns else (id_index, indexes, codes)
         configuration = (PARSER_VERSION, settings.parse_options, targets, order, clears_absent, self._id_is_email)
         self._seed = get_hasher(tenant_id).hash_id(repr(configuration)) % 2**64
 
@@ -187,14 +195,14 @@ class Pipeline:
         self._checkpoint(self._rows_read, self._percent)
 
     def _list_ids(self, batches: Iterable[Batch]) -> list[str]:
-        ids = (self._read_id(self._get_cells(cells)[0]) for batch in batches for cells in batch.list_rows())
-        return list(filter(None, ids))
+        cells = [row[self._id_index] for batch in batches for row in batch.list_rows()]
+        return list(filter(None, map(self._read_id, {*cells, *map(unwrap, cells)})))
 
     def _find_changed(self, batch: Batch, stored: RowHashes) -> list[_Row]:
         """Return the rows with unknown hashes, and count the others. This is most of a daily import's work."""
         texts: Iterable[str] = batch.records
         if self._ignores_columns:  # such as the time of the export, which would make every row look changed
-            texts = map(SEPARATOR.join, map(self._get_cells, batch.list_rows()))
+            texts = map(SEPARATOR.join, map(self._get_hashed_cells, batch.list_rows()))
         hashes = hash_rows(texts, self._seed)
         matches = stored.match(hashes)
         if any(matches):
@@ -224,12 +232,14 @@ class Pipeline:
         lines: dict[str, int] = {}
         changes: dict[str, Change] = {}
         unreadable = []
-        for line, digest, record in rows:
+        for (line, digest, _), row in zip(rows, self._split([record for _, _, record in rows]), strict=True):
             row_hash = digest.to_bytes(HASH_BYTES)
-            id_cell, *cells = self._get_cells(record.split(SEPARATOR))
+            id_cell, *cells = self._get_cells(row)
             text = "".join([id_cell, *cells])
             if (external_id := self._read_id(id_cell)) is None:
                 self._report.reject(line, "the ID is missing or malformed")
+            elif is_rounded(external_id):
+                self._report.reject(line, ROUNDED_ID)
             elif not is_readable(text):
                 self._report.reject(line, describe_unreadable([id_cell, *cells]))
                 unreadable.append(external_id)
@@ -244,6 +254,28 @@ class Pipeline:
             if contact.number in self._imported and (change := changes.pop(external_id, None)):
                 self._skip_duplicate(lines.pop(external_id), is_identical=self._is_same_row(change, contact))
         return lines, changes, stored
+
+    def _split(self, records: list[str]) -> list[list[str]]:
+        """Return each record's cells, without wrappers, and with whole phone numbers."""
+        rows = [record.split(SEPARATOR) for record in records]
+        wrapped_ids = []
+        for cells in compress(rows, map(may_be_wrapped, records)):
+            id_cell = cells[self._id_index]
+            cells[:] = [unwrap(cell) if may_be_wrapped(cell) else cell for cell in cells]
+            if cells[self._id_index] != id_cell and (external_id := self._read_id(id_cell)):
+                wrapped_ids.append((external_id, cells))
+        # Under a new ID, a contact that is stored with its wrapper would lose its privacy requests and lists.
+        stored = IdSpellings(self._tenant_id).find_held(each for each, _ in wrapped_ids) if wrapped_ids else set()
+        for external_id, cells in wrapped_ids:
+            if external_id in stored:
+                cells[self._id_index] = external_id
+        for index in map(self._table.header.index, self._tag_columns if self._report.settings.is_json_lines else ()):
+            for cells in rows:
+                cells[index] = read_array(cells[index])
+        for phone in self._split_phones:
+            for cells in rows:
+                cells[phone.number] = phone.join(cells)
+        return rows
 
     def _is_same_row(self, change: Change, contact: Stored) -> bool:
         if contact.row_hash is None:  # another process has changed the contact since the scan

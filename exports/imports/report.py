@@ -84,6 +84,8 @@ class Report:
     columns: dict[str, ColumnReport] = field(default_factory=dict)
     problems: list[dict[str, int | str]] = field(default_factory=list)
     risks: list[Risk] = field(default_factory=list)
+    joined_columns: set[str] = field(default_factory=set)
+    """The columns that are read as a part of another, and so are not ignored even without a field."""
     _listed: Counter[str] = field(default_factory=Counter)
     _replaced: blake2b = field(default_factory=lambda: blake2b(digest_size=16))
 
@@ -141,7 +143,9 @@ class Report:
                 for key, column in self.columns.items()
             ],
             "ignored_columns": [
-                name for name in table.header if name != settings.id_column and not settings.columns.get(name)
+                name
+                for name in table.header
+                if name not in {settings.id_column, *self.joined_columns} and not settings.columns.get(name)
             ],
             "problems": sorted(self.problems, key=itemgetter("line")),
             "risks": [risk.as_json() for risk in self.risks],

@@ -16,7 +16,7 @@ from uuid import UUID
 
 from django.db import Error, close_old_connections, transaction
 
-from exports.contacts.fields import ContactDataError
+from exports.contacts.fields import ContactDataError, MappingError
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, is_lock_timeout, lock_fields, wait_for_lock
 from exports.contacts.matching.identifiers import get_hasher, get_store
 from exports.errors import NewerDataError, redact
@@ -143,12 +143,19 @@ def _run(importer: Importer, file: IO[bytes] | None, lease: ImportLease) -> None
         if importer.needs_mapping():
             _pause(record, file, table, lease, status=ImportStatus.MAPPING, notes=table.notes)
             return
-        with _import_transaction(importer):
-            report, values = _apply(importer, table)
-            if _may_complete(record, report, values):
-                _complete(importer, report, lease, values)
-                return
-            transaction.set_rollback(True)
+        try:
+            with _import_transaction(importer):
+                report, values = _apply(importer, table)
+                if _may_complete(record, report, values):
+                    _complete(importer, report, lease, values)
+                    return
+                transaction.set_rollback(True)
+        except MappingError as error:
+            if record.source != ImportSource.CONSOLE:
+                raise
+            values = {"detail": str(error), "settings": importer.suggested_settings.as_json(), "confirmed_by": ""}
+            _pause(record, file, table, lease, status=ImportStatus.MAPPING, **values)
+            return
         risks = [_OUTDATED, *report.risks] if record.confirmed_by else report.risks
         values |= {"risks": [risk.as_json() for risk in risks], "detail": " ".join(map(str, risks))}
         with transaction.atomic():
@@ -173,7 +180,7 @@ def _apply(importer: Importer, table: Table) -> tuple[Report, dict[str, Any]]:
     values = report.as_fields(table, get_hasher(importer.record.tenant_id))
     if report.counts["unreadable"] and not report.imported:
         first = next(each for each in values["problems"] if each["message"].startswith(UNREADABLE))
-        raise ContactDataError(f"No row could be read. Line {first['line']}: {first['message']}")
+        raise MappingError(f"No row could be read. Line {first['line']}: {first['message']}")
     return report, values
 
 

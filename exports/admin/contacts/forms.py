@@ -7,10 +7,15 @@ import pycountry
 from django import forms
 
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
-from exports.contacts.normalization import TAG_SEPARATORS, DateOrder, fold
+from exports.contacts.normalization import DateOrder, fold, is_ambiguous_number
+from exports.contacts.tags import TAG_SEPARATORS
 from exports.contacts.values import ARRAY_SEPARATOR, ARRAY_SUFFIX
+from exports.imports.identifier_rows import Row, label_part, list_mappable
+from exports.imports.lists import PARTS
 from exports.imports.mapping import (
+    list_numbers,
     suggest_date_order,
+    suggest_decimal_separator,
     suggest_settings,
     suggest_types,
     validate_columns,
@@ -27,7 +32,7 @@ from exports.imports.reading.import_settings import (
 from exports.imports.reading.readers import is_packed
 from exports.imports.reading.tables import find_null_marker, open_table
 from exports.models import ContactImport, ImportMode
-from exports.states import FieldType
+from exports.states import FieldType, ListKind
 
 NEW_FIELD: Final = "new:"
 """The prefix that marks a form choice as "import this column as a new contact field".
@@ -110,7 +115,9 @@ class ParseForm(forms.Form):
         initial=DateOrder.YMD,
     )
     decimal_separator = forms.ChoiceField(
-        label="Number format", choices=[(".", "1,234.5"), (",", "1.234,5")], initial="."
+        label="Number format",
+        choices=[("", "Not known (1.234 is invalid)"), (".", "1,234.5"), (",", "1.234,5")],
+        required=False,
     )
     tag_separator = forms.ChoiceField(
         label="Tags are separated by",
@@ -128,15 +135,62 @@ class ParseForm(forms.Form):
         return {name: self.cleaned_data[name] for name in PARSE_SETTINGS}
 
 
-class MappingForm(ParseForm):
-    """The form for mapping the columns of an uploaded file to contact fields.
+class ColumnsForm(forms.Form):
+    """The base of the forms that have a choice `column_0`, `column_1` and so on for each column of an uploaded file.
 
     After validation, `self.settings` contains the chosen import settings.
     """
 
+    settings: ImportSettings
+
     def __init__(self, record: ContactImport, **kwargs: Any) -> None:
         super().__init__(**kwargs)
         self._header, *self._sample = record.sample
+
+    def list_options(self) -> list[forms.BoundField]:
+        """Return the inputs that apply to the whole file."""
+        return [each for each in self if not each.name.startswith("column_")]
+
+    def list_columns(self) -> list[tuple[forms.BoundField, list[str]]]:
+        """Return a pair `(form field, sample values)` for each column of the imported file."""
+        columns = []
+        for index in range(len(self._header)):
+            values = dict.fromkeys(row[index] for row in self._sample if row[index])
+            columns.append((self[f"column_{index}"], list(values)[:MAX_SHOWN_EXAMPLES]))
+        return columns
+
+
+class IdentifierMappingForm(ColumnsForm):
+    """The form that says what each column of a list's file, or of a file of objections, holds."""
+
+    default_country = IdentifierFileForm.base_fields["default_country"]
+
+    def __init__(self, record: ContactImport, **kwargs: Any) -> None:
+        super().__init__(record, **kwargs)
+        self.settings = ImportSettings.model_validate(record.settings)
+        parts = list_mappable(PARTS[ListKind(record.target_list.kind)] if record.target_list else Row._fields)
+        self.initial = {"default_country": self.settings.default_country}
+        if "phone" not in parts:
+            del self.fields["default_country"]
+        choices = {"": "Not used"} | {part: label_part(part) for part in parts}
+        for index, name in enumerate(self._header):
+            self.fields[f"column_{index}"] = forms.ChoiceField(
+                label=name, choices=choices, initial=self.settings.columns.get(name), required=False
+            )
+
+    def clean(self) -> None:
+        if not self.errors:
+            self.settings = self.settings.replace(
+                columns={name: self.cleaned_data[f"column_{index}"] for index, name in enumerate(self._header)},
+                default_country=self.cleaned_data.get("default_country") or None,
+            )
+
+
+class MappingForm(ColumnsForm, ParseForm):
+    """The form for mapping the columns of an uploaded file to contact fields."""
+
+    def __init__(self, record: ContactImport, **kwargs: Any) -> None:
+        super().__init__(record, **kwargs)
         self._contact_fields = get_fields(record.tenant_id)
         self.settings = suggest_settings(record, self._header)
         self.initial = self.settings.model_dump(include={"id_column", *REMEMBERED_SETTINGS}, exclude_none=True)
@@ -161,12 +215,18 @@ class MappingForm(ParseForm):
             choices=[("", "Choose a column"), *((name, name) for name in self._header)],
             help_text="Identifies a contact in every import. A list without IDs can use its email column.",
         )
+        self.order_fields(["id_column", "default_country"])
         existing = [(key, field.label) for key, field in self._contact_fields.items() if key != EXTERNAL_ID]
         new = [(NEW_FIELD + each, f"New field: {each}") for each in FieldType]
         choices: list[Any] = [("", "No field"), ("Existing fields", existing), ("New fields", new)]
         for index, (name, field_type) in enumerate(suggest_types(self._header, self._sample).items()):
             self.fields[f"column_{index}"] = forms.ChoiceField(
                 label=name, choices=choices, initial=self._suggest_target(name, field_type), required=False
+            )
+        if not record.settings.get("decimal_separator"):
+            suggested = self._map_columns([self[f"column_{index}"].initial for index in range(len(self._header))])
+            self.initial["decimal_separator"] = suggest_decimal_separator(
+                self._list_numbers(suggested), self.settings.decimal_separator or ""
             )
 
     def _suggest_target(self, name: str, field_type: FieldType) -> str:
@@ -175,40 +235,35 @@ class MappingForm(ParseForm):
             return "" if name == self.settings.id_column else NEW_FIELD + field_type
         return NEW_FIELD + self.settings.field_types[key] if key in self.settings.field_types else key
 
-    def list_columns(self) -> list[tuple[forms.BoundField, list[str]]]:
-        """Return a pair `(form field, sample values)` for each column of the imported file."""
-        columns = []
-        for index in range(len(self._header)):
-            values = dict.fromkeys(row[index] for row in self._sample if row[index])
-            columns.append((self[f"column_{index}"], list(values)[:MAX_SHOWN_EXAMPLES]))
-        return columns
-
     def clean(self) -> None:
         if self.errors:
             return
-        targets = {name: self.cleaned_data[f"column_{index}"] for index, name in enumerate(self._header)}
+        targets = [self.cleaned_data[f"column_{index}"] for index in range(len(self._header))]
         id_column = self.cleaned_data["id_column"]
-        is_suggested = f"column_{self._header.index(id_column)}" not in self.changed_data
-        if (
-            is_suggested
-            and id_column not in self.settings.columns
-            and targets[id_column] != NEW_FIELD + FieldType.EMAIL
-        ):
-            targets[id_column] = ""  # the field was suggested before the user chose this column as the ID
-        new_types = {
-            name: FieldType(target.removeprefix(NEW_FIELD))
-            for name, target in targets.items()
-            if target.startswith(NEW_FIELD)
-        }
-        settings = self.settings.replace(
-            id_column=id_column,
-            null_marker=self.cleaned_data["null_marker"],
-            columns=targets,
-            field_types={},
-            **self.get_parse_settings(),
+        id_index = self._header.index(id_column)
+        is_suggested = f"column_{id_index}" not in self.changed_data
+        if is_suggested and id_column not in self.settings.columns and targets[id_index] != NEW_FIELD + FieldType.EMAIL:
+            targets[id_index] = ""  # the field was suggested before the user chose this column as the ID
+        self.settings = self._map_columns(targets).replace(
+            id_column=id_column, null_marker=self.cleaned_data["null_marker"], **self.get_parse_settings()
         )
-        self.settings = with_new_fields(settings, new_types, self._contact_fields)
+        ambiguous = next(filter(is_ambiguous_number, self._list_numbers(self.settings)), None)
+        if ambiguous and not self.settings.decimal_separator:
+            self.add_error("decimal_separator", f"Choose a format. “{ambiguous}” has a different value in each.")
         try:
             validate_columns(self.settings, self._contact_fields)
         except ContactDataError as error:
             raise forms.ValidationError(str(error)) from error
+
+    def _map_columns(self, targets: list[str]) -> ImportSettings:
+        """Return the settings with one of the form's choices for each column."""
+        columns = dict(zip(self._header, targets, strict=True))
+        new_types = {
+            name: FieldType(target.removeprefix(NEW_FIELD))
+            for name, target in columns.items()
+            if target.startswith(NEW_FIELD)
+        }
+        return with_new_fields(self.settings.replace(columns=columns, field_types={}), new_types, self._contact_fields)
+
+    def _list_numbers(self, settings: ImportSettings) -> list[str]:
+        return list_numbers(self._header, self._sample, settings, self._contact_fields)

@@ -12,7 +12,7 @@ from django.urls import reverse
 from exports.access import TenantScope, actor_name
 from exports.admin import navigation
 from exports.admin.access import authorize_preview, may, require_permission, selected_scope
-from exports.admin.contacts.forms import IdentifierFileForm, MappingForm, UploadForm
+from exports.admin.contacts.forms import ColumnsForm, IdentifierFileForm, IdentifierMappingForm, MappingForm, UploadForm
 from exports.admin.contacts.preview import Preview
 from exports.admin.lists import paginate
 from exports.admin.views import (
@@ -65,9 +65,8 @@ class ImportSummary:
         self.changes_contacts = record.target == ImportTarget.CONTACTS
         self.is_active = record.status in {ImportStatus.QUEUED, ImportStatus.RUNNING}
         self.has_counts = record.status in {ImportStatus.WAITING, ImportStatus.COMPLETED}
-        self.can_map = (
-            self.changes_contacts and record.status in PAUSED_STATUSES and record.source != ImportSource.FIELD
-        )
+        has_file = record.size is not None  # unlike a field change, or the recipients of an export
+        self.can_map = record.status in PAUSED_STATUSES and has_file
 
 
 def list_import_problems(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
@@ -154,15 +153,21 @@ class UploadObjectionsView(FormPage[Any]):
 
 
 class MappingView(FormPage[ContactImport]):
-    """The page that maps an import's columns to contact fields.
+    """The page that maps an import's columns to contact fields, or to the parts of a list's entry or an objection.
 
     It shows sample values, so the user also needs the permission to view contacts.
     """
 
     parent = IMPORT
-    permission = ("add_contactimport", "view_contact")
+    permission = "view_contact"
     template_name = "admin/exports/contacts/mapping.html"
-    form_class = MappingForm
+
+    def check_access(self) -> None:
+        super().check_access()
+        require_permission(self.request, PERMISSIONS[self.record.target])
+
+    def get_form_class(self) -> type[ColumnsForm]:
+        return MappingForm if self.record.target == ImportTarget.CONTACTS else IdentifierMappingForm
 
     def intercept(self) -> HttpResponse | None:
         return None if ImportSummary(self.record).can_map else self._refuse()
@@ -181,7 +186,7 @@ class MappingView(FormPage[ContactImport]):
         authorize_preview(self.request, self.record.tenant_id, str(self.record))
         return {**super().get_form_kwargs(), "record": self.record}
 
-    def act(self, form: MappingForm) -> HttpResponse | None:
+    def act(self, form: ColumnsForm) -> HttpResponse | None:
         return None if request_preview(self.record, form.settings) else self._refuse()
 
 

@@ -6,17 +6,18 @@ from typing import Any, Final
 from django import forms
 from django.contrib import messages
 from django.core.exceptions import ValidationError
-from django.db import transaction
+from django.db import OperationalError, transaction
 from django.db.models import Exists, OuterRef
 from django.http import HttpResponse
 from django.shortcuts import redirect
 from django.utils import timezone
 
 from exports.admin import navigation
+from exports.admin.access import may
 from exports.admin.contacts.forms import IdentifierFileForm
 from exports.admin.contacts.imports import ImportSummary, submit_identifiers
 from exports.admin.lists import paginate
-from exports.admin.views import FormPage, Page, RecordType
+from exports.admin.views import REFRESH_HEADER, FormPage, Page, RecordType
 from exports.contacts.fields import ContactDataError
 from exports.contacts.lists import (
     MAX_AGE_DAYS,
@@ -27,6 +28,7 @@ from exports.contacts.lists import (
     find_schedules,
     set_max_age,
 )
+from exports.files.list_conditions import count_on_list
 from exports.imports.lists import import_recipients
 from exports.models import (
     AuthorizedFile,
@@ -35,6 +37,7 @@ from exports.models import (
     IdentifierList,
     ImportMode,
     ImportSource,
+    ImportStatus,
     ImportTarget,
     StoredFile,
 )
@@ -46,8 +49,7 @@ MAX_OFFERED_EXPORTS: Final = 100
 LIST: Final = RecordType(IdentifierList.objects.all(), "tenant_id", navigation.LISTS, "list")
 
 _FILE_HELP: Final = (
-    "CSV or XLSX. Phone numbers, email addresses and IDs need no header. "
-    "Addresses need the columns street and postal_code; names need name, or given_name and family_name."
+    "CSV or XLSX, with or without a header. If its columns are not recognized, you are asked what they hold."
 )
 
 
@@ -61,8 +63,12 @@ class ListSettingsForm(forms.Form):
     )
 
 
-class NewListForm(IdentifierFileForm, ListSettingsForm):
-    field_order = ("kind", "file", "name", "default_country", "max_age_days")
+class ListFileForm(IdentifierFileForm):
+    needs_review = forms.BooleanField(label="Let me check the columns first", required=False)
+
+
+class NewListForm(ListFileForm, ListSettingsForm):
+    field_order = ("kind", "file", "needs_review", "name", "default_country", "max_age_days")
 
     kind = forms.ChoiceField(
         label="Kind of entries", choices=[(each.value, each.label) for each in ListKind], widget=forms.RadioSelect
@@ -89,8 +95,8 @@ class ModeForm(forms.Form):
     )
 
 
-class FillForm(IdentifierFileForm, ModeForm):
-    field_order = ("file", "mode")
+class FillForm(ListFileForm, ModeForm):
+    field_order = ("file", "needs_review", "mode")
 
     file = forms.FileField(help_text=_FILE_HELP)
 
@@ -152,9 +158,9 @@ class NewListView(FormPage[Any]):
         return redirect("admin:list", target.id)
 
 
-def _submit(view: Page[Any], form: IdentifierFileForm, target: IdentifierList, mode: ImportMode) -> None:
+def _submit(view: Page[Any], form: ListFileForm, target: IdentifierList, mode: ImportMode) -> None:
     values = {"tenant": target.tenant, "target": ImportTarget.LIST, "target_list": target, "mode": mode}
-    submit_identifiers(view.request, form, **values)
+    submit_identifiers(view.request, form, needs_review=form.cleaned_data["needs_review"], **values)
 
 
 class ListView(Page[IdentifierList]):
@@ -166,6 +172,7 @@ class ListView(Page[IdentifierList]):
         imports = self.record.imports.defer("sample", "problems", "settings")
         page = paginate(self.request, imports, Keyset(("created_at", "id")))
         latest = imports.order_by("-created_at").first()
+        completed = imports.filter(status=ImportStatus.COMPLETED).order_by("-created_at").first()
         return super().get_context_data(
             target=self.record,
             contracts=find_contracts([self.record])[self.record.id],
@@ -173,8 +180,20 @@ class ListView(Page[IdentifierList]):
             page=page,
             items=[ImportSummary(record) for record in page.rows],
             latest=ImportSummary(latest) if latest else None,
+            matched=self._count_matches(),
+            # If a missing header went undetected, the column names are someone's values.
+            unused_columns=completed.ignored_columns if completed and may(self.request, "view_contact") else [],
             **kwargs,
         )
+
+    def _count_matches(self) -> int | None:
+        """Return None while the page refreshes itself for an import, or if counting takes too long."""
+        if REFRESH_HEADER in self.request.headers and self.record.imports.filter(finished_at=None).exists():
+            return None
+        try:
+            return count_on_list(self.record)
+        except OperationalError:
+            return None
 
 
 class ListFormView(FormPage[IdentifierList]):

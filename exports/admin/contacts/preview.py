@@ -6,6 +6,7 @@ from typing import Any, Final, NamedTuple
 
 from exports.contacts.fields import get_fields
 from exports.contacts.phones import MIN_NATIONAL_DIGITS, find_phones
+from exports.imports.identifier_rows import label_part
 from exports.imports.report import EFFECTS, MAX_EXAMPLE_LENGTH, SKIPPED, UNREADABLE, Example, format_lines
 from exports.imports.uploads import read_excerpt
 from exports.models import Contact, ContactField, ContactImport
@@ -57,6 +58,8 @@ class Preview:
         self.shows_file = shows_file
         self.has_examples = bool(self._examples)
         self.ignored = record.ignored_columns if shows_file else []
+        columns = record.settings.get("columns", {}) if shows_file and not record.columns else {}
+        self.parts = {name: label_part(part) for name, part in sorted(columns.items()) if part}
         self.notable: list[ColumnLine] = []
         self.unchanged: list[str] = []
         self.skipped: list[LineGroup] = []

@@ -54,7 +54,9 @@ def _open_member(archive: zipfile.ZipFile) -> IO[bytes] | None:
     # macOS adds hidden files such as __MACOSX/._contacts.csv.
     members = [each for each in archive.infolist() if not each.is_dir() and PurePosixPath(each.filename).name[0] != "."]
     if len(members) != 1:
-        raise ExportError(f"The ZIP archive contains {len(members):,} files. It must contain exactly one.")
+        # The files may mean different things, as "subscribed" and "unsubscribed" do, so they are not combined.
+        advice = "Unpack it, and import the files that you need one after another, each adding to the last."
+        raise ExportError(f"The ZIP archive contains {len(members):,} files. {advice if members else ''}".strip())
     if members[0].flag_bits & _ENCRYPTED_FLAG:
         raise ExportError("The ZIP archive has a password. Unpack it, and import the file itself.")
     if members[0].file_size > MAX_FILE_BYTES:

@@ -13,6 +13,7 @@ from typing import IO, Final
 
 from exports.contacts.fields import ContactDataError
 from exports.contacts.normalization import normalize_email
+from exports.contacts.spreadsheets import unwrap
 from exports.contacts.values import MAX_HEADER_LENGTH
 from exports.imports.reading.aliases import KNOWN_HEADERS, count_known_headers, simplify
 from exports.imports.reading.import_settings import NULL_MARKERS, ImportSettings
@@ -39,6 +40,7 @@ _FOOTER_START: Final = re.compile(
 )
 _DIGITS: Final = re.compile(r"\d+")
 _PHONE_NUMBER: Final = re.compile(r"\+?[ ()/.-]*(\d[ ()/.-]*){7,}")
+_WORD: Final = re.compile(r"(^|\s)[^\W\d]{3,}($|\s)")
 _SENTENCE: Final = re.compile(r": |[^\W\d] \S+ \S|©")
 
 
@@ -49,6 +51,7 @@ class Table:
     Attributes:
         notes: Remarks for the user about the whole table. The list is complete after `read()`.
         hidden_rows: The number of a workbook's rows that were left out as hidden. It is known after `read()`.
+        has_typed_numbers: Whether the source tells numbers from text, so that they have no locale's format.
     """
 
     header: list[str]
@@ -58,6 +61,7 @@ class Table:
     notes: list[str] = field(default_factory=list)
     layout: Sequence[str] = ()
     hidden_rows: int = 0
+    has_typed_numbers: bool = False
     _is_marker_settled: bool = field(default=False, init=False)
 
     def read(self, settings: ImportSettings, log: RowLog, tag_columns: Collection[str] = ()) -> Iterator[Batch]:
@@ -175,8 +179,17 @@ class _Sheet(Table):
         has_other_id = id_index < len(cells) and cells[id_index].strip() not in {"", filled[0]}
         if has_other_id or len(filled) > MAX_FOOTER_CELLS:
             return False
-        is_remark = len(filled) == 1 and len(self.header) > 1 and _SENTENCE.search(filled[0])
+        is_alone = len(filled) == 1 and len(self.header) > 1
+        is_remark = is_alone and (_SENTENCE.search(filled[0]) or self._is_title(cells, id_index))
         return bool(is_remark or _FOOTER_START.match(filled[0]))
+
+    def _is_title(self, cells: list[str], id_index: int) -> bool:
+        """Return whether a row's ID has words, like the name of a report, although the file's IDs have none."""
+        text = "".join(cells[id_index : id_index + 1]).strip()
+        ids = [row[id_index].strip() for row in self.first_rows if len(_get_filled(row[id_index:])) > 1]
+        if not ids or not _WORD.search(text):
+            return False
+        return all(map(str.isdecimal, ids)) if " " not in text else not any(" " in each for each in ids)
 
 
 def _clear(marker: str, record: str) -> str:
@@ -223,7 +236,9 @@ def open_table(
         if settings.is_json_lines or settings.is_query_result:
             header = _name_columns(first.records[0].split(SEPARATOR))
             _, body = first.split(1)
-            yield Table(header, chain([body], batches), reader.get_percent, _make_sample(body, header))
+            yield Table(
+                header, chain([body], batches), reader.get_percent, _make_sample(body, header), has_typed_numbers=True
+            )
             return
         index = _find_header(first.split(MAX_SAMPLE_ROWS)[0], settings)
         header = _name_columns(first.records[index].split(SEPARATOR))
@@ -243,6 +258,7 @@ def open_table(
             _make_sample(body, header),
             reader.notes,
             reader.layout,
+            has_typed_numbers=isinstance(reader, WorkbookReader),
             reader=reader,
             lines_above=above.lines,
             first_rows=body.split(MAX_SAMPLE_ROWS)[0].list_rows(),
@@ -322,7 +338,7 @@ def _make_sample(body: Batch, header: Sequence[str]) -> list[list[str]]:
 
 
 def _make_printable(cell: str) -> str:
-    text = cell[:MAX_HEADER_LENGTH].replace(DECIMAL_POINT, ".")
+    text = unwrap(cell[:MAX_HEADER_LENGTH]).replace(DECIMAL_POINT, ".")
     return (text if text.isprintable() else "".join(char if char.isprintable() else " " for char in text)).strip()
 
 

@@ -7,7 +7,8 @@ from typing import Any
 from django.core.management.base import CommandError
 
 from exports.contacts.fields import EXTERNAL_ID
-from exports.contacts.normalization import TAG_SEPARATORS, DateOrder
+from exports.contacts.normalization import DateOrder
+from exports.contacts.tags import TAG_SEPARATORS
 from exports.imports.reading.import_settings import REMEMBERED_SETTINGS, ImportSettings, UnknownColumns
 from exports.imports.report import EFFECTS, format_lines
 from exports.management.import_command import ImportCommand

@@ -92,12 +92,12 @@ def test_formula_without_a_result_does_not_clear_a_value(tenant: Tenant, cell: s
 
 
 def test_workbook_text_is_decoded_despite_faulty_styles(tenant: Tenant) -> None:
-    strings = "<si><r><t>a_x000D_\n</t></r><r><t>_x005F_x000D_</t></r><rPh><t>hint</t></rPh></si>"
+    strings = "<si><r><t>a_x000D_\n</t></r><r><t>_x005F_x0041_</t></r><rPh><t>hint</t></rPh></si>"
     rows = text_row("id", "notes") + text_row('<c s="7"><v>1</v></c>', '<c t="s"><v>0</v></c>')
 
     import_text(tenant, make_workbook(rows, strings=strings, styles="<fills><fill/></fills>"))
 
-    assert read_values(tenant, "notes") == {"1": "a\r\n_x000D_"}
+    assert read_values(tenant, "notes") == {"1": "a\r\n_x0041_"}
 
 
 def test_workbook_numbers_are_read_as_displayed(tenant: Tenant) -> None:

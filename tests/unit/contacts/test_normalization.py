@@ -11,6 +11,20 @@ from exports.states import FieldType
 ISO = ParseOptions()
 GERMAN = ParseOptions(DateOrder.DMY, "DE", ",")
 AMERICAN = ParseOptions(DateOrder.MDY, "US")
+TAG_NOTATIONS = [
+    '"Donor","Do not mail"',
+    '["Donor", "Do not mail"]',
+    '[\n  "Donor",\n  "Do not mail"\n]',
+    "['Donor', 'Do not mail']",
+    "['Donor' 'Do not mail']",
+    "[Donor, Do not mail]",
+    '{Donor,"Do not mail"}',
+    'c("Donor", "Do not mail")',
+    "^Donor^,^Do not mail^",
+    "Donor ::: Do not mail",
+    "\x01Donor\x01Do not mail\x01",
+    ";#Donor;#Do not mail;#",
+]
 
 
 @pytest.mark.parametrize(
@@ -34,6 +48,31 @@ AMERICAN = ParseOptions(DateOrder.MDY, "US")
         ("number", GERMAN, ["1.234,50", "+1234,5", "1\u00a0234,5"], "1234.5"),
         ("number", ISO, ["100", "0100.00"], "100"),
         ("number", ISO, ["1,5", "1e9", "NaN", "-", "12 €"], None),
+        ("date", ISO, ["2026-01-02 03:04:05 +0000 UTC", "2026-01-02 03:04:05.12 -0300 -03 m=+0.0021"], "2026-01-02"),
+        ("date", ISO, ["2026-01-02T03:04+01:00[Europe/Paris]", "2026-01-02 03:04:05,120 CET"], "2026-01-02"),
+        (
+            "date",
+            AMERICAN,
+            ["1/2/2026, 3:04\u202fPM", "\u200e1\u200e/\u200e2\u200e/\u200e2026 3:04 p.m."],
+            "2026-01-02",
+        ),
+        ("date", ISO, ["2026-01-02 03:04 or later", "2026-01-02 - 2026-01-09"], None),
+        ("number", GERMAN, ["123\u202f456,5", "123\u2019456,50"], "123456.5"),
+        ("number", ISO, ["1,23,456.50", "123\u2009456.5"], "123456.5"),
+        ("number", ParseOptions(decimal_separator="", currency="EUR"), ["1.000", "2,500", "-1.000 €", "1,5"], None),
+        ("number", ParseOptions(decimal_separator=""), ["1,000.00", "1000.000", "1 000"], "1000"),
+        ("tags", ISO, TAG_NOTATIONS, "do not mail\ndonor"),
+        (
+            "tags",
+            ParseOptions(tag_separator=";"),
+            ['"Donor","Do not mail"', "{Donor,Do not mail}"],
+            "do not mail\ndonor",
+        ),
+        ("tags", ISO, ['"Gala, 2026","Z\\u00fcrich"', "['Zürich', 'Gala, 2026']"], "gala, 2026\nzürich"),
+        ("tags", ISO, ["[VIP], [Gold]"], "[gold]\n[vip]"),
+        ("tags", ISO, ["'90s, Women's day", """["Women's day", "'90s"]"""], "'90s\nwomen's day"),
+        ("tags", ISO, ['["Donor","Do not ma', '[{"name":"Donor"}]', '{"Donor": true}', 'a:1:{i:0;s:1:"a";}'], None),
+        ("tags", ISO, ['["\\u0000"]', '["\\ud800"]'], None),
         ("boolean", ISO, ["TRUE", "true", "t", "Yes", "Y", "1", "x", "WAHR", "ja"], "true"),
         ("boolean", ISO, ["FALSE", "f", "No", "0", "nein"], "false"),
         ("boolean", ISO, ["maybe", "2", ""], None),
@@ -49,7 +88,7 @@ def test_equivalent_contact_values_are_normalized_to_the_same_text(
 def test_normalizing_a_contact_value_is_idempotent(field_type: FieldType, text: str) -> None:
     canonical = normalize(field_type, text)
 
-    assert canonical is None or normalize(field_type, canonical) == canonical
+    assert canonical is None or normalize(field_type, canonical, ParseOptions(tag_separator="\n")) == canonical
 
 
 def test_normalization_does_not_truncate_long_text() -> None:
