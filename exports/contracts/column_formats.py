@@ -25,6 +25,9 @@ class ColumnFormat(StrEnum):
     BOOLEAN = "boolean"
     SHA256 = "sha256"
     SHA256_DIGITS = "sha256_digits"
+    SHA256_GMAIL = "sha256_gmail"
+    SHA256_NAME = "sha256_name"
+    COUNTRY_OR_DEFAULT = "country_or_default"
     CONSTANT = "constant"
     PER_EXPORT = "per_export"
     CHANGE = "change"
@@ -37,7 +40,7 @@ class FormatDefinition:
     Attributes:
         label: Its name in the console.
         types: The types of field that it can write. Empty if the column has no field.
-        sql: The expression for a cell, which must be NULL if the value is. `{value}` is the normalized value and
+        sql: The expression for a cell, which is NULL if the cell is empty. `{value}` is the normalized value and
             `{stored}` the imported text. `{0}` and `{1}` are the column's `words`. Empty if the column has no field.
         is_free_text: Whether a cell can hold any text. Its line breaks are then replaced as the contract says, and
             the column may have a maximum length.
@@ -52,6 +55,10 @@ class FormatDefinition:
 _ALL: Final = frozenset(FieldType)
 _DATE: Final = frozenset({FieldType.DATE})
 _PHONE: Final = frozenset({FieldType.PHONE})
+
+
+def _hash(text: str) -> str:
+    return f"encode(sha256(convert_to({text}, 'UTF8')), 'hex')"
 
 
 def _without_field(label: str) -> FormatDefinition:
@@ -98,13 +105,33 @@ FORMATS: Final = {
     ColumnFormat.SHA256: FormatDefinition(
         label="SHA-256",
         types=_ALL - {FieldType.BOOLEAN, FieldType.TAGS},
-        sql="encode(sha256(convert_to({value}, 'UTF8')), 'hex')",
+        sql=_hash("{value}"),
         is_free_text=False,
     ),
     ColumnFormat.SHA256_DIGITS: FormatDefinition(
         label="SHA-256 without the +",
         types=_PHONE,
-        sql="encode(sha256(convert_to(substr({value}, 2), 'UTF8')), 'hex')",
+        sql=_hash("substr({value}, 2)"),
+        is_free_text=False,
+    ),
+    # These two follow https://developers.google.com/data-manager/api/get-started/formatting.
+    ColumnFormat.SHA256_GMAIL: FormatDefinition(
+        label="SHA-256 without Gmail's dots",
+        types=frozenset({FieldType.EMAIL}),
+        sql=_hash("regexp_replace({value}, '[.](?=.*@(?:gmail|googlemail)[.]com$)', '', 'g')"),
+        is_free_text=False,
+    ),
+    ColumnFormat.SHA256_NAME: FormatDefinition(
+        label="SHA-256 without Mrs or Jr",
+        types=frozenset({FieldType.TEXT}),
+        sql=_hash("regexp_replace({value}, '^((mrs?|ms|mx|miss|dr|prof)[.]? +)+|,? +([js]r|iii?|iv)[.]?$', '', 'g')"),
+        is_free_text=False,
+    ),
+    ColumnFormat.COUNTRY_OR_DEFAULT: FormatDefinition(
+        label="Country code, with a default",
+        types=frozenset({FieldType.COUNTRY}),
+        # A delta's removal row has no contact, and so no country.
+        sql="CASE WHEN {stored} IS NULL AND contact.external_id IS NOT NULL THEN {0} ELSE {value} END",
         is_free_text=False,
     ),
     ColumnFormat.CONSTANT: _without_field("Fixed text"),

@@ -52,6 +52,8 @@ class ConnectionTerms(Terms):
     """Completes "The partner gets a file", such as "over SFTP"."""
     server_terms: ClassVar[tuple[str, ...]] = ()
     """The terms that decide where the credential is sent. A list among them may shrink without redirecting it."""
+    suggested_terms: ClassVar[Mapping[str, object]] = {}
+    """What a new contract starts with in the editor, in place of the defaults of these file terms."""
 
     kind: TransportKind
     contact: Line = Field("", title="Contact at the partner")

@@ -67,7 +67,8 @@ class Draft:
         self.destination = destination
         self.versions = versions
         self._defaults = get_defaults(destination.kind) | {"time_zone": timezone.get_current_timezone_name()}
-        self._base: dict[str, Any] = self._defaults | flatten(versions.base.terms if versions.base else {})
+        suggested = dict(get_terms_class(destination.kind).suggested_terms)
+        self._base: dict[str, Any] = self._defaults | (flatten(versions.base.terms) if versions.base else suggested)
         if versions.base:
             read_contract(versions.base.id)  # An edit would drop the options of a newer release.
         stored = ContractDraft.objects.filter(**self._key).first()

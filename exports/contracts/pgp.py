@@ -26,6 +26,9 @@ MAX_CHARACTERS: Final = 100_000
 
 Keys are passed to the encryption process as arguments, and the operating system limits argument size.
 """
+_ARMOR: Final = re.compile(
+    r"(-----BEGIN PGP PUBLIC KEY BLOCK-----)(.*?)(-----END PGP PUBLIC KEY BLOCK-----)", re.DOTALL
+)
 _NEVER: Final = datetime.max.replace(tzinfo=UTC)
 _ENCRYPTION_ALGORITHMS: Final = (
     PublicKeyAlgorithm.RSAEncryptSign,
@@ -82,6 +85,7 @@ def read_keys(text: str) -> tuple[RecipientKey, ...]:
     """Parse PGP keys from ASCII-armored text. Raise ValueError with an explanation if a key is unusable."""
     if not text.strip():
         return ()
+    text = _ARMOR.sub(_repair_armor, text)
     try:
         certificates = Cert.split_bytes(text.encode())
     except RuntimeError:
@@ -89,6 +93,13 @@ def read_keys(text: str) -> tuple[RecipientKey, ...]:
     if not certificates:
         raise ValueError("Paste the whole key, from BEGIN PGP PUBLIC KEY BLOCK to END.")
     return tuple(_read_key(certificate, text) for certificate in certificates)
+
+
+def _repair_armor(block: re.Match[str]) -> str:
+    """Restore a key's layout. Email and web forms drop the empty line, and indent, quote or join the others."""
+    begin, body, end = block.groups()
+    data = [word for line in body.splitlines() if ":" not in line for word in line.replace(">", " ").split()]
+    return "\n".join(("", begin, "", *data, end, ""))
 
 
 def _read_key(certificate: Cert, text: str) -> RecipientKey:

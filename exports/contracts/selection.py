@@ -12,6 +12,7 @@ from typing import Annotated, Any, Final, Self
 from pydantic import Field, model_validator
 
 from exports.contacts.conditions import Conditions, Group, OneRowPer, find_list_conditions
+from exports.contacts.normalization import normalize_country
 from exports.contracts.base import UNLESS_DOWNLOADED, Applies, ContractPart, Line, Terms
 from exports.contracts.column_formats import FORMATS, ColumnFormat
 from exports.states import Operator
@@ -54,6 +55,7 @@ class Column(ContractPart):
 
     - Constant: the text is written to every cell.
     - Boolean: the text replaces `true/false`.
+    - Country code with a default: the code for contacts that have no country.
     - Change marker (in a delta file): the text replaces `added/changed/removed`.
     """
     joined_with: tuple[Line, ...] = Field((), max_length=MAX_JOINED_FIELDS - 1)
@@ -109,14 +111,18 @@ class Column(ContractPart):
     def check_value(self) -> Self:
         """Check that the column's `value` attribute is valid for the column's format.
 
-        `value` is required if the format is `BOOLEAN` or `CHANGE`. It is optional for a constant column, and
-        must be empty for any other column.
+        `value` is required if the format is `BOOLEAN`, `COUNTRY_OR_DEFAULT` or `CHANGE`. It is optional for a
+        constant column, and must be empty for any other column.
         """
         match self.format, self.words:
             case ColumnFormat.BOOLEAN, [true, false] if true != false:
                 pass
             case ColumnFormat.BOOLEAN, _:
                 raise ValueError("Enter different words for true and false, such as Y/N.")
+            case ColumnFormat.COUNTRY_OR_DEFAULT, [code] if code == normalize_country(code):
+                pass
+            case ColumnFormat.COUNTRY_OR_DEFAULT, _:
+                raise ValueError("Enter the two-letter code for contacts without a country, such as US.")
             case ColumnFormat.CHANGE, [added, changed, removed] if removed not in (added, changed):
                 pass
             case ColumnFormat.CHANGE, _:

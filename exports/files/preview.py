@@ -50,6 +50,8 @@ class Preview:
     """Whether the selected contacts contain characters that the contract's encoding does not support."""
     unencodable_contacts: list[ContactReference]
     """A sample of the contacts whose data cannot be encoded. Empty if the user may not view contacts."""
+    empty_columns: str
+    """A warning about the columns that are mostly empty, if there are any and the user may view contacts."""
 
 
 def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool = True) -> Preview:
@@ -96,6 +98,7 @@ def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool =
         invalid_contacts=invalid,
         has_unencodable=bool(unencodable),
         unencodable_contacts=unencodable if show_contacts else [],
+        empty_columns="" if is_sample else query.describe_empty_columns(),
     )
 
 

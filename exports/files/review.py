@@ -33,6 +33,8 @@ class Review:
     """Examples of the contacts that are left out because a condition tests an invalid value."""
     unencodable_contacts: list[ContactReference]
     """Examples of the contacts that the file's encoding cannot represent."""
+    empty_columns: str
+    """A warning about the columns that are mostly empty, if there are any."""
 
     @property
     def first_row(self) -> int:
@@ -64,6 +66,7 @@ def review_file(query: ContactQuery, destination_id: UUID, page: int = 1) -> Rev
         rows=rows,
         invalid_contacts=query.find_unmatched_invalid(MAX_LISTED_CONTACTS) if counts.unmatched_invalid else [],
         unencodable_contacts=query.find_unencodable(MAX_LISTED_CONTACTS),
+        empty_columns=query.describe_empty_columns(),
     )
 
 

@@ -34,6 +34,8 @@ from exports.sql import execute
 SUPPRESSED: Final = sql.SQL("SELECT exports_suppressed_contacts({tenant})")
 """An SQL query that returns the primary keys of a tenant's suppressed contacts."""
 
+MAX_INSPECTED_ROWS: Final = 1_000
+
 LARGE_MEMORY: Final = {"work_mem": "64MB"}
 """PostgreSQL settings for a build that sorts all selected contacts for "one row per", or hashes a list."""
 
@@ -208,6 +210,18 @@ class ContactQuery:
     def count(self) -> int:
         ((count,),) = execute(self.select(sql.SQL("count(*)")).as_string(), prepare=False)
         return int(count)
+
+    def describe_empty_columns(self) -> str:
+        """Return a warning if more than half of a column is empty in the first rows of a full file, or else ""."""
+        first = sql.SQL("{} LIMIT {}").format(self.select_ordered(self.cells()), MAX_INSPECTED_ROWS)
+        rows = execute(first.as_string(), prepare=False)
+        empty = [
+            f"{column.title} ({count:,})"
+            for index, column in enumerate(self.contract.columns)
+            if column.has_contact_data and 2 * (count := sum(not row[index] for row in rows)) > len(rows)
+        ]
+        scope = f"the first {len(rows):,}" if len(rows) == MAX_INSPECTED_ROWS else f"the {len(rows):,}"
+        return f"These columns are empty for most of {scope} selected contacts: {', '.join(empty)}." if empty else ""
 
     def find_unmatched_invalid(self, limit: int) -> list[ContactReference]:
         """Return up to `limit` contacts that the filters exclude only because of an invalid field value."""

@@ -1,15 +1,24 @@
 """Ready-made columns and file formats for common recipients. Each TOML file in this directory is one preset."""
 
+import re
 import tomllib
 from collections.abc import Mapping
 from functools import cache
 from pathlib import Path
-from typing import Any
+from typing import Any, Final
+from uuid import UUID
 
+from exports.contacts.fields import EXTERNAL_ID
 from exports.contracts.base import ContractPart
+from exports.contracts.column_formats import ColumnFormat
 from exports.contracts.file_format import FileTerms
 from exports.contracts.selection import Column
-from exports.models import ContactField
+from exports.models import ContactField, ContactImport, ImportStatus, ImportTarget
+from exports.states import FieldType
+
+MAX_SEARCHED_IMPORTS: Final = 50
+
+_MOBILE: Final = re.compile(r"mobi|cell|celular|m[oó]vil|handy|portable|gsm", re.IGNORECASE)
 
 
 class Preset(ContractPart):
@@ -22,21 +31,41 @@ class Preset(ContractPart):
     """What the user should know or check after applying the preset."""
     columns: tuple[Column, ...]
     file: FileTerms
+    leaves_open: tuple[str, ...] = ()
+    """The terms of `file` that the recipient does not prescribe, and which therefore keep their value."""
+    needs_country: bool = False
+    """Whether contacts without a country get the default country of the tenant's imports."""
 
     def get_terms(self, fields: Mapping[str, ContactField]) -> dict[str, Any]:
         """Return this preset's contract terms as JSON, with the keys of a tenant's `fields`.
 
         The result omits the filters, file name, time zone, compression, encryption and signing.
         """
-        kept = {"file_name", "time_zone", "compression", "pgp_keys", "signed"}
+        kept = {"file_name", "time_zone", "compression", "pgp_keys", "signed", *self.leaves_open}
         keys = {
             meaning: field.key
             for field in reversed(list(fields.values()))
             for meaning in (field.role, field.type)
             if meaning
         }
+        # Advertising platforms know their users by their mobile number.
+        phones = (each for each in fields.values() if each.type == FieldType.PHONE)
+        if mobile := next((each for each in phones if _MOBILE.search(f"{each.key} {each.label}")), None):
+            keys[FieldType.PHONE] = mobile.key
         columns = [each.model_dump(mode="json") | {"field": keys.get(each.field, each.field)} for each in self.columns]
+        if self.needs_country and (country := _find_default_country(fields[EXTERNAL_ID].tenant_id)):
+            for column in columns:
+                if column["field"] == keys.get(FieldType.COUNTRY):
+                    column.update(format=ColumnFormat.COUNTRY_OR_DEFAULT.value, value=country)
         return {"columns": columns} | self.file.model_dump(mode="json", exclude=kept)
+
+
+def _find_default_country(tenant_id: UUID) -> str | None:
+    imports = ContactImport.objects.filter(
+        tenant_id=tenant_id, target=ImportTarget.CONTACTS, status=ImportStatus.COMPLETED
+    )
+    recent = imports.order_by("-created_at").only("settings")[:MAX_SEARCHED_IMPORTS]
+    return next(filter(None, (each.settings.get("default_country") for each in recent)), None)
 
 
 @cache

@@ -16,7 +16,7 @@ _ALIASES: Final[dict[str, str]] = {
     "family_name": "family_name last_name surname lname nachname nom apellido apellidos cognome",
     "phone": "phone phone_number telephone tel telefon telefono phone_1_value business_phone work_phone phone_work"
     " mobile mobile_phone mobile_number mobile_phone_number phone_mobile mobiltelefon phone_2_value home_phone"
-    " phone_home",
+    " phone_home cell_phone cell",
     "company": "company company_name organization organisation organization_name organization_1_name account_name"
     " associated_company account employer firma empresa",
     "country": "country country_code country_region cc mailing_country business_country_region"

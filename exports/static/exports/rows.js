@@ -3,7 +3,7 @@
 "use strict";
 
 (() => {
-    const COLUMN_TEXTS = { ":constant": "Text", ":change": "added/changed/removed", boolean: "Y/N" };
+    const COLUMN_TEXTS = { ":constant": "Text", ":change": "added/changed/removed", boolean: "Y/N", country_or_default: "US" };
 
     function offerOptions(select, type) {
         for (const option of select.options) {

@@ -14,6 +14,8 @@ class DownloadTerms(ConnectionTerms):
     """There is no server, so nothing orders, overwrites or acknowledges files, and any file name is allowed."""
 
     method = "for download"
+    # Someone opens the file in Excel, which needs a byte order mark to recognize UTF-8, and runs formulas.
+    suggested_terms = {"encoding": "utf-8-sig", "spreadsheet_safe": True, "line_end": "crlf"}
 
     kind: Literal[TransportKind.DOWNLOAD] = TransportKind.DOWNLOAD
 

@@ -55,7 +55,10 @@ def write_csv(rows: Sequence[Sequence[str]]) -> str:
 
 def write_letters(donors: Sequence[Donor]) -> bytes:
     rows = [donor[:4] for donor in donors if donor[4] == "No"]
-    return write_csv([("external_id", "family_name", "street", "postal_code"), *rows]).encode()
+    lines = (
+        '"' + '","'.join(row) + '"\r\n' for row in [("external_id", "family_name", "street", "postal_code"), *rows]
+    )
+    return "".join(lines).encode("utf-8-sig")
 
 
 def add_print_shop(tab: BrowserTab) -> None:

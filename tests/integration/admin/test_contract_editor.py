@@ -291,7 +291,7 @@ def test_contract_editor_prefills_columns_from_a_header_row_or_preset(
 
     submit_form(ann, url(destination, "selection"), preset="google-customer-match")
     contract = Contract.model_validate(submit(ann, destination).terms)
-    assert (contract.columns[0].format, contract.delimiter, len(contract.filters)) == ("sha256", ",", 1)
+    assert (contract.columns[0].format, contract.delimiter, len(contract.filters)) == ("sha256_gmail", ",", 1)
 
 
 def test_pasted_header_row_of_a_mailing_needs_no_further_input(destination: Destination) -> None:

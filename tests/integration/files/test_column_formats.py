@@ -28,6 +28,7 @@ from tests.support.factories import ContactFactory, ContactFieldFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker", "api"])
 
+WORDS = {ColumnFormat.BOOLEAN: "Y/N", ColumnFormat.COUNTRY_OR_DEFAULT: "US"}
 CODECS = {Encoding.WINDOWS_1252: "cp1252", Encoding.UTF_8_SIG: "utf-8"}
 """Maps a contract's encoding to the Python codec to use, if the two names differ."""
 
@@ -90,8 +91,7 @@ def test_every_format_writes_its_types_on_one_line_and_leaves_gaps_empty(tenant:
     values = {f"a_{name}": each.example for name, each in TYPES.items()} | {"a_text": "one\ntwo", "a_tags": "one\ntwo"}
     save_contacts(tenant.id, {"1": values, "2": {}})
     columns = [
-        {"field": f"a_{field_type}", "header": f"{field_type} as {name}", "format": name}
-        | ({"value": "Y/N"} if name is ColumnFormat.BOOLEAN else {})
+        {"field": f"a_{field_type}", "header": f"{field_type} as {name}", "format": name, "value": WORDS.get(name, "")}
         for name, definition in FORMATS.items()
         for field_type in definition.types
     ]
@@ -100,7 +100,7 @@ def test_every_format_writes_its_types_on_one_line_and_leaves_gaps_empty(tenant:
 
     assert [header for header, cell in filled.items() if not cell] == []
     assert [header for header, cell in filled.items() if "\n" in cell] == [], "These formats need is_free_text."
-    assert [header for header, cell in empty.items() if cell] == []
+    assert [header for header, cell in empty.items() if cell] == ["country as country_or_default"]
 
 
 def test_file_is_built_with_the_configured_columns(tenant: Tenant) -> None:
