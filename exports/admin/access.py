@@ -139,7 +139,7 @@ def authorize_preview(request: HttpRequest, tenant_id: UUID, subject: str) -> bo
 
     A preview is refreshed with every edit, so each `subject` is recorded at most once per `PREVIEW_AUDIT_INTERVAL`.
     """
-    if not request.user.has_perm("exports.view_contact"):
+    if not may(request, "view_contact"):
         return False
     entry = {"actor": actor_name(request.user), "action": "Previewed contacts", "detail": subject}
     since = timezone.now() - PREVIEW_AUDIT_INTERVAL

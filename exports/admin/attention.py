@@ -10,10 +10,10 @@ from uuid import UUID
 from django.core.cache import cache
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
-from django.views.decorators.http import require_safe
 
 from exports.access import TenantScope
-from exports.admin.access import TENANT_FIELD, per_request, require_permission, selected_scope
+from exports.admin import navigation
+from exports.admin.access import TENANT_FIELD, may, per_request, selected_scope
 from exports.admin.contacts.imports import list_import_problems
 from exports.admin.exports.action_page import export_url
 from exports.admin.exports.summaries import build_rows
@@ -22,7 +22,7 @@ from exports.admin.privacy.requests import list_undecided_matches
 from exports.admin.status_text import label_hold
 from exports.admin.system.health import get_stalls, list_outages, list_stalls
 from exports.admin.system.rewinds import list_open_rewind
-from exports.admin.views import AttentionItem, ConsoleView
+from exports.admin.views import AttentionItem, Page
 from exports.contracts.pgp import find_expiry
 from exports.contracts.versions import find_contract
 from exports.health import OUTAGES, Stall, Work
@@ -47,10 +47,10 @@ def _list_blocked_partners(request: HttpRequest, scope: TenantScope) -> Iterator
 
     There is an item for each contract version that awaits approval, and for each partner with late or held exports.
     """
-    if not request.user.has_perms(["exports.view_exportjob", "exports.view_destinationcontract"]):
+    if not may(request, "view_exportjob", "view_destinationcontract"):
         return
     queues = {each.item.destination.id: each for each in get_stalls(request) if each.work is Work.EXPORTS}
-    action = "Review" if request.user.has_perm("exports.confirm_destinationcontract") else "Open"
+    action = "Review" if may(request, "confirm_destinationcontract") else "Open"
     for version in find_proposals(scope):
         partner = version.destination
         summary = f"Contract version {version.version} needs approval."
@@ -82,7 +82,7 @@ def _choose_waiting_action(request: HttpRequest, partner: Destination, held: Act
     if held.is_full:
         query = {"destination": str(partner.id), "status": "in_progress"}
         return "Open exports", reverse("admin:exports_exportjob_changelist", query=query)
-    if held.has_new_host_key and request.user.has_perm("exports.add_destinationcontract"):
+    if held.has_new_host_key and may(request, "add_destinationcontract"):
         return "Review new host key", reverse("admin:exports_destination_host_key", args=[partner.id])
     if held.scope is Scope.DESTINATION:
         return "Open partner", reverse("admin:exports_destination_change", args=[partner.id])
@@ -90,7 +90,7 @@ def _choose_waiting_action(request: HttpRequest, partner: Destination, held: Act
 
 
 def _list_expiring_keys(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
-    if not request.user.has_perm("exports.view_destination"):
+    if not may(request, "view_destination"):
         return
     partners = scope.narrow(Destination.objects.filter(is_enabled=True, active_contract__is_encrypted=True))
     for partner_id, name, contract_id in partners.values_list("id", "name", "active_contract_id"):
@@ -146,16 +146,18 @@ def get_cached_item_count(request: HttpRequest) -> str | None:
     """Return the cached "Needs attention" count for the sidebar's badge, or None if it is not cached.
 
     Counting the items takes longer than rendering a typical page. If the count is not cached, most pages
-    are therefore rendered without it. The browser then fetches the count from `count_view()`.
+    are therefore rendered without it. The browser then fetches the count from `CountView`.
     """
     text: str | None = cache.get(_get_cache_key(request))
     return text
 
 
-@require_safe
-def count_view(request: HttpRequest) -> HttpResponse:
-    require_permission(request, "exports.view_exportjob")
-    return HttpResponse(refresh_item_count(request), content_type="text/plain")
+class CountView(Page[Any]):
+    parent = navigation.ATTENTION
+    permission = "view_exportjob"
+
+    def get(self, *_: Any, **__: Any) -> HttpResponse:
+        return HttpResponse(refresh_item_count(self.request), content_type="text/plain")
 
 
 def invalidate_item_count(request: HttpRequest) -> None:
@@ -172,7 +174,7 @@ def find_undecided(request: HttpRequest) -> list[UUID]:
 
     Only exports that belong to the selected tenants are included.
     """
-    if not request.user.has_perm("exports.view_exportjob"):
+    if not may(request, "view_exportjob"):
         return []
     return find_undecided_exports(selected_scope(request), MAX_UNDECIDED)
 
@@ -203,10 +205,10 @@ def list_items(request: HttpRequest, max_exports: int) -> list[AttentionItem]:
     ]
 
 
-class AttentionView(ConsoleView):
-    permission_required = "exports.view_exportjob"
+class AttentionView(Page[Any]):
+    parent = navigation.ATTENTION
+    permission = "view_exportjob"
     template_name = "admin/exports/attention.html"
-    title = "Needs attention"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         return super().get_context_data(

@@ -9,6 +9,7 @@ from django.http import HttpRequest
 from django.urls import reverse
 
 from exports.access import Rows
+from exports.admin.access import may
 from exports.states import EventKind
 
 Choices = list[tuple[str, str]]
@@ -20,7 +21,7 @@ def export_list_links(request: HttpRequest, **filters: object) -> list[tuple[str
     Return `[]` if the user does not have permission to view exports.
     """
     url = f"{reverse('admin:exports_exportjob_changelist')}?{urlencode(filters)}"
-    return [("View exports", url)] if request.user.has_perm("exports.view_exportjob") else []
+    return [("View exports", url)] if may(request, "view_exportjob") else []
 
 
 class ChoiceFilter(SimpleListFilter):

@@ -9,6 +9,7 @@ from typing import Final
 
 from django.http import HttpRequest
 
+from exports.admin.access import may
 from exports.contracts.selection import SelectionTerms
 
 WITHHELD: Final = "Counting needs the permission to view contacts"
@@ -16,6 +17,4 @@ WITHHELD: Final = "Counting needs the permission to view contacts"
 
 def may_count(request: HttpRequest, contract: SelectionTerms, approved: SelectionTerms | None) -> bool:
     """Return whether the user may view contacts, or the contract has the same conditions as the approved one."""
-    return request.user.has_perm("exports.view_contact") or (
-        approved is not None and contract.filters == approved.filters
-    )
+    return may(request, "view_contact") or (approved is not None and contract.filters == approved.filters)

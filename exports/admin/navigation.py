@@ -4,12 +4,10 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, Final
 
-from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
+from django.http import HttpRequest
 from django.urls import reverse
-from django.views.decorators.http import require_POST
 
-from exports.admin.access import TENANT_FIELD, available_tenants, has_many_tenants, may, selected_tenant
-from exports.compat.redirects import is_local_url
+from exports.admin.access import available_tenants, has_many_tenants, may, selected_tenant
 
 
 @dataclass(frozen=True)
@@ -78,15 +76,3 @@ def build_sidebar(request: HttpRequest) -> dict[str, Any]:
         "has_many_tenants": has_many_tenants(request),
         "shows_many_tenants": selected_tenant(request) is None and has_many_tenants(request),
     }
-
-
-@require_POST
-def switch_tenant(request: HttpRequest) -> HttpResponse:
-    """Switch the console to the tenant that the user chose, and redirect to the `next` URL.
-
-    The choice is stored in the session. An empty value selects all tenants.
-    """
-    tenant = selected_tenant(request)
-    request.session[TENANT_FIELD] = str(tenant.id) if tenant else ""
-    url = request.GET.get("next", "")
-    return HttpResponseRedirect(url if is_local_url(url) else reverse("admin:index"))

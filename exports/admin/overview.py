@@ -9,13 +9,16 @@ from typing import Any, Final
 
 from django.contrib.postgres.expressions import ArraySubquery
 from django.db.models import OuterRef, Subquery
-from django.http import HttpRequest
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.urls import reverse
 from django.utils import timezone
 
 from exports.access import TenantScope
-from exports.admin.access import selected_scope
+from exports.admin import navigation
+from exports.admin.access import TENANT_FIELD, may, selected_scope, selected_tenant
 from exports.admin.attention import count_items, list_items, refresh_item_count
+from exports.admin.views import Page
+from exports.compat.redirects import is_local_url
 from exports.contacts.search import count_contacts
 from exports.models import AuthorizedFile, ContactStore, Destination, ExportJob, Schedule
 from exports.states import UNFINISHED, Status
@@ -35,13 +38,31 @@ class SetupStep:
     is_done: bool
 
 
-def overview_context(request: HttpRequest) -> dict[str, Any]:
-    """Return the template context for the overview page.
+class OverviewView(Page[Any]):
+    parent = navigation.OVERVIEW
+    permission = ()  # It tells a user without a role what to do.
+    template_name = "admin/index.html"
 
-    The context is empty if the user does not have permission to view exports.
-    """
-    if not request.user.has_perm("exports.view_exportjob"):
-        return {}
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        summary = _summarize(self.request) if may(self.request, "view_exportjob") else {}
+        return super().get_context_data(**summary, **kwargs)
+
+
+class SwitchTenantView(Page[Any]):
+    """Stores the chosen tenant in the session, and redirects to `next`. An empty value selects all tenants."""
+
+    parent = navigation.OVERVIEW
+    permission = ()
+    http_method_names = ["post"]
+
+    def post(self, request: HttpRequest) -> HttpResponse:
+        tenant = selected_tenant(request)
+        request.session[TENANT_FIELD] = str(tenant.id) if tenant else ""
+        url = request.GET.get("next", "")
+        return HttpResponseRedirect(url if is_local_url(url) else self.get_back_url())
+
+
+def _summarize(request: HttpRequest) -> dict[str, Any]:
     scope = selected_scope(request)
     exports = scope.narrow(ExportJob.objects.all())
     delivered = exports.filter(status=Status.COMPLETED)
@@ -80,7 +101,7 @@ def _load_partners(scope: TenantScope) -> list[Any]:
 
 def _build_checklist(request: HttpRequest, partners: list[Destination], contacts: int) -> list[SetupStep]:
     def link(permission: str, url_name: str, *args: object) -> str:
-        return reverse(f"admin:{url_name}", args=args) if request.user.has_perm(f"exports.{permission}") else ""
+        return reverse(f"admin:{url_name}", args=args) if may(request, permission) else ""
 
     is_approved = any(partner.active_contract_id for partner in partners)
     return [

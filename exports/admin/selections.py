@@ -15,11 +15,11 @@ from django.http import HttpRequest, HttpResponse
 from django.template.defaultfilters import pluralize
 
 from exports.actions.create_export import MAX_NAME_LENGTH
-from exports.admin.access import tenant_scope
+from exports.admin.access import may, tenant_scope
 from exports.admin.conditions import ConditionFormSet, make_rule_inputs, read_rule
 from exports.admin.contract_text import describe_condition, describe_rule
 from exports.admin.forms import ActionForm, DestinationField
-from exports.admin.views import ConsoleFormView
+from exports.admin.views import FormPage
 from exports.contacts.conditions import OneRowPer
 from exports.contacts.fields import get_fields
 from exports.contracts.selection import COLUMN_VALUE, COLUMN_VALUE_RULE
@@ -203,7 +203,7 @@ class SelectionForm(ActionForm):
         return ids
 
 
-class SelectionFormView(ConsoleFormView):
+class SelectionFormView(FormPage[Any]):
     def get_partners(self) -> QuerySet[Destination]:
         enabled = Destination.objects.filter(is_enabled=True, tenant__is_active=True).select_related("tenant")
         return tenant_scope(self.request).narrow(enabled).order_by("name", "id")
@@ -219,7 +219,7 @@ class SelectionFormView(ConsoleFormView):
         return super().get_form_kwargs() | {
             "partners": self.get_partners(),
             "previous": self.get_previous_selection(),
-            "may_view_contacts": self.request.user.has_perm("exports.view_contact"),
+            "may_view_contacts": may(self.request, "view_contact"),
         }
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
@@ -231,7 +231,7 @@ class SelectionFormView(ConsoleFormView):
         initial = {field.name: field.data for field in form}
         initial["conditions"] = form.conditions.edit(request.POST.get("edit", ""))
         edited = type(form)(**self.get_form_kwargs() | {"data": None, "files": None, "initial": initial})
-        return self.render_to_response(self.get_context_data(form=edited))
+        return self.render(form=edited)
 
     def is_editing(self) -> bool:
         """Return whether the POST request only asks for the form again, with the user's input."""

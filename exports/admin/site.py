@@ -20,19 +20,20 @@ from django.views.generic import RedirectView
 
 from exports import __version__, models
 from exports.admin.access import TenantRequiredError
-from exports.admin.attention import AttentionView, count_view, get_cached_item_count, invalidate_item_count
+from exports.admin.attention import AttentionView, CountView, get_cached_item_count, invalidate_item_count
+from exports.admin.checks import check_urls
 from exports.admin.contacts.urls import CONTACT_ROUTES
-from exports.admin.exports.action_page import register_action
-from exports.admin.exports.cancel import CANCEL
-from exports.admin.exports.change_terms import TERMS
+from exports.admin.exports.action_page import ExportAction, register_action
+from exports.admin.exports.cancel import CancelView
+from exports.admin.exports.change_terms import TermsView
 from exports.admin.exports.changelist import ExportJobAdmin
-from exports.admin.exports.dismiss import DISMISS
-from exports.admin.exports.replace import REPLACE
-from exports.admin.exports.start import RUN_AGAIN, SEND_NOW
+from exports.admin.exports.dismiss import DismissView
+from exports.admin.exports.replace import ReplaceView
+from exports.admin.exports.start import RunAgainView, SendNowView
 from exports.admin.lists import ConsoleAdmin
-from exports.admin.navigation import build_sidebar, switch_tenant
+from exports.admin.navigation import build_sidebar
 from exports.admin.notifications.pages import SubscriptionAdmin
-from exports.admin.overview import overview_context
+from exports.admin.overview import OverviewView, SwitchTenantView
 from exports.admin.partners import pages as partners
 from exports.admin.partners.forms import get_connection_form
 from exports.admin.privacy.urls import PRIVACY_ROUTES
@@ -51,8 +52,8 @@ from exports.admin.team.account_events import audit_account_events
 from exports.admin.team.authentication import has_second_factor
 from exports.admin.team.clients import ClientAdmin
 from exports.admin.team.tenants import TenantAdmin
-from exports.admin.team.urls import team_urls
-from exports.admin.views import build_urls, reject_null_characters, render_page
+from exports.admin.team.urls import TEAM_ROUTES
+from exports.admin.views import build_urls, reject_null_characters
 from exports.models import Hold
 from exports.queries.evidence_text import format_actor
 from exports.states import HoldCause, TransportKind
@@ -69,6 +70,30 @@ MODEL_ADMINS: Final[dict[type[Model], type[ConsoleAdmin]]] = {
     models.Client: ClientAdmin,
     models.Subscription: SubscriptionAdmin,
 }
+
+EXPORT_ACTIONS: Final[tuple[type[ExportAction], ...]] = (
+    CancelView,
+    TermsView,
+    ReplaceView,
+    RunAgainView,
+    SendNowView,
+    DismissView,
+)
+ROUTES: Final = (
+    ("", OverviewView, "index"),
+    ("tenant/", SwitchTenantView, "switch_tenant"),
+    ("attention/", AttentionView, "attention"),
+    ("attention/count/", CountView, "attention_count"),
+    ("health/", HealthView, "health"),
+    ("audit-log/", AuditLogView, "audit_log"),
+    ("rewind/", RewindReviewView, "rewind"),
+    ("exports/cancellationrequest/", CancellationRequestListView, "exports_cancellationrequest_changelist"),
+    ("exports/delivery/", DeliveryKeyListView, "exports_delivery_changelist"),
+    *PRIVACY_ROUTES,
+    *CONTACT_ROUTES,
+    *TEAM_ROUTES,
+)
+"""The pages that belong to no `ModelAdmin`."""
 
 HIDDEN_APPS: Final = frozenset({"account", "auth", "mfa", "socialaccount", "usersessions"})
 """The apps that are hidden from the admin, because their pages would expose credentials and sessions."""
@@ -90,14 +115,13 @@ class ConsoleSite(AdminSite):
     """
 
     site_title = site_header = "Contact exports"
-    index_title = "Overview"
     site_url = None
 
     def __init__(self, name: str = "admin") -> None:
         super().__init__(name)
         audit_account_events()
         of_transports = (each for kind in TransportKind for each in get_connection_form(kind).export_actions)
-        for action in (CANCEL, TERMS, REPLACE, RUN_AGAIN, SEND_NOW, DISMISS, *of_transports):
+        for action in (*EXPORT_ACTIONS, *of_transports):
             register_action(action)
         for model, model_admin in MODEL_ADMINS.items():
             self.register(model, model_admin)
@@ -128,36 +152,17 @@ class ConsoleSite(AdminSite):
         return []
 
     def get_urls(self) -> list[URLPattern | URLResolver]:
-        return [
-            path("", self.admin_view(self._show_overview), name="index"),
+        urls: list[URLPattern | URLResolver] = [
             path("login/", self._redirect_to_sign_in, name="login"),
-            # The sidebar replaces the admin's model index, to which the admin's templates link.
-            re_path(
-                r"^(?P<app_label>exports)/$",
-                self.admin_view(lambda _request, **_: redirect(f"{self.name}:index")),
-                name="app_list",
-            ),
+            re_path(r"^(?P<app_label>exports)/$", self.admin_view(self._redirect_to_overview), name="app_list"),
             path(
                 "password_change/", RedirectView.as_view(pattern_name="account_change_password"), name="password_change"
             ),
-            path("tenant/", self.admin_view(switch_tenant), name="switch_tenant"),
-            path("attention/", self.admin_view(AttentionView.as_view()), name="attention"),
-            path("attention/count/", self.admin_view(count_view), name="attention_count"),
-            path("health/", self.admin_view(HealthView.as_view()), name="health"),
-            path("audit-log/", self.admin_view(AuditLogView.as_view()), name="audit_log"),
-            path("rewind/", self.admin_view(RewindReviewView.as_view()), name="rewind"),
-            *build_urls((*PRIVACY_ROUTES, *CONTACT_ROUTES)),
-            *team_urls(self.admin_view),
-            path(
-                "exports/cancellationrequest/",
-                self.admin_view(CancellationRequestListView.as_view()),
-                name="exports_cancellationrequest_changelist",
-            ),
-            path(
-                "exports/delivery/", self.admin_view(DeliveryKeyListView.as_view()), name="exports_delivery_changelist"
-            ),
+            *build_urls(ROUTES),
             *(url for url in super().get_urls() if getattr(url, "name", None) not in REMOVED_URLS),
         ]
+        check_urls(urls)
+        return urls
 
     def has_permission(self, request: HttpRequest) -> bool:
         """Return whether the user is a staff member and meets the two-factor authentication requirement."""
@@ -176,14 +181,14 @@ class ConsoleSite(AdminSite):
                         invalidate_item_count(request)
                     return response.render() if isinstance(response, TemplateResponse) else response
                 except TenantRequiredError:
-                    template = "admin/exports/choose_tenant.html"
-                    return render_page(request, template, "Choose a tenant", []).render()
+                    context = self.each_context(request) | {"title": "Choose a tenant"}
+                    return TemplateResponse(request, "admin/exports/choose_tenant.html", context).render()
 
         return wrapper
 
-    def _show_overview(self, request: HttpRequest) -> TemplateResponse:
-        context = {**self.each_context(request), "title": self.index_title, **overview_context(request)}
-        return TemplateResponse(request, "admin/index.html", context)
+    def _redirect_to_overview(self, _request: HttpRequest, **_: str) -> HttpResponse:
+        """Replace the admin's model index, to which the admin's templates link."""
+        return redirect(f"{self.name}:index")
 
     def _redirect_to_sign_in(self, request: HttpRequest) -> HttpResponse:
         next_url = request.GET.get(REDIRECT_FIELD_NAME) or reverse(f"{self.name}:index")

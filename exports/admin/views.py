@@ -8,7 +8,6 @@ from typing import Any, ClassVar, Final, Generic, TypeVar
 
 from allauth.account.decorators import reauthentication_required
 from django.contrib import admin, messages
-from django.contrib.auth.mixins import PermissionRequiredMixin
 from django.core.exceptions import BadRequest, ImproperlyConfigured, ValidationError
 from django.db import OperationalError
 from django.db.models import Model, QuerySet
@@ -19,10 +18,17 @@ from django.template.response import TemplateResponse
 from django.urls import URLPattern, path, reverse
 from django.utils.safestring import SafeString
 from django.views.generic import FormView, TemplateView
-from django.views.generic.base import ContextMixin
 
 from exports.access import actor_name
-from exports.admin.access import current_tenant, has_many_tenants, may, require_permission, selected_scope, tenant_scope
+from exports.admin.access import (
+    current_tenant,
+    has_many_tenants,
+    may,
+    require_permission,
+    selected_scope,
+    selected_tenant,
+    tenant_scope,
+)
 from exports.admin.navigation import Entry
 from exports.contacts.locks import is_lock_timeout
 from exports.models import Tenant
@@ -78,23 +84,26 @@ class RecordType(Generic[Record]):
     """A kind of record that has pages. Their URLs name the record as `pk`.
 
     Attributes:
+        rows: The records of all tenants, or a function that returns them if they depend on the request.
         tenant_path: The lookup from a record to its tenant's ID.
         section: The list that leads to the records.
         url_name: The record's own page, if the pages about it should link back there.
     """
 
-    rows: QuerySet[Record]
+    rows: QuerySet[Record] | Callable[[HttpRequest], QuerySet[Record]]
     tenant_path: str
     section: Entry
     url_name: str = ""
     get_title: Callable[[Record], str] = str
 
     def filter_visible(self, request: HttpRequest) -> QuerySet[Record]:
-        return tenant_scope(request).narrow(self.rows.all(), self.tenant_path)
+        rows = self.rows(request) if callable(self.rows) else self.rows.all()
+        return tenant_scope(request).narrow(rows, self.tenant_path)
 
     def filter_selected(self, request: HttpRequest) -> QuerySet[Record]:
         """Return the records for a list page, which follows the tenant switcher."""
-        return selected_scope(request).narrow(self.rows.all(), self.tenant_path)
+        rows = self.filter_visible(request)
+        return selected_scope(request).narrow(rows, self.tenant_path) if selected_tenant(request) else rows
 
     def find(self, request: HttpRequest, pk: Any) -> Record:
         """Return a record. Raise the same Http404 whether it is missing or belongs to another tenant."""
@@ -195,6 +204,9 @@ class Page(TemplateView, Generic[Record]):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         return self.get_shell_context() | super().get_context_data(**kwargs)
 
+    def get(self, *_: Any, **__: Any) -> HttpResponse:
+        return self.render()
+
     def render(self, *, status: int = 200, **context: Any) -> HttpResponse:
         return self.render_to_response(self.get_context_data(**context), status=status)
 
@@ -258,79 +270,12 @@ class FormPage(Page[Record], FormView):  # type: ignore[type-arg] # generic to t
     def form_invalid(self, form: BaseForm) -> HttpResponse:
         return self.render(form=form, status=400)
 
+    def render_secret(self, title: str, secret: str, *notes: str) -> HttpResponse:
+        """Show a credential that cannot be shown again."""
+        context: dict[str, Any] = {"title": title, "secret": secret, "notes": notes, "back": self.get_back_url()}
+        return self.render_template("admin/exports/shown_once.html", **context)
+
 
 def build_urls(routes: Iterable[Route], *, name_prefix: str = "") -> list[URLPattern]:
     """Return the URL patterns of pages. They admit only users who are signed in to the console."""
     return [path(route, admin.site.admin_view(page.as_view()), name=name_prefix + name) for route, page, name in routes]
-
-
-def _get_shell_context(request: HttpRequest, title: str, breadcrumbs: Breadcrumbs) -> dict[str, Any]:
-    return admin.site.each_context(request) | {"title": title, "breadcrumbs": breadcrumbs}
-
-
-def render_page(
-    request: HttpRequest, template: str, title: str, breadcrumbs: Breadcrumbs, *, status: int = 200, **context: Any
-) -> TemplateResponse:
-    """Render a template with the sidebar, title and breadcrumbs.
-
-    In a class-based view, use `ConsoleMixin` instead.
-    """
-    shell = _get_shell_context(request, title, breadcrumbs)
-    return TemplateResponse(request, template, shell | context, status=status)
-
-
-def render_notice(
-    request: HttpRequest, title: str, breadcrumbs: Breadcrumbs, notice: Notice, *, status: int
-) -> TemplateResponse:
-    return render_page(request, "admin/exports/notice.html", title, breadcrumbs, status=status, notice=notice)
-
-
-class ConsoleMixin(PermissionRequiredMixin, ContextMixin):
-    request: HttpRequest
-    title: str = ""
-
-    @cached_property
-    def tenant(self) -> Tenant:
-        """The current tenant, for pages that require a single tenant; see `current_tenant()`."""
-        return current_tenant(self.request)
-
-    def name_tenant(self, title: str, preposition: str) -> str:
-        """Return a title such as "New list in Nordwind", or only `title` if the user has one tenant."""
-        tenant = self.tenant
-        return f"{title} {preposition} {tenant}" if has_many_tenants(self.request) else title
-
-    def get_title(self) -> str:
-        return self.title
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return []
-
-    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        shell = _get_shell_context(self.request, self.get_title(), self.get_breadcrumbs())
-        return shell | super().get_context_data(**kwargs)
-
-
-class ConsoleView(ConsoleMixin, TemplateView):
-    """The base class for console pages that do not use `FormView`."""
-
-
-class ConsoleFormView(ConsoleMixin, FormView):  # type: ignore[type-arg] # generic to the type checker only
-    """The base class for console pages with one form.
-
-    To add text above the form, extend the default template and fill its `intro` block.
-    """
-
-    template_name = "admin/exports/form.html"
-    submit_label: str = "Save"
-    is_dangerous = False
-
-    def get_cancel_url(self) -> str:
-        parents = self.get_breadcrumbs()
-        return parents[-1][1] if parents else reverse("admin:index")
-
-    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        buttons = {"button": self.submit_label, "is_dangerous": self.is_dangerous, "back": self.get_cancel_url()}
-        return buttons | super().get_context_data(**kwargs)
-
-    def form_invalid(self, form: BaseForm) -> HttpResponse:
-        return self.render_to_response(self.get_context_data(form=form), status=400)

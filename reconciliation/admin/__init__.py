@@ -14,11 +14,11 @@ def register() -> None:
     Call this before the URLconf is loaded.
     """
     from exports.admin.exports.action_page import register_action
-    from reconciliation.admin.add_evidence import EVIDENCE
+    from reconciliation.admin.add_evidence import EvidenceView
     from reconciliation.admin.bulk import register_bulk_action
-    from reconciliation.admin.correct import CORRECT
-    from reconciliation.admin.reconcile import RECONCILE
+    from reconciliation.admin.correct import CorrectView
+    from reconciliation.admin.reconcile import ReconcileView
 
-    for action in (RECONCILE, CORRECT, EVIDENCE):
+    for action in (ReconcileView, CorrectView, EvidenceView):
         register_action(action)
     register_bulk_action()

@@ -3,6 +3,7 @@
 Adding evidence does not by itself change the export's status (invariant I6).
 """
 
+from functools import cached_property
 from typing import Any, ClassVar
 from uuid import UUID
 
@@ -10,12 +11,9 @@ from django import forms
 from django.contrib import messages
 from django.db.models import Window
 from django.db.models.functions import RowNumber
-from django.http import HttpRequest, HttpResponseRedirect
-from django.http.response import HttpResponseBase
-from django.views.decorators.http import require_http_methods
+from django.http import HttpResponse, HttpResponseRedirect
 
-from exports.access import actor_name
-from exports.admin.exports.action_page import ExportAction, export_url, render_export_notice, render_export_page
+from exports.admin.exports.action_page import ExportAction, export_url
 from exports.admin.forms import (
     ActionForm,
     long_text,
@@ -24,7 +22,6 @@ from exports.admin.forms import (
     radio_choice,
     short_text,
 )
-from exports.admin.status_text import NOT_FOUND
 from exports.admin.views import Notice
 from exports.delivery.evidence import AccessRevoked, Document, PartnerStatement, encode
 from exports.models import Destination, ExportAttemptEvent, ExportJob
@@ -35,7 +32,6 @@ from reconciliation.conf import ALIAS
 
 MAX_FILE_BYTES = 2**63 - 1
 MAX_ATTEMPTS_SHOWN = 100
-TITLE = "Add evidence"
 
 
 class EvidenceForm(ActionForm):
@@ -128,41 +124,62 @@ class DocumentForm(EvidenceForm):
 KINDS: dict[str, type[EvidenceForm]] = {"statement": StatementForm, "revoked": RevokedForm, "document": DocumentForm}
 
 
-@require_http_methods(["GET", "HEAD", "POST"])
-def evidence_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    if _is_settled(job):
-        notice = Notice("grey", "The outcome of a download needs no evidence.")
-        return render_export_notice(request, job, TITLE, notice, status=200)
-    attempts = _find_attempts(job)
-    if not attempts:
-        notice = Notice("grey", "No worker has started this export, so there is nothing to add.")
-        return render_export_notice(request, job, TITLE, notice, status=200)
-    form = KINDS.get(request.GET.get("kind", ""), StatementForm)(posted_data(request), attempts=attempts)
-    if form.is_valid():
-        return _add(request, job, UUID(form.cleaned_data["attempt_id"]), form.make_record(actor_name(request.user)))
-    return render_export_page(
-        request,
-        job,
-        "admin/reconciliation/evidence.html",
-        TITLE,
-        status=400 if form.errors else 200,
-        form=form,
-        kinds=[(name, kind.title, type(form) is kind) for name, kind in KINDS.items()],
-        explanation=form.explain(load_attempt_case(job)),
-        button=TITLE,
-    )
+class EvidenceView(ExportAction):
+    name = "evidence"
+    label = title = submit_label = "Add evidence"
+    permission = "reconcile_exportjob"
+    template_name = "admin/reconciliation/evidence.html"
 
+    @staticmethod
+    def is_offered(job: ExportJob) -> bool:
+        return (job.delivery_authorized_at is not None or job.status == Status.FAILED) and not _is_settled(job)
 
-def _add(request: HttpRequest, job: ExportJob, attempt_id: UUID, evidence: UserEvidence) -> HttpResponseBase:
-    """Store an evidence record unless an identical record exists, so that submitting the form twice is harmless."""
-    same = {"job_id": job.id, "attempt_id": attempt_id, "kind": EventKind.DELIVERY_EVIDENCE, "detail": encode(evidence)}
-    recorded = ExportAttemptEvent.objects.filter(**same).exists()
-    if not recorded and not add_evidence(job.tenant_id, job.id, attempt_id, evidence):
-        return render_export_notice(request, job, TITLE, Notice("red", NOT_FOUND), status=404)
-    if isinstance(evidence, PartnerStatement) and evidence.lacks_control_files:  # Poll the partner immediately.
-        Destination.objects.using(ALIAS).filter(id=job.destination_id).update(polled_at=None)
-    messages.success(request, "The evidence was added.")
-    return HttpResponseRedirect(export_url(job.id, "reconcile" if job.status == Status.OUTCOME_UNKNOWN else "change"))
+    @cached_property
+    def attempts(self) -> list[tuple[str, str]]:
+        return _find_attempts(self.record)
+
+    def intercept(self) -> HttpResponse | None:
+        if _is_settled(self.record):
+            reason = "The outcome of a download needs no evidence."
+        elif not self.attempts:
+            reason = "No worker has started this export, so there is nothing to add."
+        else:
+            return None
+        return self.render_notice(Notice("grey", reason), status=200)
+
+    def get_form(self, _form_class: object = None) -> EvidenceForm:
+        return KINDS.get(self.request.GET.get("kind", ""), StatementForm)(
+            posted_data(self.request), attempts=self.attempts
+        )
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        context = super().get_context_data(**kwargs)
+        form = context["form"]
+        return context | {
+            "kinds": [(name, kind.title, type(form) is kind) for name, kind in KINDS.items()],
+            "explanation": form.explain(load_attempt_case(self.record)),
+        }
+
+    def act(self, form: EvidenceForm) -> HttpResponse:
+        """Store the evidence unless an identical record exists, so that submitting the form twice is harmless."""
+        job = self.record
+        attempt_id = UUID(form.cleaned_data["attempt_id"])
+        evidence = form.make_record(self.actor)
+        same = {
+            "job_id": job.id,
+            "attempt_id": attempt_id,
+            "kind": EventKind.DELIVERY_EVIDENCE,
+            "detail": encode(evidence),
+        }
+        recorded = ExportAttemptEvent.objects.filter(**same).exists()
+        if not recorded and not add_evidence(job.tenant_id, job.id, attempt_id, evidence):
+            return self.render_not_found()
+        if isinstance(evidence, PartnerStatement) and evidence.lacks_control_files:  # Poll the partner immediately.
+            Destination.objects.using(ALIAS).filter(id=job.destination_id).update(polled_at=None)
+        messages.success(self.request, "The evidence was added.")
+        return HttpResponseRedirect(
+            export_url(job.id, "reconcile" if job.status == Status.OUTCOME_UNKNOWN else "change")
+        )
 
 
 def _find_attempts(job: ExportJob) -> list[tuple[str, str]]:
@@ -175,16 +192,3 @@ def _find_attempts(job: ExportJob) -> list[tuple[str, str]]:
 def _is_settled(job: ExportJob) -> bool:
     """Return whether evidence is pointless. Only a database rewind can make a download's outcome unknown."""
     return job.destination.is_download and job.status != Status.OUTCOME_UNKNOWN
-
-
-def _is_offered(job: ExportJob) -> bool:
-    return (job.delivery_authorized_at is not None or job.status == Status.FAILED) and not _is_settled(job)
-
-
-EVIDENCE = ExportAction(
-    name="evidence",
-    label="Add evidence",
-    permission="reconcile_exportjob",
-    view=evidence_view,
-    is_offered=_is_offered,
-)

@@ -10,15 +10,12 @@ from uuid import UUID
 from allauth.account.decorators import reauthentication_required
 from django import forms
 from django.contrib import messages
-from django.http import HttpRequest, HttpResponseRedirect
-from django.http.response import HttpResponseBase
-from django.urls import reverse
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 
 from exports.actions import bulk_action
 from exports.actions.bulk_action import confirm
-from exports.admin.exports.bulk import BULK_ACTION_TYPES, RESULTS, BulkActionType, bulk_url, render_bulk
+from exports.admin.exports.bulk import BULK_ACTION_TYPES, RESULTS, BulkActionType, BulkView, bulk_url
 from exports.admin.forms import ActionForm, long_text, posted_data, radio_choice, short_text
-from exports.models import BulkAction
 from exports.states import Status
 from reconciliation.bulk_reconciliation import (
     CHANGED,
@@ -31,7 +28,7 @@ from reconciliation.bulk_reconciliation import (
 )
 from reconciliation.partner_list import ListedFile, PartnerListError, read_partner_list
 
-LIST = "admin:exports_exportjob_changelist"
+TEMPLATE = "admin/reconciliation/bulk.html"
 MAX_UPLOAD_BYTES = 20 * 1024 * 1024
 MAX_EXAMPLES = 5
 """The maximum number of example exports in each list on the bulk reconciliation page.
@@ -132,17 +129,19 @@ class DecisionForm(ActionForm):
 
 
 @reauthentication_required
-def plan_reconciliation(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
+def plan_reconciliation(request: HttpRequest, page: BulkView) -> HttpResponse:
+    action = page.record
     if action.items.values("job__destination_id").distinct().count() > 1:
         # Partners can use the same file names, so one partner's response proves nothing about another's files.
         messages.error(request, "These exports went to different partners. Select the exports of one partner.")
-        return HttpResponseRedirect(reverse(LIST))
+        return HttpResponseRedirect(page.get_back_url())
     if "again" in request.GET or not action.items.exclude(proposal={}).exists():
-        return _handle_list(request, action)
-    return _handle_decision(request, action)
+        return _handle_list(request, page)
+    return _handle_decision(request, page)
 
 
-def _handle_list(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
+def _handle_list(request: HttpRequest, page: BulkView) -> HttpResponse:
+    action = page.record
     form = ListForm(posted_data(request), request.FILES or None)
     if form.is_valid():
         names = action.items.values_list("job__expected_file_name", flat=True)
@@ -154,15 +153,13 @@ def _handle_list(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
             classify_exports(action, listed, form.cleaned_data["reference"])
             return HttpResponseRedirect(bulk_url(action.id))
     status = 400 if form.errors else 200
-    button = "Preview the outcomes"
-    template = "admin/reconciliation/bulk.html"
-    total = action.items.count()
-    return render_bulk(
-        request, action, template, status=status, form=form, button=button, total=total, back=reverse(LIST)
+    return page.render_template(
+        TEMPLATE, status=status, form=form, button="Preview the outcomes", total=action.items.count()
     )
 
 
-def _handle_decision(request: HttpRequest, action: BulkAction) -> HttpResponseBase:
+def _handle_decision(request: HttpRequest, page: BulkView) -> HttpResponse:
+    action = page.record
     found: dict[Group, dict[str, list[UUID]]] = defaultdict(lambda: defaultdict(list))
     for job_id, proposal in action.items.order_by("id").values_list("job_id", "proposal"):
         found[Group(proposal["group"])][proposal["reason"]].append(job_id)
@@ -177,20 +174,10 @@ def _handle_decision(request: HttpRequest, action: BulkAction) -> HttpResponseBa
         for group in Group
         if counts[group]
     ]
-    template = "admin/reconciliation/bulk.html"
     status = 400 if form.errors else 200
-    button = "Record the outcomes"
     total = sum(counts.values())
-    return render_bulk(
-        request,
-        action,
-        template,
-        status=status,
-        form=form,
-        button=button,
-        total=total,
-        groups=shown,
-        back=reverse(LIST),
+    return page.render_template(
+        TEMPLATE, status=status, form=form, button="Record the outcomes", total=total, groups=shown
     )
 
 

@@ -3,22 +3,24 @@
 This module provides a summary of the delivery evidence and a base form.
 """
 
-from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from functools import cached_property
 from typing import Any
 
 from django import forms
-from django.http import HttpRequest
-from django.http.response import HttpResponseBase
+from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import redirect
 from django.utils import timezone
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
-from exports.admin.exports.action_page import export_url, render_export_page
+from exports.admin.exports.action_page import ExportAction, export_url, render_busy
 from exports.admin.formats import time_tag
-from exports.admin.forms import INCOMPLETE_FORM, ActionForm, hidden_uuid
-from exports.admin.status_text import describe_decision
+from exports.admin.forms import INCOMPLETE_FORM, ActionForm, hidden_uuid, posted_data
+from exports.admin.status_text import BUSY_UNKNOWN, describe_decision
+from exports.admin.views import ALWAYS, Notice
 from exports.delivery.evidence import PartnerStatement, decode
 from exports.delivery.facts import Case
 from exports.delivery.proof_rules import UNPROVEN, Conclusion, Evaluator, Verdict, evaluate
@@ -27,7 +29,14 @@ from exports.queries import delivery_case
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.evidence_text import EvidenceSide, classify_evidence, describe_evidence, format_actor
 from exports.states import EventKind, FailureReason, Status
-from reconciliation.actions import STATUS_BY_CONCLUSION, count_evidence, evaluate_for_user, find_event, find_export
+from reconciliation.actions import (
+    STATUS_BY_CONCLUSION,
+    DecisionResult,
+    count_evidence,
+    evaluate_for_user,
+    find_event,
+    find_export,
+)
 
 MAX_EVIDENCE_SHOWN = 500
 MAX_INTEGER = 2_147_483_647
@@ -205,18 +214,47 @@ class CaseForm(ActionForm):
         return self.cleaned_data
 
 
-def render_case(
-    request: HttpRequest,
-    job: ExportJob,
-    title: str,
-    form: CaseForm,
-    choices: Sequence[tuple[str, list[str | SafeString]]],
-) -> HttpResponseBase:
-    """Render the page for reconciling or correcting an export's outcome.
+class CaseAction(ExportAction):
+    """A page on which a user decides an export's outcome, beside the evidence."""
 
-    `choices` lists each option's label and consequences.
-    """
-    template = "admin/reconciliation/case.html"
-    status = 400 if form.errors else 200
-    shown = {"form": form, "case": form.case, "choices": choices, "button": title}
-    return render_export_page(request, job, template, title, status=status, explains_status=True, **shown)
+    reauthenticate_on = ALWAYS
+    template_name = "admin/reconciliation/case.html"
+
+    @cached_property
+    def case(self) -> AttemptCase:
+        return load_attempt_case(self.record)
+
+    def find_obstacle(self) -> Notice | None:
+        """Return why no decision is possible, so that the user does not fill in the form in vain."""
+        raise NotImplementedError
+
+    def list_choices(self) -> list[tuple[str, list[str | SafeString]]]:
+        """Return the label and the consequences of each possible decision."""
+        raise NotImplementedError
+
+    def intercept(self) -> HttpResponse | None:
+        notice = self.find_obstacle()
+        return self.render_notice(notice) if notice else None
+
+    def get_form_kwargs(self) -> dict[str, Any]:
+        return {"data": posted_data(self.request), "case": self.case}
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        return super().get_context_data(case=self.case, choices=self.list_choices(), explains_status=True, **kwargs)
+
+    def respond(self, result: DecisionResult, *, recorded: str, changed: str) -> HttpResponse:
+        """Report the result of a decision, with the message `recorded` or, if the export has moved on, `changed`."""
+        if result is DecisionResult.RECORDED:
+            messages.success(self.request, recorded)
+            return redirect(self.get_back_url())
+        if result is DecisionResult.NO_RESPONSE:
+            return render_busy(self.request, BUSY_UNKNOWN, export_url(self.record.id))
+        if result is DecisionResult.NOT_FOUND:
+            return self.render_not_found()
+        del self.case
+        if (
+            result in {DecisionResult.AGAINST_EVIDENCE, DecisionResult.NEW_EVIDENCE}
+            and (form := self.get_form()).errors
+        ):
+            return self.form_invalid(form)  # Validating against the current evidence shows the error.
+        return self.render_notice(self.find_obstacle() or Notice("amber", changed))

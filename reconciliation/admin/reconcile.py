@@ -1,32 +1,26 @@
 """The page on which staff decide whether an export with an unknown outcome was delivered."""
 
-from django.contrib import messages
-from django.http import HttpRequest, HttpResponseRedirect, QueryDict
-from django.http.response import HttpResponseBase
-from django.views.decorators.http import require_http_methods
+from django.http import HttpResponse, QueryDict
+from django.utils.safestring import SafeString
 
-from exports.access import actor_name
-from exports.admin.exports.action_page import ExportAction, export_url, render_busy, render_export_notice
-from exports.admin.forms import conditional, long_text, posted_data, radio_choice, short_text
-from exports.admin.status_text import BADGES, BUSY_UNKNOWN, NOT_FOUND
+from exports.admin.forms import conditional, long_text, radio_choice, short_text
+from exports.admin.status_text import BADGES
 from exports.admin.views import Notice
 from exports.models import ExportJob
 from exports.states import FailureReason, Status
-from reconciliation.actions import Decision, DecisionResult, reconcile_outcome
+from reconciliation.actions import Decision, reconcile_outcome
 from reconciliation.admin.case import (
     AttemptCase,
+    CaseAction,
     CaseForm,
     describe_consequences,
     describe_earlier_decision,
-    load_attempt_case,
-    render_case,
 )
 
 CHOICES = [
     (Status.COMPLETED.value, "It arrived"),
     (Status.FAILED.value, "It did not arrive"),
 ]
-TITLE = "Reconcile"
 
 
 class ReconcileForm(CaseForm):
@@ -52,64 +46,43 @@ class ReconcileForm(CaseForm):
         reference.required = reason.required = not self.is_proven
 
 
-@require_http_methods(["GET", "HEAD", "POST"])
-def reconcile_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    case = load_attempt_case(job)
-    if notice := _find_obstacle(case):
-        return render_export_notice(request, job, TITLE, notice, status=409 if request.method == "POST" else 200)
-    form = ReconcileForm(posted_data(request), case=case)
-    return _reconcile(request, job, form) if form.is_valid() else _render_form(request, job, form)
+class ReconcileView(CaseAction):
+    name = "reconcile"
+    label = title = submit_label = "Reconcile"
+    permission = "reconcile_exportjob"
+    form_class = ReconcileForm
 
+    @staticmethod
+    def is_offered(job: ExportJob) -> bool:
+        return job.status == Status.OUTCOME_UNKNOWN
 
-def _render_form(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> HttpResponseBase:
-    choices = [(label, describe_consequences(form.case, Status(value))) for value, label in CHOICES]
-    return render_case(request, job, TITLE, form, choices)
+    def find_obstacle(self) -> Notice | None:
+        if self.is_offered(self.case.job):
+            return None
+        before = (describe_earlier_decision(self.case.reconciled),) if self.case.reconciled else ()
+        return Notice("grey", "Only an unknown outcome can be reconciled.", before)
 
+    def list_choices(self) -> list[tuple[str, list[str | SafeString]]]:
+        return [(label, describe_consequences(self.case, Status(value))) for value, label in CHOICES]
 
-def _reconcile(request: HttpRequest, job: ExportJob, form: ReconcileForm) -> HttpResponseBase:
-    status = Status(form.cleaned_data["resolution"])
-    decision = Decision(
-        tenant_id=job.tenant_id,
-        job_id=job.id,
-        found_status=Status.OUTCOME_UNKNOWN,
-        status=status,
-        failure_reason=FailureReason.NOT_DELIVERED if status is Status.FAILED else None,
-        decided_by=actor_name(request.user),
-        attempt_id=form.cleaned_data["attempt_id"],
-        evidence_count=form.cleaned_data["evidence_count"],
-        evidence_ref=form.cleaned_data["evidence_ref"] or "the recorded evidence",
-        reason=form.cleaned_data["reason"] or form.case.conclusion,
-    )
-    justification = "" if form.is_proven else "Decided for the reason given."
-    match reconcile_outcome(decision, justification):
-        case DecisionResult.RECORDED:
-            messages.success(request, f"Recorded: {BADGES[status].label}.")
-            return HttpResponseRedirect(export_url(job.id))
-        case DecisionResult.AGAINST_EVIDENCE | DecisionResult.NEW_EVIDENCE:  # the new form shows the error
-            return _render_form(request, job, ReconcileForm(request.POST, case=load_attempt_case(job)))
-        case DecisionResult.NOT_FOUND:
-            return render_export_notice(request, job, TITLE, Notice("red", NOT_FOUND), status=404)
-        case DecisionResult.NO_RESPONSE:
-            return render_busy(request, BUSY_UNKNOWN, export_url(job.id))
-        case _:
-            notice = _find_obstacle(load_attempt_case(job)) or Notice(
-                "amber", "Nothing was recorded. Reload the export."
-            )
-            return render_export_notice(request, job, TITLE, notice, status=409)
-
-
-def _find_obstacle(case: AttemptCase) -> Notice | None:
-    if case.job.status == Status.OUTCOME_UNKNOWN:
-        return None
-    before = (describe_earlier_decision(case.reconciled),) if case.reconciled else ()
-    return Notice("grey", "Only an unknown outcome can be reconciled.", before)
-
-
-RECONCILE = ExportAction(
-    name="reconcile",
-    label="Reconcile",
-    permission="reconcile_exportjob",
-    view=reconcile_view,
-    requires_reauthentication=True,
-    is_offered=lambda job: job.status == Status.OUTCOME_UNKNOWN,
-)
+    def act(self, form: ReconcileForm) -> HttpResponse:
+        job = self.record
+        status = Status(form.cleaned_data["resolution"])
+        decision = Decision(
+            tenant_id=job.tenant_id,
+            job_id=job.id,
+            found_status=Status.OUTCOME_UNKNOWN,
+            status=status,
+            failure_reason=FailureReason.NOT_DELIVERED if status is Status.FAILED else None,
+            decided_by=self.actor,
+            attempt_id=form.cleaned_data["attempt_id"],
+            evidence_count=form.cleaned_data["evidence_count"],
+            evidence_ref=form.cleaned_data["evidence_ref"] or "the recorded evidence",
+            reason=form.cleaned_data["reason"] or form.case.conclusion,
+        )
+        justification = "" if form.is_proven else "Decided for the reason given."
+        return self.respond(
+            reconcile_outcome(decision, justification),
+            recorded=f"Recorded: {BADGES[status].label}.",
+            changed="Nothing was recorded. Reload the export.",
+        )

@@ -18,7 +18,7 @@ from config.dev.demo import partners
 from config.dev.demo.seed import change_columns
 from exports.access import actor_name
 from exports.actions.create_export import Created, create_export
-from exports.admin.access import require_permission, tenant_scope
+from exports.admin.access import may, require_permission, tenant_scope
 from exports.admin.exports.action_page import export_url
 from exports.models import Destination, ExportJob
 from exports.states import Status
@@ -45,14 +45,14 @@ class Scenario:
 SCENARIOS: Final = {
     "cancel": Scenario(
         "Cancel a queued export",
-        "exports.cancel_exportjob",
+        "cancel_exportjob",
         partners.MAILING_HOUSE,
         Status.QUEUED,
         "This export is due in ten minutes. Click Cancel.",
     ),
     "stop": Scenario(
         "Stop a running export",
-        "exports.cancel_exportjob",
+        "cancel_exportjob",
         partners.SLOW_PARTNER,
         Status.RUNNING,
         "This partner's server is slow, so you have about 20 seconds to stop the export.",
@@ -60,7 +60,7 @@ SCENARIOS: Final = {
     ),
     "late": Scenario(
         "Cancel too late",
-        "exports.cancel_exportjob",
+        "cancel_exportjob",
         partners.MAILING_HOUSE,
         Status.COMPLETED,
         "This export was faster than you. Submit the request anyway to see what is recorded.",
@@ -68,28 +68,28 @@ SCENARIOS: Final = {
     ),
     "download": Scenario(
         "Download a file",
-        "exports.download_exportjob",
+        "download_exportjob",
         partners.PRINT_SHOP,
         Status.COMPLETED,
         "This print shop has no server. Click Download, as if to pass the file on through its upload form.",
     ),
     "replace": Scenario(
         "Replace a failure",
-        "exports.replace_exportjob",
+        "replace_exportjob",
         partners.WRONG_COLUMNS,
         Status.FAILED,
         "The contract named a field that does not exist, and has been fixed since. Click Replace.",
     ),
     "reconcile": Scenario(
         "Reconcile an outcome",
-        "exports.reconcile_exportjob",
+        "reconcile_exportjob",
         partners.SILENT_PARTNER,
         Status.OUTCOME_UNKNOWN,
         "This partner's server hides its files. Suppose that they confirm receipt by phone, and click Reconcile.",
     ),
     "correct": Scenario(
         "Correct a record",
-        "exports.correct_exportjob",
+        "correct_exportjob",
         partners.MAILING_HOUSE,
         Status.COMPLETED,
         "Suppose that the partner reports that this file never reached its systems. Click Correct.",
@@ -102,9 +102,7 @@ def list_scenarios(request: HttpRequest) -> dict[str, Any]:
 
     The list is lazy because building it queries the database, which error pages must not do.
     """
-    return {
-        "scenarios": lambda: [(name, each, request.user.has_perm(each.permission)) for name, each in SCENARIOS.items()]
-    }
+    return {"scenarios": lambda: [(name, each, may(request, each.permission)) for name, each in SCENARIOS.items()]}
 
 
 @require_POST

@@ -1,127 +1,29 @@
-"""The registry of console actions that apply to a single export, such as "Cancel".
+"""The base classes of the pages about one export, and the registry of its actions, such as "Cancel"."""
 
-This module also has helpers that render the page for each action.
-"""
-
-from collections.abc import Callable, Container
-from dataclasses import dataclass
-from functools import partial
-from typing import Any
+from collections.abc import Container, Iterator
+from functools import cached_property
+from typing import Any, ClassVar
 from uuid import UUID
 
-from allauth.account.decorators import reauthentication_required
-from django.core.exceptions import PermissionDenied
 from django.http import Http404, HttpRequest, HttpResponse
-from django.http.response import HttpResponseBase
 from django.shortcuts import render
-from django.template.response import TemplateResponse
-from django.urls import URLPattern, path, reverse
+from django.urls import reverse
 from django.utils import timezone
 
 from exports.access import actor_name
+from exports.admin import navigation
 from exports.admin.access import per_request, require_permission, tenant_scope
-from exports.admin.forms import ActionForm
-from exports.admin.status_text import describe_page_status
-from exports.admin.views import Breadcrumbs, Notice, View, render_page
+from exports.admin.status_text import NOT_FOUND, StatusText, describe_page_status
+from exports.admin.views import FormPage, Notice, Page, RecordType, Route
 from exports.models import CreationRequest, ExportJob
 from exports.queries.exports import as_uuid, find_export
-from exports.queries.history import load_history
-from exports.queries.holds import find_hold
+from exports.queries.history import History, load_history
+from exports.queries.holds import ActiveHold, find_hold
 from exports.states import TERMINAL
 from exports.support.dates import format_time
 
 ORDER = ("cancel", "terms", "reconcile", "replace", "again", "correct", "evidence", "dismiss")
 """The order in which an export's actions are displayed, with the most likely action first."""
-
-
-@dataclass(frozen=True, slots=True)
-class ExportAction:
-    """A console action that a user can perform on one export.
-
-    Attributes:
-        name: The last segment of the action's URL.
-        permission: The codename of the required permission, without the app label.
-        view: Called with the request and the export, once the tenant and permission are checked.
-        is_offered: Whether to show the button. Preconditions are checked again under the row lock.
-        is_personal: Whether only the user who created the export sees the button.
-        requires_reauthentication: Whether the user must have authenticated within the last five minutes.
-        pages: Additional pages, each as (route, URL name, view). They require the same permission.
-    """
-
-    name: str
-    label: str
-    permission: str
-    view: View
-    is_offered: Callable[[ExportJob], bool]
-    is_dangerous: bool = False
-    is_personal: bool = False
-    requires_reauthentication: bool = False
-    pages: tuple[tuple[str, str, View], ...] = ()
-
-    def is_allowed(self, request: HttpRequest) -> bool:
-        return request.user.has_perm(f"exports.{self.permission}")
-
-
-_actions: dict[str, ExportAction] = {}
-
-
-def register_action(action: ExportAction) -> None:
-    """Register an action. Must be called before the URLconf is loaded."""
-    _actions[action.name] = action
-
-
-@per_request
-def _list_allowed_actions(request: HttpRequest) -> list[ExportAction]:
-    registered = [_actions[name] for name in dict.fromkeys((*ORDER, *_actions)) if name in _actions]
-    return [action for action in registered if action.is_allowed(request)]
-
-
-def find_actions(request: HttpRequest, job: ExportJob, names: Container[str] | None = None) -> dict[str, ExportAction]:
-    """Return the actions that the user can currently take on an export, keyed by name and sorted by `ORDER`.
-
-    If `names` is given, only those actions are checked. Pass `names` when listing exports, because each
-    check can cost one query per row.
-    """
-    actions = [action for action in _list_allowed_actions(request) if names is None or action.name in names]
-    is_own = job.created_by == actor_name(request.user)
-    offered = {
-        action.name: action for action in actions if (is_own or not action.is_personal) and action.is_offered(job)
-    }
-    if "replace" in offered:
-        offered.pop("again", None)  # the "again" page would only link to the "replace" page
-    return offered
-
-
-def export_urls(admin_view: Callable[[View], View]) -> list[URLPattern]:
-    return [
-        path(
-            f"<str:job_id>/{action.name}/{route}",
-            admin_view(partial(_dispatch, action, view)),
-            name=f"exports_exportjob_{name}",
-        )
-        for action in _actions.values()
-        for route, name, view in (("", action.name, action.view), *action.pages)
-    ]
-
-
-def get_export_or_404(request: HttpRequest, job_id: str) -> ExportJob:
-    """Return an export that the user may view.
-
-    Raise Http404 if the ID is malformed or unknown, or if the export belongs to a tenant that the user may not access.
-    """
-    require_permission(request, "exports.view_exportjob")
-    job = find_export(tenant_scope(request), as_uuid(job_id), actor=actor_name(request.user))
-    if job is None:
-        raise Http404
-    return job
-
-
-def _dispatch(action: ExportAction, view: View, request: HttpRequest, job_id: str, **kwargs: Any) -> HttpResponseBase:
-    job = get_export_or_404(request, job_id)
-    if not action.is_allowed(request):
-        raise PermissionDenied
-    guarded: View = reauthentication_required(view) if action.requires_reauthentication else view
-    return guarded(request, job, **kwargs)
 
 
 def export_url(job_id: UUID, page: str = "change", *args: object) -> str:
@@ -139,36 +41,108 @@ def format_export_title(job: ExportJob) -> str:
     return f"{name} · {title}" if name else title
 
 
-def export_breadcrumbs(job: ExportJob) -> Breadcrumbs:
-    return [
-        ("Exports", reverse("admin:exports_exportjob_changelist")),
-        (format_export_title(job), export_url(job.id)),
-    ]
+class _ExportType(RecordType[ExportJob]):
+    def find(self, request: HttpRequest, pk: str) -> ExportJob:
+        """Treat a malformed ID like an unknown one, and write each miss to the access log."""
+        job = find_export(tenant_scope(request), as_uuid(pk), actor=actor_name(request.user))
+        if job is None:
+            raise Http404
+        return job
 
 
-def render_export_page(
-    request: HttpRequest, job: ExportJob, template: str, title: str, *, status: int = 200, **context: Any
-) -> TemplateResponse:
-    held, _rejections = find_hold(job)
-    defaults = {
-        "job": job,
-        "state": describe_page_status(context.get("history") or load_history(job), held),
-        "is_live": job.status not in TERMINAL and "form" not in context,
-        "back": export_url(job.id),
+EXPORT = _ExportType(
+    ExportJob.objects.all(), "tenant_id", navigation.EXPORTS, "exports_exportjob_change", format_export_title
+)
+
+
+class ExportPage(Page[ExportJob]):
+    """A page about an export. It shows the export's status above its own content."""
+
+    parent = EXPORT
+
+    def check_access(self) -> None:
+        """Look for the export first, so that another tenant's export is missing whatever the user's roles."""
+        require_permission(self.request, "view_exportjob")
+        _ = self.record
+        super().check_access()
+
+    @cached_property
+    def history(self) -> History:
+        return load_history(self.record)
+
+    @cached_property
+    def hold(self) -> tuple[ActiveHold | None, tuple[str, ...]]:
+        return find_hold(self.record)
+
+    @cached_property
+    def state(self) -> StatusText:
+        return describe_page_status(self.history, self.hold[0])
+
+    def get_shell_context(self) -> dict[str, Any]:
+        job = self.record
+        status = {"job": job, "state": self.state, "is_live": job.status not in TERMINAL, "back": export_url(job.id)}
+        return super().get_shell_context() | status
+
+
+class ExportAction(ExportPage, FormPage[ExportJob]):
+    """A page that the export's page offers as a button.
+
+    Attributes:
+        name: The last segment of the action's URL.
+        is_personal: Whether only the user who created the export sees the button.
+        subpages: Further pages, with paths below the action's URL.
+    """
+
+    name: ClassVar[str]
+    label: ClassVar[str]
+    is_personal: ClassVar[bool] = False
+    subpages: ClassVar[tuple[Route, ...]] = ()
+
+    @staticmethod
+    def is_offered(job: ExportJob) -> bool:
+        """Return whether to show the button. Preconditions are checked again under the row lock."""
+        raise NotImplementedError
+
+    def render_not_found(self) -> HttpResponse:
+        return self.render_notice(Notice("red", NOT_FOUND), status=404)
+
+
+_actions: dict[str, type[ExportAction]] = {}
+
+
+def register_action(action: type[ExportAction]) -> None:
+    """Register an action. Must be called before the URLconf is loaded."""
+    _actions[action.name] = action
+
+
+@per_request
+def _list_allowed_actions(request: HttpRequest) -> list[type[ExportAction]]:
+    registered = [_actions[name] for name in dict.fromkeys((*ORDER, *_actions)) if name in _actions]
+    return [action for action in registered if action.is_allowed(request)]
+
+
+def find_actions(
+    request: HttpRequest, job: ExportJob, names: Container[str] | None = None
+) -> dict[str, type[ExportAction]]:
+    """Return the actions that the user can currently take on an export, keyed by name and sorted by `ORDER`.
+
+    If `names` is given, only those actions are checked. Pass `names` when listing exports, because each
+    check can cost one query per row.
+    """
+    actions = [action for action in _list_allowed_actions(request) if names is None or action.name in names]
+    is_own = job.created_by == actor_name(request.user)
+    offered = {
+        action.name: action for action in actions if (is_own or not action.is_personal) and action.is_offered(job)
     }
-    return render_page(request, template, title, export_breadcrumbs(job), status=status, **defaults | context)
+    if "replace" in offered:
+        offered.pop("again", None)  # the "again" page would only link to the "replace" page
+    return offered
 
 
-def render_export_notice(
-    request: HttpRequest, job: ExportJob, title: str, notice: Notice, *, status: int
-) -> TemplateResponse:
-    return render_export_page(request, job, "admin/exports/notice.html", title, status=status, notice=notice)
-
-
-def render_confirmation(
-    request: HttpRequest, job: ExportJob, title: str, form: ActionForm, **context: Any
-) -> TemplateResponse:
-    return render_export_page(request, job, "admin/exports/check.html", title, form=form, **context)
+def list_action_routes() -> Iterator[Route]:
+    for action in _actions.values():
+        for route, page, name in (("", action, action.name), *action.subpages):
+            yield f"<str:pk>/{action.name}/{route}", page, name
 
 
 def render_busy(request: HttpRequest, message: str, back: str) -> HttpResponse:

@@ -10,14 +10,10 @@ from uuid import UUID
 
 from django.contrib import messages
 from django.core.exceptions import PermissionDenied
-from django.db.models import Count, Q
+from django.db.models import Count, Q, QuerySet
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect, QueryDict
-from django.http.response import HttpResponseBase
-from django.template.response import TemplateResponse
 from django.urls import reverse
-from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from exports.access import actor_name
 from exports.actions.bulk_action import (
     ALREADY_REPLACED,
     BUSY,
@@ -34,14 +30,15 @@ from exports.actions.bulk_action import (
 )
 from exports.actions.dismiss_export import DISMISSIBLE_STATUSES
 from exports.actions.request_cancellation import decide
-from exports.admin.access import current_user, require_permission, tenant_scope
+from exports.admin import navigation
+from exports.admin.access import current_user, may, require_permission, tenant_scope
 from exports.admin.exports.filter_form import ExportFilterForm
 from exports.admin.exports.replace import may_be_replaced
 from exports.admin.exports.replace_form import ReplaceForm, build_bulk_form
 from exports.admin.formats import escape_formula
 from exports.admin.forms import ActionForm, long_text, posted_data
 from exports.admin.status_text import OUTCOMES
-from exports.admin.views import Notice, reject_null_characters, render_page
+from exports.admin.views import Notice, Page, RecordType, reject_null_characters
 from exports.models import BulkAction, ExportJob
 from exports.queries.exports import any_of, as_uuid, sort_by_urgency, visible_exports
 from exports.states import CancellationOutcome, Status
@@ -71,7 +68,7 @@ class BulkActionType:
     make_form: Callable[[QueryDict | None, BulkAction], ReasonForm | ReplaceForm] = lambda data, _action: ReasonForm(
         data
     )
-    plan_page: Callable[[HttpRequest, BulkAction], HttpResponseBase] | None = None
+    plan_page: Callable[[HttpRequest, "BulkView"], HttpResponse] | None = None
 
 
 BULK_ACTION_TYPES = {
@@ -101,118 +98,151 @@ SUCCESSFUL_OUTCOMES = (CancellationOutcome.CANCELED_WHILE_QUEUED, DISMISSED, REP
 """The outcomes that count as successful. A bulk action's page lists them last."""
 
 
-@require_POST
-def plan_view(request: HttpRequest) -> HttpResponseBase:
-    kind = request.GET.get("kind", "")
-    _check_permission(request, kind)
-    chosen_by = None
-    if "matching" in request.GET:
-        reject_null_characters(request.POST)
-        form = ExportFilterForm(request, request.POST)
-        rows = form.get_exports()
-        chosen_by = list(form.describe().values())
-    else:
-        ids = [each for each in map(as_uuid, request.POST.getlist("job")) if each is not None]
-        rows = visible_exports(tenant_scope(request)).filter(any_of("id", ids))
-    job_ids = sort_by_urgency(rows, MAX_EXPORTS)
-    if not job_ids:
-        messages.warning(request, "No exports were selected.")
-        return HttpResponseRedirect(reverse("admin:exports_exportjob_changelist"))
-    user = current_user(request)
-    action = plan(kind, user, job_ids, requested_by=actor_name(user), chosen_by=chosen_by)
-    return HttpResponseRedirect(bulk_url(action.id))
-
-
-def _check_permission(request: HttpRequest, kind: str) -> None:
-    """Check that the user may perform the bulk action `kind`.
-
-    Raise Http404 if `kind` is unknown, and PermissionDenied if the user lacks a required permission.
-    """
-    if kind not in BULK_ACTION_TYPES:
-        raise Http404
-    require_permission(request, "exports.view_exportjob")
-    require_permission(request, f"exports.{BULK_ACTION_TYPES[kind].permission}")
-
-
 def bulk_url(action_id: UUID, page: str = "bulk") -> str:
     return reverse(f"admin:exports_exportjob_{page}", args=[action_id])
 
 
-@require_http_methods(["GET", "HEAD", "POST"])
-def bulk_view(request: HttpRequest, action_id: UUID) -> HttpResponseBase:
-    """Serve the page of a bulk action.
+class PlanView(Page[Any]):
+    """Stores the selected exports as a bulk action that awaits confirmation."""
 
-    Until the user confirms the action, the page shows what the action will do. After that, it shows the
-    action's progress.
-    """
-    action = _get_action_or_404(request, action_id)
-    if request.method == "POST" or action.confirmed_at is None:
-        _require_all_tenants(request, action)
-    plan_page = BULK_ACTION_TYPES[action.kind].plan_page
-    if action.confirmed_at is None and plan_page is not None:
-        return plan_page(request, action)
-    form = (
-        BULK_ACTION_TYPES[action.kind].make_form(posted_data(request), action) if action.confirmed_at is None else None
-    )
-    if request.method == "POST" and (form is None or form.is_valid()):
-        if form is None:
-            retry_busy(action)
-        else:
-            confirm(action, form.cleaned_data["reason"], form.proposal)
-        return HttpResponseRedirect(bulk_url(action.id))
-    return _render_progress(request, action) if form is None else _render_plan(request, action, form)
+    parent = navigation.EXPORTS
+    permission = "view_exportjob"
+    http_method_names = ["post"]
 
-
-def _require_all_tenants(request: HttpRequest, action: BulkAction) -> None:
-    """Raise PermissionDenied if the user has lost access to any export in the bulk action."""
-    if tenant_scope(request).narrow(action.items.all(), "job__tenant_id").count() < action.items.count():
-        raise PermissionDenied
-
-
-def _get_action_or_404(request: HttpRequest, action_id: UUID) -> BulkAction:
-    """Return the `BulkAction` with the given ID. Treat it as missing if another user created it."""
-    user = current_user(request)
-    action = BulkAction.objects.filter(id=action_id, user=user).first()
-    if action is None:
-        if any(request.user.has_perm(f"exports.{kind.permission}") for kind in BULK_ACTION_TYPES.values()):
+    def post(self, request: HttpRequest) -> HttpResponse:
+        kind = request.GET.get("kind", "")
+        if kind not in BULK_ACTION_TYPES:
             raise Http404
-        raise PermissionDenied
-    _check_permission(request, action.kind)
-    return action
+        require_permission(request, BULK_ACTION_TYPES[kind].permission)
+        chosen_by = None
+        if "matching" in request.GET:
+            reject_null_characters(request.POST)
+            form = ExportFilterForm(request, request.POST)
+            rows = form.get_exports()
+            chosen_by = list(form.describe().values())
+        else:
+            ids = [each for each in map(as_uuid, request.POST.getlist("job")) if each is not None]
+            rows = visible_exports(tenant_scope(request)).filter(any_of("id", ids))
+        job_ids = sort_by_urgency(rows, MAX_EXPORTS)
+        if not job_ids:
+            messages.warning(request, "No exports were selected.")
+            return HttpResponseRedirect(self.get_back_url())
+        action = plan(kind, current_user(request), job_ids, requested_by=self.actor, chosen_by=chosen_by)
+        return HttpResponseRedirect(bulk_url(action.id))
 
 
-def render_bulk(request: HttpRequest, action: BulkAction, template: str, **context: Any) -> TemplateResponse:
-    kind = BULK_ACTION_TYPES[action.kind]
-    breadcrumbs = [("Exports", reverse("admin:exports_exportjob_changelist"))]
-    return render_page(
-        request, template, kind.title, breadcrumbs, action=action, is_dangerous=kind.is_dangerous, **context
-    )
+class _BulkActionRecords(RecordType[BulkAction]):
+    def filter_visible(self, request: HttpRequest) -> QuerySet[BulkAction]:
+        """Return the user's own actions. One can span tenants, so its pages narrow the items instead."""
+        return BulkAction.objects.filter(user=current_user(request))
 
 
-def _render_plan(request: HttpRequest, action: BulkAction, form: ActionForm) -> TemplateResponse:
-    jobs = tenant_scope(request).narrow(ExportJob.objects.filter(id__in=action.items.values("job_id"))).order_by()
-    by_partner = jobs.values_list("tenant__name", "destination__name").annotate(count=Count("id")).order_by("-count")
-    by_status = jobs.annotate(stop_requested=Q(stop_request_id__isnull=False)).values_list(
-        "status", "failure_reason", "stop_requested"
-    )
-    expected: Counter[str] = Counter()
-    for status, reason, stop_requested, count in by_status.annotate(count=Count("id")):
-        job = ExportJob(status=status, failure_reason=reason)
-        expected[_predict_outcome(action.kind, job, stop_requested=stop_requested)] += count
-    total = action.items.count()
-    return render_bulk(
-        request,
-        action,
-        "admin/exports/bulk/plan.html",
-        status=400 if form.errors else 200,
-        form=form,
-        total=total,
-        is_truncated=total == MAX_EXPORTS,
-        partners=list(by_partner[:MAX_SHOWN]),
-        expected=[(count, RESULTS[outcome]) for outcome, count in expected.most_common()],
-        button=f"{BULK_ACTION_TYPES[action.kind].label!s} {total} exports",
-        back=reverse("admin:exports_exportjob_changelist"),
-    )
+class BulkPage(Page[BulkAction]):
+    parent = _BulkActionRecords(BulkAction.objects.all(), "items__job__tenant_id", navigation.EXPORTS)
+    permission = "view_exportjob"
+    title = "{page.kind.title}"
+
+    @property
+    def kind(self) -> BulkActionType:
+        return BULK_ACTION_TYPES[self.record.kind]
+
+    def check_access(self) -> None:
+        if not any(may(self.request, kind.permission) for kind in BULK_ACTION_TYPES.values()):
+            raise PermissionDenied
+        super().check_access()
+        if self.record.kind not in BULK_ACTION_TYPES:  # This process lacks the reconciler role.
+            raise Http404
+        require_permission(self.request, self.kind.permission)
+
+
+class BulkView(BulkPage):
+    """Shows what a bulk action will do until the user confirms it, and then its progress."""
+
+    def get_shell_context(self) -> dict[str, Any]:
+        shared = {"action": self.record, "is_dangerous": self.kind.is_dangerous, "back": self.get_back_url()}
+        return super().get_shell_context() | shared
+
+    def get(self, *_: Any, **__: Any) -> HttpResponse:
+        return self._render_progress(self.record) if self.record.confirmed_at else self._plan_or_retry(self.request)
+
+    def post(self, request: HttpRequest, **_: Any) -> HttpResponse:
+        return self._plan_or_retry(request)
+
+    def _plan_or_retry(self, request: HttpRequest) -> HttpResponse:
+        action = self.record
+        if tenant_scope(request).narrow(action.items.all(), "job__tenant_id").count() < action.items.count():
+            raise PermissionDenied  # The user has lost access to some of the exports.
+        if action.confirmed_at:
+            retry_busy(action)
+        elif self.kind.plan_page:
+            return self.kind.plan_page(request, self)
+        elif (form := self.kind.make_form(posted_data(request), action)).is_valid():
+            confirm(action, form.cleaned_data["reason"], form.proposal)
+        else:
+            return self._render_plan(action, form)
+        return HttpResponseRedirect(bulk_url(action.id))
+
+    def _render_plan(self, action: BulkAction, form: ActionForm) -> HttpResponse:
+        jobs = (
+            tenant_scope(self.request).narrow(ExportJob.objects.filter(id__in=action.items.values("job_id"))).order_by()
+        )
+        by_partner = (
+            jobs.values_list("tenant__name", "destination__name").annotate(count=Count("id")).order_by("-count")
+        )
+        by_status = jobs.annotate(stop_requested=Q(stop_request_id__isnull=False)).values_list(
+            "status", "failure_reason", "stop_requested"
+        )
+        expected: Counter[str] = Counter()
+        for status, reason, stop_requested, count in by_status.annotate(count=Count("id")):
+            job = ExportJob(status=status, failure_reason=reason)
+            expected[_predict_outcome(action.kind, job, stop_requested=stop_requested)] += count
+        total = action.items.count()
+        return self.render_template(
+            "admin/exports/bulk/plan.html",
+            status=400 if form.errors else 200,
+            form=form,
+            total=total,
+            is_truncated=total == MAX_EXPORTS,
+            partners=list(by_partner[:MAX_SHOWN]),
+            expected=[(count, RESULTS[outcome]) for outcome, count in expected.most_common()],
+            button=f"{self.kind.label} {total} exports",
+        )
+
+    def _render_progress(self, action: BulkAction) -> HttpResponse:
+        counted = action.items.values_list("outcome").annotate(count=Count("id")).order_by("-count")
+        counts = dict(counted)
+        left = counts.pop(None, 0)
+        results = [] if left else _list_results(self.request, action, MAX_SHOWN)
+        return self.render_template(
+            "admin/exports/bulk/progress.html",
+            total=left + sum(counts.values()),
+            left=left,
+            busy=counts.get(BUSY, 0) + counts.get(ERROR, 0),
+            counts=[(count, RESULTS[outcome]) for outcome, count in counts.items()],
+            rows=[(result, RESULTS[str(result.outcome)]) for result in results],
+            max_shown=MAX_SHOWN,
+            table=bulk_url(action.id, "bulk_table"),
+        )
+
+
+class DownloadResultsView(BulkPage):
+    def get(self, *_: Any, **__: Any) -> HttpResponse:
+        action = self.record
+        text = io.StringIO()
+        writer = csv.writer(text)
+        writer.writerow(("export", "tenant", "destination", "outcome", "reason"))
+        pending = "Not done yet"
+        for result in _list_results(self.request, action):
+            cells = (
+                result.tenant_slug,
+                result.partner,
+                RESULTS[result.outcome] if result.outcome else pending,
+                action.reason,
+            )
+            writer.writerow((result.job_id, *map(escape_formula, cells)))
+        response = HttpResponse(text.getvalue(), content_type="text/csv; charset=utf-8")
+        response["Content-Disposition"] = f'attachment; filename="exports-{action.id}.csv"'
+        return response
 
 
 def _predict_outcome(kind: str, job: ExportJob, *, stop_requested: bool) -> str:
@@ -221,25 +251,6 @@ def _predict_outcome(kind: str, job: ExportJob, *, stop_requested: bool) -> str:
     if kind == "replace":
         return REPLACED if may_be_replaced(job) else NOT_REPLACEABLE
     return decide(Status(job.status), stop_requested=stop_requested)
-
-
-def _render_progress(request: HttpRequest, action: BulkAction) -> TemplateResponse:
-    counted = action.items.values_list("outcome").annotate(count=Count("id")).order_by("-count")
-    counts = dict(counted)
-    left = counts.pop(None, 0)
-    results = [] if left else _list_results(request, action, MAX_SHOWN)
-    return render_bulk(
-        request,
-        action,
-        "admin/exports/bulk/progress.html",
-        total=left + sum(counts.values()),
-        left=left,
-        busy=counts.get(BUSY, 0) + counts.get(ERROR, 0),
-        counts=[(count, RESULTS[outcome]) for outcome, count in counts.items()],
-        rows=[(result, RESULTS[str(result.outcome)]) for result in results],
-        max_shown=MAX_SHOWN,
-        table=bulk_url(action.id, "bulk_table"),
-    )
 
 
 class Result(NamedTuple):
@@ -266,26 +277,6 @@ def _list_results(request: HttpRequest, action: BulkAction, limit: int | None = 
     )
     rows = ordered.values_list("job_id", "job__tenant__slug", "job__tenant__name", "job__destination__name", "outcome")
     return [Result(*row) for row in rows[:limit]]
-
-
-@require_safe
-def download_results_view(request: HttpRequest, action_id: UUID) -> HttpResponse:
-    action = _get_action_or_404(request, action_id)
-    text = io.StringIO()
-    writer = csv.writer(text)
-    writer.writerow(("export", "tenant", "destination", "outcome", "reason"))
-    pending = "Not done yet"
-    for result in _list_results(request, action):
-        cells = (
-            result.tenant_slug,
-            result.partner,
-            RESULTS[result.outcome] if result.outcome else pending,
-            action.reason,
-        )
-        writer.writerow((result.job_id, *map(escape_formula, cells)))
-    response = HttpResponse(text.getvalue(), content_type="text/csv; charset=utf-8")
-    response["Content-Disposition"] = f'attachment; filename="exports-{action.id}.csv"'
-    return response
 
 
 def describe_unfinished(request: HttpRequest) -> list[Notice]:

@@ -3,17 +3,15 @@
 It uses optimistic locking on the export's version (invariant I1).
 """
 
+from functools import cached_property
 from typing import Any, assert_never
 
 from django import forms
 from django.contrib import messages
 from django.db.models import QuerySet
-from django.http import HttpRequest, HttpResponseRedirect
-from django.http.response import HttpResponseBase
+from django.http import HttpResponse, HttpResponseRedirect
 from django.utils.html import format_html
-from django.views.decorators.http import require_http_methods
 
-from exports.access import actor_name
 from exports.actions.change_terms import (
     DOWNLOADS_STAY,
     Changed,
@@ -27,9 +25,6 @@ from exports.admin.exports.action_page import (
     ExportAction,
     export_url,
     render_busy,
-    render_confirmation,
-    render_export_notice,
-    render_export_page,
 )
 from exports.admin.formats import time_tag
 from exports.admin.forms import (
@@ -39,18 +34,14 @@ from exports.admin.forms import (
     FormStep,
     current_step,
     long_text,
-    posted_data,
 )
-from exports.admin.status_text import BUSY_UNKNOWN, NOT_FOUND, describe_status
+from exports.admin.status_text import BUSY_UNKNOWN, describe_status
 from exports.admin.views import Notice
 from exports.models import CreationRequest, Destination, ExportJob, TermsChange
 from exports.queries.evidence_text import format_actor
-from exports.queries.history import load_history
 from exports.states import Status, TransportKind
 
 MAX_VERSION = 2_147_483_647
-
-TITLE = "Change the partner"
 
 
 class TermsForm(ActionForm):
@@ -73,44 +64,106 @@ class TermsForm(ActionForm):
         self.fields["destination"].queryset = partners  # type: ignore[attr-defined] # declared above
 
 
-@require_http_methods(["GET", "HEAD", "POST"])
-def terms_view(request: HttpRequest, job: ExportJob) -> HttpResponseBase:
-    enabled = _find_partners(job)
-    # A replay names the export's current partner, so a POST must accept that partner too.
-    partners = enabled if request.method == "POST" else enabled.exclude(id=job.destination_id)
-    obstacle = _find_obstacle(job, has_choice=partners.exists())
-    if obstacle and request.method != "POST":
-        return render_export_notice(request, job, TITLE, Notice("grey", obstacle), status=200)
-    form = TermsForm(posted_data(request), partners=partners, initial={"expected_version": job.version})
-    match current_step(request, form):
-        case FormStep.FILL_IN:
-            status = 400 if form.errors else 200
-            return render_export_page(
-                request, job, "admin/exports/form.html", TITLE, form=form, status=status, needs_confirmation=True
+class TermsView(ExportAction):
+    name = "terms"
+    label = "Change partner"
+    permission = "change_terms_exportjob"
+    form_class = TermsForm
+    title = "Change the partner"
+    extra_context = {"needs_confirmation": True}
+
+    @staticmethod
+    def is_offered(job: ExportJob) -> bool:
+        others = _find_partners(job).exclude(id=job.destination_id)
+        return job.status == Status.QUEUED and not _find_obstacle(job, has_choice=others.exists())
+
+    @cached_property
+    def partners(self) -> QuerySet[Destination]:
+        enabled = _find_partners(self.record)
+        # A replay names the export's current partner, so a POST must accept that partner too.
+        return enabled if self.request.method == "POST" else enabled.exclude(id=self.record.destination_id)
+
+    @cached_property
+    def obstacle(self) -> str:
+        return _find_obstacle(self.record, has_choice=self.partners.exists())
+
+    def intercept(self) -> HttpResponse | None:
+        is_blocked = self.request.method != "POST" and self.obstacle
+        return self.render_notice(Notice("grey", self.obstacle)) if is_blocked else None
+
+    def get_form_kwargs(self) -> dict[str, Any]:
+        return super().get_form_kwargs() | {
+            "partners": self.partners,
+            "initial": {"expected_version": self.record.version},
+        }
+
+    def act(self, form: TermsForm) -> HttpResponse:
+        job = self.record
+        step = current_step(self.request, form)
+        if step is FormStep.FILL_IN:
+            return self.render(form=form)
+        if step is FormStep.EXECUTE:
+            return self._change(job, form)
+        if job.version != form.cleaned_data["expected_version"] or self.obstacle:
+            return self._render_conflict(job, form, job)
+        effects = [
+            f"It goes to {form.cleaned_data['destination'].name} instead of {job.destination.name}.",
+            "The new partner's cancellation window starts when you confirm.",
+            "If the export starts before you confirm, nothing is changed.",
+        ]
+        return self.render_template("admin/exports/check.html", form=form, effects=effects, button="Change partner")
+
+    def _change(self, job: ExportJob, form: TermsForm) -> HttpResponse:
+        edit = TermsEdit(
+            tenant_id=job.tenant_id,
+            job_id=job.id,
+            destination_id=form.cleaned_data["destination"].id,
+            expected_version=form.cleaned_data["expected_version"],
+            changed_by=self.actor,
+            reason=form.cleaned_data["reason"],
+            from_console=True,
+        )
+        match change_terms(edit):
+            case Changed():
+                messages.success(self.request, "The partner was changed.")
+                return HttpResponseRedirect(export_url(job.id))
+            case NotChanged(current):
+                return self._render_conflict(job, form, current)
+            case ExportNotFound():
+                return self.render_not_found()
+            case TermsBusy():
+                return render_busy(self.request, BUSY_UNKNOWN, export_url(job.id))
+            case result:
+                assert_never(result)
+
+    def _render_conflict(self, job: ExportJob, form: TermsForm, current: ExportJob) -> HttpResponse:
+        self.record = ExportJob.objects.select_related("tenant", "destination").get(id=job.id)
+        changes = TermsChange.objects.select_related("to_destination").filter(
+            job_id=current.id, version=current.version
+        )
+        if current.version != form.cleaned_data["expected_version"] and (change := changes.first()):
+            template = "{} moved it to {} {}. Reason: {}"
+            change_text = (
+                format_actor(change.changed_by),
+                change.to_destination.name,
+                time_tag(change.recorded_at),
+                change.reason or "—",
             )
-        case FormStep.REVIEW if job.version != form.cleaned_data["expected_version"] or obstacle:
-            return _render_conflict(request, job, form, job)
-        case FormStep.REVIEW:
-            effects = [
-                f"It goes to {form.cleaned_data['destination'].name} instead of {job.destination.name}.",
-                "The new partner's cancellation window starts when you confirm.",
-                "If the export starts before you confirm, nothing is changed.",
-            ]
-            return render_confirmation(request, job, TITLE, form, effects=effects, button="Change partner")
-        case FormStep.EXECUTE:
-            return _change(request, job, form)
-        case step:
-            assert_never(step)
+            explanation = format_html(template, *change_text)
+        elif current.status != Status.QUEUED:
+            explanation = format_html("It has started or ended meanwhile: {}", describe_status(self.history).text)
+        else:
+            explanation = format_html(
+                "{}", _find_obstacle(current, has_choice=True) or "That partner is no longer enabled."
+            )
+        links = (("Start again", export_url(job.id, "terms")),)
+        notice = Notice("amber", "Nothing was changed.", (explanation,), links)
+        return self.render_notice(notice)
 
 
 def _find_partners(job: ExportJob) -> QuerySet[Destination]:
     enabled = Destination.objects.filter(tenant_id=job.tenant_id, is_enabled=True)
     return enabled.exclude(kind=TransportKind.DOWNLOAD).order_by("name")
-
-
-def _is_offered(job: ExportJob) -> bool:
-    others = _find_partners(job).exclude(id=job.destination_id)
-    return job.status == Status.QUEUED and not _find_obstacle(job, has_choice=others.exists())
 
 
 def _has_column_values(job: ExportJob) -> bool:
@@ -128,59 +181,3 @@ def _find_obstacle(job: ExportJob, *, has_choice: bool) -> str:
     if job.status != Status.QUEUED:
         return "The partner can be changed only while the export is waiting."
     return "" if has_choice else "There is no other enabled partner."
-
-
-def _change(request: HttpRequest, job: ExportJob, form: TermsForm) -> HttpResponseBase:
-    edit = TermsEdit(
-        tenant_id=job.tenant_id,
-        job_id=job.id,
-        destination_id=form.cleaned_data["destination"].id,
-        expected_version=form.cleaned_data["expected_version"],
-        changed_by=actor_name(request.user),
-        reason=form.cleaned_data["reason"],
-        from_console=True,
-    )
-    match change_terms(edit):
-        case Changed():
-            messages.success(request, "The partner was changed.")
-            return HttpResponseRedirect(export_url(job.id))
-        case NotChanged(current):
-            return _render_conflict(request, job, form, current)
-        case ExportNotFound():
-            return render_export_notice(request, job, TITLE, Notice("red", NOT_FOUND), status=404)
-        case TermsBusy():
-            return render_busy(request, BUSY_UNKNOWN, export_url(job.id))
-        case result:
-            assert_never(result)
-
-
-def _render_conflict(request: HttpRequest, job: ExportJob, form: TermsForm, current: ExportJob) -> HttpResponseBase:
-    fresh = ExportJob.objects.select_related("tenant", "destination").get(id=job.id)
-    changes = TermsChange.objects.select_related("to_destination").filter(job_id=current.id, version=current.version)
-    if current.version != form.cleaned_data["expected_version"] and (change := changes.first()):
-        template = "{} moved it to {} {}. Reason: {}"
-        change_text = (
-            format_actor(change.changed_by),
-            change.to_destination.name,
-            time_tag(change.recorded_at),
-            change.reason or "—",
-        )
-        explanation = format_html(template, *change_text)
-    elif current.status != Status.QUEUED:
-        explanation = format_html("It has started or ended meanwhile: {}", describe_status(load_history(fresh)).text)
-    else:
-        explanation = format_html(
-            "{}", _find_obstacle(current, has_choice=True) or "That partner is no longer enabled."
-        )
-    links = (("Start again", export_url(job.id, "terms")),)
-    notice = Notice("amber", "Nothing was changed.", (explanation,), links)
-    return render_export_notice(request, fresh, TITLE, notice, status=409)
-
-
-TERMS = ExportAction(
-    name="terms",
-    label="Change partner",
-    permission="change_terms_exportjob",
-    view=terms_view,
-    is_offered=_is_offered,
-)

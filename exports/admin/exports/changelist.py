@@ -9,26 +9,25 @@ from typing import Any, Final
 from django.contrib import messages
 from django.db.models import OuterRef, Q, QuerySet, Subquery
 from django.http import HttpRequest, HttpResponseRedirect, StreamingHttpResponse
-from django.http.response import HttpResponseBase
-from django.urls import URLPattern, path, reverse
-from django.views.decorators.http import require_safe
+from django.urls import URLPattern
 
-from exports.admin.access import require_permission
-from exports.admin.exports.action_page import export_urls
+from exports.admin import navigation
+from exports.admin.access import may
+from exports.admin.exports.action_page import list_action_routes
 from exports.admin.exports.bulk import (
     BULK_ACTION_TYPES,
-    bulk_view,
+    BulkView,
+    DownloadResultsView,
+    PlanView,
     describe_unfinished,
-    download_results_view,
-    plan_view,
 )
-from exports.admin.exports.detail import contacts_view, export_view, receipt_view
+from exports.admin.exports.detail import ContactsView, ExportView, ReceiptView
 from exports.admin.exports.filter_form import TABS, ExportFilterForm
 from exports.admin.exports.start import StartExportView
 from exports.admin.exports.summaries import build_rows
 from exports.admin.formats import escape_formula, format_count
 from exports.admin.lists import PAGE_SIZE, ConsoleAdmin, paginate
-from exports.admin.views import ConsoleView
+from exports.admin.views import Page, Route, build_urls
 from exports.models import AuthorizedFile, CreationRequest, ExportJob
 from exports.queries.exports import NEWEST_FIRST
 from exports.queries.keyset import Keyset
@@ -62,10 +61,10 @@ CSV_COLUMNS: Final = {
 """Maps each header of the CSV download to the ORM lookup that supplies its values."""
 
 
-class ExportListView(ConsoleView):
-    permission_required = "exports.view_exportjob"
+class ExportListView(Page[Any]):
+    parent = navigation.EXPORTS
+    permission = "view_exportjob"
     template_name = "admin/exports/export_list.html"
-    title = "Exports"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         request = self.request
@@ -79,9 +78,7 @@ class ExportListView(ConsoleView):
         )
         page = paginate(request, exports, keyset, PAGE_SIZE)
         bulk_actions = {
-            name: action_type
-            for name, action_type in BULK_ACTION_TYPES.items()
-            if request.user.has_perm(f"exports.{action_type.permission}")
+            name: action_type for name, action_type in BULK_ACTION_TYPES.items() if may(request, action_type.permission)
         }
         if form.cleaned_data.get("status") in TABS:
             active.pop("status", None)
@@ -115,24 +112,24 @@ def _build_tabs(counts: Counter[str]) -> Iterator[tuple[str, str, str]]:
         yield key, label, format_count(count, MAX_TAB_COUNT) if count else ""
 
 
-@require_safe
-def download_view(request: HttpRequest) -> HttpResponseBase:
-    """Stream a CSV file of all exports that match the filter. Times are in UTC.
+class DownloadView(Page[Any]):
+    """Streams a CSV file of the exports that match the filter, with times in UTC. It is never truncated."""
 
-    If too many exports match, the download is refused rather than truncated.
-    """
-    require_permission(request, "exports.view_exportjob")
-    form = ExportFilterForm(request, request.GET)
-    back = HttpResponseRedirect(f"{reverse('admin:exports_exportjob_changelist')}?{request.GET.urlencode()}")
-    if not form.is_valid():
-        return back
-    exports = form.get_exports().order_by(*NEWEST_FIRST.ordering())
-    if exports[MAX_DOWNLOAD_ROWS:].exists():
-        message = f"More than {MAX_DOWNLOAD_ROWS:,} exports match. Choose a shorter date range."
-        messages.warning(request, message)
-        return back
-    headers = {"Content-Disposition": 'attachment; filename="exports.csv"'}
-    return StreamingHttpResponse(_write_csv(exports), content_type="text/csv; charset=utf-8", headers=headers)
+    parent = navigation.EXPORTS
+    permission = "view_exportjob"
+
+    def get(self, request: HttpRequest, *_: Any, **__: Any) -> Any:
+        form = ExportFilterForm(request, request.GET)
+        back = HttpResponseRedirect(f"{self.get_back_url()}?{request.GET.urlencode()}")
+        if not form.is_valid():
+            return back
+        exports = form.get_exports().order_by(*NEWEST_FIRST.ordering())
+        if exports[MAX_DOWNLOAD_ROWS:].exists():
+            message = f"More than {MAX_DOWNLOAD_ROWS:,} exports match. Choose a shorter date range."
+            messages.warning(request, message)
+            return back
+        headers = {"Content-Disposition": 'attachment; filename="exports.csv"'}
+        return StreamingHttpResponse(_write_csv(exports), content_type="text/csv; charset=utf-8", headers=headers)
 
 
 def _write_csv(exports: QuerySet[ExportJob]) -> Iterator[str]:
@@ -147,16 +144,16 @@ def _write_csv(exports: QuerySet[ExportJob]) -> Iterator[str]:
 
 class ExportJobAdmin(ConsoleAdmin):
     def get_urls(self) -> list[URLPattern]:
-        view = self.admin_site.admin_view
-        return [
-            path("", view(ExportListView.as_view()), name="exports_exportjob_changelist"),
-            path("start/", view(StartExportView.as_view()), name="exports_exportjob_start"),
-            path("download/", view(download_view), name="exports_exportjob_download"),
-            path("many/", view(plan_view), name="exports_exportjob_many"),
-            path("many/<uuid:action_id>/", view(bulk_view), name="exports_exportjob_bulk"),
-            path("many/<uuid:action_id>/table/", view(download_results_view), name="exports_exportjob_bulk_table"),
-            path("<str:job_id>/change/", view(export_view), name="exports_exportjob_change"),
-            path("<str:job_id>/receipt/", view(receipt_view), name="exports_exportjob_receipt"),
-            path("<str:job_id>/contacts/", view(contacts_view), name="exports_exportjob_contacts"),
-            *export_urls(view),
-        ]
+        routes: tuple[Route, ...] = (
+            ("", ExportListView, "changelist"),
+            ("start/", StartExportView, "start"),
+            ("download/", DownloadView, "download"),
+            ("many/", PlanView, "many"),
+            ("many/<uuid:pk>/", BulkView, "bulk"),
+            ("many/<uuid:pk>/table/", DownloadResultsView, "bulk_table"),
+            ("<str:pk>/change/", ExportView, "change"),
+            ("<str:pk>/receipt/", ReceiptView, "receipt"),
+            ("<str:pk>/contacts/", ContactsView, "contacts"),
+            *list_action_routes(),
+        )
+        return build_urls(routes, name_prefix=self.url_prefix)

@@ -8,39 +8,34 @@ from django.core.exceptions import BadRequest
 from django.db.models import Field, Model
 from django.http import HttpRequest, HttpResponse
 from django.template.loader import render_to_string
-from django.template.response import TemplateResponse
-from django.views.decorators.http import require_safe
 from rest_framework.renderers import JSONRenderer
 
 from exports.actions.create_replacement import find_refusal
-from exports.admin.access import audit, require_permission
+from exports.admin.access import audit, may, require_permission
 from exports.admin.contract_text import describe_column, describe_condition, describe_counts, describe_rule
 from exports.admin.exports.action_page import (
-    export_breadcrumbs,
+    EXPORT,
+    ExportPage,
     export_url,
     find_actions,
-    format_export_title,
-    get_export_or_404,
-    render_export_notice,
-    render_export_page,
 )
 from exports.admin.exports.remedies import find_blocked_by_contract, link_to_contract_editor
 from exports.admin.exports.timeline import build_stages, build_timeline
 from exports.admin.lists import CURSOR_VAR, PAGE_SIZE
 from exports.admin.selections import describe_selection
-from exports.admin.status_text import DISPUTED, StatusText, describe_decision, describe_next, describe_page_status
+from exports.admin.status_text import DISPUTED, StatusText, describe_decision, describe_next
 from exports.admin.system.holds import end_links
-from exports.admin.views import Notice, render_page
+from exports.admin.views import Notice, Page
 from exports.contacts.fields import get_fields, get_summary_fields
 from exports.contracts.versions import find_contract
 from exports.files.counts import BuildCounts
 from exports.models import AuthorizedFile, Contact, ContactField, ExportJob, Hold
+from exports.queries import keyset
 from exports.queries.exported_contacts import list_contact_numbers
-from exports.queries.history import MAX_HISTORY_ROWS, History, load_history
-from exports.queries.holds import ActiveHold, find_hold
-from exports.queries.keyset import Page
+from exports.queries.history import MAX_HISTORY_ROWS, History
+from exports.queries.holds import ActiveHold
 from exports.queries.receipts import NO_RECEIPT, build_receipt
-from exports.states import TERMINAL, FailureReason, FieldRole, FieldType, HoldCause, Status
+from exports.states import FailureReason, FieldRole, FieldType, HoldCause, Status
 
 MAX_DUMP_LENGTH = 65_536
 """The maximum number of JSON characters shown per database table in the "Technical details" section."""
@@ -49,41 +44,37 @@ MAX_BUTTONS = 3
 """Any further actions are shown as links."""
 
 
-@require_safe
-def export_view(request: HttpRequest, job_id: str) -> TemplateResponse:
-    job = get_export_or_404(request, job_id)
-    history = load_history(job)
-    held, rejections = find_hold(job)
-    state = describe_page_status(history, held)
-    is_delayed = held is not None and held.cause == HoldCause.DELAYED
-    may_send_now = is_delayed and request.user.has_perm("exports.add_exportjob")
-    is_blocked = bool(find_blocked_by_contract([job]))
-    offers = list(_list_offers(request, history, state, held, is_blocked=is_blocked))
-    room = MAX_BUTTONS - may_send_now
-    context: dict[str, Any] = {
-        "job": job,
-        "history": history,
-        "state": state,
-        "next": describe_next(job, held, rejections),
-        "is_live": job.status not in TERMINAL,
-        "buttons": offers[:room][::-1],
-        "more_links": offers[room:],
-        "is_delayed": is_delayed,
-        "may_send_now": may_send_now,
-        "is_blocked": is_blocked,
-        "size_change": _compare_with_previous(history),
-        "stages": build_stages(history, state),
-        "timeline": build_timeline(history),
-        "schedule_label": f"schedule {history.name}" if history.name else "a schedule",
-        "event_limit": MAX_HISTORY_ROWS if len(history.events) == MAX_HISTORY_ROWS else None,
-        "records": list(_dump_records(history)),
-        **_describe_content(history),
-    }
-    if job.status == Status.OUTCOME_UNKNOWN:
-        context["partner_message"] = render_to_string("admin/exports/partner_message.txt", context)
-    return render_page(
-        request, "admin/exports/export.html", format_export_title(job), export_breadcrumbs(job)[:1], **context
-    )
+class ExportView(ExportPage):
+    permission = "view_exportjob"
+    template_name = "admin/exports/export.html"
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        job, history, state = self.record, self.history, self.state
+        held, rejections = self.hold
+        is_delayed = held is not None and held.cause == HoldCause.DELAYED
+        may_send_now = is_delayed and may(self.request, "add_exportjob")
+        is_blocked = bool(find_blocked_by_contract([job]))
+        offers = list(_list_offers(self.request, history, state, held, is_blocked=is_blocked))
+        room = MAX_BUTTONS - may_send_now
+        context = super().get_context_data(**kwargs) | {
+            "history": history,
+            "next": describe_next(job, held, rejections),
+            "buttons": offers[:room][::-1],
+            "more_links": offers[room:],
+            "is_delayed": is_delayed,
+            "may_send_now": may_send_now,
+            "is_blocked": is_blocked,
+            "size_change": _compare_with_previous(history),
+            "stages": build_stages(history, state),
+            "timeline": build_timeline(history),
+            "schedule_label": f"schedule {history.name}" if history.name else "a schedule",
+            "event_limit": MAX_HISTORY_ROWS if len(history.events) == MAX_HISTORY_ROWS else None,
+            "records": list(_dump_records(history)),
+            **_describe_content(history),
+        }
+        if job.status == Status.OUTCOME_UNKNOWN:
+            context["partner_message"] = render_to_string("admin/exports/partner_message.txt", context)
+        return context
 
 
 def _list_offers(
@@ -191,46 +182,52 @@ def _to_text(value: object) -> str:
     return bytes(value).hex() if isinstance(value, bytes | memoryview) else str(value)
 
 
-@require_safe
-def receipt_view(request: HttpRequest, job_id: str) -> HttpResponse:
-    """Show the printable delivery receipt.
+class ReceiptView(ExportPage):
+    """Shows the printable delivery receipt. With `?format=json`, downloads it in the API's format instead."""
 
-    With `?format=json`, download the receipt in the API's JSON format instead.
-    """
-    job = get_export_or_404(request, job_id)
+    permission = "view_exportjob"
+    template_name = "admin/exports/receipt.html"
     title = "Delivery receipt"
-    history = load_history(job)
-    as_json = request.GET.get("format") == "json"
-    receipt = build_receipt(history) if as_json else build_receipt(history, describe_decision)
-    if receipt is None:
-        return render_export_notice(request, job, title, Notice("grey", NO_RECEIPT), status=409)
-    if as_json:
-        content = JSONRenderer().render(receipt, renderer_context={"indent": 2})
-        headers = {"Content-Disposition": f'attachment; filename="receipt-{job.id}.json"'}
-        return HttpResponse(content, content_type="application/json", headers=headers)
-    context = {"history": history, "receipt": receipt, "is_live": False, **_describe_content(history)}
-    return render_export_page(request, job, "admin/exports/receipt.html", title, **context)
+
+    def get(self, *_: Any, **__: Any) -> HttpResponse:
+        history = self.history
+        as_json = self.request.GET.get("format") == "json"
+        receipt = build_receipt(history) if as_json else build_receipt(history, describe_decision)
+        if receipt is None:
+            return self.render_notice(Notice("grey", NO_RECEIPT), status=409)
+        if as_json:
+            content = JSONRenderer().render(receipt, renderer_context={"indent": 2})
+            headers = {"Content-Disposition": f'attachment; filename="receipt-{self.record.id}.json"'}
+            return HttpResponse(content, content_type="application/json", headers=headers)
+        return self.render(history=history, receipt=receipt, is_live=False, **_describe_content(history))
 
 
-@require_safe
-def contacts_view(request: HttpRequest, job_id: str) -> TemplateResponse:
-    """List the contacts in an export's file, and record the access in the audit log.
+class ContactsView(Page[ExportJob]):
+    """Lists the contacts in an export's file, with their current values, and records the access in the audit log."""
 
-    The page shows each contact's current values, which may differ from those in the file.
-    """
-    job = get_export_or_404(request, job_id)
-    require_permission(request, "exports.view_contact")
-    cursor = request.GET.get(CURSOR_VAR, "0")
-    if not cursor.isdecimal() or len(cursor) > MAX_CURSOR_DIGITS:
-        raise BadRequest("Invalid cursor.")
-    numbers = list_contact_numbers(job, start=int(cursor), limit=PAGE_SIZE + 1)
-    next_cursor = str(numbers.pop()) if len(numbers) > PAGE_SIZE else None
-    contacts = Contact.objects.filter(tenant_id=job.tenant_id).in_bulk(numbers)
-    shown = get_summary_fields(get_fields(job.tenant_id), FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME, FieldType.EMAIL)
-    rows = [(contact, _get_values(contact, shown) if contact else []) for contact in map(contacts.get, numbers)]
-    audit(request, "Viewed the contacts of an export", job)
-    context: dict[str, Any] = {"fields": shown, "page": Page(rows, next_cursor, None)}
-    return render_page(request, "admin/exports/export_contacts.html", "Contacts", export_breadcrumbs(job), **context)
+    parent = EXPORT
+    permission = "view_exportjob"
+    template_name = "admin/exports/export_contacts.html"
+    title = "Contacts"
+
+    def check_access(self) -> None:
+        super().check_access()
+        require_permission(self.request, "view_contact")
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        job = self.record
+        cursor = self.request.GET.get(CURSOR_VAR, "0")
+        if not cursor.isdecimal() or len(cursor) > MAX_CURSOR_DIGITS:
+            raise BadRequest("Invalid cursor.")
+        numbers = list_contact_numbers(job, start=int(cursor), limit=PAGE_SIZE + 1)
+        next_cursor = str(numbers.pop()) if len(numbers) > PAGE_SIZE else None
+        contacts = Contact.objects.filter(tenant_id=job.tenant_id).in_bulk(numbers)
+        shown = get_summary_fields(
+            get_fields(job.tenant_id), FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME, FieldType.EMAIL
+        )
+        rows = [(contact, _get_values(contact, shown) if contact else []) for contact in map(contacts.get, numbers)]
+        audit(self.request, "Viewed the contacts of an export", job)
+        return super().get_context_data(fields=shown, page=keyset.Page(rows, next_cursor, None), **kwargs)
 
 
 def _get_values(contact: Contact, fields: list[ContactField]) -> list[str]:

@@ -7,6 +7,7 @@ from uuid import UUID
 from django.http import HttpRequest
 from django.urls import reverse
 
+from exports.admin.access import may
 from exports.contacts.fields import get_fields
 from exports.contracts.versions import find_contract
 from exports.errors import SelectionError
@@ -36,6 +37,6 @@ def find_blocked_by_contract(jobs: Iterable[ExportJob]) -> set[UUID]:
 
 
 def link_to_contract_editor(request: HttpRequest, job: ExportJob) -> tuple[str, str] | None:
-    if not request.user.has_perm("exports.add_destinationcontract"):
+    if not may(request, "add_destinationcontract"):
         return None
     return "Edit contract", reverse("admin:exports_destination_contract_selection", args=[job.destination_id])

@@ -11,24 +11,22 @@ from django import forms
 from django.contrib import messages
 from django.core.exceptions import BadRequest
 from django.db import DatabaseError
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpResponse
 from django.shortcuts import get_object_or_404, redirect
-from django.urls import reverse
 from django.utils import timezone
-from django.views.decorators.http import require_POST, require_safe
 
-from exports.access import actor_name
 from exports.actions import create_export as creation
 from exports.actions.create_replacement import find_original
 from exports.actions.holds import send_now
-from exports.admin.access import authorize_preview, tenant_scope
+from exports.admin import navigation
+from exports.admin.access import authorize_preview, may, tenant_scope
 from exports.admin.contract_text import describe_counts
-from exports.admin.exports.action_page import ExportAction, export_url, render_busy, render_export_notice, repeat_url
-from exports.admin.exports.replace import REPLACE
+from exports.admin.exports.action_page import ExportAction, export_url, render_busy, repeat_url
+from exports.admin.exports.replace import ReplaceView
 from exports.admin.forms import CONFIRMED, hidden_uuid
 from exports.admin.selections import SelectionForm, SelectionFormView
 from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED
-from exports.admin.views import Breadcrumbs, Notice, render_notice
+from exports.admin.views import Notice
 from exports.contracts.selection import TooLong
 from exports.errors import SelectionError
 from exports.files.preview import preview_file
@@ -88,10 +86,12 @@ class StartForm(SelectionForm):
 class StartExportView(SelectionFormView):
     """The "New export" page. It reviews the file as the user edits the selection, and starts the export."""
 
-    permission_required = "exports.add_exportjob"
+    parent = navigation.EXPORTS
+    permission = "add_exportjob"
     template_name = "admin/exports/new_export.html"
     form_class = StartForm
     title = "New export"
+    refusals = (SelectionError, creation.ColumnValuesError)  # The contract changed during the request.
 
     @cached_property
     def repeated(self) -> CreationRequest | None:
@@ -100,9 +100,6 @@ class StartExportView(SelectionFormView):
             return None
         requests = tenant_scope(self.request).narrow(CreationRequest.objects.all())
         return get_object_or_404(requests, job_id=as_uuid(self.request.GET["again"]))
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("Exports", reverse("admin:exports_exportjob_changelist"))]
 
     def get_initial(self) -> dict[str, Any]:
         return super().get_initial() | {"request_id": uuid.uuid4(), "name": self.repeated.name if self.repeated else ""}
@@ -113,7 +110,7 @@ class StartExportView(SelectionFormView):
     def get_form_kwargs(self) -> dict[str, Any]:
         return super().get_form_kwargs() | {
             "last_values": self.repeated.column_values if self.repeated else {},
-            "may_download": self.request.user.has_perm("exports.download_exportjob"),
+            "may_download": may(self.request, "download_exportjob"),
         }
 
     def is_editing(self) -> bool:
@@ -162,14 +159,8 @@ class StartExportView(SelectionFormView):
         except forms.ValidationError:
             raise BadRequest("Invalid page.") from None
 
-    def form_valid(self, form: StartForm) -> HttpResponse:
-        try:
-            return self._create(form, form.cleaned_data["destination"])
-        except (SelectionError, creation.ColumnValuesError) as error:  # The contract changed during this request.
-            form.add_error(None, str(error))
-            return self.form_invalid(form)
-
-    def _create(self, form: StartForm, partner: Destination) -> HttpResponse:
+    def act(self, form: StartForm) -> HttpResponse:
+        partner = form.cleaned_data["destination"]
         not_before = form.cleaned_data["not_before"]
         # A user who goes back and changes the terms is requesting another export.
         terms = (
@@ -181,7 +172,7 @@ class StartExportView(SelectionFormView):
         )
         result = creation.create_export(
             partner,
-            actor_name(self.request.user),
+            self.actor,
             uuid.uuid5(form.cleaned_data["request_id"], " ".join(map(str, terms))),
             selection=form.selection,
             not_before=not_before,
@@ -194,49 +185,52 @@ class StartExportView(SelectionFormView):
                 return redirect(export_url(job.id))
             case creation.IdReused():
                 notice = Notice("red", REQUEST_ID_REUSED, links=(("Start again", self.request.get_full_path()),))
-                return render_notice(self.request, self.get_title(), self.get_breadcrumbs(), notice, status=409)
+                return self.render_notice(notice)
             case creation.ResultUnknown():
-                return render_busy(self.request, BUSY_UNKNOWN, self.get_cancel_url())
+                return render_busy(self.request, BUSY_UNKNOWN, self.get_back_url())
             case _:
                 assert_never(result)
 
 
-@require_safe
-def run_again_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
-    original = find_original(job.tenant_id, job.id)
-    if original is None or not REPLACE.is_offered(original):
-        return redirect(repeat_url(job))
-    notes = ["A new export is a separate delivery. If the original file arrived, the partner has both."]
-    links = [("New export", repeat_url(job))]
-    if (replacement := load_history(original).replacement) is not None:
-        links.insert(0, ("Open its replacement", export_url(replacement.id)))
-    elif REPLACE.is_allowed(request):
-        links.insert(0, (REPLACE.label, export_url(original.id, REPLACE.name)))
-    else:
-        notes.append("Replacing requires the role Export replacement approvers.")
-    text = "A replacement reuses the delivery key, so that the partner can recognize a duplicate."
-    notice = Notice("amber", text, tuple(notes), tuple(links))
-    return render_export_notice(request, job, "Run this export again", notice, status=200)
+class RunAgainView(ExportAction):
+    name = "again"
+    label = "Run again"
+    permission = "add_exportjob"
+    title = "Run this export again"
+    http_method_names = ["get", "head"]
+
+    @staticmethod
+    def is_offered(job: ExportJob) -> bool:
+        return job.status in TERMINAL and job.destination.is_enabled
+
+    def get(self, *_: Any, **__: Any) -> HttpResponse:
+        job = self.record
+        original = find_original(job.tenant_id, job.id)
+        if original is None or not ReplaceView.is_offered(original):
+            return redirect(repeat_url(job))
+        notes = ["A new export is a separate delivery. If the original file arrived, the partner has both."]
+        links = [("New export", repeat_url(job))]
+        if (replacement := load_history(original).replacement) is not None:
+            links.insert(0, ("Open its replacement", export_url(replacement.id)))
+        elif ReplaceView.is_allowed(self.request):
+            links.insert(0, (ReplaceView.label, export_url(original.id, ReplaceView.name)))
+        else:
+            notes.append("Replacing requires the role Export replacement approvers.")
+        text = "A replacement reuses the delivery key, so that the partner can recognize a duplicate."
+        notice = Notice("amber", text, tuple(notes), tuple(links))
+        return self.render_notice(notice)
 
 
-@require_POST
-def send_now_view(request: HttpRequest, job: ExportJob) -> HttpResponse:
-    if not send_now(job, actor_name(request.user)):
-        messages.warning(request, "This export is no longer waiting for its start time.")
-    return redirect(export_url(job.id))
+class SendNowView(ExportAction):
+    name = "send_now"
+    label = "Send now"
+    permission = "add_exportjob"
+    http_method_names = ["post"]
 
+    @staticmethod
+    def is_offered(_job: ExportJob) -> bool:
+        return False  # A link cannot POST, so the countdown has its own button.
 
-RUN_AGAIN = ExportAction(
-    name="again",
-    label="Run again",
-    permission="add_exportjob",
-    view=run_again_view,
-    is_offered=lambda job: job.status in TERMINAL and job.destination.is_enabled,
-)
-SEND_NOW = ExportAction(
-    name="send_now",
-    label="Send now",
-    permission="add_exportjob",
-    view=send_now_view,
-    is_offered=lambda _job: False,  # a link cannot POST, so the countdown has its own button
-)
+    def act(self, _form: forms.Form) -> None:
+        if not send_now(self.record, self.actor):
+            messages.warning(self.request, "This export is no longer waiting for its start time.")

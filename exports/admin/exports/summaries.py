@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from django.http import HttpRequest
 from django.urls import reverse
 
-from exports.admin.access import tenant_scope
+from exports.admin.access import may, tenant_scope
 from exports.admin.exports.action_page import export_url, find_actions
 from exports.admin.exports.remedies import find_blocked_by_contract, link_to_contract_editor
 from exports.admin.status_text import DISPUTED, StatusText, describe_status
@@ -58,7 +58,7 @@ def build_rows(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[ExportRo
 def _choose_action(
     request: HttpRequest, job: ExportJob, held: ActiveHold | None, candidates: list[str]
 ) -> tuple[str, str] | None:
-    if held is not None and held.cause == HoldCause.GUARD and request.user.has_perm("exports.release_guard"):
+    if held is not None and held.cause == HoldCause.GUARD and may(request, "release_guard"):
         return "Review", reverse("admin:exports_hold_end", args=[held.id])
     actions = find_actions(request, job, candidates)
     return next(((actions[name].label, export_url(job.id, name)) for name in candidates if name in actions), None)

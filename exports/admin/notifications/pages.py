@@ -1,28 +1,28 @@
 """Pages for managing email, webhook and chat notifications."""
 
+from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import cached_property
 from typing import Any
 from uuid import UUID
 
-from allauth.account.decorators import reauthentication_required
 from django import forms
-from django.contrib import admin, messages
+from django.contrib import admin
 from django.db.models import Model, Q, QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.template.defaultfilters import truncatechars
-from django.urls import URLPattern, path, reverse
-from django.utils.decorators import method_decorator
+from django.urls import reverse
 from django.utils.html import format_html
 from django.views.decorators.csrf import csrf_exempt
 from django.views.decorators.http import require_http_methods
 
-from exports.admin.access import audit, tenant_scope
+from exports.admin import navigation
+from exports.admin.access import audit, may
 from exports.admin.formats import time_tag
 from exports.admin.lists import ConsoleAdmin
 from exports.admin.notifications.forms import MANAGE_WEBHOOKS, SubscriptionForm
-from exports.admin.views import Breadcrumbs, ConsoleFormView, render_page
+from exports.admin.views import ALWAYS, FormPage, RecordType
 from exports.feed_kinds import FeedKind
 from exports.models import AuditEntry, Channel, FeedEvent, Subscription
 from exports.notifications.retries import MAX_REFUSED_EVENTS
@@ -30,52 +30,49 @@ from exports.notifications.subscribe import SECRET_OVERLAP, change_subscription,
 from exports.queries.keyset import Keyset
 
 
-def find_subscriptions(request: HttpRequest) -> QuerySet[Subscription]:
+def _find_manageable(request: HttpRequest) -> QuerySet[Subscription]:
     own = Q(user=request.user.pk)
-    allowed = own | Q(user=None) if request.user.has_perm(MANAGE_WEBHOOKS) else own
-    return tenant_scope(request).narrow(Subscription.objects.filter(allowed))
+    return Subscription.objects.filter(own | Q(user=None) if may(request, MANAGE_WEBHOOKS) else own)
+
+
+SUBSCRIPTION = RecordType(_find_manageable, "tenant_id", navigation.NOTIFICATIONS, "exports_subscription_change")
+WEBHOOK = replace(SUBSCRIPTION, rows=lambda request: _find_manageable(request).filter(channel=Channel.WEBHOOK))
 
 
 def _get_title(kind: str) -> str:
     return FeedKind(kind).label
 
 
-class AddSubscriptionView(ConsoleFormView):
+class AddSubscriptionView(FormPage[Any]):
     """The page for subscribing to notifications. Any user who may view exports can subscribe by email."""
 
-    permission_required = "exports.view_exportjob"
+    parent = navigation.NOTIFICATIONS
+    permission = "view_exportjob"
     form_class = SubscriptionForm
     title = "Add a notification"
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("Notifications", reverse("admin:exports_subscription_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
         return super().get_form_kwargs() | {"request": self.request}
 
-    def form_valid(self, form: SubscriptionForm) -> HttpResponse:
+    def act(self, form: SubscriptionForm) -> HttpResponse | None:
         subscribe(form.instance)
         audit(self.request, "Created notification", form.instance)
-        if form.instance.channel == Channel.WEBHOOK:
-            return redirect("admin:exports_subscription_secret", form.instance.pk)
-        return redirect("admin:exports_subscription_changelist")
+        is_webhook = form.instance.channel == Channel.WEBHOOK
+        return redirect("admin:exports_subscription_secret", form.instance.pk) if is_webhook else None
 
 
-class SubscriptionView(AddSubscriptionView):
+class SubscriptionView(FormPage[Subscription]):
+    parent = SUBSCRIPTION
+    permission = "view_exportjob"
     template_name = "admin/exports/subscription.html"
-
-    @cached_property
-    def subscription(self) -> Subscription:
-        return get_object_or_404(find_subscriptions(self.request), pk=self.kwargs["pk"])
-
-    def get_title(self) -> str:
-        return str(self.subscription)
+    form_class = SubscriptionForm
+    success_message = "Saved the notification."
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        return super().get_form_kwargs() | {"instance": self.subscription}
+        return super().get_form_kwargs() | {"request": self.request, "instance": self.record}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        subscription = self.subscription
+        subscription = self.record
         refused = subscription.refused.select_related("event").order_by("-since")[:MAX_REFUSED_EVENTS]
         return super().get_context_data(
             subscription=subscription,
@@ -89,62 +86,40 @@ class SubscriptionView(AddSubscriptionView):
             **kwargs,
         )
 
-    def form_valid(self, form: SubscriptionForm) -> HttpResponse:
+    def act(self, form: SubscriptionForm) -> None:
         """Save the notification settings.
 
         When a webhook is re-enabled, sending resumes with the oldest event that the webhook has not received.
         """
-        change_subscription(self.subscription, ("destination", "kinds", "url", "interval_seconds", "is_active"))
+        change_subscription(self.record, ("destination", "kinds", "url", "interval_seconds", "is_active"))
         changed = ", ".join(str(form[name].label) for name in form.changed_data)
-        audit(self.request, "Changed notification", self.subscription, changed)
-        messages.success(self.request, "Saved the notification.")
-        return redirect("admin:exports_subscription_changelist")
+        audit(self.request, "Changed notification", self.record, changed)
 
 
-class BaseWebhookView(ConsoleFormView):
-    permission_required = "exports.view_exportjob"
-    form_class = forms.Form
-
-    @cached_property
-    def webhook(self) -> Subscription:
-        return get_object_or_404(find_subscriptions(self.request), pk=self.kwargs["pk"], channel=Channel.WEBHOOK)
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [
-            ("Notifications", reverse("admin:exports_subscription_changelist")),
-            (str(self.webhook), reverse("admin:exports_subscription_change", args=[self.webhook.pk])),
-        ]
-
-
-@method_decorator(reauthentication_required, name="dispatch")
-class IssueSecretView(BaseWebhookView):
+class IssueSecretView(FormPage[Subscription]):
+    parent = WEBHOOK
+    permission = "view_exportjob"
+    reauthenticate_on = ALWAYS
     title = "Issue a signing secret"
     submit_label = "Issue secret"
+    effects = (
+        "The secret is shown once. The receiver uses it to verify the signature of each request.",
+        f"For {SECRET_OVERLAP // timedelta(hours=1)} hours, requests are also signed with earlier secrets.",
+    )
 
-    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        effects = (
-            "The secret is shown once. The receiver uses it to verify the signature of each request.",
-            f"For {SECRET_OVERLAP // timedelta(hours=1)} hours, requests are also signed with earlier secrets.",
-        )
-        return super().get_context_data(effects=effects, **kwargs)
-
-    def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        secret = issue_secret(self.webhook)
-        audit(self.request, "Issued signing secret", self.webhook)
-        return render_page(
-            self.request,
-            "admin/exports/shown_once.html",
-            "New signing secret",
-            self.get_breadcrumbs(),
-            secret=secret,
-            notes=["Enter it in the receiving system. Anyone who has it can forge these webhooks."],
-            back=self.get_cancel_url(),
-        )
+    def act(self, _form: forms.Form) -> HttpResponse:
+        secret = issue_secret(self.record)
+        audit(self.request, "Issued signing secret", self.record)
+        note = "Enter it in the receiving system. Anyone who has it can forge these webhooks."
+        return self.render_secret("New signing secret", secret, note)
 
 
-class RedeliverView(BaseWebhookView):
+class RedeliverView(FormPage[Subscription]):
+    parent = WEBHOOK
+    permission = "view_exportjob"
     submit_label = "Redeliver"
-    extra_context = {"effects": ["The event keeps its ID, so the receiver can detect a duplicate."]}
+    effects = ("The event keeps its ID, so the receiver can detect a duplicate.",)
+    success_message = "The event is queued for delivery."
 
     @cached_property
     def event(self) -> FeedEvent:
@@ -154,18 +129,16 @@ class RedeliverView(BaseWebhookView):
         webhook has processed or attempted.
         """
         # Sending an event ahead of its turn would move the cursor past the unsent events before it.
-        last_tried = max([self.webhook.cursor, *(attempt["number"] for attempt in self.webhook.recent_attempts)])
-        events = FeedEvent.objects.filter(tenant=self.webhook.tenant_id, number__lte=last_tried)
+        last_tried = max([self.record.cursor, *(attempt["number"] for attempt in self.record.recent_attempts)])
+        events = FeedEvent.objects.filter(tenant=self.record.tenant_id, number__lte=last_tried)
         return get_object_or_404(events, number=self.kwargs["number"])
 
     def get_title(self) -> str:
         return f"Redeliver event {self.event.number}: {_get_title(self.event.kind)}"
 
-    def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        redeliver(self.webhook, self.event)
-        audit(self.request, "Redelivered event", self.webhook, f"Event {self.event.number}.")
-        messages.success(self.request, "The event is queued for delivery.")
-        return redirect(self.get_cancel_url())
+    def act(self, _form: forms.Form) -> None:
+        redeliver(self.record, self.event)
+        audit(self.request, "Redelivered event", self.record, f"Event {self.event.number}.")
 
 
 class SubscriptionAdmin(ConsoleAdmin):
@@ -173,22 +146,18 @@ class SubscriptionAdmin(ConsoleAdmin):
     fields = list_display = ("receiver", "tenant", "about", "state")
     list_select_related = ("tenant", "destination")
     empty_text = "No notifications yet. Add one to learn about problems without opening the console."
-
-    def get_urls(self) -> list[URLPattern]:
-        view = self.admin_site.admin_view
-        return [
-            path("add/", view(AddSubscriptionView.as_view()), name="exports_subscription_add"),
-            path("<int:pk>/change/", view(SubscriptionView.as_view()), name="exports_subscription_change"),
-            path("<int:pk>/secret/", view(IssueSecretView.as_view()), name="exports_subscription_secret"),
-            path("<int:pk>/again/<int:number>/", view(RedeliverView.as_view()), name="exports_subscription_again"),
-            *super().get_urls(),
-        ]
+    routes = (
+        ("add/", AddSubscriptionView, "add"),
+        ("<int:pk>/change/", SubscriptionView, "change"),
+        ("<int:pk>/secret/", IssueSecretView, "secret"),
+        ("<int:pk>/again/<int:number>/", RedeliverView, "again"),
+    )
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Subscription]:
-        return find_subscriptions(request)
+        return SUBSCRIPTION.filter_visible(request)
 
     def has_view_permission(self, request: HttpRequest, obj: Model | None = None) -> bool:  # noqa: ARG002 - the framework's signature
-        return request.user.has_perm("exports.view_exportjob")
+        return may(request, "view_exportjob")
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:  # noqa: ARG002 - the base class's signature
         return [("Add a notification", reverse("admin:exports_subscription_add"))]

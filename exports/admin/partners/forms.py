@@ -171,7 +171,7 @@ class ConnectionForm(StepForm):
     """The terms that are entered when the partner is added."""
     pages: ClassVar[tuple[Route, ...]] = ()
     """The transport's own pages about a partner, with paths below the partner's URL."""
-    export_actions: ClassVar[tuple["ExportAction", ...]] = ()
+    export_actions: ClassVar[tuple[type["ExportAction"], ...]] = ()
 
     def __init__(self, data: QueryDict | None, *, draft: Draft, **kwargs: Any) -> None:
         super().__init__(data, **kwargs)

@@ -1,23 +1,24 @@
 """Pages that list and edit schedules, and show their upcoming and recent runs."""
 
-from functools import cached_property
 from itertools import islice
-from typing import Any
+from typing import Any, ClassVar
 from zoneinfo import ZoneInfo
 
 from django.contrib import admin, messages
 from django.db import transaction
 from django.db.models import OuterRef, QuerySet, Subquery
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import get_object_or_404, redirect
-from django.urls import URLPattern, path, reverse
+from django.shortcuts import redirect
+from django.urls import reverse
 from django.utils import timezone
 
-from exports.admin.access import audit, tenant_scope
+from exports.admin import navigation
+from exports.admin.access import audit, may, require_permission
 from exports.admin.lists import ConsoleAdmin
+from exports.admin.navigation import Entry
 from exports.admin.schedules.forms import ScheduleForm, get_initial_values
 from exports.admin.selections import SelectionFormView, describe_selection
-from exports.admin.views import Breadcrumbs
+from exports.admin.views import RecordType
 from exports.contracts.versions import find_contract
 from exports.files.selections import save_selection
 from exports.models import AuditEntry, Destination, RunOutcome, Schedule, ScheduleRun, Selection
@@ -26,19 +27,20 @@ from exports.support.dates import format_zoned
 
 MAX_UPCOMING_RUNS = 5
 MAX_RECENT_RUNS = 20
+SCHEDULE = RecordType(
+    Schedule.objects.select_related("destination", "selection"), "destination__tenant_id", navigation.SCHEDULES
+)
 
 
 class AddScheduleView(SelectionFormView):
-    permission_required = "exports.add_schedule"
+    parent: ClassVar[Entry | RecordType[Any]] = navigation.SCHEDULES
+    permission = "add_schedule"
     template_name = "admin/exports/schedule.html"
     form_class = ScheduleForm
     title = "Add a schedule"
     audit_action = "Created schedule"
 
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("Schedules", reverse("admin:exports_schedule_changelist"))]
-
-    def form_valid(self, form: ScheduleForm) -> HttpResponse:
+    def act(self, form: ScheduleForm) -> HttpResponse:
         with transaction.atomic():
             if form.selection is not None:
                 save_selection(form.selection)
@@ -57,37 +59,35 @@ class AddScheduleView(SelectionFormView):
 class ScheduleView(AddScheduleView):
     """Shows a schedule. Users with the change permission can edit it."""
 
+    parent = SCHEDULE
+    permission = "view_schedule"
     audit_action = "Changed schedule"
 
-    @cached_property
-    def schedule(self) -> Schedule:
-        schedules = Schedule.objects.select_related("destination", "selection")
-        in_scope = tenant_scope(self.request).narrow(schedules, "destination__tenant_id")
-        return get_object_or_404(in_scope, id=self.kwargs["schedule_id"])
-
-    def get_permission_required(self) -> list[str]:
-        return ["exports.view_schedule" if self.request.method in {"GET", "HEAD"} else "exports.change_schedule"]
+    def check_access(self) -> None:
+        if self.request.method == "POST":
+            require_permission(self.request, "change_schedule")
+        super().check_access()
 
     def get_title(self) -> str:
-        return self.schedule.name or f"Schedule for {self.schedule.destination}"
+        return self.record.name or f"Schedule for {self.record.destination}"
 
     def get_partners(self) -> QuerySet[Destination]:
         """Return the schedule's current partner as the only choice.
 
         The partner cannot be changed, because the schedule's past runs belong to that partner.
         """
-        return Destination.objects.filter(id=self.schedule.destination_id)
+        return Destination.objects.filter(id=self.record.destination_id)
 
     def get_previous_selection(self) -> Selection | None:
-        selection: Selection | None = self.schedule.selection
+        selection: Selection | None = self.record.selection
         return selection
 
     def get_initial(self) -> dict[str, Any]:
-        return get_initial_values(self.schedule)
+        return get_initial_values(self.record)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        schedule = self.schedule
-        first = self.schedule.next_run_at
+        schedule: Schedule = self.record
+        first = schedule.next_run_at
         runs = schedule.runs.order_by("-due_at")[:MAX_RECENT_RUNS]
         contract = find_contract(schedule.destination.active_contract_id)
         return super().get_context_data(
@@ -100,37 +100,27 @@ class ScheduleView(AddScheduleView):
             **kwargs,
         )
 
-    def form_valid(self, form: ScheduleForm) -> HttpResponse:
-        if self.schedule.destination.archived_at:
+    def act(self, form: ScheduleForm) -> HttpResponse:
+        if self.record.destination.archived_at:
             messages.warning(self.request, "The partner is archived, so its schedules cannot be changed.")
-            return redirect("admin:exports_schedule_change", self.schedule.id)
-        return super().form_valid(form)
+            return redirect("admin:exports_schedule_change", self.record.id)
+        return super().act(form)
 
     def save(self, form: ScheduleForm) -> Schedule:
         """Update the schedule. Existing exports keep their contact selection."""
-        rows = Schedule.objects.filter(id=self.schedule.id)
-        rows.update(**form.get_values(self.schedule))
+        rows = Schedule.objects.filter(id=self.record.id)
+        rows.update(**form.get_values(self.record))
         return rows.get()
 
 
 class ScheduleAdmin(ConsoleAdmin):
     keyset = Keyset(("id",))
-    tenant_path = "destination__tenant_id"
+    tenant_path = SCHEDULE.tenant_path
     fields = list_display = ("times", "partner", "tenant_name", "contacts", "next_run", "last_run")
     search_fields = ("name", "destination__name")
     list_select_related = ("destination__tenant",)
     empty_text = "No schedules yet. Add one to export to a partner automatically."
-
-    def get_urls(self) -> list[URLPattern]:
-        return [
-            path("add/", self.admin_site.admin_view(AddScheduleView.as_view()), name="exports_schedule_add"),
-            path(
-                "<uuid:schedule_id>/change/",
-                self.admin_site.admin_view(ScheduleView.as_view()),
-                name="exports_schedule_change",
-            ),
-            *super().get_urls(),
-        ]
+    routes = (("add/", AddScheduleView, "add"), ("<uuid:pk>/change/", ScheduleView, "change"))
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Schedule]:
         runs = ScheduleRun.objects.filter(schedule=OuterRef("id")).order_by("-due_at")
@@ -139,7 +129,7 @@ class ScheduleAdmin(ConsoleAdmin):
         return schedules
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        may_add = request.user.has_perm("exports.add_schedule")
+        may_add = may(request, "add_schedule")
         return [("Add a schedule", reverse("admin:exports_schedule_add"))] if may_add else []
 
     @admin.display(description="schedule")

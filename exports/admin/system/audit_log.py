@@ -6,13 +6,14 @@ from django import forms
 from django.db.models import Q
 
 from exports.access import TenantScope
+from exports.admin import navigation
 from exports.admin.access import available_tenants, selected_scope, selected_tenant
 from exports.admin.forms import DateRangeForm
 from exports.admin.lists import PAGE_SIZE
-from exports.admin.views import ConsoleView
+from exports.admin.views import Page
 from exports.models import Tenant
+from exports.queries import keyset
 from exports.queries.audit_log import Category, read_audit_log
-from exports.queries.keyset import Page
 
 
 class AuditFilterForm(DateRangeForm):
@@ -40,10 +41,10 @@ class AuditFilterForm(DateRangeForm):
         return condition
 
 
-class AuditLogView(ConsoleView):
-    permission_required = "exports.view_auditentry"
+class AuditLogView(Page[Any]):
+    parent = navigation.AUDIT_LOG
+    permission = "view_auditentry"
     template_name = "admin/exports/audit_log.html"
-    title = "Audit log"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         form = AuditFilterForm(self.request.GET)
@@ -57,7 +58,7 @@ class AuditLogView(ConsoleView):
                 limit=PAGE_SIZE + 1,
             )
         next_cursor = lines.pop().at.isoformat() if len(lines) > PAGE_SIZE else None
-        return super().get_context_data(form=form, page=Page(lines, next_cursor, None), **kwargs)
+        return super().get_context_data(form=form, page=keyset.Page(lines, next_cursor, None), **kwargs)
 
     def _get_scope(self) -> TenantScope:
         """Return the tenants whose audit log entries are shown.

@@ -8,26 +8,28 @@ from django.urls import reverse
 
 from exports import health, models
 from exports.access import TenantScope
-from exports.admin.access import per_request, selected_scope
+from exports.admin import navigation
+from exports.admin.access import may, per_request, selected_scope
 from exports.admin.navigation import Entry
-from exports.admin.views import AttentionItem, ConsoleView
+from exports.admin.system.records import CANCELLATION_REQUESTS, DELIVERY_KEYS
+from exports.admin.views import AttentionItem, Page
 from exports.queue.heartbeats import ComponentStatus, read_heartbeats
 
 RAW_RECORDS: Final = (
-    Entry("Attempt events", "exports_exportattemptevent_changelist", "exports.view_exportattemptevent"),
-    Entry("Outbox", "exports_outboxmessage_changelist", "exports.view_outboxmessage"),
-    Entry("Cancellation requests", "exports_cancellationrequest_changelist", "exports.view_cancellationrequest"),
-    Entry("Delivery keys", "exports_delivery_changelist", "exports.view_delivery"),
+    Entry("Attempt events", "exports_exportattemptevent_changelist", "view_exportattemptevent"),
+    Entry("Outbox", "exports_outboxmessage_changelist", "view_outboxmessage"),
+    CANCELLATION_REQUESTS,
+    DELIVERY_KEYS,
 )
 PAGES: Final[dict[type, tuple[str, str, str | None]]] = {
-    models.ExportJob: ("exports.view_exportjob", "exports_exportjob_change", "id"),
-    models.Schedule: ("exports.view_schedule", "exports_schedule_change", "id"),
-    models.DestinationContract: ("exports.view_destinationcontract", "exports_destinationcontract_change", "id"),
-    models.ContactImport: ("exports.view_contactimport", "import", "id"),
-    models.DatabaseSync: ("exports.view_contactimport", "imports", None),
-    models.PrivacyRequest: ("exports.view_privacyrequest", "privacy_request", "id"),
-    models.PrivacyNotice: ("exports.view_privacyrequest", "privacy_request", "request_id"),
-    models.Subscription: ("exports.change_client", "exports_subscription_changelist", None),
+    models.ExportJob: ("view_exportjob", "exports_exportjob_change", "id"),
+    models.Schedule: ("view_schedule", "exports_schedule_change", "id"),
+    models.DestinationContract: ("view_destinationcontract", "exports_destinationcontract_change", "id"),
+    models.ContactImport: ("view_contactimport", "import", "id"),
+    models.DatabaseSync: ("view_contactimport", "imports", None),
+    models.PrivacyRequest: ("view_privacyrequest", "privacy_request", "id"),
+    models.PrivacyNotice: ("view_privacyrequest", "privacy_request", "request_id"),
+    models.Subscription: ("change_client", "exports_subscription_changelist", None),
 }
 """Maps a stalled item's model to the permission for its details, its page, and the attribute in that page's URL."""
 
@@ -48,7 +50,7 @@ def get_stalls(request: HttpRequest) -> list[health.Stall]:
 
 
 def list_outages(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
-    if not request.user.has_perm("exports.view_exportjob"):
+    if not may(request, "view_exportjob"):
         return
     for outage in _get_outages(request):
         name = health.OUTAGES[outage.component][0]
@@ -58,7 +60,7 @@ def list_outages(request: HttpRequest, _scope: TenantScope) -> Iterator[Attentio
 
 def list_stalls(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
     """Yield an item for all stalled work except queued exports, which are listed with their partner's other needs."""
-    if request.user.has_perm("exports.view_exportjob"):
+    if may(request, "view_exportjob"):
         yield from (_describe(request, each) for each in get_stalls(request) if each.work is not health.Work.EXPORTS)
 
 
@@ -66,17 +68,17 @@ def _describe(request: HttpRequest, stall: health.Stall) -> AttentionItem:
     reason, action, url = stall.reason, "Check health", reverse("admin:health")
     if page := PAGES.get(type(stall.item)):
         permission, name, key = page
-        if request.user.has_perm(permission):
+        if may(request, permission):
             action, url = "Open", reverse(f"admin:{name}", args=[getattr(stall.item, key)] if key else [])
         elif stall.cause == health.Cause.FAILED:
             reason = "The last try failed. Your roles do not show the details."
     return AttentionItem("amber", stall.work.label, stall.subject, reason, stall.since, action, url)
 
 
-class HealthView(ConsoleView):
-    permission_required = "exports.view_exportjob"
+class HealthView(Page[Any]):
+    parent = navigation.HEALTH
+    permission = "view_exportjob"
     template_name = "admin/exports/health.html"
-    title = "Health"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         outages = {outage.component: outage for outage in _get_outages(self.request)}
@@ -90,6 +92,6 @@ class HealthView(ConsoleView):
             processes=sorted(
                 read_heartbeats()[1], key=lambda each: (not each.is_alive, each.kind, each.host, each.pid)
             ),
-            records=[entry for entry in RAW_RECORDS if self.request.user.has_perm(entry.permission)],
+            records=[entry for entry in RAW_RECORDS if may(self.request, entry.permission)],
             **kwargs,
         )

@@ -11,8 +11,9 @@ from exports.admin.access import selected_scope, tenant_scope
 from exports.admin.filters import KindFilter
 from exports.admin.formats import render_component, time_tag
 from exports.admin.lists import ConsoleAdmin, paginate
+from exports.admin.navigation import Entry
 from exports.admin.status_text import describe_decision
-from exports.admin.views import ConsoleView
+from exports.admin.views import Page
 from exports.delivery.evidence import MAX_DETAIL_LENGTH, decode
 from exports.models import CancellationRequest, Delivery, ExportAttemptEvent, OutboxMessage
 from exports.queries.evidence_text import describe_evidence, format_detail
@@ -28,6 +29,10 @@ The limit applies only if the user is restricted to specific tenants and enters 
 events table has no tenant column, so no index can filter it by tenant.
 """
 MAX_SUMMARY_LENGTH = 120
+CANCELLATION_REQUESTS = Entry(
+    "Cancellation requests", "exports_cancellationrequest_changelist", "view_cancellationrequest"
+)
+DELIVERY_KEYS = Entry("Delivery keys", "exports_delivery_changelist", "view_delivery")
 
 
 class ExportAttemptEventAdmin(ConsoleAdmin):
@@ -114,30 +119,30 @@ class OutboxMessageAdmin(ConsoleAdmin):
         return time_tag(message.published_at) if message.published_at else "—"
 
 
-class CancellationRequestListView(ConsoleView):
+class CancellationRequestListView(Page[Any]):
     """The page that lists cancellation requests.
 
     It is a plain view because ModelAdmin does not support composite primary keys.
     """
 
-    permission_required = "exports.view_cancellationrequest"
+    parent = CANCELLATION_REQUESTS
+    permission = "view_cancellationrequest"
     template_name = "admin/exports/cancellation_requests.html"
-    title = "Cancellation requests"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         rows = selected_scope(self.request).narrow(CancellationRequest.objects.all())
         return super().get_context_data(page=paginate(self.request, rows, Keyset(("recorded_at", "id"))), **kwargs)
 
 
-class DeliveryKeyListView(ConsoleView):
+class DeliveryKeyListView(Page[Any]):
     """The page that lists delivery keys.
 
     It is a plain view because ModelAdmin does not support composite primary keys.
     """
 
-    permission_required = "exports.view_delivery"
+    parent = DELIVERY_KEYS
+    permission = "view_delivery"
     template_name = "admin/exports/delivery_keys.html"
-    title = "Delivery keys"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         rows = selected_scope(self.request).narrow(Delivery.objects.select_related("tenant"))

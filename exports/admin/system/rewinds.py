@@ -5,16 +5,17 @@ from functools import cached_property
 from typing import Any
 
 from django.contrib import messages
-from django.core.exceptions import BadRequest
+from django.core.exceptions import BadRequest, PermissionDenied
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
 
-from exports.access import TenantScope, actor_name
+from exports.access import TenantScope
 from exports.actions.review_rewind import ReviewError, drop_item, find_blockers, finish_review, send_item
-from exports.admin.access import audit, tenant_scope
+from exports.admin.access import audit, may, tenant_scope
+from exports.admin.navigation import Entry
 from exports.admin.system.rewind_forms import Decision, DecisionsForm, FinishForm
-from exports.admin.views import AttentionItem, ConsoleView
+from exports.admin.views import AttentionItem, Page
 from exports.models import RewindSignal, Tenant
 from exports.queries.rewind_review import Review
 from exports.queries.rewinds import find_open_rewind
@@ -31,7 +32,7 @@ Each item is an export or a missed scheduled run that awaits a user's decision.
 def may_review(request: HttpRequest) -> bool:
     """Return whether the user may review a database rewind. The review affects every tenant."""
     tenant_ids = Tenant.objects.values_list("id", flat=True)  # The review includes inactive tenants.
-    return request.user.has_perm("exports.change_hold") and all(map(tenant_scope(request).covers, tenant_ids))
+    return may(request, "change_hold") and all(map(tenant_scope(request).covers, tenant_ids))
 
 
 def list_open_rewind(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
@@ -45,12 +46,14 @@ def list_open_rewind(request: HttpRequest, _scope: TenantScope) -> Iterator[Atte
         yield AttentionItem("red", "Frozen", "Database", summary, rewind.detected_at, "Review", reverse("admin:rewind"))
 
 
-class RewindReviewView(ConsoleView):
+class RewindReviewView(Page[Any]):
+    parent = Entry("Database rewind", "rewind", "change_hold")
+    permission = "change_hold"
     template_name = "admin/exports/rewind.html"
-    title = "Database rewind"
 
-    def has_permission(self) -> bool:
-        return may_review(self.request)
+    def check_access(self) -> None:
+        if not may_review(self.request):
+            raise PermissionDenied
 
     @cached_property
     def review(self) -> Review | None:
@@ -97,12 +100,12 @@ class RewindReviewView(ConsoleView):
     def _decide(self, review: Review) -> HttpResponse:
         form = DecisionsForm(review.undecided[:MAX_ITEMS], self.request.POST)
         if not form.is_valid():
-            return self.render_to_response(self.get_context_data(form=form, decisions=form), status=400)
+            return self.render(form=form, decisions=form, status=400)
         saved = 0
         try:
             for item, decision in form.get_decisions():
                 act = send_item if decision is Decision.SEND else drop_item
-                act(review.rewind, item, actor_name(self.request.user))
+                act(review.rewind, item, self.actor)
                 detail = f"{decision.label}: export {item.export_id}, due {format_utc(item.due_at)}"
                 audit(self.request, "Reviewed after a database rewind", item.partner.destination, detail)
                 saved += 1
@@ -114,12 +117,11 @@ class RewindReviewView(ConsoleView):
     def _finish(self, review: Review) -> HttpResponse:
         form = FinishForm(review, self.request.POST)
         if form.is_valid():
-            actor = actor_name(self.request.user)
             try:
-                finish_review(review.rewind, form.get_next_numbers(), actor, form.cleaned_data["reason"])
+                finish_review(review.rewind, form.get_next_numbers(), self.actor, form.cleaned_data["reason"])
             except ReviewError as error:
                 form.add_error(None, str(error))
             else:
                 messages.success(self.request, "The review is finished. Exports resume within seconds.")
                 return redirect("admin:index")
-        return self.render_to_response(self.get_context_data(form=form, finish=form), status=400)
+        return self.render(form=form, finish=form, status=400)

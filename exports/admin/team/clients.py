@@ -5,26 +5,32 @@ from datetime import timedelta
 from functools import cached_property
 from typing import Any
 
-from allauth.account.decorators import reauthentication_required
 from django import forms
 from django.contrib import admin, messages
-from django.core.exceptions import PermissionDenied
+from django.core.exceptions import PermissionDenied, ValidationError
 from django.db import transaction
 from django.db.models import Max, QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
-from django.urls import URLPattern, path, reverse
-from django.utils.decorators import method_decorator
+from django.urls import reverse
 from django.utils.safestring import SafeString
 
 from exports.access import can_approve, get_grantable_scopes
-from exports.admin.access import audit, current_user, has_many_tenants, tenant_scope
+from exports.admin import navigation
+from exports.admin.access import audit, current_user, has_many_tenants, may, tenant_scope
 from exports.admin.formats import render_active_badge, time_tag
 from exports.admin.forms import ActionForm, hidden_uuid, hide_only_tenant
 from exports.admin.lists import ConsoleAdmin
-from exports.admin.views import Breadcrumbs, ConsoleFormView, Notice, render_notice, render_page
+from exports.admin.views import (
+    ALWAYS,
+    FormPage,
+    Notice,
+    RecordType,
+)
 from exports.models import AuditEntry, Client, ClientScope, ClientToken, Tenant
 from exports.queries.keyset import Keyset
+
+CLIENT = RecordType(Client.objects.distinct(), "tenants", navigation.CLIENTS, "exports_client_change")
 
 
 def may_change(request: HttpRequest, client: Client) -> bool:
@@ -33,7 +39,7 @@ def may_change(request: HttpRequest, client: Client) -> bool:
     The user must have access to all of the client's tenants, and be allowed to grant all of its scopes.
     """
     return (
-        request.user.has_perm("exports.change_client")
+        may(request, "change_client")
         and all(tenant_scope(request).covers(tenant.id) for tenant in client.tenants.all())
         and set(client.scopes) <= set(get_grantable_scopes(current_user(request)))
     )
@@ -64,65 +70,37 @@ class ClientForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
         )
 
 
-class BaseClientView(ConsoleFormView):
-    """The base class for views that show a form for a single API client.
-
-    The view returns 404 unless the API client and the user have a tenant in common.
-    """
-
-    permission_required = "exports.change_client"
-
-    @cached_property
-    def client(self) -> Client:
-        clients = tenant_scope(self.request).narrow(Client.objects.all(), "tenants").distinct()
-        return get_object_or_404(clients, id=self.kwargs["client_id"])
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [
-            ("API clients", reverse("admin:exports_client_changelist")),
-            (self.client.name, reverse("admin:exports_client_change", args=[self.client.id])),
-        ]
-
-
-@method_decorator(reauthentication_required, name="post")
-class AddClientView(ConsoleFormView):
-    permission_required = "exports.add_client"
+class AddClientView(FormPage[Any]):
+    parent = navigation.CLIENTS
+    permission = "add_client"
+    reauthenticate_on = ("POST",)
     form_class = ClientForm
     title = "Add an API client"
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("API clients", reverse("admin:exports_client_changelist"))]
 
     def get_form_kwargs(self) -> dict[str, Any]:
         return super().get_form_kwargs() | {"request": self.request}
 
-    def form_valid(self, form: ClientForm) -> HttpResponse:
+    def act(self, form: ClientForm) -> HttpResponse:
         with transaction.atomic():
             client = form.save()
             audit_client(self.request, "Created API client", client, _describe(client))
         return redirect("admin:exports_client_issue", client.id)
 
 
-@method_decorator(reauthentication_required, name="post")
-class ClientView(BaseClientView):
-    permission_required = "exports.view_client"
+class ClientView(FormPage[Client]):
+    parent = CLIENT
+    permission = "view_client"
+    reauthenticate_on = ("POST",)
     template_name = "admin/exports/client.html"
     form_class = ClientForm
 
-    def get_title(self) -> str:
-        return self.client.name
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return super().get_breadcrumbs()[:1]
+    def check_access(self) -> None:
+        super().check_access()
+        if self.request.method == "POST" and not may_change(self.request, self.record):
+            raise PermissionDenied
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Pass the API client to the form, after checking that the user may submit changes.
-
-        The check must come first, because form validation modifies the client instance.
-        """
-        if self.request.method not in {"GET", "HEAD"} and not may_change(self.request, self.client):
-            raise PermissionDenied
-        return super().get_form_kwargs() | {"request": self.request, "instance": self.client}
+        return super().get_form_kwargs() | {"request": self.request, "instance": self.record}
 
     def get_form(self, form_class: type[forms.BaseForm] | None = None) -> forms.BaseForm:
         form: forms.BaseForm = super().get_form(form_class)
@@ -132,32 +110,32 @@ class ClientView(BaseClientView):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         return super().get_context_data(
-            client=self.client,
-            may_change=may_change(self.request, self.client),
-            tokens=self.client.tokens.select_related("approver"),
-            history=tenant_scope(self.request).narrow(AuditEntry.objects.about(self.client)),
+            client=self.record,
+            may_change=may_change(self.request, self.record),
+            tokens=self.record.tokens.select_related("approver"),
+            history=tenant_scope(self.request).narrow(AuditEntry.objects.about(self.record)),
             **kwargs,
         )
 
-    def form_valid(self, form: ClientForm) -> HttpResponse:
+    def act(self, form: ClientForm) -> HttpResponse:
         """Save the API client. The changes take effect on the client's next request."""
         tenants = form.cleaned_data["tenants"]
         with transaction.atomic():
-            for tenant in self.client.tenants.exclude(id__in=tenants):
-                audit(self.request, "Removed API client from tenant", self.client, tenant_id=tenant.id)
-            if self._gains_access(form) and self.client.tokens.exists():
+            for tenant in self.record.tenants.exclude(id__in=tenants):
+                audit(self.request, "Removed API client from tenant", self.record, tenant_id=tenant.id)
+            if self._gains_access(form) and self.record.tokens.exists():
                 # The issuer of an existing token may not be entitled to the additional access.
-                self.client.tokens.all().delete()
-                audit_client(self.request, "Revoked all tokens", self.client, "The client gained access.")
+                self.record.tokens.all().delete()
+                audit_client(self.request, "Revoked all tokens", self.record, "The client gained access.")
                 messages.warning(self.request, "The client's tokens were revoked. Issue a new token.")
-            self.client.save(update_fields=["scopes", "is_active"])
-            self.client.tenants.set(tenants)
-            audit_client(self.request, "Changed API client", self.client, _describe(self.client))
-        messages.success(self.request, f"Saved {self.client}.")
-        return redirect("admin:exports_client_change", self.client.id)
+            self.record.save(update_fields=["scopes", "is_active"])
+            self.record.tenants.set(tenants)
+            audit_client(self.request, "Changed API client", self.record, _describe(self.record))
+        messages.success(self.request, f"Saved {self.record}.")
+        return redirect("admin:exports_client_change", self.record.id)
 
     def _gains_access(self, form: ClientForm) -> bool:
-        stored = Client.objects.select_for_update().get(id=self.client.id)
+        stored = Client.objects.select_for_update().get(id=self.record.id)
         new_scopes = set(form.cleaned_data["scopes"]) - set(stored.scopes)
         new_tenants = set(form.cleaned_data["tenants"]) - set(stored.tenants.all())
         return bool(new_scopes or new_tenants)
@@ -185,116 +163,107 @@ class TokenForm(ActionForm):
     )
 
 
-@method_decorator(reauthentication_required, name="dispatch")
-class IssueTokenView(BaseClientView):
+class IssueTokenView(FormPage[Client]):
     """The page that issues an API token and shows it once.
 
     Only an approver can issue a token with permission to create replacement exports. Those exports are
     attributed to that approver.
     """
 
+    parent = CLIENT
+    permission = "change_client"
+    reauthenticate_on = ALWAYS
     form_class = TokenForm
     title = "Issue a token"
     submit_label = "Issue token"
 
-    def has_permission(self) -> bool:
+    def check_access(self) -> None:
         """Allow only users who have at least as much access as the API client.
 
         This view displays a new API token. Anyone who has the token gains the same access as the client.
         """
-        return super().has_permission() and may_change(self.request, self.client)
+        super().check_access()
+        if not may_change(self.request, self.record):
+            raise PermissionDenied
 
     def get_form(self, form_class: type[forms.BaseForm] | None = None) -> forms.BaseForm:
         form: forms.BaseForm = super().get_form(form_class)
         form.initial["request_id"] = uuid.uuid4()
-        if ClientScope.REPLACE not in self.client.scopes:
+        if ClientScope.REPLACE not in self.record.scopes:
             del form.fields["may_replace"]
         return form
 
-    def form_valid(self, form: TokenForm) -> HttpResponse:
+    def act(self, form: TokenForm) -> HttpResponse:
         approver = current_user(self.request) if form.cleaned_data.get("may_replace") else None
-        if approver and not can_approve(approver, [tenant.id for tenant in self.client.tenants.all()]):
-            form.add_error("may_replace", "You are not a replacement approver. An approver must issue this token.")
-            return self.form_invalid(form)
+        if approver and not can_approve(approver, [tenant.id for tenant in self.record.tenants.all()]):
+            raise ValidationError(
+                {"may_replace": "You are not a replacement approver. An approver must issue this token."}
+            )
         days = form.cleaned_data["days"]
         with transaction.atomic():
             # Check again under the lock: a concurrent edit that adds access revokes only the tokens that exist.
-            if not may_change(self.request, Client.objects.select_for_update().get(id=self.client.id)):
+            if not may_change(self.request, Client.objects.select_for_update().get(id=self.record.id)):
                 raise PermissionDenied
-            token = ClientToken.issue(self.client, timedelta(days=days), form.cleaned_data["request_id"], approver)
+            token = ClientToken.issue(self.record, timedelta(days=days), form.cleaned_data["request_id"], approver)
             if token is None:
                 return self._render_duplicate()
             binding = f" Replaces exports as {approver}." if approver else ""
-            audit_client(self.request, "Issued token", self.client, f"{token[:8]}…, valid for {days} days.{binding}")
-        notes = (
+            audit_client(self.request, "Issued token", self.record, f"{token[:8]}…, valid for {days} days.{binding}")
+        return self.render_secret(
+            "New token",
+            token,
             "Store it securely: anyone who has it can act as this client.",
             "Send it with each request, in the header “Authorization: Token …”.",
-        )
-        return render_page(
-            self.request,
-            "admin/exports/shown_once.html",
-            "New token",
-            self.get_breadcrumbs(),
-            secret=token,
-            notes=notes,
-            back=self.get_cancel_url(),
         )
 
     def _render_duplicate(self) -> HttpResponse:
         text = "This form was submitted twice. One token was issued, and it cannot be shown again."
-        notice = Notice("amber", text, links=(("Revoke it, or issue another", self.get_cancel_url()),))
-        return render_notice(self.request, self.get_title(), self.get_breadcrumbs(), notice, status=409)
+        notice = Notice("amber", text, links=(("Revoke it, or issue another", self.get_back_url()),))
+        return self.render_notice(notice)
 
 
-class RevokeTokenView(BaseClientView):
+class RevokeTokenView(FormPage[Client]):
     """The page that revokes an API client's token.
 
     The user must be an administrator of at least one of the API client's tenants.
     """
 
-    form_class = forms.Form
+    parent = CLIENT
+    permission = "change_client"
+    title = "Revoke token {page.token}"
     submit_label = "Revoke token"
     is_dangerous = True
-    extra_context = {"effects": ["Requests with this token are rejected immediately."]}
+    effects = ("Requests with this token are rejected immediately.",)
+    success_message = "Revoked token {page.token}"
 
     @cached_property
     def token(self) -> ClientToken:
-        return get_object_or_404(self.client.tokens, prefix=self.kwargs["prefix"])
+        return get_object_or_404(self.record.tokens, prefix=self.kwargs["prefix"])
 
-    def get_title(self) -> str:
-        return f"Revoke token {self.token}"
-
-    def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
+    def act(self, _form: forms.Form) -> None:
         with transaction.atomic():
             self.token.delete()
-            audit_client(self.request, "Revoked token", self.client, str(self.token))
-        messages.success(self.request, f"Revoked token {self.token}")
-        return redirect(self.get_cancel_url())
+            audit_client(self.request, "Revoked token", self.record, str(self.token))
 
 
 class ClientAdmin(ConsoleAdmin):
     keyset = Keyset(("name",), descending=False)
-    tenant_path = "tenants"
+    tenant_path = CLIENT.tenant_path
     fields = list_display = ("name", "status", "scope_list", "last_request")
     empty_text = "No API clients yet. Add one to let another system use the REST API."
-
-    def get_urls(self) -> list[URLPattern]:
-        view = self.admin_site.admin_view
-        revoke = view(RevokeTokenView.as_view())
-        return [
-            path("add/", view(AddClientView.as_view()), name="exports_client_add"),
-            path("<int:client_id>/change/", view(ClientView.as_view()), name="exports_client_change"),
-            path("<int:client_id>/tokens/issue/", view(IssueTokenView.as_view()), name="exports_client_issue"),
-            path("<int:client_id>/tokens/<slug:prefix>/revoke/", revoke, name="exports_client_revoke"),
-            *super().get_urls(),
-        ]
+    routes = (
+        ("add/", AddClientView, "add"),
+        ("<int:pk>/change/", ClientView, "change"),
+        ("<int:pk>/tokens/issue/", IssueTokenView, "issue"),
+        ("<int:pk>/tokens/<slug:prefix>/revoke/", RevokeTokenView, "revoke"),
+    )
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Client]:
         clients: QuerySet[Client] = super().get_queryset(request).annotate(used_at=Max("tokens__used_at"))
         return clients
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        may_add = request.user.has_perm("exports.add_client")
+        may_add = may(request, "add_client")
         add = [("Add an API client", reverse("admin:exports_client_add"))] if may_add else []
         return [("API reference", reverse("api:docs")), *add]
 

@@ -1,26 +1,24 @@
 """Pages for inviting a colleague, copying the invitation link and revoking the invitation."""
 
 import logging
-from functools import cached_property
 from typing import Any
 
-from allauth.account.decorators import reauthentication_required
 from django.contrib import messages
 from django.contrib.auth.models import User
 from django.core.mail import send_mail
 from django.db.models import Prefetch, QuerySet
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import get_object_or_404, redirect
+from django.shortcuts import redirect
 from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils import timezone
-from django.utils.decorators import method_decorator
 
 from exports.access import TenantScope
 from exports.actions import team
+from exports.admin import navigation
 from exports.admin.access import current_user, public_url, tenant_scope
 from exports.admin.team.forms import InvitationForm
-from exports.admin.views import Breadcrumbs, ConsoleFormView, ConsoleView
+from exports.admin.views import FormPage, Page, RecordType
 from exports.models import Invitation, Tenant
 
 logger = logging.getLogger(__name__)
@@ -42,20 +40,18 @@ def _make_link(request: HttpRequest, invitation: Invitation, *, is_emailed: bool
     return public_url(request, reverse("accept_invitation", args=[token]))
 
 
-@method_decorator(reauthentication_required, name="post")
-class InviteView(ConsoleFormView):
-    permission_required = "exports.add_membership"
+class InviteView(FormPage[Any]):
+    parent = navigation.TEAM
+    permission = "add_membership"
+    reauthenticate_on = ("POST",)
     form_class = InvitationForm
     title = "Invite a colleague"
     submit_label = "Create invitation"
 
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("Team", reverse("admin:team"))]
-
     def get_form_kwargs(self) -> dict[str, Any]:
         return super().get_form_kwargs() | {"user": current_user(self.request)}
 
-    def form_valid(self, form: InvitationForm) -> HttpResponse:
+    def act(self, form: InvitationForm) -> HttpResponse:
         invitation = team.invite(current_user(self.request), form.cleaned_data["email"], form.access)
         if form.cleaned_data.get("send_email"):
             self._send(invitation)
@@ -73,33 +69,25 @@ class InviteView(ConsoleFormView):
             messages.success(self.request, f"Sent the invitation to {invitation.email}.")
 
 
-@method_decorator(reauthentication_required, name="get")
-class InvitationView(ConsoleView):
+class InvitationView(Page[Invitation]):
     """The page of a pending invitation.
 
     A user can revoke the invitation if they administer at least one of its tenants. Only the inviter can see the
     invitation link.
     """
 
-    permission_required = "exports.add_membership"
+    parent = RecordType(lambda request: find_invitations(tenant_scope(request)), "tenants", navigation.TEAM)
+    permission = "add_membership"
+    reauthenticate_on = ("GET", "HEAD")
     template_name = "admin/team/invitation.html"
-
-    @cached_property
-    def invitation(self) -> Invitation:
-        return get_object_or_404(find_invitations(tenant_scope(self.request)), id=self.kwargs["invitation_id"])
-
-    def get_title(self) -> str:
-        return f"Invitation for {self.invitation.email}"
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("Team", reverse("admin:team"))]
+    title = "Invitation for {record.email}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        link = _make_link(self.request, self.invitation) if self.invitation.invited_by == self.request.user else ""
-        has_account = User.objects.filter(email__iexact=self.invitation.email).exists()
-        return super().get_context_data(invitation=self.invitation, link=link, has_account=has_account, **kwargs)
+        link = _make_link(self.request, self.record) if self.record.invited_by == self.request.user else ""
+        has_account = User.objects.filter(email__iexact=self.record.email).exists()
+        return super().get_context_data(invitation=self.record, link=link, has_account=has_account, **kwargs)
 
     def post(self, request: HttpRequest, **kwargs: Any) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        team.revoke_invitation(current_user(request), self.invitation)
-        messages.success(request, f"Revoked the invitation for {self.invitation.email}.")
+        team.revoke_invitation(current_user(request), self.record)
+        messages.success(request, f"Revoked the invitation for {self.record.email}.")
         return redirect("admin:team")

@@ -1,9 +1,7 @@
 """The Team page, and the pages that manage one user."""
 
-from functools import cached_property
 from typing import Any
 
-from allauth.account.decorators import reauthentication_required
 from allauth.mfa.models import Authenticator
 from allauth.socialaccount.models import SocialAccount
 from django import forms
@@ -11,18 +9,17 @@ from django.contrib import messages
 from django.contrib.auth.models import User
 from django.db.models import Exists, OuterRef, Prefetch, QuerySet
 from django.http import HttpResponse
-from django.shortcuts import get_object_or_404, redirect
-from django.urls import reverse
-from django.utils.decorators import method_decorator
+from django.shortcuts import redirect
 
 from exports.access import TenantScope
 from exports.actions import team
+from exports.admin import navigation
 from exports.admin.access import current_user, has_many_tenants, selected_scope, tenant_scope
 from exports.admin.lists import paginate
 from exports.admin.team.forms import EmailForm, MemberForm
 from exports.admin.team.invitations import find_invitations
 from exports.admin.team.passwords import make_reset_link
-from exports.admin.views import Breadcrumbs, ConsoleFormView, ConsoleView, render_page
+from exports.admin.views import FormPage, Page, RecordType
 from exports.models import Membership, UnconfirmedAccount
 from exports.queries.keyset import Keyset
 
@@ -40,10 +37,15 @@ def find_members(scope: TenantScope) -> QuerySet[User]:
     )
 
 
-class TeamView(ConsoleView):
-    permission_required = "exports.view_membership"
+MEMBER = RecordType(
+    lambda request: find_members(tenant_scope(request)), "memberships__tenant_id", navigation.TEAM, "team_member"
+)
+
+
+class TeamView(Page[Any]):
+    parent = navigation.TEAM
+    permission = "view_membership"
     template_name = "admin/team/list.html"
-    title = "Team"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         scope = selected_scope(self.request)
@@ -51,92 +53,66 @@ class TeamView(ConsoleView):
         return super().get_context_data(page=page, invitations=find_invitations(scope), **kwargs)
 
 
-@method_decorator(reauthentication_required, name="post")
-class BaseMemberView(ConsoleFormView):
-    """The base class for form pages about one team member.
-
-    It returns 404 unless the member belongs to a tenant that the current user may access.
-    """
-
-    form_class: type[forms.Form] = forms.Form
-
-    @cached_property
-    def member(self) -> User:
-        return get_object_or_404(find_members(tenant_scope(self.request)), id=self.kwargs["user_id"])
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [("Team", reverse("admin:team")), (self.member.username, self.get_cancel_url())]
-
-    def get_cancel_url(self) -> str:
-        return reverse("admin:team_member", args=[self.member.id])
+class MemberPage(FormPage[User]):
+    parent = MEMBER
+    reauthenticate_on = ("POST",)
 
 
-class MemberView(BaseMemberView):
-    permission_required = "exports.view_membership"
+class MemberView(MemberPage):
+    permission = "view_membership"
     template_name = "admin/team/member.html"
     form_class = MemberForm
-
-    def get_title(self) -> str:
-        return self.member.username
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return super().get_breadcrumbs()[:1]
+    refusals = (team.UnconfirmedAccountError,)
+    success_message = "Saved the access of {record}."
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        return super().get_form_kwargs() | {"user": current_user(self.request), "member": self.member}
+        return super().get_form_kwargs() | {"user": current_user(self.request), "member": self.record}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        may_manage = team.may_manage(current_user(self.request), self.member)
-        return super().get_context_data(member=self.member, may_manage=may_manage, **kwargs)
+        may_manage = team.may_manage(current_user(self.request), self.record)
+        return super().get_context_data(member=self.record, may_manage=may_manage, **kwargs)
 
-    def form_valid(self, form: MemberForm) -> HttpResponse:
+    def act(self, form: MemberForm) -> None:
         is_active = form.cleaned_data["is_active"]
-        try:
-            team.change_access(current_user(self.request), self.member, form.access, is_active=is_active)
-        except team.UnconfirmedAccountError as error:
-            form.add_error(None, str(error))
-            return self.form_invalid(form)
-        messages.success(self.request, f"Saved the access of {self.member}.")
-        return redirect("admin:team")
+        team.change_access(current_user(self.request), self.record, form.access, is_active=is_active)
 
 
-class RemoveMemberView(BaseMemberView):
+class RemoveMemberView(MemberPage):
     """Removes a team member from the current user's tenants.
 
     Members with any role can be removed, but only an owner can remove another owner.
     """
 
-    permission_required = "exports.delete_membership"
+    permission = "delete_membership"
     title = "Remove from the team"
     submit_label = "Remove user"
     is_dangerous = True
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        names = ", ".join(membership.tenant.name for membership in self.member.memberships.all())
+        names = ", ".join(membership.tenant.name for membership in self.record.memberships.all())
         team_name = names if has_many_tenants(self.request) else "the team"
-        effect = f"{self.member} is removed from {team_name}. An owner can undo this."
+        effect = f"{self.record} is removed from {team_name}. An owner can undo this."
         return super().get_context_data(effects=[effect], **kwargs)
 
-    def form_valid(self, form: forms.Form) -> HttpResponse:  # noqa: ARG002 - the framework's signature
-        tenants = [membership.tenant for membership in self.member.memberships.all()]
-        team.remove_from_tenants(current_user(self.request), self.member, tenants)
-        messages.success(self.request, f"Removed {self.member}.")
+    def act(self, _form: forms.Form) -> HttpResponse:
+        tenants = [membership.tenant for membership in self.record.memberships.all()]
+        team.remove_from_tenants(current_user(self.request), self.record, tenants)
+        messages.success(self.request, f"Removed {self.record}.")
         return redirect("admin:team")
 
 
-class ChangeEmailView(BaseMemberView):
-    permission_required = team.RECOVER_ACCOUNTS
+class ChangeEmailView(MemberPage):
+    permission = team.RECOVER_ACCOUNTS
     form_class = EmailForm
     title = "Change email address"
-    extra_context = {"effects": ["First verify that the owner of the address controls this account."]}
+    effects = ("First verify that the owner of the address controls this account.",)
 
     def get_initial(self) -> dict[str, Any]:
-        unconfirmed = UnconfirmedAccount.objects.filter(user=self.member).first()
+        unconfirmed = UnconfirmedAccount.objects.filter(user=self.record).first()
         return {"email": unconfirmed.invited_email} if unconfirmed else {}
 
-    def form_valid(self, form: EmailForm) -> HttpResponse:
-        team.set_email(current_user(self.request), self.member, form.cleaned_data["email"])
-        return redirect(self.get_cancel_url())
+    def act(self, form: EmailForm) -> None:
+        team.set_email(current_user(self.request), self.record, form.cleaned_data["email"])
 
 
 class RecoveryForm(forms.Form):
@@ -155,27 +131,20 @@ class RecoveryForm(forms.Form):
     )
 
 
-class RecoverAccountView(BaseMemberView):
+class RecoverAccountView(MemberPage):
     """The page for resetting a team member's credentials. No mail server is needed."""
 
-    permission_required = team.RECOVER_ACCOUNTS
+    permission = team.RECOVER_ACCOUNTS
     form_class = RecoveryForm
     title = submit_label = "Recover account"
+    success_message = "Reset the credentials of {record}."
     is_dangerous = True
 
-    def form_valid(self, form: RecoveryForm) -> HttpResponse:
+    def act(self, form: RecoveryForm) -> HttpResponse | None:
         credentials = form.cleaned_data["credentials"]
         owner = current_user(self.request)
-        member = team.recover_account(owner, self.member, credentials, session_key=self.request.session.session_key)
+        member = team.recover_account(owner, self.record, credentials, session_key=self.request.session.session_key)
         if team.Credential.PASSWORD not in credentials:
-            messages.success(self.request, f"Reset the credentials of {self.member}.")
-            return redirect(self.get_cancel_url())
-        return render_page(
-            self.request,
-            "admin/exports/shown_once.html",
-            "Password reset link",
-            self.get_breadcrumbs(),
-            secret=make_reset_link(self.request, member),
-            notes=[f"Send this link to {self.member} privately. It works once, within one hour."],
-            back=self.get_cancel_url(),
-        )
+            return None
+        note = f"Send this link to {member} privately. It works once, within one hour."
+        return self.render_secret("Password reset link", make_reset_link(self.request, member), note)

@@ -1,30 +1,24 @@
 """Tenant pages. Users see their own tenants, and only owners can add or edit tenants."""
 
-from functools import cached_property
 from typing import Any
 
-from allauth.account.decorators import reauthentication_required
 from django import forms
 from django.contrib import admin
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import get_object_or_404, redirect
+from django.shortcuts import redirect
 from django.urls import reverse
-from django.utils.decorators import method_decorator
 from django.utils.safestring import SafeString
 
 from exports.actions import team
-from exports.admin.access import current_user, has_many_tenants, tenant_scope
+from exports.admin import navigation
+from exports.admin.access import current_user, has_many_tenants, may
 from exports.admin.filters import export_list_links
 from exports.admin.formats import render_active_badge
 from exports.admin.lists import ConsoleAdmin
 from exports.admin.system.holds import hold_links
-from exports.admin.views import Breadcrumbs, ConsoleFormView
+from exports.admin.views import FormPage, RecordType
 from exports.models import Membership, Tenant
 from exports.queries.keyset import Keyset
-
-
-def _get_section_title(request: HttpRequest) -> str:
-    return "Tenants" if has_many_tenants(request) else "Organization"
 
 
 def make_self_approval_field() -> forms.BooleanField:
@@ -56,32 +50,35 @@ class TenantForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
         self.fields["slug"].disabled = bool(self.instance.slug)
 
 
-@method_decorator(reauthentication_required, name="post")
-class TenantFormView(ConsoleFormView):
+class AddTenantView(FormPage[Any]):
+    parent = navigation.TENANTS
+    permission = "add_tenant"
+    reauthenticate_on = ("POST",)
     form_class = TenantForm
+    title = "Add a tenant"
 
-    @cached_property
-    def instance(self) -> Tenant | None:
-        tenants = tenant_scope(self.request).narrow(Tenant.objects.all(), "id")
-        return get_object_or_404(tenants, id=self.kwargs["tenant_id"]) if self.kwargs else None
-
-    def get_title(self) -> str:
-        return f"Edit {self.instance}" if self.instance else "Add a tenant"
-
-    def get_breadcrumbs(self) -> Breadcrumbs:
-        return [(_get_section_title(self.request), reverse("admin:exports_tenant_changelist"))]
-
-    def get_form_kwargs(self) -> dict[str, Any]:
-        return super().get_form_kwargs() | {"instance": self.instance}
-
-    def form_valid(self, form: TenantForm) -> HttpResponse:
+    def act(self, form: TenantForm) -> HttpResponse:
         user = current_user(self.request)
         with team.lock_team():
             tenant = form.save()
-            if self.instance is None:
-                Membership.objects.create(user=user, tenant=tenant)
-            team.audit_tenant(user, "Changed organization" if self.instance else "Created organization", tenant)
+            Membership.objects.create(user=user, tenant=tenant)
+            team.audit_tenant(user, "Created organization", tenant)
         return redirect("admin:exports_tenant_change", tenant.id)
+
+
+class EditTenantView(FormPage[Tenant]):
+    parent = RecordType(Tenant.objects.all(), "id", navigation.TENANTS, "exports_tenant_change")
+    permission = "change_tenant"
+    reauthenticate_on = ("POST",)
+    form_class = TenantForm
+    title = "Edit {record}"
+
+    def get_form_kwargs(self) -> dict[str, Any]:
+        return super().get_form_kwargs() | {"instance": self.record}
+
+    def act(self, form: TenantForm) -> None:
+        with team.lock_team():
+            team.audit_tenant(current_user(self.request), "Changed organization", form.save())
 
 
 class TenantAdmin(ConsoleAdmin):
@@ -92,17 +89,19 @@ class TenantAdmin(ConsoleAdmin):
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
         label = "Add a tenant" if has_many_tenants(request) else "Add another organization"
-        return [(label, reverse("admin:tenant_new"))] if request.user.has_perm("exports.add_tenant") else []
+        return [(label, reverse("admin:tenant_new"))] if may(request, "add_tenant") else []
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        return super().changelist_view(request, {**(extra_context or {}), "title": _get_section_title(request)})
+        return super().changelist_view(
+            request, {**(extra_context or {}), "title": navigation.TENANTS.get_label(request)}
+        )
 
     def links(self, request: HttpRequest, obj: Tenant) -> list[tuple[str, str]]:
         links = [
             *export_list_links(request, tenant=obj.slug),
             *hold_links(request, obj.id),
         ]
-        if request.user.has_perm("exports.change_tenant"):
+        if may(request, "change_tenant"):
             links.append(("Edit", reverse("admin:tenant_edit", args=[obj.id])))
         return links
 

@@ -8,7 +8,7 @@ from html.parser import HTMLParser
 from typing import Any
 
 import pytest
-from django.contrib.auth.models import Group
+from django.contrib.auth.models import Group, Permission
 
 from exports.access import GROUPS
 from exports.actions import bulk_action
@@ -41,9 +41,10 @@ def sign_in_as(group: str, *tenants: Any, **values: Any) -> RoleClient:
     return signed_in(UserFactory.create(tenants=tenants, role=group, **values))
 
 
-def sign_in_with_all_roles(tenant: Tenant) -> RoleClient:
+def sign_in_with_all_roles(tenant: Tenant, *permissions: str) -> RoleClient:
     user = UserFactory.create(tenants=[tenant])
     user.groups.set(Group.objects.all())
+    user.user_permissions.set(Permission.objects.filter(codename__in=permissions))
     return signed_in(user)
 
 

@@ -3,13 +3,13 @@
 from typing import Final
 
 from exports.admin.partners.forms import ConnectionForm
-from exports.transports.download.console.page import DOWNLOAD
+from exports.transports.download.console.page import DownloadView
 
 
 class DownloadForm(ConnectionForm):
     template = "admin/exports/transports/download/step_connection.html"
     choice = "Download: one of us fetches each file and passes it on"
-    export_actions = (DOWNLOAD,)
+    export_actions = (DownloadView,)
     main_terms = ("contact",)
     custom_terms = ("deadline_seconds",)
 
