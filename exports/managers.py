@@ -55,6 +55,10 @@ _POLICY_ANNOTATIONS = {
     # The claim itself checks the concurrency limit.
     "hold_reason": """(SELECT h.reason FROM exports_holds_on(id, version, destination_id, tenant_id) h
                         WHERE h.cause <> 'Full' LIMIT 1)""",
+    # Saves a claim that would fail. Without a Full hold, the end of a running attempt would not wake the export.
+    "running_while_full": """coalesce((SELECT exports_running_at(h.destination_id) FROM holds h
+                                        WHERE h.destination_id = export_jobs.destination_id
+                                          AND h.cause = 'Full' AND h.ended_at IS NULL), 0)""",
 }
 """The `ExportJob` annotations that the export policy needs, each mapped to its SQL expression."""
 

@@ -55,7 +55,7 @@ def begin_drain(**_: object) -> None:
 
 @signals.worker_shutdown.connect
 def wait_for_slow_exports(**_: object) -> None:
-    """Before the worker exits, give the exports that run without a slot time to record their outcomes."""
+    """Before the worker exits, give the exports that have left their slots time to record their outcomes."""
     worker = get_worker_process()
     worker.drain.begin()
     worker.threads.join(deadline=worker.drain.ends_at + FINISH_TIMEOUT_SECONDS)

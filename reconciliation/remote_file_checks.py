@@ -11,11 +11,13 @@ results are used the next time the job runs.
 import logging
 import threading
 import time
+from contextlib import closing
 from itertools import groupby
 from uuid import UUID
 
-from django.db import DatabaseError, InterfaceError, connection
+from django.db import DatabaseError, InterfaceError
 
+from exports.database.pool import ConnectionPool
 from exports.errors import PartnerUnavailableError
 from exports.models import ExportJob
 from exports.queries.delivery_case import load_contracts
@@ -34,7 +36,9 @@ MAX_THREADS = 50
 
 Any remaining servers are checked the next time the recovery job runs.
 """
+MAX_CONNECTIONS = 2
 
+_connections = ConnectionPool(MAX_CONNECTIONS)
 _threads: dict[UUID, threading.Thread] = {}
 """Maps each destination ID to the latest thread that was started to check the destination's server.
 
@@ -80,14 +84,13 @@ def _check_destination(jobs: list[ExportJob], observed_by: str) -> None:
     If the server stops responding, skip the remaining files. The recovery job checks them on its next run.
     """
     try:
-        contracts = load_contracts(jobs)
-        for contract, group in groupby(jobs, lambda job: contracts[job.id]):
-            if contract is not None:
-                get_transport(contract, jobs[0].destination).check_files(list(group), observed_by)
+        with closing(_connections), _connections.share():
+            contracts = load_contracts(jobs)
+            for contract, group in groupby(jobs, lambda job: contracts[job.id]):
+                if contract is not None:
+                    get_transport(contract, jobs[0].destination).check_files(list(group), observed_by)
     except (PartnerUnavailableError, DatabaseError, InterfaceError) as error:
         context = {"destination_id": str(jobs[0].destination_id), "error": type(error).__name__, "detail": str(error)}
         logger.warning("remote_file_check_failed", extra=context)
     except Exception:
         logger.exception("remote_file_check_failed", extra={"destination_id": str(jobs[0].destination_id)})
-    finally:
-        connection.close()

@@ -1,12 +1,12 @@
 """The Celery tasks of recovery and of partner polls. `config.jobs` has the beat schedule of all background jobs."""
 
+from contextlib import closing
 from uuid import UUID
 
 from celery import shared_task
-from django.db import connection
 
+from exports.database.pool import ConnectionPool
 from exports.queue import jobs
-from exports.support.network import before_remote_wait
 from reconciliation import polling
 
 BACKLOGS = polling.BACKLOGS
@@ -15,6 +15,9 @@ POLL_EXPIRY_SECONDS = 10.0
 
 Discarding the task is harmless. The poll remains due, so a later task polls the partner's server.
 """
+MAX_CONNECTIONS = 4
+
+_connections = ConnectionPool(MAX_CONNECTIONS)
 
 
 @shared_task(name="reconciliation.recover")
@@ -36,14 +39,5 @@ def start_polls() -> None:
 
 @shared_task(name="reconciliation.poll_destination", ignore_result=True)
 def poll_destination(destination_id: str) -> None:
-    # The worker has many threads. None keeps a database connection while it is idle, or while a server is silent.
-    before_remote_wait.set(_disconnect_once)
-    try:
+    with closing(_connections), _connections.share():
         polling.poll_destination(UUID(destination_id))
-    finally:
-        connection.close()
-
-
-def _disconnect_once() -> None:
-    connection.close()
-    before_remote_wait.set(lambda: None)

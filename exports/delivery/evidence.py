@@ -15,6 +15,7 @@ from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, TypeAdapter,
 from pydantic_core import to_json
 
 from exports.errors import NewerDataError
+from exports.states import PublishingResult
 from exports.stored_formats import EVIDENCE
 from exports.support.printable import make_printable
 
@@ -165,6 +166,23 @@ class NotPublished(EvidenceRecord):
     kind: Literal["not_published"] = "not_published"
     reason: NotPublishedReason
     text: Text = ""
+
+
+REFUSED_INTENTS: Final = {
+    PublishingResult.CONTACT_SUPPRESSED: NotPublished(
+        reason=NotPublishedReason.CONTACT_SUPPRESSED, text="A privacy request now excludes someone in the file."
+    ),
+    PublishingResult.DEADLINE_OVER: NotPublished(
+        reason=NotPublishedReason.DEADLINE, text="The delivery deadline passed."
+    ),
+    PublishingResult.NOT_OWNER: NotPublished(
+        reason=NotPublishedReason.NOT_OWNER, text="Recovery took the export over."
+    ),
+    PublishingResult.UNKNOWN: NotPublished(
+        reason=NotPublishedReason.NO_CONNECTION, text="Our database did not confirm that the file may be published."
+    ),
+}
+"""Why an attempt publishes nothing, for each result of `record_publishing` other than `RECORDED`."""
 
 
 class Interrupted(EvidenceRecord):

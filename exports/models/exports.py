@@ -62,6 +62,7 @@ class ExportJob(StatementOwned):
     destination_is_enabled: bool | None
     contract_id: UUID | None
     hold_reason: str | None
+    running_while_full: int
 
     # Summary attributes. `exports.queries.summaries.attach_summaries()` sets them, and `column_values` too.
     not_before: datetime | None

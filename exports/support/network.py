@@ -23,7 +23,10 @@ LOOPBACK_NETWORKS: Final = (ip_network("127.0.0.0/8"), ip_network("::1/128"))
 MIN_TIMEOUT_SECONDS: Final = 0.1
 
 before_remote_wait: Final[ContextVar[Callable[[], None]]] = ContextVar("before_remote_wait", default=lambda: None)
-"""The function that a transport calls before it may block on a partner's server. Workers free their slot with it."""
+"""The function that a transport calls before it may block on a partner's server, or pauses before a retry.
+
+It frees the thread's database connection, and a worker's slot.
+"""
 
 
 class AddressError(Exception):

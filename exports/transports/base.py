@@ -59,8 +59,8 @@ class OverlappingDestination:
 class Transport(ABC):
     """What a transport does for one partner, under one contract version. No operation has a default.
 
-    A transport calls `network.before_remote_wait.get()()` before it blocks on a partner, so that a silent server
-    holds no database connection.
+    A transport calls `network.before_remote_wait.get()()` before it blocks on a partner or pauses, so that a
+    silent server holds no database connection.
     """
 
     report_class: ClassVar[type[ConnectionReport]]

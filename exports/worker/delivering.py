@@ -22,7 +22,6 @@ def run_attempt(attempt: Attempt, claimed_at: float) -> None:
     Args:
         claimed_at: The value of `time.monotonic()` just before the worker sent the claim to the database.
     """
-    attempt.worker.threads.begin_step(attempt.job.destination_id)
     with ExitStack() as cleanup:
         cleanup.callback(attempt.wake_next)
         cleanup.enter_context(attempt.watch(claimed_at))

@@ -114,9 +114,8 @@ def _end_unprepared(attempt: Attempt, error: Exception) -> None:
 
 def _build(attempt: Attempt) -> ExportFile:
     failpoint("build.before")
-    attempt.worker.threads.begin_step(attempt.job.destination_id)
     attempt.progress_tracker.begin(Phase.BUILDING)
-    with metrics.phase_seconds.labels("build").time():
+    with attempt.worker.threads.building(attempt.stop), metrics.phase_seconds.labels("build").time():
         file = build(
             attempt.job.id,
             attempt.writes.attempt_id,

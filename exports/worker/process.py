@@ -47,6 +47,13 @@ class Drain:
         start = time.monotonic() if self._began_at is None else self._began_at
         return start + get_settings().drain_seconds
 
+    def get_retry_deadline(self) -> float:
+        """Return the `time.monotonic()` value until which a write that fails now may be retried.
+
+        A short grace period must not make a worker give up early while it is not shutting down.
+        """
+        return self.ends_at if self.has_begun else max(self.ends_at, time.monotonic() + get_settings().lease_seconds)
+
     def begin(self) -> None:
         """Begin the worker's graceful shutdown.
 

@@ -70,8 +70,7 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
         metrics.policy_decisions.labels(type(decision).__name__).inc()
         match decision:
             case Allow():
-                if _has_spool_space():
-                    _claim_and_run(job, selection, decision, acknowledge, worker)
+                _start_if_room(job, selection, decision, acknowledge, worker)
                 return
             case Reject():
                 _reject(job, decision)
@@ -80,6 +79,21 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
             case never:
                 assert_never(never)
         _acknowledge(acknowledge)
+
+
+def _start_if_room(
+    job: ExportJob, selection: Selection | None, allowed: Allow, acknowledge: Callable[[], None], worker: WorkerProcess
+) -> None:
+    """Run the export if its partner and this worker have room. Otherwise, the partner's `Full` hold wakes it again."""
+    if job.running_while_full >= allowed.contract.concurrency_limit:
+        _acknowledge(acknowledge)
+    elif _has_spool_space():
+        with worker.threads.admit(job.tenant_id, job.destination_id) as has_room:
+            if has_room:
+                _claim_and_run(job, selection, allowed, acknowledge, worker)
+            else:
+                hold_full(job.destination_id, worker.worker_id)
+                _acknowledge(acknowledge)
 
 
 def _claim_and_run(
@@ -91,8 +105,8 @@ def _claim_and_run(
     """
     attempt_id = uuid.uuid4()
     sent_at = time.monotonic()
-    writes = AttemptWrites(job.id, attempt_id, worker.worker_id, lambda: worker.drain.ends_at)
-    limit = allowed.contract.concurrency_limit if worker.threads.has_room_for(job.destination_id) else 0
+    writes = AttemptWrites(job.id, attempt_id, worker.worker_id, worker.drain.get_retry_deadline)
+    limit = allowed.contract.concurrency_limit
     claim = writes.claim(job, allowed.contract_id, limit)
     if claim is Claim.FULL:
         hold_full(job.destination_id, worker.worker_id)

@@ -1,145 +1,113 @@
-"""Keeps slow partners from occupying a worker's slots.
+"""Keeps slow partners from using up a worker's slots, database connections or threads.
 
-Each of Celery's threads is a slot. It hands its export to a helper thread and waits. If the export spends more than
-a moment on the partner's server, the slot leaves that helper to finish alone, and takes the next message with a new
-helper. Builds use this machine and the database, so they keep their slot.
+Each of Celery's threads is a slot. It starts a thread for its export, and takes the next message as soon as that
+thread first waits for the partner's server. A nearby partner and a distant one therefore take the same path.
 """
 
 import contextvars
 import logging
 import threading
 import time
-from collections.abc import Callable
-from concurrent.futures import Future, wait
-from queue import SimpleQueue
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from typing import Final
 from uuid import UUID
 
-from django.db import close_old_connections, connection, connections
-
-from exports.support.network import before_remote_wait
+from exports.database.pool import ConnectionPool
+from exports.errors import BuildStoppedError
+from exports.support.stop_signal import StopSignal
 
 logger = logging.getLogger(__name__)
 
-PATIENCE_SECONDS: Final = 0.5
-"""How long a slot waits for a partner. It does not wait for one that already has a slow export in this process."""
-CHECK_SECONDS: Final = 0.05
-MAX_SLOW_EXPORTS: Final = 128
-"""The maximum number of exports per process that run without a slot. Each uses an SSH connection and a spool file.
-
-Half of them are reserved for partners that have no slow export yet.
-"""
-MAX_IDLE_CONNECTIONS: Final = 4
-"""With more slow exports than this, helpers close their database connection before they wait for a partner."""
+MAX_EXPORTS: Final = 128
+"""The maximum number of exports per process. Each uses a thread, a connection to its partner and a spool file."""
+MAX_BUILDS: Final = 4
+MAX_CONNECTIONS: Final = MAX_BUILDS + 4
+"""A build keeps its database connection throughout, so the short statements of the other exports need their own."""
+STOP_POLL_SECONDS: Final = 0.1
+MAX_SLOT_DELAY_SECONDS: Final = 60.0
+"""How long a slot leaves its message unclaimed while the maximum number of builds is running."""
 FINISH_TIMEOUT_SECONDS: Final = 60.0
 """The extra time allowed for recording delivery outcomes after the shutdown grace period has ended."""
 
 
-class _Helper(threading.Thread):
-    """A thread that runs one slot's exports in turn, so that they share a database connection."""
-
-    def __init__(self) -> None:
-        super().__init__(name="export", daemon=True)
-        self.destination_id: UUID | None = None
-        self.waiting_since: float | None = None
-        self._work: SimpleQueue[tuple[Callable[[], None], Future[None]] | None] = SimpleQueue()
-
-    def submit(self, work: Callable[[], None]) -> Future[None]:
-        self.waiting_since = None
-        done: Future[None] = Future()
-        self._work.put((work, done))
-        return done
-
-    def retire(self) -> None:
-        self._work.put(None)
-
-    def run(self) -> None:
-        while item := self._work.get():
-            work, done = item
-            try:
-                close_old_connections()
-                work()
-                close_old_connections()
-            except BaseException as error:  # noqa: BLE001 - passed to whoever waits for the result
-                done.set_exception(error)
-            else:
-                done.set_result(None)
-        connections.close_all()
-
-
 class AttemptThreads:
-    """The helper threads of a worker process. Thread-safe."""
+    """The threads in which a worker process runs its exports. Thread-safe."""
 
     def __init__(self) -> None:
-        self._slot = threading.local()
-        self._slow: set[_Helper] = set()
+        self._connections = ConnectionPool(MAX_CONNECTIONS)
+        self._builds = threading.BoundedSemaphore(MAX_BUILDS)
+        self._threads: set[threading.Thread] = set()
+        self._admitted: list[tuple[UUID, UUID]] = []
         self._lock = threading.Lock()
 
     def run(self, work: Callable[[], None]) -> None:
-        """Call `work` in this slot's helper, and return when it has finished or is waiting for a slow partner.
-
-        An exception propagates in the first case, and is logged in the second.
-        """
-        helper: _Helper | None = getattr(self._slot, "helper", None)
-        if helper is None:
-            helper = _Helper()
-            helper.start()
-            self._slot.helper = helper
-        context = contextvars.copy_context()
-        context.run(before_remote_wait.set, lambda: self._before_wait(helper))
-        done = helper.submit(lambda: context.run(work))
-        while wait([done], CHECK_SECONDS).not_done:
-            if self._leave_if_slow(helper):
-                self._slot.helper = None
-                helper.retire()
-                done.add_done_callback(lambda _: self._forget(helper, done))
-                return
-        done.result()
-
-    def begin_step(self, destination_id: UUID) -> None:
-        """Note which destination the calling thread works for, and keep its slot until it next waits for the server."""
-        if isinstance(helper := threading.current_thread(), _Helper):
-            helper.destination_id = destination_id
-            helper.waiting_since = None
-
-    def has_room_for(self, destination_id: UUID) -> bool:
-        """Return whether this process should start another export to a destination."""
+        """Call `work` in a new thread, and return when it has ended or waits for a partner. Exceptions are logged."""
+        # An export that has asked its partner before the build has left its slot, and may be building now.
+        if self._builds.acquire(timeout=MAX_SLOT_DELAY_SECONDS):
+            self._builds.release()
+        slot_freed = threading.Event()
+        run_in_context = contextvars.copy_context().run
+        thread = threading.Thread(target=run_in_context, args=(self._run, work, slot_freed), name="export", daemon=True)
         with self._lock:
-            return len(self._slow) < MAX_SLOW_EXPORTS // 2 or not self._is_slow(destination_id)
+            thread.start()
+            self._threads.add(thread)
+        slot_freed.wait()
+
+    def _run(self, work: Callable[[], None], slot_freed: threading.Event) -> None:
+        try:
+            with self._connections.share(on_wait=slot_freed.set):
+                work()
+        except Exception:  # An unacknowledged message is redelivered, and recovery takes over a claimed export.
+            logger.exception("wake_up_failed")
+        finally:
+            with self._lock:
+                self._threads.remove(threading.current_thread())
+            slot_freed.set()
+
+    @contextmanager
+    def admit(self, tenant_id: UUID, destination_id: UUID) -> Iterator[bool]:
+        """Yield whether this process has room for an export. If so, the room is taken until the block ends.
+
+        Half of the room is reserved for partners that have no export here yet. A tenant can take three quarters of
+        what the other tenants leave.
+        """
+        export = (tenant_id, destination_id)
+        with self._lock:
+            free = MAX_EXPORTS - len(self._admitted)
+            of_tenant = sum(tenant == tenant_id for tenant, _ in self._admitted)
+            has_room = free > MAX_EXPORTS / 2 if export in self._admitted else of_tenant < 3 * free
+            if has_room:
+                self._admitted.append(export)
+        try:
+            yield has_room
+        finally:
+            if has_room:
+                with self._lock:
+                    self._admitted.remove(export)
+
+    @contextmanager
+    def building(self, stop: StopSignal) -> Iterator[None]:
+        """Run the block once fewer than MAX_BUILDS others do. Raise BuildStoppedError if `stop` is set before."""
+        if not self._builds.acquire(blocking=False):
+            self._connections.give_back()
+            while not self._builds.acquire(timeout=STOP_POLL_SECONDS):
+                if stop.is_set:
+                    raise BuildStoppedError
+        try:
+            yield
+        finally:
+            self._builds.release()
 
     def join(self, *, deadline: float) -> None:
-        """Wait until the slow exports have finished or `deadline` (a `time.monotonic()` value) is reached.
+        """Wait until the exports have finished or `deadline` (a `time.monotonic()` value) is reached.
 
         An export that is still running then ends with the process, and is left to recovery.
         """
         with self._lock:
-            slow = list(self._slow)
-        for helper in slow:
-            helper.join(max(0.0, deadline - time.monotonic()))
-            if helper.is_alive():
+            threads = list(self._threads)
+        for thread in threads:
+            thread.join(max(0.0, deadline - time.monotonic()))
+            if thread.is_alive():
                 logger.warning("slow_export_abandoned")
-
-    def _before_wait(self, helper: _Helper) -> None:
-        if helper.waiting_since is None:
-            helper.waiting_since = time.monotonic()
-        if len(self._slow) > MAX_IDLE_CONNECTIONS and not connection.in_atomic_block:
-            connection.close()
-
-    def _is_slow(self, destination_id: UUID | None) -> bool:
-        return any(helper.destination_id == destination_id for helper in self._slow)
-
-    def _leave_if_slow(self, helper: _Helper) -> bool:
-        with self._lock:
-            since = helper.waiting_since
-            if since is None or len(self._slow) >= MAX_SLOW_EXPORTS:
-                return False
-            if time.monotonic() - since < PATIENCE_SECONDS and not self._is_slow(helper.destination_id):
-                return False
-            self._slow.add(helper)
-            return True
-
-    def _forget(self, helper: _Helper, done: Future[None]) -> None:
-        with self._lock:
-            self._slow.remove(helper)
-        if error := done.exception():  # The lease is no longer renewed, so recovery takes the attempt over.
-            logger.error("slow_export_failed", exc_info=error)
+        self._connections.close()

@@ -10,14 +10,17 @@ from typing import Any
 
 from django.db.models import F
 
-from exports.models import Destination, ExportAttemptEvent, ExportJob, Hold, OutboxMessage
+from exports.models import Destination, ExportAttemptEvent, ExportJob, Hold, OutboxMessage, Tenant
 from exports.models.base import ClockTimestamp
 from exports.sql import execute
-from exports.states import EventKind, HoldCause, Status
+from exports.states import TERMINAL, EventKind, HoldCause, Status
 from tests.support.factories import DestinationFactory, ExportBatchFactory, ExportFactory, TenantFactory
 from tests.support.sftp.flaky_server import PASSWORD, Behaviour, FlakyFiles, run_flaky_server
 from tests.support.sftp.silent_server import SilentServer
 from tests.support.waiting import wait_until
+
+WORKER_CONNECTIONS = 15
+"""The documented maximum of one export worker."""
 
 _WAKE_UP = """
     INSERT INTO outbox (message_id, kind, job_id, tenant_id, created_at)
@@ -29,9 +32,9 @@ _DELAY = """
     FROM export_jobs WHERE id = ANY(%(ids)s)"""
 
 
-def create_partner(port: int, **terms: Any) -> Destination:
-    """Create a destination on a local server, in a tenant of its own."""
-    tenant = TenantFactory.create(contacts=3)
+def create_partner(port: int, tenant: Tenant | None = None, **terms: Any) -> Destination:
+    """Create a destination on a local server, by default in a tenant of its own."""
+    tenant = tenant or TenantFactory.create(contacts=3)
     return DestinationFactory.create(
         tenant=tenant, approved=True, contract__password=PASSWORD, terms={"port": port, **terms}
     )
@@ -53,15 +56,8 @@ def count_outages() -> int:
 @contextmanager
 def slow_uploads(root: Path, partners: int, each: int) -> Iterator[list[ExportJob]]:
     """Start `each` uploads to each partner. Yield the exports when all are uploading, and then let them finish."""
-
-    async def stall(request: str, _files: FlakyFiles) -> None:
-        while request == "write" and not released.is_set():  # noqa: ASYNC110 - the event is set by another thread
-            await asyncio.sleep(0.1)
-
-    released = threading.Event()
-    with run_flaky_server(root, Behaviour(before=stall)) as server:
-        terms = {"host_keys": server.terms.host_keys, "timeout_seconds": 120}
-        destinations = [create_partner(server.terms.port, **terms) for _ in range(partners)]
+    with _run_stalling_server(root) as (terms, released):
+        destinations = [create_partner(**terms) for _ in range(partners)]
         jobs = [ExportFactory.create(destination=destination) for destination in destinations for _ in range(each)]
         exports = ExportJob.objects.filter(id__in=[job.id for job in jobs])
         try:
@@ -70,6 +66,37 @@ def slow_uploads(root: Path, partners: int, each: int) -> Iterator[list[ExportJo
         finally:
             released.set()
         wait_until(lambda: exports.filter(status=Status.COMPLETED).count() == len(jobs), 60)
+
+
+@contextmanager
+def paused_partners(root: Path, partners: int, each: int) -> Iterator[list[ExportJob]]:
+    """Queue `each` exports for each of one tenant's partners, whose servers answer no write until the block ends.
+
+    Yield the exports when every partner has an upload. Afterwards, wait until all have ended.
+    """
+    tenant = TenantFactory.create(contacts=3)
+    with _run_stalling_server(root) as (terms, released):
+        destinations = [create_partner(tenant=tenant, **terms) for _ in range(partners)]
+        jobs = [ExportFactory.create(destination=destination) for destination in destinations for _ in range(each)]
+        exports = ExportJob.objects.filter(tenant=tenant)
+        uploading = exports.filter(status=Status.DELIVERING).values("destination").distinct()
+        wait_until(lambda: uploading.count() == partners, 120)
+        yield jobs
+        released.set()
+        wait_until(lambda: not exports.exclude(status__in=TERMINAL).exists(), 120)
+
+
+@contextmanager
+def _run_stalling_server(root: Path) -> Iterator[tuple[dict[str, Any], threading.Event]]:
+    """Yield the terms of a server that answers no write, and the event that makes it continue."""
+
+    async def stall(request: str, _files: FlakyFiles) -> None:
+        while request == "write" and not released.is_set():  # noqa: ASYNC110 - the event is set by another thread
+            await asyncio.sleep(0.1)
+
+    released = threading.Event()
+    with run_flaky_server(root, Behaviour(before=stall)) as server:
+        yield {"port": server.terms.port, "host_keys": server.terms.host_keys, "timeout_seconds": 300}, released
 
 
 def create_backlog(destination: Destination, count: int) -> None:

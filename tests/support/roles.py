@@ -91,7 +91,7 @@ def _run_thread(alias: str, run: Callable[[], None]) -> None:
     try:
         run_as(alias, run)
     finally:
-        connections[OWNER].close()  # a failpoint action may have opened it
+        connections.close_all()  # a failpoint action may have opened any of them
 
 
 def _arm_failpoint_as_owner(name: str, action: Callable[[], object]) -> None:

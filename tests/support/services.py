@@ -15,6 +15,7 @@ _WORKER = (*_CELERY, "worker", "-c", "4", "--without-gossip", "--without-mingle"
 _SERVICES = {
     "web": ("api", WEB_COMMAND, "Booting worker"),
     "worker": ("worker", _WORKER, "ready."),
+    "export worker": ("worker", (*_WORKER, "-Q", "exports"), "ready."),
     "partners": ("acknowledger", _WORKER, "ready."),
     "bulk": ("api", _WORKER, "ready."),
     "beat": ("worker", (*_CELERY, "beat", "--pidfile="), "beat_started"),

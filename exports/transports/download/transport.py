@@ -14,7 +14,7 @@ from django.db import transaction
 
 from exports.contacts.locks import share_links
 from exports.contracts.connection_report import ConnectionReport
-from exports.delivery.evidence import AboutToPublish, NotPublished, NotPublishedReason, encode
+from exports.delivery.evidence import REFUSED_INTENTS, AboutToPublish, NotPublished, NotPublishedReason, encode
 from exports.delivery.proof_rules import STORED, Conclusion, Verdict
 from exports.errors import ExportBuildError, ExportError, PartnerUnavailableError
 from exports.files.spool import ExportFile
@@ -32,18 +32,6 @@ logger = logging.getLogger(__name__)
 MAX_FILE_MEGABYTES: Final = 50
 MAX_FILE_BYTES: Final = MAX_FILE_MEGABYTES * 1024 * 1024
 
-_REFUSALS: Final = {
-    PublishingResult.CONTACT_SUPPRESSED: NotPublished(
-        reason=NotPublishedReason.CONTACT_SUPPRESSED,
-        text="A privacy request excluded a contact after the file was authorized.",
-    ),
-    PublishingResult.DEADLINE_OVER: NotPublished(
-        reason=NotPublishedReason.DEADLINE, text="The file was not stored before the deadline."
-    ),
-    PublishingResult.NOT_OWNER: NotPublished(
-        reason=NotPublishedReason.NOT_OWNER, text="Recovery took the export over."
-    ),
-}
 _FILE_LOST: Final = NotPublished(
     reason=NotPublishedReason.FILE_LOST, text="The worker lost the file that it had built."
 )
@@ -94,7 +82,7 @@ class DownloadDelivery:
             sends_contacts=True,
         )
         if intent is not PublishingResult.RECORDED:
-            raise _NotStoredError(_REFUSALS[intent])
+            raise _NotStoredError(REFUSED_INTENTS[intent])
         failpoint("store.after_intent")
         try:
             store_file(attempt.job, self._file)

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from django.db import connection
-
 from exports.delivery.facts import ExpectedFile
 from exports.files.spool import ExportFile
 from exports.queries.delivery_case import add_earlier_files, build_case
@@ -43,8 +41,7 @@ class SftpDelivery:
         return verdict is None
 
     def run(self) -> None:
-        # Many deliveries can be pausing at once; none of them keeps a database connection meanwhile.
-        verdict = self._delivery.run(between_tries=connection.close)
+        verdict = self._delivery.run()
         self._attempt.finish(self._file, verdict, self._delivery.last_evidence)
 
     def request_shutdown(self) -> None:

@@ -11,6 +11,7 @@ from exports.delivery.evidence import AboutToPublish, Evidence, Interrupted, Not
 from exports.errors import BuildStoppedError, PartnerUnavailableError
 from exports.states import HoldCause, PublishingResult
 from exports.support.failpoints import failpoint
+from exports.support.network import before_remote_wait
 from exports.support.stop_signal import StopSignal
 from exports.transports.remote.retries import (
     BACKOFF_SECONDS,
@@ -149,6 +150,7 @@ class DeliveryConnection:
         The sleep ends early if the delivery's deadline passes or the worker shuts down. DeliveryAbortedError is
         then raised, with `text` as its message.
         """
+        before_remote_wait.get()()
         if self._shutdown.wait(max(0.0, min(seconds, self._deadline - time.monotonic()))):
             raise DeliveryAbortedError(NotPublishedReason.SHUTDOWN, text)
         if time.monotonic() >= self._deadline:

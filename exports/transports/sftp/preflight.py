@@ -9,6 +9,7 @@ from dataclasses import dataclass
 
 from exports.delivery.evidence import Found, Reply, StatResult
 from exports.errors import BuildStoppedError, PartnerUnavailableError
+from exports.support.network import before_remote_wait
 from exports.support.stop_signal import StopSignal
 from exports.transports.sftp.session import SftpSession
 from exports.transports.sftp.terms import Publishing, SftpTerms
@@ -47,6 +48,7 @@ def remove_earlier_files(
     for file in files:
         if terms.may_remove and (file.remove(session) or session.is_broken):
             continue
+        before_remote_wait.get()()
         if stop.wait(max(0.0, file.harmless_at - time.monotonic())):
             raise BuildStoppedError
 
@@ -82,7 +84,8 @@ def accepts_files(session: SftpSession, terms: SftpTerms) -> bool:
     which use no temporary files.
     """
     name = terms.temporary_name.replace("{name}", f"reconnect-{uuid.uuid4()}")
-    if terms.needs_visible_files and session.stat_many([name])[name].found is Found.HIDDEN:
+    found = session.stat_many([name])[name].found
+    if session.is_broken or (terms.needs_visible_files and found is Found.HIDDEN):
         return False
     if terms.publishing is Publishing.DIRECT:
         return True

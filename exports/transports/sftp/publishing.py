@@ -18,6 +18,7 @@ from uuid import UUID
 
 from exports import metrics
 from exports.delivery.evidence import (
+    REFUSED_INTENTS,
     AboutToPublish,
     CleanedUp,
     Evidence,
@@ -122,7 +123,8 @@ class PartnerDelivery:
 
         Raises:
             ConnectError: There is no stable connection.
-            PartnerUnavailableError: The worker cannot write to the folder, or cannot check which files exist.
+            PartnerUnavailableError: The worker cannot write to the folder or check which files exist, or the
+                server has stopped responding.
             BuildStoppedError: `stop` was set.
         """
         for pause in BACKOFF_SECONDS[:MAX_PREPARE_TRIES]:
@@ -140,6 +142,7 @@ class PartnerDelivery:
             if not session.is_broken:
                 return verdict
             session.close()
+            session.raise_if_silent()
         raise ConnectError(ConnectFailure.NO_RESPONSE, f"{self._terms.host} repeatedly drops the connection.")
 
     def _advance(self) -> Verdict | None:
@@ -173,13 +176,13 @@ class PartnerDelivery:
             self._record_collected_on_close()
         return evaluate(self._case, Evaluator.ATTEMPT)
 
-    def run(self, between_tries: Callable[[], None] = lambda: None) -> Verdict:
+    def run(self) -> Verdict:
         """Upload, verify and publish the files, retrying until there is a verdict on the delivery.
 
         The time limit is the contract's delivery deadline plus `GRACE_SECONDS`.
         """
         while (verdict := self._advance()) is None:
-            between_tries()
+            pass
         return verdict
 
     def request_shutdown(self) -> None:
@@ -318,11 +321,8 @@ class PartnerDelivery:
             existing_responses=self._existing_responses,
         )
         result = self._recorder.record_intent(record, sends_contacts=sends_contacts)
-        if result is PublishingResult.CONTACT_SUPPRESSED:
-            text = "A privacy request now excludes someone in the file."
-            raise DeliveryAbortedError(NotPublishedReason.CONTACT_SUPPRESSED, text)
         if result is not PublishingResult.RECORDED:
-            raise DeliveryAbortedError(NotPublishedReason.NOT_OWNER, "The deadline passed, or recovery took over.")
+            raise DeliveryAbortedError(REFUSED_INTENTS[result].reason, REFUSED_INTENTS[result].text)
         self._add_to_case(record)
         self._published_at = self._published_at or time.monotonic()
         failpoint("delivery.after_intent")

@@ -19,7 +19,7 @@ from exports.errors import PartnerUnavailableError
 from exports.support.periodic import PeriodicThread
 from exports.transports.remote.session import RemoteFile
 from exports.transports.sftp.client.channel import ConnectionLostError, StatusError
-from exports.transports.sftp.client.connection import SftpConnection
+from exports.transports.sftp.client.connection import ConnectError, ConnectFailure, SftpConnection
 from exports.transports.sftp.client.packets import (
     NO_SUCH_FILE,
     OPEN_WRITE_NEW,
@@ -68,6 +68,12 @@ class SftpSession:
     def is_broken(self) -> bool:
         """Whether the connection was closed or a response was lost."""
         return self._connection.is_broken
+
+    def raise_if_silent(self) -> None:
+        """Raise ConnectError if a response has timed out. Unlike a dropped connection, that is not worth a retry."""
+        if self._channel.has_timed_out:
+            message = f"{self._terms.host} accepted the credential, and then gave {self._channel.error}."
+            raise ConnectError(ConnectFailure.NO_RESPONSE, message)
 
     @property
     def has_posix_rename(self) -> bool:

@@ -59,6 +59,7 @@ class SftpTransport(RemoteTransport[SftpSession]):
             yield session
         finally:
             pool.release(session)
+        session.raise_if_silent()
 
     def start(self, attempt: Attempt, file: ExportFile) -> SftpDelivery:
         return SftpDelivery(attempt, file, SessionPool(attempt.contract_id, self._terms))

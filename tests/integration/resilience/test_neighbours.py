@@ -1,5 +1,6 @@
 """No partner or tenant keeps another's exports waiting. The processes are real, and have the default settings."""
 
+import asyncio
 import time
 from functools import partial
 from pathlib import Path
@@ -9,18 +10,24 @@ import psycopg
 import pytest
 
 from config.dev.partner import PartnerAccount
+from config.dev.stack import Stack
+from config.embedded.processes import PROJECT
 from exports.leases import get_time_until_due
 from exports.models import ExportJob, Hold
 from exports.queue import holds
 from exports.states import EventKind, HoldCause, Status
 from exports.worker import threads
 from exports.worker.runner import run_wake_up
+from reconciliation import recovery
 from tests.support import neighbours, transitions
+from tests.support.console.pages import sign_in_as, text_of
 from tests.support.constants import ALIASES
+from tests.support.database.peak_connections import watch_connections
 from tests.support.factories import DestinationFactory, ExportFactory, Recipient, RecipientFactory
-from tests.support.queries import reload
+from tests.support.queries import is_lease_expired, reload
 from tests.support.roles import run_as
 from tests.support.services import Services
+from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, run_flaky_server
 from tests.support.sftp.silent_server import SilentServer
 from tests.support.waiting import wait_until
 from tests.support.worker import LocalWorker, Message
@@ -31,10 +38,9 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 @pytest.mark.exhaustive
 @pytest.mark.processes
 def test_silent_and_slow_partners_do_not_keep_other_exports_from_starting(
-    recipient: Recipient, services: Services, tmp_path: Path, superuser_connection: psycopg.Connection[Any]
+    recipient: Recipient, services: Services, tmp_path: Path
 ) -> None:
     services.start("worker", "dispatcher")
-    sessions = "SELECT count(*) FROM pg_stat_activity WHERE usename = 'exports_worker' AND query ~ 'authorized|secrets'"
 
     with (
         neighbours.silent_partners(8, timeout_seconds=120) as silent,
@@ -45,14 +51,57 @@ def test_silent_and_slow_partners_do_not_keep_other_exports_from_starting(
 
         assert (len(silent.connections), neighbours.count_outages()) == (8, 0), "the silent partners are still awaited"
         assert {reload(job).status for job in uploads} == {Status.DELIVERING}
-        ((connected,),) = superuser_connection.execute(sessions)
-        assert connected <= threads.MAX_IDLE_CONNECTIONS + 4
+
+
+@pytest.mark.exhaustive
+@pytest.mark.processes
+@pytest.mark.usefixtures("check_invariants")
+def test_paused_partners_of_one_tenant_use_up_neither_the_connections_nor_the_worker(
+    recipient: Recipient, services: Services, stack: Stack, tmp_path: Path
+) -> None:
+    services.start("export worker", "dispatcher")
+
+    with (
+        watch_connections(stack.postgres.url(), "exports_worker") as peak,
+        neighbours.paused_partners(tmp_path / "paused", partners=36, each=4) as paused,
+    ):
+        bystander = ExportFactory.create(destination=recipient.destination)
+        wait_until(recipient.file_path(bystander).exists)
+
+    assert {reload(job).status for job in paused} == {Status.COMPLETED}
+    assert len(list((tmp_path / "paused").iterdir())) == 36 * 4
+    assert f"additional worker {neighbours.WORKER_CONNECTIONS}," in (PROJECT / "docs/running.md").read_text()
+    assert 0 < peak.connections <= neighbours.WORKER_CONNECTIONS
+
+
+@pytest.mark.processes
+@pytest.mark.representative
+@pytest.mark.parametrize("file_name", ["contacts-{key}.csv", "contacts.csv"], ids=["own name", "reused name"])
+def test_server_that_hangs_after_sign_in_is_reported_after_one_timeout(
+    file_name: str, services: Services, tmp_path: Path
+) -> None:
+    async def hang(_request: str, files: FlakyFiles) -> None:
+        sessions.add(files)
+        await asyncio.Event().wait()
+
+    sessions: set[FlakyFiles] = set()
+    with run_flaky_server(tmp_path / "hanging", Behaviour(before=hang)) as server:
+        terms: dict[str, Any] = {"host_keys": server.terms.host_keys, "timeout_seconds": 2, "file_name": file_name}
+        job = ExportFactory.create(destination=neighbours.create_partner(server.terms.port, **terms))
+        transitions.backdate_creation(job, 60)
+        services.start("worker", "dispatcher")
+        wait_until(lambda: is_lease_expired(job) and neighbours.count_outages() == 1)
+    run_as("worker", recovery.recover)
+
+    overview = text_of(sign_in_as("Export viewers", job.tenant).get("/admin/"))
+    assert "127.0.0.1 accepted the credential, and then gave no response within 2 s." in overview
+    assert len(sessions) == 1
 
 
 def test_partner_with_its_share_of_slow_exports_waits_for_one_to_end(
     local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(threads, "MAX_SLOW_EXPORTS", 2)
+    monkeypatch.setattr(threads, "MAX_EXPORTS", 2)
     pool = local_worker.worker().threads
     with SilentServer() as silent:
         destination = neighbours.create_partner(silent.port, timeout_seconds=5)

@@ -1,69 +1,76 @@
-"""Tests for when a worker's slot stops waiting for its export."""
+"""Tests for how a worker shares its slots, threads and builds between exports."""
 
 import threading
 import time
 import uuid
 from collections.abc import Iterator
+from contextlib import ExitStack
 from uuid import UUID
 
 import pytest
 
+from exports.errors import BuildStoppedError
 from exports.support.network import before_remote_wait
-from exports.worker import threads
-from exports.worker.threads import AttemptThreads
-
-SLOW, OTHER = uuid.uuid4(), uuid.uuid4()
+from exports.support.stop_signal import StopReason, StopSignal
+from exports.worker.threads import MAX_BUILDS, MAX_EXPORTS, AttemptThreads
 
 
 @pytest.fixture
-def released(monkeypatch: pytest.MonkeyPatch) -> Iterator[threading.Event]:
-    monkeypatch.setattr(threads, "PATIENCE_SECONDS", 0)
-    event = threading.Event()
-    yield event
-    event.set()
+def running() -> Iterator[ExitStack]:
+    with ExitStack() as stack:
+        yield stack
 
 
-def start_slow_export(pool: AttemptThreads, destination_id: UUID, released: threading.Event) -> None:
+def fill(pool: AttemptThreads, running: ExitStack, tenant_id: UUID, destination_id: UUID | None = None) -> int:
+    """Start exports of a tenant, by default each to another partner, and return how many were admitted."""
+    admissions = (pool.admit(tenant_id, destination_id or uuid.uuid4()) for _ in range(MAX_EXPORTS))
+    return sum(map(running.enter_context, admissions))
+
+
+def test_export_keeps_its_slot_until_it_ends_and_its_exception_is_logged(caplog: pytest.LogCaptureFixture) -> None:
+    def build() -> None:
+        threading.Event().wait(0.05)
+        raise ValueError("no disk")
+
+    AttemptThreads().run(build)
+
+    assert "no disk" in caplog.text
+
+
+def test_one_partner_gets_half_of_the_threads_and_gives_them_back(running: ExitStack) -> None:
+    pool, tenant_id, slow = AttemptThreads(), uuid.uuid4(), uuid.uuid4()
+
+    assert fill(pool, running, tenant_id, slow) == 64
+    assert fill(pool, running, tenant_id) == 32
+    running.close()
+    assert fill(pool, running, tenant_id, slow) == 64
+
+
+def test_each_tenant_leaves_room_for_the_next(running: ExitStack) -> None:
+    pool = AttemptThreads()
+
+    assert [fill(pool, running, uuid.uuid4()) for _ in range(5)] == [96, 24, 6, 2, 0]
+
+
+def test_export_can_be_stopped_while_it_waits_for_other_builds(running: ExitStack) -> None:
+    pool, stop = AttemptThreads(), StopSignal()
+    stop.set(StopReason.STOP_REQUESTED)
+    for _ in range(MAX_BUILDS):
+        running.enter_context(pool.building(stop))
+
+    with pytest.raises(BuildStoppedError):
+        running.enter_context(pool.building(stop))
+
+
+def test_shutdown_stops_waiting_for_a_stuck_thread_at_the_deadline(caplog: pytest.LogCaptureFixture) -> None:
     def upload() -> None:
-        pool.begin_step(destination_id)
         before_remote_wait.get()()
         released.wait(20)
 
+    pool, released = AttemptThreads(), threading.Event()
     pool.run(upload)
 
-
-@pytest.mark.usefixtures("released")
-def test_build_keeps_its_slot_and_its_exception_propagates() -> None:
-    def build() -> None:
-        threading.Event().wait(3 * threads.CHECK_SECONDS)
-        raise ValueError("no disk")
-
-    with pytest.raises(ValueError, match="no disk"):
-        AttemptThreads().run(build)
-
-
-def test_one_partner_gets_at_most_half_of_the_threads(
-    released: threading.Event, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(threads, "MAX_SLOW_EXPORTS", 4)
-    pool = AttemptThreads()
-    start_slow_export(pool, SLOW, released)
-    assert pool.has_room_for(SLOW)
-
-    start_slow_export(pool, SLOW, released)
-    assert (pool.has_room_for(SLOW), pool.has_room_for(OTHER)) == (False, True)
-
-    released.set()
-    pool.join(deadline=time.monotonic() + 20)
-    assert pool.has_room_for(SLOW)
-
-
-def test_shutdown_stops_waiting_for_a_stuck_thread_at_the_deadline(
-    released: threading.Event, caplog: pytest.LogCaptureFixture
-) -> None:
-    pool = AttemptThreads()
-    start_slow_export(pool, SLOW, released)
-
     pool.join(deadline=time.monotonic())
+    released.set()
 
     assert "slow_export_abandoned" in caplog.messages

@@ -66,6 +66,7 @@ class SftpChannel:
 
     def __init__(self, channel: paramiko.Channel, timeout_seconds: float) -> None:
         self.error: ConnectionLostError | None = None
+        self.has_timed_out = False
         self.extensions: dict[str, bytes] = {}
         self.is_sequential = False
         """True if the server is known to handle SFTP requests strictly in order."""
@@ -220,6 +221,7 @@ class SftpChannel:
         try:
             return operation()
         except TimeoutError as error:
+            self.has_timed_out = True
             raise self.fail(f"no response within {self._timeout_seconds:g} s") from error
         except Exception as error:  # paramiko raises many unrelated types for a broken connection.
             raise self.fail(str(error) or type(error).__name__) from error
