@@ -30,6 +30,7 @@ from exports.contacts.conditions import (
 from exports.contacts.field_types import TYPES
 from exports.contacts.fields import EXTERNAL_ID
 from exports.files.conditions import Fields, compose_entry
+from exports.files.exclusions import check_tags
 from exports.models import IdentifierList
 from exports.states import Operator
 
@@ -83,6 +84,7 @@ class ConditionForm(RowForm):
 
     def check_record(self, record: Condition) -> None:
         compose_entry(record, self.contact_fields)
+        check_tags([record], self.contact_fields)
 
 
 class ContractConditionForm(ConditionForm):

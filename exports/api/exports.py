@@ -38,7 +38,9 @@ from exports.api.serializers import (
     represent_in_detail,
 )
 from exports.api.strict import PageQuery, StrictSerializer
+from exports.contacts.fields import get_fields
 from exports.errors import SelectionError
+from exports.files.exclusions import check_tags
 from exports.files.selections import build_selection
 from exports.models import CancellationRequest, ClientScope, Destination, ExportAttemptEvent, ExportJob
 from exports.queries.exports import as_uuid, filter_by_delivery_key, find_by_name, find_export, visible_exports
@@ -157,6 +159,8 @@ class ExportViewSet(ClientViewSet):
             if ClientScope.READ_CONTACTS in self.client.scopes:
                 report["unknown_ids"] = unknown_ids
         try:
+            if requested and not ExportJob.objects.filter(id=job_id).exists():  # a retry returns its export
+                check_tags(requested.get("conditions", ()), get_fields(destination.tenant_id))
             options = {name: body[name] for name in ("not_before", "name", "column_values") if name in body}
             result = creation.create_export(destination, self.actor, job_id, selection=selection, **options)
         except creation.CreationRefusedError as error:

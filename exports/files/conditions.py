@@ -84,10 +84,7 @@ def _compose_comparison(condition: Condition, fields: Fields, time_zone: str) ->
         )
 
     today = datetime.now(ZoneInfo(time_zone)).date()
-    operands = [_parse_operand(text, condition.operator, field, today) for text in condition.values]
-    if condition.operator in {Operator.HAS_ANY, Operator.HAS_NONE}:
-        # An approved contract may name a tag with the quotes that it was stored with, and must keep its meaning.
-        operands = list(dict.fromkeys([*operands, *map(strip_notation, operands)]))
+    operands = [each for text in condition.values for each in list_operands(text, condition.operator, field, today)]
     template = _TEMPLATES[condition.operator]
     if condition.include_empty:
         template += " OR {original} IS NULL"
@@ -139,6 +136,15 @@ def _compose_value(field: ContactField) -> sql.Composable:
     # The planner may evaluate the cast before the tenant filter, and other tenants store text at this position.
     number = sql.SQL("(CASE WHEN contact.tenant_id = {} THEN {} END)::numeric")
     return number.format(field.tenant_id, normalized_sql(field))
+
+
+def list_operands(text: str, operator: Operator, field: ContactField, today: date = date.max) -> list[str]:
+    """Return the normalized values that one of a condition's values stands for. `today` is for counting days."""
+    operand = _parse_operand(text, operator, field, today)
+    # An approved contract may name a tag with the quotes that it was stored with, and must keep its meaning.
+    if operator in {Operator.HAS_ANY, Operator.HAS_NONE} and strip_notation(operand) != operand:
+        return [operand, strip_notation(operand)]
+    return [operand]
 
 
 def _parse_operand(text: str, operator: Operator, field: ContactField, today: date) -> str:

@@ -15,6 +15,7 @@ class StepKind(StrEnum):
     ALL_CONTACTS = "all_contacts"
     CONTRACT_CONDITION = "contract_condition"
     EXPORT_CONDITION = "export_condition"
+    INVALID_VALUES = "invalid_values"
     LISTED_IDS = "listed_ids"
     PRIVACY_REQUESTS = "privacy_requests"
     ONE_ROW_PER = "one_row_per"
@@ -33,6 +34,8 @@ class Exclusion(BaseModel):
     step: StepKind
     label: str
     count: int
+    invalid: int = 0
+    """How many of them have an invalid value where the step's conditions look."""
 
 
 class UsedList(BaseModel):
@@ -125,7 +128,10 @@ class BuildCounts(BaseModel):
         return [*lines, WaterfallLine(StepKind.ROWS, "Rows in the file", None, self.rows)]
 
     def _list_changes(self) -> Iterator[tuple[StepKind, str, int]]:
-        yield from ((each.step, each.label, -each.count) for each in self.exclusions)
+        for each in self.exclusions:
+            yield each.step, each.label, each.invalid - each.count
+            if each.invalid:
+                yield StepKind.INVALID_VALUES, f"{each.label}: unknown, because a value is invalid", -each.invalid
         if self.added is None:
             return
         if self.empty_keys:

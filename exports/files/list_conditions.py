@@ -19,7 +19,9 @@ from exports.states import FieldRole, FieldType, ListKind, Operator
 
 # The planner chooses between an index lookup for each contact and a hash table of the list, but only for an equality.
 _CONTAINS: Final = sql.SQL("EXISTS (SELECT FROM list_entries entry WHERE entry.list_id = {} AND entry.hash = {})")
-_COUNT: Final = sql.SQL("SELECT count(*) FROM contacts contact WHERE tenant_id = {} AND external_id IS NOT NULL AND {}")
+_COUNT: Final = sql.SQL("""
+SELECT count(*) FROM (SELECT FROM contacts contact
+                      WHERE tenant_id = {} AND external_id IS NOT NULL AND {} LIMIT {}) listed""")
 _HASHES: Final = {
     ListKind.ID: "contact.id_hash",
     ListKind.POSTAL: "contact.postal_hash",
@@ -84,8 +86,9 @@ def count_listed(tenant_id: UUID) -> dict[str, int]:
     return {each.name: count_on_list(each) for each in lists}
 
 
-def count_on_list(target: IdentifierList) -> int:
-    ((count,),) = execute(_COUNT.format(target.tenant_id, _compose_is_listed(target)).as_string(), prepare=False)
+def count_on_list(target: IdentifierList, limit: int | None = None) -> int:
+    query = _COUNT.format(target.tenant_id, _compose_is_listed(target), limit)
+    ((count,),) = execute(query.as_string(), prepare=False)
     return int(count)
 
 

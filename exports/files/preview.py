@@ -12,6 +12,7 @@ from exports.contacts.field_types import TYPES, normalize
 from exports.contracts.file_format import Encoding
 from exports.files.conditions import Fields
 from exports.files.counts import BuildCounts
+from exports.files.exclusions import describe_idle_exclusions
 from exports.files.layout import begin_file, compose_copy, end_file
 from exports.files.source import ContactQuery, ContactReference, read_statistics
 from exports.states import FieldRole, FieldType
@@ -52,6 +53,8 @@ class Preview:
     """A sample of the contacts whose data cannot be encoded. Empty if the user may not view contacts."""
     empty_columns: str
     """A warning about the columns that are mostly empty, if there are any and the user may view contacts."""
+    idle_exclusions: list[str]
+    """Warnings about conditions that leave nobody out. Empty if the user may not view contacts."""
 
 
 def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool = True) -> Preview:
@@ -99,6 +102,7 @@ def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool =
         has_unencodable=bool(unencodable),
         unencodable_contacts=unencodable if show_contacts else [],
         empty_columns="" if is_sample else query.describe_empty_columns(),
+        idle_exclusions=list(describe_idle_exclusions(contract.filters, query.fields)) if show_contacts else [],
     )
 
 

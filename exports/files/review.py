@@ -12,6 +12,7 @@ from exports.contacts.conditions import find_list_conditions, walk
 from exports.files import deltas
 from exports.files.conditions import compose_merge_key
 from exports.files.counts import BuildCounts, StepKind
+from exports.files.exclusions import describe_idle_exclusions
 from exports.files.list_conditions import compose_is_invalid
 from exports.files.preview import EXAMPLE_KEY, MAX_LISTED_CONTACTS
 from exports.files.source import ContactQuery, ContactReference, Step, read_statistics
@@ -35,6 +36,8 @@ class Review:
     """Examples of the contacts that the file's encoding cannot represent."""
     empty_columns: str
     """A warning about the columns that are mostly empty, if there are any."""
+    idle_exclusions: list[str]
+    """Warnings about conditions that leave nobody out."""
 
     @property
     def first_row(self) -> int:
@@ -67,6 +70,7 @@ def review_file(query: ContactQuery, destination_id: UUID, page: int = 1) -> Rev
         invalid_contacts=query.find_unmatched_invalid(MAX_LISTED_CONTACTS) if counts.unmatched_invalid else [],
         unencodable_contacts=query.find_unencodable(MAX_LISTED_CONTACTS),
         empty_columns=query.describe_empty_columns(),
+        idle_exclusions=list(describe_idle_exclusions([*contract.filters, *query.conditions], query.fields)),
     )
 
 

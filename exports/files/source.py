@@ -13,7 +13,15 @@ from uuid import UUID
 
 from psycopg import sql
 
-from exports.contacts.conditions import POSTAL_ADDRESS, Condition, Entry, OneRowPer, find_list_conditions
+from exports.contacts.conditions import (
+    LIST_FIELDS,
+    POSTAL_ADDRESS,
+    Condition,
+    Entry,
+    OneRowPer,
+    find_list_conditions,
+    walk,
+)
 from exports.contacts.fields import get_fields, is_invalid_sql, is_spreadsheet_error_sql
 from exports.contracts.column_formats import ColumnFormat
 from exports.contracts.contract import ContentTerms
@@ -68,6 +76,9 @@ SELECT jsonb_strip_nulls(jsonb_build_object(
     'revision', (SELECT revision FROM contact_stores WHERE tenant_id = {tenant}))) AS statistics
 FROM ({judged}) judged""")
 
+_EXCLUSION: Final = sql.SQL("""
+jsonb_build_object('step', {0}, 'label', {1}, 'count', count(*) FILTER (WHERE step = {2}),
+                   'invalid', nullif(count(*) FILTER (WHERE step = {2} AND tests_invalid[{2} + 1]), 0))""")
 _REFERENCE: Final = sql.SQL("contact.external_id, contact.id")
 
 
@@ -253,13 +264,12 @@ class ContactQuery:
         formatted = {column.field for column in columns if column.format is not ColumnFormat.AS_STORED}
         invalid = {key: is_invalid_sql(field) for key, field in sent.items()}
         blanked = {key: invalid[key] if key in formatted else is_spreadsheet_error_sql(sent[key]) for key in sent}
-        exclusion = sql.SQL("jsonb_build_object('step', {}, 'label', {}, 'count', count(*) FILTER (WHERE step = {}))")
         in_contract = sql.SQL("count(*) FILTER (WHERE is_allowed AND (step IS NULL OR step >= {}))")
         return _STATISTICS.format(
             tenant=self.tenant_id,
             selected=sql.SQL("count(*) FILTER (WHERE step IS NULL)") if is_scan else sql.NULL,
             exclusions=sql.SQL(", ").join(
-                exclusion.format(step.kind.value, step.label, index) for index, step in enumerate(self.steps)
+                _EXCLUSION.format(step.kind.value, step.label, index) for index, step in enumerate(self.steps)
             ),
             before_narrowing=in_contract.format(len(self.contract.filters)) if self.is_narrowed else sql.NULL,
             lists=compose_versions(self.list_conditions, self.fields),
@@ -269,6 +279,7 @@ class ContactQuery:
                 sql.SQL("true") if is_scan else exceptions,
                 is_allowed=self._is_not_suppressed(),
                 is_unmatched_invalid=self._is_unmatched_invalid(),
+                tests_invalid=self._list_invalid_steps(),
                 invalid=_list_keys(invalid),
                 blanked=_list_keys(blanked),
             ),
@@ -288,6 +299,25 @@ class ContactQuery:
     def _is_not_suppressed(self) -> sql.Composed:
         return sql.SQL("contact.id NOT IN ({})").format(self._suppressed())
 
+    def _has_invalid(self) -> sql.Composed:
+        unlistable = [compose_is_invalid(each, self.fields) for each in self.list_conditions]
+        return sql.SQL(" OR ").join([sql.SQL("contact.has_invalid"), *unlistable])
+
+    def _list_invalid_steps(self) -> sql.Composed:
+        """Return an array that says, for each step with conditions, whether they test an invalid value of `contact`."""
+        tests = [
+            sql.SQL(" OR ").join(
+                compose_is_invalid(each, self.fields)
+                if each.field in LIST_FIELDS
+                else is_invalid_sql(self.fields[each.field])
+                for each in walk([step.entry])
+            )
+            if step.entry
+            else sql.SQL("false")
+            for step in self.steps
+        ]
+        return sql.SQL("CASE WHEN {} THEN ARRAY[{}] END").format(self._has_invalid(), sql.SQL(", ").join(tests))
+
     def _is_unmatched_invalid(self) -> sql.Composable:
         strict = [step.passes for step in self.steps if step.entry and step.passes]
         if not strict:
@@ -299,12 +329,8 @@ class ContactQuery:
             for step in self.steps
             if step.passes
         ]
-        doubts = [
-            sql.SQL("contact.has_invalid"),
-            *(compose_is_invalid(each, self.fields) for each in self.list_conditions),
-        ]
         return sql.SQL("(({}) AND {} AND ({}) IS NOT TRUE)").format(
-            sql.SQL(" OR ").join(doubts), sql.SQL(" AND ").join(lenient), sql.SQL(" AND ").join(strict)
+            self._has_invalid(), sql.SQL(" AND ").join(lenient), sql.SQL(" AND ").join(strict)
         )
 
 

@@ -6,28 +6,34 @@ tenant with ten contacts.
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
-from itertools import islice
+from itertools import groupby, islice, pairwise
 from typing import Final, NamedTuple
 from uuid import UUID
 
 from django.db.models import Max
 from psycopg import sql
 
-from exports.contacts.conditions import walk
+from exports.contacts.conditions import Condition, Entry, walk
 from exports.contacts.fields import get_fields, normalized_sql
+from exports.contacts.spreadsheets import IdSpellings
 from exports.contacts.store import BATCH_SIZE, Saved
 from exports.contracts.versions import read_contract
-from exports.files.conditions import compose_entry
+from exports.errors import SelectionError
+from exports.files.conditions import Fields, compose_entry
+from exports.files.selections import get_conditions
 from exports.imports.report import ColumnReport, Report, Risk
-from exports.models import Contact, ContactField, Destination
+from exports.models import Contact, ContactField, Destination, Schedule
 from exports.sql import execute
-from exports.states import FieldRole, FieldType
+from exports.states import FieldRole, FieldType, Operator
 
 MIN_AFFECTED: Final = 5
 """Fewer contacts than this are never many, unless the change affects all that it could."""
 MIN_AFFECTED_IF_ALL: Final = 3
 MIN_ADDED: Final = 50
+MAX_WATCHED_TAGS: Final = 20
+"""The number of a condition's excluded tags that are also watched one by one."""
 
 MAX_DELETED_PERCENT: Final = 20
 MAX_ADDED_PERCENT: Final = 50
@@ -73,13 +79,15 @@ class _Shift:
 
 @dataclass(slots=True)
 class _Watch:
-    """The changes to one field. `conditions` are those of active contracts, keyed by their SQL."""
+    """The changes to one field. `conditions` are those of active contracts and of schedules, keyed by their SQL."""
 
     contact_field: ContactField
     has_value: _Shift
     replaced: int = 0
+    slipped: int = 0
     conditions: dict[str, _Shift] = field(default_factory=dict)
     partners: set[str] = field(default_factory=set)
+    scheduled_partners: set[str] = field(default_factory=set)
 
 
 class Checks:
@@ -94,30 +102,47 @@ class Checks:
         }
         self._identity = [each.position - 1 for each in fields.values() if _is_name_or_email(each)]
         self._strangers = 0
+        self._added_ids: list[str] = []
         last_number = Contact.all_objects.aggregate(last=Max("id", default=0))["last"]
+        self._last_number = last_number
         self._existed = sql.SQL("contact.id <= {}").format(last_number)
         for partner, version_id in Destination.objects.filter(tenant_id=tenant_id, archived_at=None).values_list(
             "name", "active_contract"
         ):
             if contract := read_contract(version_id):
-                for condition in walk(contract.filters):
-                    if watch := self._watches.get(condition.field):
-                        predicate = compose_entry(condition, fields, contract.time_zone)
-                        watch.conditions[predicate.as_string()] = _Shift(predicate)
-                        watch.partners.add(partner)
+                for watch in self._watch_conditions(contract.filters, fields, contract.time_zone):
+                    watch.partners.add(partner)
+        schedules = Schedule.objects.filter(selection__tenant_id=tenant_id, destination__archived_at=None)
+        for schedule in schedules.exclude(next_run_at=None).select_related("selection", "destination"):
+            with suppress(SelectionError):  # such a schedule sends nothing
+                entries = get_conditions(schedule.selection) if schedule.selection else ()
+                for watch in self._watch_conditions(entries, fields, schedule.time_zone):
+                    watch.scheduled_partners.add(schedule.destination.name)
 
-    def observe(self, changed: Sequence[Saved]) -> None:
+    def _watch_conditions(self, entries: Iterable[Entry], fields: Fields, time_zone: str) -> Iterator[_Watch]:
+        for condition in walk(entries):
+            if watch := self._watches.get(condition.field):
+                for each in (condition, *_split_excluded_tags(condition)):
+                    predicate = compose_entry(each, fields, time_zone)
+                    watch.conditions[predicate.as_string()] = _Shift(predicate)
+                yield watch
+
+    def observe(self, changed: Sequence[Saved], added_ids: Sequence[str]) -> None:
+        self._added_ids += added_ids[: BATCH_SIZE - len(self._added_ids)]
         self._strangers += sum(map(self._is_someone_else, changed))
         for watch in self._watches.values():
             index = watch.contact_field.position - 1
-            changes = Counter(
+            in_order = [
                 (
                     _Value(old.originals[index], old.normalized[index]),
                     _Value(new.originals[index], new.normalized[index]),
                 )
                 for old, new in ((each.before, each) for each in changed)
                 if old.originals[index] != new.originals[index] or old.normalized[index] != new.normalized[index]
-            )
+            ]
+            changes = Counter(in_order)
+            if _is_identity(watch.contact_field):
+                watch.slipped += _count_slipped([(old.normalized, new.normalized) for old, new in in_order])
             for (before, after), contacts in changes.items():
                 watch.has_value.count(before=bool(before.normalized), after=bool(after.normalized), contacts=contacts)
                 watch.replaced += contacts * _is_replaced(before.normalized, after.normalized)
@@ -174,12 +199,25 @@ class Checks:
             yield Risk(
                 f"This import would add {added:,} contacts to the present {existing:,}.", "Have the IDs changed?"
             )
+        elif existing and self._has_respelled_ids():
+            yield Risk(
+                "Some new IDs differ from known ones only in notation, such as leading zeros.",
+                "Are they the same contacts?",
+            )
         if (deleted := report.counts["deleted"]) and not report.settings.allows_deletions:
             summary = f"This import would delete {deleted:,} of {existing:,} contacts"
             if report.counts["unreadable"]:
                 yield Risk(f"{summary}, which may be in its unreadable rows.")
             elif 100 * deleted > MAX_DELETED_PERCENT * existing:
                 yield Risk(f"{summary}, more than {MAX_DELETED_PERCENT}%.")
+
+    def _has_respelled_ids(self) -> bool:
+        """Return whether any of the first added IDs was known before in another notation."""
+        spellings = IdSpellings(self._tenant_id)
+        others = {other for each in self._added_ids for other in spellings.list_others(each)}
+        return Contact.objects.filter(
+            tenant_id=self._tenant_id, external_id__in=others, id__lte=self._last_number
+        ).exists()
 
     def _check_emptied(self, watch: _Watch, column: ColumnReport, in_file: Iterable[int]) -> Risk | None:
         lost = watch.has_value.ceased
@@ -204,9 +242,13 @@ class Checks:
         # Contacts with a replaced value still have one, so they must not be counted twice.
         kept = watch.has_value
         shift = _Shift(kept.predicate, began=kept.began + watch.replaced, ceased=watch.replaced)
-        if not (whole := self._count_if_many(shift, MAX_REIDENTIFIED_PERCENT)):
+        label = watch.contact_field.label
+        if whole := self._count_if_many(shift, MAX_REIDENTIFIED_PERCENT):
+            summary = f"“{label}” would change for {_describe_share(watch.replaced, whole)} contacts."
+        elif watch.slipped:
+            summary = f"{watch.slipped:,} contacts would get the “{label}” that a nearby row had."
+        else:
             return None
-        summary = f"“{watch.contact_field.label}” would change for {_describe_share(watch.replaced, whole)} contacts."
         return Risk(summary, "The IDs or the columns may be mixed up.", watch.contact_field.key, "changed")
 
     def _check_conditions(self, watch: _Watch) -> Risk | None:
@@ -247,8 +289,27 @@ class Checks:
 
 
 def _is_identity(contact_field: ContactField) -> bool:
-    is_phone_or_street = contact_field.type == FieldType.PHONE or contact_field.role == FieldRole.STREET
-    return is_phone_or_street or _is_name_or_email(contact_field)
+    is_name_or_address = contact_field.role not in {"", FieldRole.COMPANY, FieldRole.REGION}
+    return is_name_or_address or contact_field.type in {FieldType.EMAIL, FieldType.PHONE}
+
+
+def _count_slipped(changes: Sequence[tuple[str | None, str | None]]) -> int:
+    """Count the (old, new) values, in the order of the file, that have moved up or down by one row.
+
+    That happens below a cell that was inserted or deleted in a spreadsheet, however small a part of the file it is.
+    """
+    count = 0
+    for ordered in (changes, changes[::-1]):
+        moved = [new if new and new == above else None for (above, _), (_, new) in pairwise(ordered)]
+        runs = [list(run) for has_moved, run in groupby(moved, bool) if has_moved]
+        count += sum(len(run) for run in runs if len(set(run)) >= MIN_AFFECTED)
+    return count
+
+
+def _split_excluded_tags(condition: Condition) -> list[Condition]:
+    """Return a condition for each tag, so that a rare one that is renamed is not lost among the others."""
+    tags = condition.values[:MAX_WATCHED_TAGS] if condition.operator is Operator.HAS_NONE else ()
+    return [condition.model_copy(update={"values": (tag,)}) for tag in tags]
 
 
 def _is_name_or_email(contact_field: ContactField) -> bool:
@@ -269,6 +330,8 @@ def _describe_share(part: int, whole: int) -> str:
 
 def _describe_use(watch: _Watch) -> str:
     match sorted(watch.partners):
+        case [] if watch.scheduled_partners:
+            return f"A schedule for {', '.join(sorted(watch.scheduled_partners))} depends on this field."
         case []:
             return ""
         case [partner]:

@@ -323,8 +323,8 @@ class Pipeline:
 
     def _write(self, batch: _Parsing, writer: ContactWriter, checks: Checks) -> None:
         report = self._report
-        changed = []
-        for line, saved in zip(batch.lines.values(), writer.write(batch.result.result()), strict=True):
+        changed, added_ids = [], []
+        for (external_id, line), saved in zip(batch.lines.items(), writer.write(batch.result.result()), strict=True):
             if saved.outcome is Outcome.ERASED or saved.number is None:
                 report.skip(line, "this person was erased")
                 continue
@@ -333,6 +333,7 @@ class Pipeline:
             indexes = self._indexes | self._report_reread_phones(saved)
             if saved.outcome is Outcome.ADDED:
                 report.record_replaced(line)
+                added_ids.append(external_id)
             elif saved.outcome is Outcome.CHANGED:
                 changed.append(saved)
                 self._count_changes(line, saved, indexes)
@@ -340,7 +341,7 @@ class Pipeline:
                 report.counts["invalid"] += 1
                 for key in keys:
                     report.columns[key].count("invalid", line, saved.originals[indexes[key]] or "", saved.number)
-        checks.observe(changed)
+        checks.observe(changed, added_ids)
         self._percent = batch.percent
         self.report_progress()
 

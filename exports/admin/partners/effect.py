@@ -7,14 +7,17 @@ from collections.abc import Sequence
 from uuid import UUID
 
 from django.db import OperationalError
+from django.http import HttpRequest
 from django.template.defaultfilters import pluralize
 
+from exports.admin.access import may
 from exports.admin.contract_text import describe_format, get_field_label
 from exports.admin.match_counts import WITHHELD
 from exports.contacts.conditions import Entry
 from exports.contracts.contract import Contract
 from exports.errors import SelectionError
 from exports.files.conditions import Fields
+from exports.files.exclusions import describe_idle_exclusions
 from exports.files.source import ContactQuery
 from exports.models import Destination
 
@@ -50,6 +53,14 @@ def describe_effect(
     if outdated := sum(bool(after.find_value_conflict(each)) for each in values):
         parts.append(f"{outdated} schedule{pluralize(outdated)} must be edited to match the entered columns")
     return ". ".join(parts)
+
+
+def list_idle_exclusions(request: HttpRequest, contract: Contract, fields: Fields) -> list[str]:
+    """Return the warnings about conditions that leave nobody out, if the user may view contacts."""
+    try:
+        return list(describe_idle_exclusions(contract.filters, fields)) if may(request, "view_contact") else []
+    except (SelectionError, OperationalError):  # `describe_effect()` says that the contacts cannot be read
+        return []
 
 
 def _describe_selection(tenant_id: UUID, before: Contract | None, after: Contract, fields: Fields) -> str:

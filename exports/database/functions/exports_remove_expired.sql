@@ -62,4 +62,5 @@ BEGIN
           SELECT FROM public.exported_contacts l JOIN public.authorized_files f USING (attempt_id)
           WHERE l.part = i.contact_id >> 16 AND f.revision BETWEEN span.first_revision AND span.last_revision
             AND get_bit(l.members, i.contact_id & 65535) = 1);
+    PERFORM public.exports_forget_deleted_contacts();
 END $$;

@@ -15,16 +15,20 @@ from django.utils import timezone
 from faker import Faker
 
 from config.dev.partner import PartnerAccount
+from exports.contacts.conditions import Condition
+from exports.files.selections import build_selection, save_selection
 from exports.models import (
     AuditEntry,
     ClientScope,
     ContactImport,
     ContactImportChunk,
     ContactStore,
+    Destination,
     ExportJob,
     Hold,
     Tenant,
 )
+from exports.states import Operator
 from tests.support.console.pages import sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, read_values, run_imports
@@ -35,6 +39,7 @@ from tests.support.factories import (
     ExportFactory,
     Recipient,
     RecipientFactory,
+    ScheduleFactory,
     UserFactory,
 )
 from tests.support.roles import RoleClient
@@ -201,6 +206,45 @@ def test_wrong_merge_waits_although_it_is_small_beside_the_tenant(recipient: Rec
     corrections = "id,Email\n" + "".join(f"{number},new{number}@example.org\n" for number in range(1, 21))
     assert "20 changed" in import_text(recipient.tenant, corrections)
     assert "6 changed" in import_text(recipient.tenant, "id,Opt out\n" + "1,\n2,\n3,\n11,\n12,\n13,\n", "--confirm")
+
+
+@pytest.mark.parametrize(
+    ("moved", "step", "reason"),
+    [
+        (range(1, 200), -1, "“Postal code” would change for 199 of the 200 contacts"),
+        (range(190, 200), -1, "9 contacts would get the “Postal code” that a nearby row had"),
+        (range(50, 60), 1, "9 contacts would get the “Postal code” that a nearby row had"),
+    ],
+)
+def test_postal_codes_that_slipped_by_one_row_are_noticed(tenant: Tenant, moved: range, step: int, reason: str) -> None:
+    def write(step: int) -> str:
+        return "id,zip\n" + "".join(f"{n},{10_000 + n + step * (n in moved)}\n" for n in range(200))
+
+    import_text(tenant, write(0))
+
+    assert reason in import_waiting(tenant, write(step))
+
+
+def test_renamed_tag_that_only_a_schedule_tests_is_noticed(destination: Destination) -> None:
+    def write(tag: str) -> str:
+        return "id,tags\n" + "".join(f"c{n},{tag if n < 5 else 'moved' if n < 50 else 'donor'}\n" for n in range(100))
+
+    tenant = destination.tenant
+    import_text(tenant, write("do not mail"), "--add-fields", "--confirm")
+    assert "5 changed" in import_text(tenant, write("no mail"), "--check")
+    condition = Condition(field="tags", operator=Operator.HAS_NONE, values=("moved", "do not mail"))
+    selection, _ = build_selection(tenant.id, tenant.id, [condition], None)
+    save_selection(selection)
+    ScheduleFactory.create(destination=destination, selection=selection)
+
+    assert f"A schedule for {destination.name} depends on this field" in import_waiting(tenant, write("no mail"))
+
+
+def test_id_that_lost_its_zeros_is_noticed(tenant: Tenant) -> None:
+    import_text(tenant, "id,city\n00123,Bonn\n7,Rome\n007,Oslo\n")
+
+    assert "1 added" in import_text(tenant, "id,city\n124,Bonn\n")
+    assert "such as leading zeros" in import_waiting(tenant, "id,city\n123,Bonn\n")
 
 
 def test_reshuffled_ids_of_nameless_contacts_are_noticed(tenant: Tenant) -> None:

@@ -14,7 +14,15 @@ from django.db import ProgrammingError
 
 from exports.contacts.store import save_contacts
 from exports.leases import get_time_until_due
-from exports.models import AuditEntry, Download, ExportedContacts, ExportJob, StoredFile, StoredFileChunk
+from exports.models import (
+    AuditEntry,
+    Download,
+    ExportedContacts,
+    ExportJob,
+    FormerIdentifiers,
+    StoredFile,
+    StoredFileChunk,
+)
 from exports.privacy import processing
 from exports.privacy.requests import lift_request
 from exports.sql import execute
@@ -32,6 +40,7 @@ from tests.support.console.pages import (
     text_of,
 )
 from tests.support.constants import EXPORTS_URL
+from tests.support.contacts import delete
 from tests.support.downloads import CONTENT, PrintShop, expire, file_url, read_body
 from tests.support.factories import (
     ApiTestClientFactory,
@@ -245,14 +254,17 @@ def test_notice_covers_only_downloaded_files(local_worker: LocalWorker, address:
     assert "Not downloaded" in text_of(contact)
 
 
-def test_retention_keeps_the_records_of_every_downloaded_file(shop: PrintShop, local_worker: LocalWorker) -> None:
+def test_retention_keeps_download_records_but_no_deleted_values(shop: PrintShop, local_worker: LocalWorker) -> None:
     first, never, last = (shop.store(local_worker) for _ in range(3))
     shop.download(first)
     shop.download(last)
     expire(first, never, last)
+    delete(first.tenant, "000001")
+    assert "person1@example.org" in str(list(FormerIdentifiers.objects.values()))
 
     expire_retention_period()
 
+    assert "person1@example.org" not in str(list(FormerIdentifiers.objects.values()))
     assert set(ExportedContacts.objects.values_list("attempt_id", flat=True)) == {first.attempt_id, last.attempt_id}
 
 

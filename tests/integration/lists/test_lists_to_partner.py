@@ -69,6 +69,13 @@ def test_any_number_lists_a_contact_and_invalid_values_fail_closed(centre: CallC
         ("On Returned", 1),
     ]
     assert counts["unmatched_invalid"] == 2
+    waterfall = centre.call("get", f"exports/{job.id}/").json()["waterfall"]
+    assert [(each["label"], each["change"]) for each in waterfall[2:6]] == [
+        ("On Register", -8),
+        ("On Register: unknown, because a value is invalid", -1),
+        ("On Returned", 0),
+        ("On Returned: unknown, because a value is invalid", -1),
+    ]
     assert [(each["name"], each["version"]) for each in counts["lists"]] == [("Register", 1), ("Returned", 1)]
     assert [each["step_label"] for each in centre.explain("m0")] == ["On Register"]
     manager = sign_in_as("Contact managers", centre.tenant)

@@ -5,14 +5,17 @@ from __future__ import annotations
 import csv
 import io
 import random
+from datetime import timedelta
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
+from django.utils import timezone
 
 from exports.actions.create_export import Created
 from exports.contacts.store import save_contacts
-from exports.models import Contact, FormerIdentifiers
+from exports.models import Contact, FormerIdentifiers, PrivacyNotice
+from exports.operations.pruning import remove_expired
 from exports.privacy.disclosures import find_disclosures
 from exports.states import Status
 from reconciliation.actions import DecisionResult
@@ -22,6 +25,8 @@ from tests.support.factories import ContractFactory, ExportFactory, Recipient, R
 from tests.support.faults.relay import Relay
 from tests.support.privacy import collect_notices, deliver, expire_retention_period, suppress
 from tests.support.queries import reload
+from tests.support.roles import run_as
+from tests.support.selections import GermanPartner
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS
 from tests.support.worker import LocalWorker, paused_at
 
@@ -139,6 +144,33 @@ def test_disclosure_record_is_kept_while_the_partner_has_the_data(
     expire_retention_period()
     assert find_disclosures(recipient.tenant.id, [number]) == []
     assert not FormerIdentifiers.objects.exists()
+
+
+@pytest.mark.parametrize("began_with_a_full_file", [False, True])
+def test_deleted_contact_is_forgotten_although_its_partner_gets_only_narrowed_exports(
+    partner: PartnerAccount, local_worker: LocalWorker, *, began_with_a_full_file: bool
+) -> None:
+    german = GermanPartner(partner, local_worker)
+    german.change_contract(keep_days=30, columns=["email"], notices_to="/privacy")
+    first = german.deliver(
+        german.create() if began_with_a_full_file else german.create(selection={"external_ids": ["ann", "bob"]})
+    )
+    german.deliver(german.create(selection={"external_ids": ["bob"]}))
+    number = Contact.objects.get(external_id="ann").id
+    delete(german.tenant, "ann")
+    save_contacts(german.tenant.id, {"bob": {"email": "robert@example.org"}})
+    FormerIdentifiers.objects.update(recorded_at=timezone.now() - timedelta(days=3))
+    run_as("retention", remove_expired)
+    assert "ann@example.org" in str(list(FormerIdentifiers.objects.values()))
+
+    expire_retention_period()
+
+    assert "ann" not in str(list(FormerIdentifiers.objects.values()))
+    assert [each.export.id for each in find_disclosures(german.tenant.id, [number])] == [first.id]
+    for external_id in ("ann", "bob"):
+        suppress(german.tenant, external_id=external_id)
+    assert [each["identifiers"] for each in collect_notices(german.recipient)] == [[{"email": "bob@example.org"}]]
+    assert "Contact the partner" in PrivacyNotice.objects.get(closed_at=None).problem
 
 
 def test_disclosure_record_is_kept_even_if_exports_finish_out_of_order(

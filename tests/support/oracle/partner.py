@@ -115,6 +115,7 @@ class Partner:
         excused: The erased contacts that only a notice can remove from the list, because the contract had no removal
             rows or an outcome was recorded wrongly.
         forgotten: The keys whose removal is older than the retention period.
+        unnameable: The rows of deleted contacts whose values retention may have cleared.
     """
 
     def __init__(self, terms: Terms) -> None:
@@ -126,6 +127,7 @@ class Partner:
         self.is_list_certain = True
         self.excused: set[str] = set()
         self.forgotten: set[str] = set()
+        self.unnameable: set[Copy] = set()
         self._removed_for_certain: set[str] = set()
         self._delivery_keys: dict[str, str] = {}
 
@@ -148,12 +150,16 @@ class Partner:
         self.doubts.append(reason)
         self._removed_for_certain = set()
 
-    def expire(self, *, may_forget: bool) -> None:
+    def expire(self, live_ids: Collection[str], *, may_forget: bool) -> None:
         for export in self.exports:
             # No later file supersedes a download.
             export.is_expired = export.status != "OutcomeUnknown" and not (
                 self.terms.is_download and export.has_arrived
             )
+        # After a narrowed export or a download, no full file may come, so deleted contacts are not kept for one.
+        partial = [i for i, each in enumerate(self.exports) if each.mailing.is_narrowed or self.terms.is_download]
+        for export in self.exports[: max(partial, default=-1) + 1]:
+            self.unnameable.update(copy for copy in export.copies.values() if copy.record.id not in live_ids)
         if may_forget:
             self.forgotten |= self._removed_for_certain
 
@@ -272,6 +278,7 @@ class Partner:
             for copy in export.copies.values()
             if copy.record.person is person and copy.record.id in ids and not copy.is_deleted
             if export.terms.identifies(copy.record) and (copy in held or not export.is_expired)
+            if copy not in self.unnameable
         ]
 
     def check_disclosures(self, records: dict[tuple[str, UUID], list[str]], ids: Collection[str]) -> None:

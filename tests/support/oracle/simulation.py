@@ -212,7 +212,7 @@ class Company:
     def expire(self) -> None:
         """Note that the retention period has ended, and check what is left."""
         for partner in self.partners:
-            partner.expire(may_forget=not self.product.list_tasks())
+            partner.expire(self.store.live.keys(), may_forget=not self.product.list_tasks())
         self.check_disclosures()
 
     # Lists

@@ -1,0 +1,69 @@
+"""Finds the conditions that are meant to leave contacts out, but leave nobody out because of how they are spelled."""
+
+from collections.abc import Iterable, Iterator
+from typing import Final
+
+from psycopg import sql
+
+from exports.contacts.conditions import Condition, Entry, walk
+from exports.contacts.fields import normalized_sql
+from exports.contacts.tags import split_tags
+from exports.errors import SelectionError
+from exports.files.conditions import Fields, compose_entry, get_field, list_operands
+from exports.files.list_conditions import count_on_list, get_list
+from exports.sql import execute
+from exports.states import FieldType, Operator
+
+MAX_NAMED_VALUES: Final = 5
+
+_EXCLUDING: Final = (Operator.IS_NOT, Operator.NONE_OF, Operator.HAS_NONE)
+_SAMPLE: Final = sql.SQL("""
+SELECT {value} FROM contacts contact
+WHERE tenant_id = {tenant} AND external_id IS NOT NULL AND {predicate} LIMIT 200""")
+
+
+def describe_idle_exclusions(entries: Iterable[Entry], fields: Fields) -> Iterator[str]:
+    """Yield a warning for each exclusion that names a value which no contact has, or a list which matches nobody.
+
+    The warnings reveal whether someone has a value, so show them only to users who may view contacts.
+    """
+    for condition in walk(entries):
+        if condition.operator is Operator.NOT_ON_LIST:
+            if not count_on_list(get_list(condition, fields), limit=1):
+                yield f"No contact is on the list “{condition.values[0]}”, so it leaves nobody out."
+        elif condition.operator in _EXCLUDING and (unknown := _find_unknown(condition, fields)):
+            named = " or ".join(f"“{text}”" for text in unknown[:MAX_NAMED_VALUES])
+            if more := unknown[MAX_NAMED_VALUES:]:
+                named += f" or {len(more):,} more of the values"
+            yield f"No contact has {named} in {fields[condition.field].label}, so nobody is left out for that."
+
+
+def check_tags(entries: Iterable[Entry], fields: Fields) -> None:
+    """Raise SelectionError for a new condition that has several tags as one value, which an import would have split."""
+    for condition in walk(entries):
+        if condition.field not in fields or fields[condition.field].type != FieldType.TAGS:
+            continue
+        joined = tuple(text for text in condition.values if len(split_tags(text) or ()) != 1)
+        if joined and _find_unknown(condition.model_copy(update={"values": joined}), fields):
+            raise SelectionError(
+                f"{fields[condition.field].label}: one value looks like a list, and no contact has it as a tag.",
+                "Enter each tag as a value of its own, without brackets.",
+            )
+
+
+def _find_unknown(condition: Condition, fields: Fields) -> list[str]:
+    """Return the condition's values that no contact has. Reading stops once each has been seen, usually early."""
+    field = get_field(condition.field, fields)
+    is_tags = field.type == FieldType.TAGS
+    operator = Operator.HAS_ANY if is_tags else Operator.ONE_OF if len(condition.values) > 1 else Operator.IS
+    unknown = {text: list_operands(text, operator, field) for text in condition.values}
+    while unknown:
+        predicate = compose_entry(Condition(field=field.key, operator=operator, values=tuple(unknown)), fields)
+        query = _SAMPLE.format(value=normalized_sql(field), tenant=field.tenant_id, predicate=predicate)
+        rows = execute(query.as_string(), prepare=False)
+        seen = {each for (value,) in rows for each in (value.split("\n") if is_tags else [value])}
+        if not (found := [text for text, operands in unknown.items() if not seen.isdisjoint(operands)]):
+            break
+        for text in found:
+            del unknown[text]
+    return list(unknown)

@@ -1,0 +1,68 @@
+"""An exclusion that leaves nobody out says so."""
+
+from typing import Any
+
+import pytest
+
+from exports.admin.partners.base import destination_url, version_url
+from exports.contacts.store import save_contacts
+from tests.support.console.pages import EXPORTS, fields_of, sign_in_as, sign_in_with_all_roles, text_of
+from tests.support.constants import ALIASES
+from tests.support.factories import ContactFieldFactory, ContractFactory, ListFactory
+from tests.support.lists import not_on
+from tests.support.selections import GermanPartner
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+START = f"{EXPORTS}start/"
+
+
+def without_tags(*tags: str) -> dict[str, Any]:
+    return {"field": "tags", "operator": "has_none", "values": tags}
+
+
+@pytest.fixture
+def tagged(german_partner: GermanPartner) -> GermanPartner:
+    ContactFieldFactory.create(tenant=german_partner.tenant, key="tags", type="tags")
+    donors = {f"d{number}": {"tags": "Donor"} for number in range(250)}
+    save_contacts(german_partner.tenant.id, donors | {"zed": {"tags": '"No mail","Gala, 2026"'}})
+    return german_partner
+
+
+def test_editor_approval_and_review_warn_of_exclusions_that_match_nobody(tagged: GermanPartner) -> None:
+    ListFactory.create(tenant=tagged.tenant, name="Strangers", content="+49309999999\n")
+    ListFactory.create(tenant=tagged.tenant, name="Register", content="+49301234567\n")
+    filters = [
+        without_tags("donor", "Do not mail", "NO MAIL"),
+        {"field": "city", "operator": "is_not", "values": ["Bon"], "include_empty": True},
+        {"field": "country", "operator": "none_of", "values": ["United States", "DE"]},
+        not_on("Strangers"),
+        not_on("Register"),
+    ]
+    tagged.change_contract(filters=filters)
+    viewer, blind = sign_in_with_all_roles(tagged.tenant), sign_in_as("Export administrators", tagged.tenant)
+    editor = destination_url(tagged.destination, "contract_selection")
+    responses = [viewer.get(editor), viewer.get(START)]
+    proposal = ContractFactory.create(destination=tagged.destination, terms={"filters": filters})
+
+    for response in (*responses, viewer.get(version_url(proposal))):
+        assert text_of(response).count("No contact ") == 3
+        assert (
+            "No contact has “Do not mail” in Tags, so nobody is left out for that. "
+            "No contact has “Bon” in City, so nobody is left out for that. "
+            "No contact is on the list “Strangers”, so it leaves nobody out."
+        ) in text_of(response)
+    assert "No contact " not in text_of(blind.get(editor))
+
+
+def test_several_tags_in_one_value_are_refused(tagged: GermanPartner) -> None:
+    def post(tag: str) -> int:
+        return int(tagged.post(selection={"conditions": [without_tags(tag)]}).status_code)
+
+    viewer = sign_in_with_all_roles(tagged.tenant)
+    row = {"filters-0-field": "tags", "filters-0-operator": "has_none", "filters-0-value": "Donor;No mail"}
+
+    page = viewer.post(START, fields_of(viewer.get(START)) | row | {"filters-TOTAL_FORMS": "1", "confirmed": "yes"})
+
+    assert "Enter each tag as a value of its own" in text_of(page)
+    assert list(map(post, ["Donor;No mail", '["Donor","No mail"]', "Gala, 2026", "New"])) == [400, 400, 201, 201]
