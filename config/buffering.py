@@ -8,26 +8,38 @@ for each request. It also stores a body of any size before the sender is authent
 """
 
 import asyncio
+import hashlib
 import io
 import sys
+import time
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass
-from tempfile import TemporaryFile
-from typing import IO, Any, Final, NoReturn
+from typing import IO, Any, Final, NamedTuple, NoReturn
 from urllib.parse import unquote_to_bytes
 from wsgiref.types import WSGIApplication, WSGIEnvironment
 
 from structlog.contextvars import clear_contextvars
 
+from exports.errors import NoSpaceError
+from exports.files.temporary import open_temporary
+from exports.middleware import BODY_ERROR
+
 Message = Mapping[str, Any]
 Receive = Callable[[], Awaitable[Message]]
 Send = Callable[[Message], Awaitable[None]]
 
-REQUEST_THREADS: Final = 8
+REQUEST_THREADS: Final = 6
 UPLOAD_THREADS: Final = 3
 """Requests that carry a file have their own threads, so that a cancellation never waits behind them."""
+VISITOR_THREADS: Final = 2
+"""So do requests without a valid token or session. More threads would take the GIL from the others more often."""
+LOOKUP_THREADS: Final = 2
+"""These identify senders and answer `PROBE_PATHS`, so neither waits behind visitors' pages."""
+PROBE_PATHS: Final = ("/healthz/live", "/healthz/web")
+REMEMBER_SECONDS: Final = 60.0
+"""How long valid credentials skip the lookup."""
 FORM_TYPES: Final = ("application/json", "application/x-www-form-urlencoded")
 BLOCK_BYTES: Final = 256 * 1024
 """A long response is produced and sent in blocks of at least this size."""
@@ -36,6 +48,13 @@ MIN_BYTES_PER_SECOND: Final = 16 * 1024
 """A transfer is aborted if it takes `GRACE_SECONDS` longer than it would at this rate."""
 LINGER_SECONDS: Final = 5.0
 """How long a rejected body is discarded. Closing the socket at once would reset it before the response is read."""
+
+
+class Sender(NamedTuple):
+    """A user or an API client, and the space that all its unfinished requests may take."""
+
+    name: str
+    max_bytes: int
 
 
 class _BodyWanted(BaseException):
@@ -86,21 +105,24 @@ class _Client:
     receive: Receive
     send: Send
     has_unread_body: bool = True
+    received_bytes: int = 0
 
-    async def receive_body(self, size: int, file: IO[bytes]) -> IO[bytes]:
-        """Copy the body to `file` and return it, rewound. Raise ConnectionError or TimeoutError if it is incomplete."""
-        try:
-            async with _limit_transfer(size):
-                while file.tell() < size:
-                    file.write(await self._receive_chunk())
-            file.seek(0)
-        except BaseException:
-            file.close()
-            raise
-        return file
+    async def receive_body(self, file: IO[bytes], stop_after: int = sys.maxsize) -> None:
+        """Append the body to `file`, until it ends or is longer than `stop_after`.
+
+        Raises:
+            ConnectionError, TimeoutError: The body is incomplete.
+        """
+        async with asyncio.timeout(GRACE_SECONDS) as timeout:
+            deadline = asyncio.get_running_loop().time() + GRACE_SECONDS
+            while self.has_unread_body and self.received_bytes <= stop_after:
+                chunk = await self._receive_chunk()
+                self.received_bytes += len(chunk)
+                timeout.reschedule(deadline + self.received_bytes / MIN_BYTES_PER_SECOND)
+                file.write(chunk)
 
     async def send_block(self, block: bytes) -> None:
-        async with _limit_transfer(len(block)):
+        async with asyncio.timeout(GRACE_SECONDS + len(block) / MIN_BYTES_PER_SECOND):
             await self.send({"type": "http.response.body", "body": block, "more_body": True})
 
     async def finish(self) -> None:
@@ -123,26 +145,39 @@ class BufferingAdapter:
 
     A body of up to `small_body_bytes` is received at once. With a larger one, the application first runs without it. If
     the application responds without reading, for example to reject the sender, the body is never stored. Otherwise, the
-    body is received into a temporary file, and the application runs again.
+    body is received into a temporary file, and the application runs again. It always sees a Content-Length: for a
+    chunked body, that is the size so far.
+
+    Args:
+        identify: Returns the sender of a request that has valid credentials. It may block.
     """
 
-    def __init__(self, application: WSGIApplication, *, small_body_bytes: int) -> None:
+    def __init__(
+        self,
+        application: WSGIApplication,
+        identify: Callable[[WSGIEnvironment], Sender | None],
+        *,
+        small_body_bytes: int,
+    ) -> None:
         self._application = application
+        self._identify = identify
         self._small_body_bytes = small_body_bytes
         self._request_threads = ThreadPoolExecutor(REQUEST_THREADS, thread_name_prefix="request")
         self._upload_threads = ThreadPoolExecutor(UPLOAD_THREADS, thread_name_prefix="upload")
+        self._visitor_threads = ThreadPoolExecutor(VISITOR_THREADS, thread_name_prefix="visitor")
+        self._lookup_threads = ThreadPoolExecutor(LOOKUP_THREADS, thread_name_prefix="lookup")
+        self._valid_credentials: set[bytes] = set()
+        self._forget_at = 0.0
 
     async def __call__(self, scope: Message, receive: Receive, send: Send) -> None:
         """Serve one HTTP request. Other protocols are refused."""
         if scope["type"] != "http":
             return
         environ = _build_environ(scope)
-        size = int(environ.get("CONTENT_LENGTH", 0))  # Without this header, Django treats the body as empty.
-        is_upload = size > 0 and not environ.get("CONTENT_TYPE", "").startswith(FORM_TYPES)
-        threads = self._upload_threads if is_upload else self._request_threads
+        threads = await self._choose_threads(environ)
         client = _Client(receive, send)
         try:
-            response = await self._get_response(client, threads, environ, size)
+            response = await self._get_response(client, threads, environ)
         except (ConnectionError, TimeoutError):
             await send({"type": "http.response.start", "status": 408, "headers": [(b"content-length", b"0")]})
             await send({"type": "http.response.body"})
@@ -159,16 +194,54 @@ class BufferingAdapter:
             if not response.is_complete:
                 threads.submit(response.close)
 
-    async def _get_response(
-        self, client: _Client, threads: ThreadPoolExecutor, environ: WSGIEnvironment, size: int
-    ) -> _Response:
-        if size <= self._small_body_bytes:
-            body = await client.receive_body(size, io.BytesIO())
-        elif response := await asyncio.wrap_future(threads.submit(self._respond_without_body, environ)):
-            return response
-        else:
-            body = await client.receive_body(size, TemporaryFile())  # noqa: SIM115 - the response closes it
+    async def _choose_threads(self, environ: WSGIEnvironment) -> ThreadPoolExecutor:
+        if environ["PATH_INFO"] in PROBE_PATHS:
+            return self._lookup_threads
+        if not await self._has_valid_credentials(environ):
+            return self._visitor_threads
+        has_body = int(environ.get("CONTENT_LENGTH", 0)) > 0 or "HTTP_TRANSFER_ENCODING" in environ
+        is_upload = has_body and not environ.get("CONTENT_TYPE", "").startswith(FORM_TYPES)
+        return self._upload_threads if is_upload else self._request_threads
+
+    async def _has_valid_credentials(self, environ: WSGIEnvironment) -> bool:
+        credentials = (environ.get("HTTP_AUTHORIZATION"), environ.get("HTTP_COOKIE"))
+        if time.monotonic() > self._forget_at:
+            self._valid_credentials.clear()
+            self._forget_at = time.monotonic() + REMEMBER_SECONDS
+        digest = hashlib.sha256(repr(credentials).encode()).digest()
+        if any(credentials) and digest not in self._valid_credentials and await self._find_sender(environ):
+            self._valid_credentials.add(digest)
+        return digest in self._valid_credentials
+
+    async def _find_sender(self, environ: WSGIEnvironment) -> Sender | None:
+        return await asyncio.wrap_future(self._lookup_threads.submit(self._identify, environ))
+
+    async def _get_response(self, client: _Client, threads: ThreadPoolExecutor, environ: WSGIEnvironment) -> _Response:
+        start = io.BytesIO()
+        body: IO[bytes] = start
+        if int(environ.get("CONTENT_LENGTH", 0)) <= self._small_body_bytes:
+            await client.receive_body(start, stop_after=self._small_body_bytes)
+        if client.has_unread_body:
+            so_far = {"CONTENT_LENGTH": str(client.received_bytes)} | environ
+            if response := await asyncio.wrap_future(threads.submit(self._respond_without_body, so_far)):
+                return response
+            try:
+                body = await self._store_body(client, environ, start.getvalue())
+            except NoSpaceError as error:
+                environ[BODY_ERROR] = error
+        body.seek(0)
+        environ.setdefault("CONTENT_LENGTH", str(client.received_bytes))
         return await asyncio.wrap_future(threads.submit(_Response, self._application, environ, body))
+
+    async def _store_body(self, client: _Client, environ: WSGIEnvironment, start: bytes) -> IO[bytes]:
+        with ExitStack() as cleanup:
+            sender = await self._find_sender(environ) or Sender("visitors", self._small_body_bytes)
+            file = cleanup.enter_context(open_temporary(*sender))
+            file.write(start)
+            await client.receive_body(file)
+            file.flush()
+            cleanup.pop_all()
+        return file
 
     def _respond_without_body(self, environ: WSGIEnvironment) -> _Response | None:
         try:
@@ -176,10 +249,6 @@ class BufferingAdapter:
         except _BodyWanted:
             clear_contextvars()  # The logging middleware was unwound before it could do so.
             return None
-
-
-def _limit_transfer(size: int) -> asyncio.Timeout:
-    return asyncio.timeout(GRACE_SECONDS + size / MIN_BYTES_PER_SECOND)
 
 
 def _build_environ(scope: Message) -> WSGIEnvironment:

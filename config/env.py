@@ -125,6 +125,14 @@ class Environment(_Settings):
     """OpenID Connect client secret."""
     oidc_name: str = "company account"
     """Name of the OpenID Connect provider, as shown on the sign-in page."""
+    oidc_trusted_domains: tuple[str, ...] = ()
+    """Email domains whose addresses count as verified if the provider omits `email_verified`, as Entra does."""
+    oidc_required: bool = False
+    """Whether users must sign in through the provider. Owners keep their password and passkeys, in case it is down."""
+    backup_dir: str = ""
+    """The directory for backups. By default, `backups` in the project, or in the directory of `make run` if daily."""
+    backup_pgp_key: str = ""
+    """Armored PGP public keys. If set, backups are encrypted, and each of these keys can decrypt them."""
     log_json: bool | None = None
     """Whether to write logs as JSON lines. Defaults to true unless standard error is a terminal."""
 
@@ -227,7 +235,7 @@ class Environment(_Settings):
             "name": self.oidc_name,
             "client_id": self.oidc_client_id,
             "secret": self.oidc_client_secret,
-            "settings": {"server_url": self.oidc_url},
+            "settings": {"server_url": self.oidc_url, "oauth_pkce_enabled": True},
         }
         return [provider]
 

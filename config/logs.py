@@ -6,18 +6,41 @@ Every log record includes the IDs that are bound to the current logging context.
 from __future__ import annotations
 
 import logging
-import re
 import sys
 from typing import Any
 
 import structlog
-from structlog.typing import Processor
+from django.http import HttpRequest
+from django.urls import Resolver404, resolve
+from django_structlog import signals
+from structlog.typing import EventDict, Processor
+
+
+def _hide_url(_logger: object, _method: str, record: EventDict) -> EventDict:
+    """Replace a request's URL with the pattern of its route. Paths and queries hold tokens, IDs and search terms."""
+    request = record.get("request")
+    if isinstance(request, HttpRequest):
+        try:
+            route = "/" + (request.resolver_match or resolve(request.path_info)).route
+        except Resolver404:
+            route = "(no route)"
+        record["request"] = f"{request.method} {route}"
+        record.pop("message", None)  # Another handler's formatter may have left the text there.
+        # Django's own messages quote the path, in this form.
+        record["event"] = str(record["event"]).replace(request.path.encode("unicode_escape").decode(), route)
+    return record
+
+
+def _pass_request(request: HttpRequest, log_kwargs: dict[str, Any], **_: object) -> None:
+    log_kwargs["request"] = request  # For `_hide_url()`, instead of the URL that django-structlog has put there.
+
 
 SHARED_PROCESSORS: list[Processor] = [
     structlog.contextvars.merge_contextvars,
     structlog.stdlib.add_log_level,
     structlog.stdlib.add_logger_name,
     structlog.stdlib.ExtraAdder(),
+    _hide_url,
     structlog.processors.TimeStamper(fmt="iso", utc=True),
 ]
 
@@ -30,6 +53,9 @@ The INFO messages of these libraries are redundant or irrelevant to operators.
 
 def configure_structlog() -> None:
     logging.captureWarnings(capture=True)
+    signals.bind_extra_request_metadata.connect(_pass_request)
+    signals.bind_extra_request_finished_metadata.connect(_pass_request)
+    signals.bind_extra_request_failed_metadata.connect(_pass_request)
     structlog.configure(
         processors=[
             structlog.stdlib.filter_by_level,
@@ -53,7 +79,6 @@ def logging_config(*, as_json: bool | None) -> dict[str, Any]:
                 "processors": [
                     structlog.stdlib.ProcessorFormatter.remove_processors_meta,
                     *_renderers(json_lines),
-                    _redact_paths,
                 ],
             }
         },
@@ -61,16 +86,6 @@ def logging_config(*, as_json: bool | None) -> dict[str, Any]:
         "root": {"handlers": ["stderr"], "level": "INFO"},
         "loggers": {name: {"level": level} for name, level in LIBRARY_LOG_LEVELS.items()},
     }
-
-
-def _redact_paths(_logger: object, _method: str, line: str) -> str:
-    """Redact secret link tokens and contact IDs from the URL paths in a log line.
-
-    Contact IDs are redacted because they may be email addresses.
-    """
-    line = re.sub(r"(/account/link/\w+/|/unsubscribe/)[\w:%/-]+", r"\1[redacted]", line)
-    # An ID can contain any printable character, so this extends to the end of the JSON string or of the line.
-    return re.sub(r'(/api/v1/contacts/)(?:[^"\\\n]|\\.)+', r"\1[redacted]", line)
 
 
 def _renderers(json_lines: bool) -> list[Processor]:  # noqa: FBT001 - one private caller

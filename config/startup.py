@@ -92,6 +92,8 @@ def _find_web_problems(*, is_public: bool) -> Iterator[str]:
     oidc = (environment.oidc_url, environment.oidc_client_id, environment.oidc_client_secret)
     if any(oidc) and not all(oidc):
         yield "OIDC_URL, OIDC_CLIENT_ID and OIDC_CLIENT_SECRET must be set together."
+    if environment.oidc_required and not environment.oidc_url:
+        yield "OIDC_REQUIRED needs OIDC_URL, or only owners could sign in."
     if is_public and get_settings().public_url.startswith("http://"):
         yield "PUBLIC_URL must use https:// unless ALLOWED_HOSTS contains only loopback addresses."
     if is_public and not get_settings().second_factor:

@@ -42,6 +42,7 @@ urlpatterns = [
     path("unsubscribe/<uuid:key>/", unsubscribe_view),
     path("healthz/live", health.live),
     path("healthz/ready", health.ready),
+    path("healthz/web", health.web),
     path("metrics", prometheus.gauges_view),
 ]
 

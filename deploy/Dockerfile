@@ -1,9 +1,15 @@
 # By default, the image sets up the database and runs all processes. Its files belong to root; it runs unprivileged.
 FROM debian:trixie-slim AS python
-# GnuPG encrypts to partners' legacy PGP keys, and needs its agent to sign.
+# GnuPG encrypts to partners' legacy PGP keys, and needs its agent to sign. libpq5 and libreadline bring the
+# libraries that the PostgreSQL programs need.
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends python3 ca-certificates tzdata gpg gpg-agent \
+    && apt-get install -y --no-install-recommends python3 ca-certificates tzdata gpg gpg-agent libpq5 libreadline8t64 liblz4-1 \
     && rm -rf /var/lib/apt/lists/* /var/cache/apt/*
+
+# Backups need the programs of the server's major version, which compose.yml sets. Debian has only an older one.
+FROM postgres:18-trixie AS postgres
+RUN mkdir -p /client/bin /client/lib && cd /usr/lib/postgresql/18/bin && cp pg_dump pg_restore psql /client/bin/ \
+    && cp -L /usr/lib/*/libpq.so.5 /client/lib/
 
 FROM python AS build
 RUN apt-get update && apt-get install -y --no-install-recommends python3-pip python3-venv
@@ -19,17 +25,20 @@ COPY . .
 RUN rm -r requirements && python3 -m compileall -q . && chmod -R a+rX .
 
 FROM python
-RUN echo 'exports:*:10001:10001::/nonexistent:/usr/sbin/nologin' >>/etc/passwd \
+COPY --from=postgres /client /usr/local
+RUN ldconfig && pg_dump --version && pg_restore --version && psql --version \
+    && echo 'exports:*:10001:10001::/nonexistent:/usr/sbin/nologin' >>/etc/passwd \
     && echo 'exports:*:10001:' >>/etc/group \
-    && install -d -m 0700 -o exports -g exports /spool
+    && install -d -m 0700 -o exports -g exports /spool /scratch /backups
 COPY --from=build /opt/venv /opt/venv
 COPY --from=build /app /app
 WORKDIR /app
 ENV PATH=/opt/venv/bin:$PATH PYTHONUNBUFFERED=1 PYTHONDONTWRITEBYTECODE=1 \
-    WEB_BIND=0.0.0.0:8000 EXPORT_SPOOL_DIR=/spool
+    WEB_BIND=0.0.0.0:8000 EXPORT_SPOOL_DIR=/spool TMPDIR=/scratch BACKUP_DIR=/backups
 USER 10001
-VOLUME /spool
+VOLUME /spool /scratch /backups
 EXPOSE 8000
 HEALTHCHECK --interval=10s --timeout=5s --start-period=120s \
     CMD ["python", "-c", "from urllib.request import urlopen; urlopen('http://127.0.0.1:8000/healthz/live', timeout=4)"]
-CMD ["sh", "-c", "python manage.py setup && exec python manage.py serve"]
+# A killed process can leave an upload in /scratch.
+CMD ["sh", "-c", "find /scratch -mindepth 1 -delete; python manage.py setup && exec python manage.py serve"]

@@ -33,10 +33,15 @@ groups:
         annotations: {summary: "Due {{ $labels.work }} have not moved for two minutes. Cause: {{ $labels.cause }}.", runbook: docs/runbook.md#exportsworkstalled}
       - alert: ExportsWorkDelayed
         # The installation itself works, so nobody needs to be woken. Work on hold was stopped on purpose.
-        expr: exports_stalled_seconds{cause=~"busy|partner|failed|missed"} > 120
+        expr: exports_stalled_seconds{work!="backups",cause=~"busy|partner|failed|missed"} > 120
         for: 15s
         labels: {severity: ticket}
         annotations: {summary: "Due {{ $labels.work }} have not moved for two minutes. Cause: {{ $labels.cause }}.", runbook: docs/runbook.md#exportsworkdelayed}
+      - alert: ExportsBackupOverdue
+        expr: exports_stalled_seconds{work="backups"} > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations: {summary: "No backup has succeeded for more than a day.", runbook: docs/runbook.md#exportsbackupoverdue}
       - alert: ExportsWorkerIdle
         # Even with a hundred workers, each receives a task from beat within an hour.
         expr: time() - exports_last_task_timestamp_seconds > 3600 unless on() exports_heartbeat_age_seconds{component="beat"} > 45 unless on() exports_broker_up == 0

@@ -12,11 +12,12 @@ services:
       BROKER_URL: redis://:${REDIS_PASSWORD:?run start.sh first}@redis/0
       EXPORT_PROXY_COUNT: ${EXPORT_PROXY_COUNT:-1}
     ports: ["127.0.0.1:8000:8000"]
-    volumes: ["spool:/spool"]
+    # Uploads and imports use /scratch, because /tmp is memory.
+    volumes: ["spool:/spool", "scratch:/scratch", "backups:/backups"]
     # `serve` waits for EXPORT_DRAIN_SECONDS plus 20 seconds.
     stop_grace_period: 150s
     read_only: true
-    tmpfs: [/tmp]
+    tmpfs: ["/tmp:size=64m"]
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     depends_on:
@@ -45,3 +46,5 @@ volumes:
   postgres:
   redis:
   spool:
+  scratch:
+  backups:

@@ -18,6 +18,7 @@ MIN_RENEWALS_PER_LEASE = 3
 """The minimum number of renewal intervals per lease. A lease must survive two failed renewals in a row."""
 IMPORT_THREADS = 3
 RETENTION_EVERY_SECONDS = 86_400
+BACKUP_EVERY_SECONDS = 86_400
 
 QUEUES_BY_ROLE = {
     "worker": ("exports", "maintenance"),
@@ -58,7 +59,15 @@ class ExportSettings:
     A relative path is resolved against the project directory.
     """
     spool_min_free_bytes: NonNegativeInt = 256 * 1024 * 1024
-    """A worker starts a build only if the spool directory has at least this many bytes free."""
+    """A worker starts a build only if the spool directory has at least this many bytes free.
+
+    Uploads and imports leave as much free in the temporary directory.
+    """
+    temporary_bytes: PositiveInt = 16 * 1024**3
+    """The space for uploads and imports, in each process's temporary directory and again in the database.
+
+    One user, API client or import can take at most half of it.
+    """
     policy: str = "exports.queue.policy.BuiltInPolicy"
     """Dotted path of the class that decides whether an export may start."""
     failpoints: str = ""
@@ -133,6 +142,13 @@ class ExportSettings:
     """Rate limit for writes, per API client."""
     api_cancels_per_minute: PositiveInt = 300
     """Rate limit for cancellations, per API client."""
+
+    # Backups
+    daily_backups: NonNegativeInt = 0
+    """How many daily backups are kept. `make run` makes them, and keeps 7 by default.
+
+    Unless this is 0, an overdue backup is reported.
+    """
 
     # Monitoring
     heartbeat_seconds: Annotated[float, Field(gt=0, le=5)] = 5.0

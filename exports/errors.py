@@ -17,6 +17,15 @@ class ArchivedError(ExportError):
     """This partner is archived, so it cannot be changed."""
 
 
+class NoSpaceError(ExportError):
+    """Other uploads or imports take up the available space. Try again when they have finished."""
+
+    def __init__(self, message: str | None = None, *, is_permanent: bool = False) -> None:
+        """`is_permanent` means that the data would not fit even if nothing else took up space."""
+        super().__init__(message)
+        self.is_permanent = is_permanent
+
+
 class ExportBuildError(ExportError):
     """The file could not be built. Nothing was sent."""
 

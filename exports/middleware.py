@@ -1,14 +1,14 @@
-"""Middleware for the Content Security Policy, the monitoring endpoints and data of a newer release."""
+"""Middleware for the Content Security Policy, the monitoring endpoints, and errors that any request can meet."""
 
 from collections.abc import Callable
 from typing import Final
 
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import render
 from django.urls import Resolver404, resolve
 from django.utils.deprecation import MiddlewareMixin
 
-from exports.errors import NewerDataError
+from exports.errors import NewerDataError, NoSpaceError
 
 GetResponse = Callable[[HttpRequest], HttpResponse]
 
@@ -19,6 +19,8 @@ POLICY: Final = (
 """The Content Security Policy, which forbids inline code, eval, third-party resources and framing."""
 
 MONITORING_PATHS: Final = ("/healthz/", "/metrics")
+BODY_ERROR: Final = "exports.body_error"
+"""The key in `request.META` under which the server passes the NoSpaceError that kept it from storing the body."""
 
 
 def content_security_policy(get_response: GetResponse) -> GetResponse:
@@ -59,3 +61,19 @@ class ExplainNewerData(MiddlewareMixin):
         if isinstance(exception, NewerDataError):
             return render(request, "newer_data.html", {"problem": exception}, status=409)
         return None
+
+
+class ExplainNoSpace(MiddlewareMixin):
+    """Refuses a request whose body could not be stored: with 429 if a retry can succeed, and otherwise with 413."""
+
+    def process_request(self, request: HttpRequest) -> HttpResponse | None:
+        return self.process_exception(request, request.META.get(BODY_ERROR))
+
+    def process_exception(self, request: HttpRequest, exception: Exception | None) -> HttpResponse | None:
+        if not isinstance(exception, NoSpaceError):
+            return None
+        status, code = (413, "TooLarge") if exception.is_permanent else (429, "Throttled")
+        headers = {} if exception.is_permanent else {"Retry-After": "60"}
+        if request.path_info.startswith("/api/"):
+            return JsonResponse({"code": code, "detail": str(exception)}, status=status, headers=headers)
+        return HttpResponse(str(exception), "text/plain; charset=utf-8", status=status, headers=headers)

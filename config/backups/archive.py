@@ -2,25 +2,38 @@
 
 import errno
 import os
+import shlex
 import tempfile
 import zipfile
 import zlib
-from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
 from pathlib import Path
 from typing import IO
 
 from pydantic import AwareDatetime, BaseModel
 
+from config.env import URL_VARIABLE, VARIABLES
 from config.local_installation import format_env_file, parse_env_file
+from exports.contracts.pgp import RecipientKey
 from exports.database import schema
 from exports.errors import ExportError
+from exports.files.encryption import encrypt_for
 
 MANIFEST = "manifest.json"
 SETTINGS = "settings.env"
 DUMP = "database.dump"
+ENCRYPTED_SUFFIX = ".gpg"
+DAILY_PREFIX = "contact-exports-daily-"
 
+PORTABLE_SETTINGS = frozenset(VARIABLES) - {
+    *("DATABASE_URL", "ADMIN_DATABASE_URL", *URL_VARIABLE.values(), "BROKER_URL", "BROKER_MASTER"),
+    *("EXPORT_SPOOL_DIR", "BACKUP_DIR", "EXPORT_ROLE", "EXPORT_FAILPOINTS"),
+}
+"""The settings that an archive carries. Without locations, a restored installation shares nothing with the original."""
+
+_PGP_FIRST_BYTES = (b"\x84", b"\x85", b"\xc1")  # The headers of an encrypted session key (RFC 9580, section 4.2).
 # A damaged header can also claim encryption, another compression method or an impossible offset.
 _DAMAGE_ERRORS = (zipfile.BadZipFile, KeyError, ValueError, EOFError, RuntimeError, OSError, zlib.error)
 
@@ -48,12 +61,25 @@ class Archive:
     file: zipfile.ZipFile
     manifest: Manifest
     settings: dict[str, str]
+    ignored_settings: list[str]
+    """The names that are not in `PORTABLE_SETTINGS`. A variable such as PYTHONPATH could run the archive's code."""
+
+
+def list_daily_backups(directory: Path) -> list[Path]:
+    """Return the daily archives in a directory, newest first."""
+    return sorted(directory.glob(f"{DAILY_PREFIX}*Z.zip*"), reverse=True)
 
 
 def write_archive(
-    path: Path, manifest: Manifest, settings: Mapping[str, str], write_dump: Callable[[IO[bytes]], None]
+    path: Path,
+    manifest: Manifest,
+    settings: Mapping[str, str],
+    write_dump: Callable[[IO[bytes]], None],
+    keys: Sequence[RecipientKey] = (),
 ) -> None:
     """Write an archive that only the current user can read. It appears at `path` once it is complete and on disk.
+
+    With `keys`, it is encrypted as it is written.
 
     Raises:
         FileExistsError: `path` exists. It is never replaced.
@@ -61,7 +87,10 @@ def write_archive(
     descriptor, temporary = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.", suffix=".partial")
     try:
         with os.fdopen(descriptor, "wb") as stream:
-            with zipfile.ZipFile(stream, "w") as archive:  # pg_dump has already compressed the data.
+            with (
+                encrypt_for(keys, stream) if keys else nullcontext(stream) as output,
+                zipfile.ZipFile(output, "w") as archive,  # pg_dump has already compressed the data.
+            ):
                 archive.writestr(MANIFEST, manifest.model_dump_json(indent=1))
                 archive.writestr(SETTINGS, format_env_file(settings))
                 with archive.open(DUMP, "w", force_zip64=True) as dump:
@@ -95,6 +124,10 @@ def open_archive(path: Path) -> Iterator[Archive]:
         BackupError: The archive is damaged, or a newer release wrote it.
     """
     with path.open("rb") as stream:
+        if stream.read(1) in _PGP_FIRST_BYTES:
+            raise BackupError(
+                f"{path} is encrypted. Decrypt it first: gpg --output backup.zip --decrypt {shlex.quote(str(path))}"
+            )
         try:
             file = zipfile.ZipFile(stream)
             file.getinfo(DUMP)
@@ -110,4 +143,5 @@ def open_archive(path: Path) -> Iterator[Archive]:
                 f"{path} comes from a newer release, with the unknown migration {unknown[0]}. "
                 f"Install version {manifest.release} or later, and restore again."
             )
-        yield Archive(file, manifest, settings)
+        portable = {name: value for name, value in settings.items() if name in PORTABLE_SETTINGS}
+        yield Archive(file, manifest, portable, sorted(settings.keys() - portable.keys()))

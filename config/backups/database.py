@@ -13,19 +13,15 @@ import psycopg
 from psycopg import sql
 from psycopg.conninfo import make_conninfo
 
-from config.backups.archive import DUMP, Archive, BackupError, Manifest, write_archive
-from config.env import BASE_DIR, URL_VARIABLE, VARIABLES, read_environment, read_variable
+from config.backups.archive import DUMP, PORTABLE_SETTINGS, Archive, BackupError, Manifest, write_archive
+from config.env import BASE_DIR, URL_VARIABLE, read_environment, read_variable
 from config.postgres_programs import find_programs
 from config.service_urls import parse_database_url
 from exports import __version__
-from exports.database import provisioning
+from exports.contracts.pgp import RecipientKey, check_keys, find_usable_keys
+from exports.database import provisioning, roles
 from exports.states import Role
 from exports.support.credentials import SecretError, rotate
-
-_LOCATIONS = frozenset(
-    {"DATABASE_URL", "ADMIN_DATABASE_URL", *URL_VARIABLE.values(), "BROKER_URL", "BROKER_MASTER", "EXPORT_SPOOL_DIR"}
-)
-"""The settings that are left out of an archive, so that a restored installation shares nothing with the original."""
 
 # A dump or restore takes as long as the data requires, so these limit only the wait for a server that is gone.
 _TIMEOUTS = {"connect_timeout": 10, "keepalives_idle": 30, "keepalives_interval": 10, "keepalives_count": 6}
@@ -37,6 +33,10 @@ _CREDENTIAL_TABLES = """
 SELECT table_name::text FROM information_schema.columns WHERE table_schema = 'public' AND column_name = 'ciphertext'
 """
 _CREDENTIALS = sql.SQL("SELECT ciphertext FROM {} WHERE ciphertext IS NOT NULL")
+_RECORD_BACKUP = """
+INSERT INTO background_jobs (name, succeeded_at) VALUES ('backup', %s)
+ON CONFLICT (name) DO UPDATE SET succeeded_at = excluded.succeeded_at
+"""
 _ANY_TABLE = "SELECT FROM pg_tables WHERE schemaname = 'public' AND tableowner = 'exports_owner' LIMIT 1"
 
 # No table has the OID 0, so exports_frozen() is true from this commit on, and the first process to connect opens the
@@ -52,7 +52,8 @@ COMMIT;
 def back_up(url: str, path: Path) -> int:
     """Write an archive of the database at `url`, and return the number of credentials that its keys cannot decrypt."""
     keys = read_environment()[1].credential_keys
-    settings = {name: value for name in VARIABLES.keys() - _LOCATIONS if (value := read_variable(name))}
+    recipients = _read_recipients()
+    settings = {name: value for name in PORTABLE_SETTINGS if (value := read_variable(name))}
     settings["CREDENTIAL_KEYS"] = ",".join(keys)  # Even if derived, so that they can join another master secret.
     with _connect(url) as connection:
         if not _has_tables(connection):
@@ -64,8 +65,20 @@ def back_up(url: str, path: Path) -> int:
         )
         unreadable = _count_unreadable_credentials(connection, keys)
     programs = _require_programs("pg_dump", manifest.postgres_version)
-    write_archive(path, manifest, settings, partial(_dump, programs, url))
+    write_archive(path, manifest, settings, partial(_dump, programs, url), recipients)
+    with _connect(url) as connection:
+        connection.execute(_RECORD_BACKUP, [now])
     return unreadable
+
+
+def _read_recipients() -> list[RecipientKey]:
+    text = read_variable("BACKUP_PGP_KEY")
+    with suppress(ValueError):
+        if (keys := find_usable_keys(check_keys(text))) or not text:
+            return keys
+    raise BackupError(
+        "BACKUP_PGP_KEY must be a PGP public key that can encrypt and has not expired. No backup was written."
+    )
 
 
 def restore(archive: Archive) -> None:
@@ -74,7 +87,9 @@ def restore(archive: Archive) -> None:
     The data and the freeze are one transaction. An interrupted restore leaves the database either empty or frozen.
     """
     environment, export_settings = read_environment()
-    if not set(filter(None, archive.settings["CREDENTIAL_KEYS"].split(","))) <= set(export_settings.credential_keys):
+    if not set(filter(None, archive.settings.get("CREDENTIAL_KEYS", "").split(","))) <= set(
+        export_settings.credential_keys
+    ):
         raise BackupError(
             "The backup's credentials are encrypted with other keys. Set MASTER_SECRET and CREDENTIAL_KEYS as in the "
             f"backup, or add its CREDENTIAL_KEYS to yours. To see them: unzip -p {archive.file.filename} settings.env"
@@ -92,7 +107,7 @@ def restore(archive: Archive) -> None:
 
 
 def _connect(url: str) -> psycopg.Connection:
-    connection = psycopg.connect(make_conninfo(**_TIMEOUTS | parse_database_url(url)), autocommit=True)
+    connection = roles.connect(**_TIMEOUTS | parse_database_url(url))
     connection.execute(f"SET lock_timeout = '{_LOCK_TIMEOUT}'")
     return connection
 

@@ -1,23 +1,28 @@
-"""Gives `make backup` and `make restore` access to the embedded PostgreSQL server of `make run`."""
+"""The daily backups of `make run`, and access to its embedded server for `make backup` and `make restore`."""
 
 import os
 import secrets
 import shutil
-from collections.abc import Iterator
+import sys
+import time
+from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 
 import psycopg
 
 from config.backups import database
-from config.backups.archive import Archive, BackupError
+from config.backups.archive import Archive, BackupError, list_daily_backups
 from config.embedded.directory import RESTORING_FILE, StackDirectory
 from config.embedded.postgres import DATABASE, Postgres, find_postgres_programs, read_data_version
-from config.embedded.processes import write_private
+from config.embedded.processes import Process, write_private
+from config.env import BASE_DIR, read_environment
 from config.local_installation import SETTINGS_FILE, format_env_file, load_defaults, read_env_file
 from config.postgres_programs import find_programs, read_major_version
+from exports.conf import BACKUP_EVERY_SECONDS
 
 _CONNECT_TIMEOUT_SECONDS = 10
+_RETRY_SECONDS = 3600
 _SETTINGS_HEADER = "# The settings of this installation; see docs/settings.md. Restart `make run` after a change.\n"
 
 
@@ -82,3 +87,42 @@ def restore_directory(path: Path, archive: Archive) -> None:
         database.restore(archive)
         os.sync()  # The settings and the new cluster must be on disk before the marker is gone.
         marker.unlink()
+
+
+class DailyBackups:
+    """Runs `manage.py backup --daily` beside `make run`, whenever the newest daily archive is a day old.
+
+    Create it before the servers' addresses are in the environment, so that it backs up as `make backup` would.
+    """
+
+    def __init__(self, directory: StackDirectory, report: Callable[[str], None]) -> None:
+        environment, export_settings = read_environment()
+        self.path = BASE_DIR / Path(environment.backup_dir or directory.path / "backups").expanduser()
+        self.is_enabled = export_settings.daily_backups > 0
+        self._environment = os.environ | {"RUN_DIR": str(directory.path), "BACKUP_DIR": str(self.path)}
+        self._processes = directory.processes
+        self._report = report
+        self._process: Process | None = None
+        self._look_at = 0.0
+
+    def poll(self) -> None:
+        """Start a backup that is due, or report one that has failed. This never waits for a backup."""
+        if self._process and not self._process.is_running():
+            if self._process.popen.returncode != 0:
+                self._report(
+                    f"The daily backup failed, and is tried again in an hour: {self._process.read_last_lines()}"
+                )
+            self._process = None
+        # The wall clock, because the monotonic one stops while a laptop sleeps.
+        if self.is_enabled and self._process is None and abs(time.time() - self._look_at) >= _RETRY_SECONDS:
+            self._look_at = time.time()
+            if self._is_due():
+                command = [sys.executable, "manage.py", "backup", "--daily"]
+                self._process = self._processes.start("backup", command, self._environment)
+
+    def _is_due(self) -> bool:
+        try:
+            ages = [abs(time.time() - file.stat().st_mtime) for file in list_daily_backups(self.path)]
+        except OSError:
+            return True  # The command reports the cause.
+        return all(age > BACKUP_EVERY_SECONDS - _RETRY_SECONDS for age in ages)

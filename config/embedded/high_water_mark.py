@@ -15,6 +15,7 @@ from pathlib import Path
 import psycopg
 
 from config.embedded.processes import write_private
+from exports.database import roles
 from exports.states import Role
 
 _RECORD_EVERY_SECONDS = 1.0
@@ -69,7 +70,7 @@ def _create_state_directory(path: Path) -> Path:
 def _connect(url: str, **options: str) -> psycopg.Connection:
     timeout = f"-c statement_timeout={_TIMEOUT_SECONDS}s"
     conninfo = psycopg.conninfo.make_conninfo(url, connect_timeout=_TIMEOUT_SECONDS, options=timeout, **options)
-    return psycopg.connect(conninfo, autocommit=True)
+    return roles.connect(conninfo)
 
 
 def _read(file: Path) -> datetime | None:

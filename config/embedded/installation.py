@@ -13,6 +13,7 @@ from contextlib import ExitStack, closing
 from pathlib import Path
 from typing import NoReturn
 
+from config.embedded.backups import DailyBackups
 from config.embedded.broker import Broker
 from config.embedded.directory import CONSOLE_PORTS, RESTORING_FILE, StackDirectory, is_ready, listen_on_free_port
 from config.embedded.high_water_mark import keep_high_water_mark
@@ -37,6 +38,7 @@ MASTER_SECRET={secret}
 # PUBLIC_URL=https://exports.example.org
 # MAIL_URL=smtps://user:password@mail.example.org
 # EXPORT_ALLOWED_NETWORKS=10.0.0.0/8
+# BACKUP_DIR=/mnt/another-disk/contact-exports
 """
 
 
@@ -54,6 +56,7 @@ def run_installation(path: Path, report: Report) -> NoReturn:
     with closing(StackDirectory(path)) as directory, ExitStack() as cleanup:
         _load_settings(directory)
         _, export_settings = read_environment()
+        backups = DailyBackups(directory, report)
         host, port = _choose_address()
         load_defaults({"WEB_BIND": f"{host}:{port}", "PUBLIC_URL": f"http://localhost:{port}"})
         _start_servers(directory, cleanup, report)
@@ -72,6 +75,7 @@ def run_installation(path: Path, report: Report) -> NoReturn:
             report(f"\nConsole   {settings['PUBLIC_URL']}")
             report(f"Settings  {directory.path / SETTINGS_FILE}")
             report(f"Log       {service.log}")
+            report(f"Backups   {backups.path if backups.is_enabled else 'off'}")
             report(f"\n{setup_output}Serving until Ctrl-C.")
             while True:
                 sleep_or_stop(POLL_SECONDS)
@@ -79,6 +83,7 @@ def run_installation(path: Path, report: Report) -> NoReturn:
                 if not service.is_running():
                     raise DevstackError(f"serve exited unexpectedly: {service.read_last_lines()}")
                 processes.rotate_logs()
+                backups.poll()
         finally:
             processes.stop(["serve"], export_settings.drain_seconds + EXIT_TIMEOUT_SECONDS)
 
@@ -93,7 +98,7 @@ def _load_settings(directory: StackDirectory) -> None:
     if unknown := [name for name in settings if name.removesuffix("_FILE") not in VARIABLES]:
         raise DevstackError(f"Unknown settings in {file}: {', '.join(unknown)}. See docs/settings.md.")
     load_defaults(settings)
-    load_defaults({"EXPORT_SPOOL_DIR": str(directory.path / "spool")})
+    load_defaults({"EXPORT_SPOOL_DIR": str(directory.path / "spool"), "EXPORT_DAILY_BACKUPS": "7"})
     os.environ["DJANGO_SETTINGS_MODULE"] = "config.settings.base"
 
 

@@ -63,6 +63,7 @@ MIDDLEWARE = [
     "django_structlog.middlewares.RequestMiddleware",
     "allauth.account.middleware.AccountMiddleware",
     "exports.middleware.ExplainNewerData",
+    "exports.middleware.ExplainNoSpace",
 ]
 
 ROOT_URLCONF = "config.urls"
@@ -136,6 +137,8 @@ MFA_TOTP_TOLERANCE = 1  # Accept a code 30 seconds early or late, to allow for c
 SOCIALACCOUNT_LOGIN_ON_GET = True  # The Content Security Policy blocks forms that redirect to another site.
 SOCIALACCOUNT_ADAPTER = "exports.admin.team.sso.SingleSignOnAdapter"
 SOCIALACCOUNT_PROVIDERS = {"openid_connect": {"APPS": ENVIRONMENT.identity_providers}}
+OIDC_TRUSTED_DOMAINS = ENVIRONMENT.oidc_trusted_domains
+OIDC_REQUIRED = ENVIRONMENT.oidc_required
 
 CACHES: dict[str, dict[str, Any]] = {
     "default": {

@@ -20,10 +20,12 @@ quadratic time on a host name made of Unicode combining marks, and holds the GIL
 MAX_ANONYMOUS_BYTES: Final = 64 * 1024
 """The maximum size of a body that is received from a sender who has not been authenticated."""
 MAX_FORM_BYTES: Final = 32 * 1024 * 1024
-"""The maximum request size for a form with file uploads.
+"""The maximum request size for a form with file uploads, unless the user may import contacts."""
 
-For users who may import contacts, the limit is this value plus `MAX_FILE_BYTES`.
-"""
+
+def get_max_bytes(*, may_import: bool) -> int:
+    """Return the size limit for a sender's request, which also applies to all their unfinished requests together."""
+    return MAX_FORM_BYTES + (MAX_FILE_BYTES if may_import else 0)
 
 
 def limit_request_size(get_response: Callable[[HttpRequest], HttpResponse]) -> Callable[[HttpRequest], HttpResponse]:
@@ -51,4 +53,4 @@ def _is_too_large(request: HttpRequest) -> bool:
         return True
     if request.content_type != "multipart/form-data" or size <= MAX_FORM_BYTES:
         return False
-    return size > MAX_FORM_BYTES + MAX_FILE_BYTES or not request.user.has_perm("exports.add_contactimport")
+    return size > get_max_bytes(may_import=request.user.has_perm("exports.add_contactimport"))

@@ -235,7 +235,7 @@ class FileViewSet(ClientViewSet):
     def _receive(self, file: IO[bytes]) -> str:
         """Copy the request body to `file` and return its SHA-256."""
         if self.request.stream is None:
-            raise exceptions.ParseError("Send the file as the request body, with a Content-Length header.")
+            raise exceptions.ParseError("Send the file as the request body.")
         size = int(self.request.headers["Content-Length"])
         if size > MAX_FILE_BYTES:
             raise TooLargeError(TOO_LARGE)

@@ -2,6 +2,7 @@
 
 - Overriding the adapter's `pre_authenticate()` is the only way to change the rate limit key for
   failed sign-ins. The default key is the username, which would let anyone lock a user out.
+- Overriding its `pre_login()` is the only way to refuse every kind of sign-in except single sign-on.
 - `perform_login()` signs in a new user and lets allauth track the session. Django's `login()` would
   bypass this tracking.
 - `rate_limit()` applies `ACCOUNT_RATE_LIMITS` to views outside allauth.
@@ -12,6 +13,7 @@
 These tests check that the APIs still behave as expected:
 
 - tests/integration/admin/test_sign_in.py
+- tests/integration/accounts/test_single_sign_on.py
 - tests/integration/contacts/test_database_sync.py
 - tests/integration/accounts/test_first_run_setup.py
 - tests/integration/accounts/test_account_recovery.py

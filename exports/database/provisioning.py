@@ -120,7 +120,7 @@ def _connect(url: str, **overrides: Any) -> Connection:
     }
     if is_transaction_pooler(**parameters):  # A transaction pooler would pass the advisory lock on to other clients.
         raise ProvisioningError(UNSUPPORTED_POOLER)
-    return psycopg.connect(**parameters, autocommit=True)
+    return roles.connect(**parameters)
 
 
 def _connect_to_any_database(url: str) -> Connection:

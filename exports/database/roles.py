@@ -6,6 +6,7 @@ No role is a member of another role, so a process cannot gain privileges with SE
 """
 
 from collections.abc import Iterator, Mapping
+from typing import Any
 
 from psycopg import Connection, sql
 
@@ -13,6 +14,24 @@ from exports.states import Role
 
 ISOLATION_LEVEL = "read committed"
 """The isolation level of every role. Guards read what others committed while the statement waited for a lock."""
+
+FIXED_SETTINGS = {
+    # The formats that the driver parses, and that exported files are made of.
+    "DateStyle": "ISO, MDY",
+    "IntervalStyle": "postgres",
+    "TimeZone": "UTC",
+    "bytea_output": "hex",
+    "client_encoding": "UTF8",
+    "extra_float_digits": "1",
+    # What the text of a statement means.
+    "array_nulls": "on",
+    "search_path": "public",
+    "standard_conforming_strings": "on",
+    "transform_null_equals": "off",
+    # A crash must not undo an authorization after the file has been sent.
+    "synchronous_commit": "on",
+}
+"""The settings that the application relies on in every session, whatever the server's or database's defaults are."""
 
 _INTERACTIVE_DEFAULTS = {
     # A user is waiting, so report "busy" quickly.
@@ -115,6 +134,17 @@ WHERE rolname = ANY(%s)
 """
 
 
+def connect(conninfo: str = "", **parameters: Any) -> Connection:
+    """Connect in autocommit mode with `FIXED_SETTINGS`, as a user who may lack the roles' defaults."""
+    connection = Connection.connect(conninfo, **parameters | {"autocommit": True, "client_encoding": "utf8"})
+    try:
+        connection.execute("; ".join(f"SET {name} = '{value}'" for name, value in FIXED_SETTINGS.items()).encode())
+    except BaseException:
+        connection.close()
+        raise
+    return connection
+
+
 def find_differences(connection: Connection) -> list[str]:
     return [problem for problem, _ in _find_problems(connection)]
 
@@ -141,7 +171,7 @@ def _find_problems(connection: Connection) -> Iterator[tuple[str, str]]:
     yield from ((f"role {role} does not exist", f"CREATE ROLE {role} LOGIN") for role in Role if role not in settings)
     yield from connection.execute(_PROBLEMS, {"roles": list(Role), "owner": Role.OWNER}).fetchall()
     for role, actual in settings.items():
-        expected = DEFAULTS[Role(role)]
+        expected = DEFAULTS[Role(role)] | FIXED_SETTINGS
         if sorted(actual) != sorted(f"{name}={value}" for name, value in expected.items()):
             changes = [f"ALTER ROLE {role} SET {name} = '{value}'" for name, value in expected.items()]
             yield (

@@ -46,6 +46,13 @@ def encrypt(target: IO[bytes], contract: FileTerms) -> Iterator[IO[bytes]]:
     signing_key = get_settings().signing_key if contract.signed else ""
     if contract.signed and not signing_key:
         raise ExportBuildError("This partner gets signed files, but PGP_SIGNING_KEY is not set.")
+    with encrypt_for(keys, target, signing_key) as stream:
+        yield stream
+
+
+@contextmanager
+def encrypt_for(keys: Sequence[RecipientKey], target: IO[bytes], signing_key: str = "") -> Iterator[IO[bytes]]:
+    """Like `encrypt()`, for the given keys. The data is signed if `signing_key` is an armored private key."""
     if any(key.is_legacy for key in keys):
         with _prepare_gnupg(keys, signing_key) as command, _pipe_through(command, {}, target) as stream:
             yield stream
@@ -64,7 +71,7 @@ def _prepare_gnupg(keys: Sequence[RecipientKey], signing_key: str) -> Iterator[l
     """
     program = shutil.which("gpg")
     if program is None:
-        raise ExportBuildError("The partner's PGP key is a legacy key.", "Install GnuPG (gpg) on the workers.")
+        raise ExportBuildError("The PGP key is a legacy key.", "Install GnuPG (gpg) on the workers.")
     with tempfile.TemporaryDirectory(prefix="gpg") as home:
         gpg = [program, "--homedir", home, "--no-options", "--batch", "--quiet", "--disable-dirmngr"]
         if not signing_key:

@@ -1,7 +1,6 @@
 """The importers that change contacts: from a file or a sync, and by converting or deleting a field."""
 
 from contextlib import AbstractContextManager, nullcontext
-from tempfile import TemporaryFile
 from typing import IO
 
 from exports.contacts.currencies import suggest_currency
@@ -10,6 +9,7 @@ from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, lock_store, wait_for
 from exports.contacts.store import ContactWriter, changing_contacts
 from exports.contacts.values import ARRAY_SUFFIX
 from exports.files.list_conditions import count_listed
+from exports.files.temporary import open_temporary
 from exports.imports.field_changes import changing_field, read_field
 from exports.imports.importer import Importer
 from exports.imports.lifecycle import supersede_imports
@@ -95,7 +95,7 @@ def _save_rows(importer: Importer, table: Table, report: Report) -> None:
     _detect_currencies(importer, table, report)
     is_full = importer.record.mode == ImportMode.FULL
     pipeline = Pipeline(tenant_id, table, report, is_full=is_full, checkpoint=importer.checkpoint)
-    with TemporaryFile() as spool:
+    with open_temporary() as spool:
         pipeline.scan(spool)
         wait_for_lock(lock_store, tenant_id, MAX_IMPORT_WAIT_SECONDS, importer.check_stop)
         with changing_contacts(tenant_id) as linker:

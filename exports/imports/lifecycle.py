@@ -7,11 +7,14 @@ that needs user input pauses with the status `Mapping` or `Waiting` until a user
 unfinished import can become `Canceled`.
 """
 
+import io
 from typing import IO, Any, Final
 
 from django.db import transaction
-from django.db.models import Q
+from django.db.models import Q, Sum
 
+from exports.conf import get_settings
+from exports.errors import NoSpaceError
 from exports.imports.reading.import_settings import ImportSettings
 from exports.imports.uploads import store_upload
 from exports.models import (
@@ -32,12 +35,26 @@ _IS_UNCONFIRMED: Final = Q(status=ImportStatus.WAITING, needs_review=False)
 def submit_import(record: ContactImport, file: IO[bytes]) -> None:
     """Save a new contact import and its uploaded file.
 
-    Raise IntegrityError if an import with the same ID already exists.
+    Raises:
+        IntegrityError: An import with the same ID already exists.
+        NoSpaceError: The files of unfinished imports leave no room for it.
     """
     with transaction.atomic():
         record.save(force_insert=True)
+        _require_space(record.created_by, file.seek(0, io.SEEK_END))
         record.size = store_upload(record.id, file)
         record.save(update_fields=["size"])
+
+
+def _require_space(author: str, size: int) -> None:
+    # Concurrent uploads do not see each other, but the web process limits those.
+    waiting = ContactImport.objects.filter(finished_at=None)
+    used = waiting.aggregate(total=Sum("size", default=0), own=Sum("size", filter=Q(created_by=author), default=0))
+    budget = get_settings().temporary_bytes
+    if used["own"] + size > budget // 2 or used["total"] + size > budget:
+        raise NoSpaceError(
+            "Unfinished imports take up the available space. Confirm or cancel them, or try again later."
+        )
 
 
 def start_sync(sync: DatabaseSync, created_by: str, *, needs_review: bool = False) -> ContactImport:

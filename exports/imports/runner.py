@@ -10,7 +10,6 @@ import uuid
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from io import BufferedIOBase
-from tempfile import TemporaryFile
 from typing import IO, Any, Final, cast
 from uuid import UUID
 
@@ -19,7 +18,8 @@ from django.db import Error, close_old_connections, transaction
 from exports.contacts.fields import ContactDataError, MappingError
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, is_lock_timeout, lock_fields, wait_for_lock
 from exports.contacts.matching.identifiers import get_hasher, get_store
-from exports.errors import NewerDataError, redact
+from exports.errors import NewerDataError, NoSpaceError, redact
+from exports.files.temporary import open_temporary
 from exports.imports.contacts import ContactImporter, FieldImporter
 from exports.imports.importer import Importer
 from exports.imports.lease import ImportLease, ImportStoppedError, Progress, lease_expiry
@@ -115,7 +115,7 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
                 file = files.enter_context(open_upload(record.id, record.size))
             elif record.sync is not None:
                 # Download first, so that a slow server does not keep the tenant's contacts locked.
-                file = files.enter_context(TemporaryFile())
+                file = files.enter_context(open_temporary())
                 download(record.sync, file, lease.checkpoint)
             _run(_get_importer(record, lease.checkpoint), file, lease)
         except ImportStoppedError:
@@ -206,7 +206,7 @@ def _pause(record: ContactImport, file: IO[bytes] | None, table: Table, lease: I
 
 
 def _describe_failure(record: ContactImport, error: Exception) -> str:
-    if isinstance(error, ContactDataError):
+    if isinstance(error, (ContactDataError, NoSpaceError)):
         return str(error)
     if is_lock_timeout(error):
         return "The contacts stayed locked by another operation. Try again later."

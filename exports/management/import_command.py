@@ -10,6 +10,7 @@ from tqdm import tqdm
 
 from exports.contacts.fields import ContactDataError
 from exports.contacts.normalization import normalize_country
+from exports.errors import NoSpaceError
 from exports.imports.reading.charsets import ENCODINGS, find_encoding
 from exports.imports.reading.import_settings import DELIMITERS, ImportSettings
 from exports.imports.report import COUNTS
@@ -68,7 +69,7 @@ class ImportCommand(BaseCommand):
             raise CommandError(f"{file} does not exist or is not a regular file.")
         try:
             record = self._import(tenant, file, options)
-        except (ContactDataError, OSError) as error:
+        except (ContactDataError, NoSpaceError, OSError) as error:
             raise CommandError(str(error)) from None
         if record.status in {ImportStatus.FAILED, ImportStatus.CANCELED}:
             raise CommandError(f"{record.detail} Nothing was changed.")

@@ -12,6 +12,7 @@ from exports.health import check_components
 from exports.queries.rewinds import find_open_rewind
 from exports.queue.broker import is_broker_ready
 from exports.queue.heartbeats import MAX_AGE_SECONDS, ComponentStatus
+from exports.sql import execute
 
 logger = logging.getLogger(__name__)
 
@@ -20,6 +21,19 @@ logger = logging.getLogger(__name__)
 @require_safe
 def live(_request: HttpRequest) -> JsonResponse:
     """Respond to a liveness probe with 200. Dependencies are not checked, so an outage cannot trigger a restart."""
+    return JsonResponse({"status": "ok"})
+
+
+@never_cache
+@require_safe
+def web(_request: HttpRequest) -> JsonResponse:
+    """Return 200 if this process can serve the console and the API, for which it needs only the database."""
+    try:
+        execute("SELECT 1", prepare=False)
+    except (DatabaseError, InterfaceError) as error:
+        logger.warning("database_unavailable", extra={"error": type(error).__name__})
+        connection.close()
+        return JsonResponse({"status": "unavailable"}, status=503)
     return JsonResponse({"status": "ok"})
 
 

@@ -81,6 +81,13 @@ GAUGES: dict[str, tuple[str, str, str]] = {
         SELECT destination_id::text, cause, left(reason, 300), 1 FROM holds
         WHERE ended_at IS NULL AND cause IN ('Refused', 'Unreachable') ORDER BY created_at LIMIT 100""",
     ),
+    "backup_age_seconds": (
+        "Age of the last backup that the backup command wrote, or +Inf if there is none.",
+        "",
+        """
+        SELECT coalesce(extract(epoch FROM clock_timestamp() - max(succeeded_at))::float8, 'Infinity')
+        FROM background_jobs WHERE name = 'backup'""",
+    ),
     "heartbeat_age_seconds": (
         "Age of a component's last heartbeat, or +Inf if there was none in the last hour.",
         "component",

@@ -4,14 +4,33 @@ The deletion rules are implemented as database functions. Only the retention dat
 """
 
 import logging
+import time
 
 from exports import sql
+from exports.errors import ExportError
 
 logger = logging.getLogger(__name__)
 
+POLL_SECONDS = 1
+MAX_POLLS = 30
+"""Retention waits this long for the rewind check of a process that starts at the same time."""
+
+
+class UncheckedDatabaseError(ExportError):
+    """Nothing was deleted, because the database may have been restored. Start the application, which checks that."""
+
 
 def apply_retention() -> dict[str, int]:
-    return remove_expired() | prune()
+    """Delete expired data, and return the counts. While exports are frozen, leave it to the next run."""
+    for _ in range(MAX_POLLS):
+        ((obstacle,),) = sql.execute("SELECT exports_retention_obstacle()")
+        if obstacle is None:
+            return remove_expired() | prune()
+        if obstacle == "frozen":
+            logger.warning("retention_skipped", extra={"reason": "Exports are frozen."})
+            return {}
+        time.sleep(POLL_SECONDS)
+    raise UncheckedDatabaseError
 
 
 def remove_expired() -> dict[str, int]:

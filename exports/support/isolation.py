@@ -47,6 +47,8 @@ def run_isolated(
     failure: str,
     on_wait: Callable[[], None] = lambda: None,
     arguments: Sequence[object] = (),
+    *,
+    open_copy: Callable[[], IO[bytes]] = TemporaryFile,
 ) -> Generator[Any, None, None]:
     """Run a generator function in a child process, and yield its values.
 
@@ -61,34 +63,35 @@ def run_isolated(
         on_wait: A callback that runs every POLL_SECONDS while the child produces no output. It can stop
             the child by raising an exception.
         arguments: Further JSON arguments for the function. They are visible in the process list.
+        open_copy: Opens the file into which `source` is copied for the child.
 
     Raises:
         IsolatedError: The function did not finish.
     """
     command = [sys.executable, "-m", __name__, function, json.dumps(arguments)]
     environment = {name: os.environ[name] for name in _INHERITED_VARIABLES if name in os.environ}
-    with TemporaryFile() as stdin:
+    with open_copy() as stdin:
         copyfileobj(source, stdin)
         stdin.seek(0)
         # A separate session lets the child finish while its parent's process group is draining after SIGTERM.
         child = Popen(
             command, stdin=stdin, stdout=PIPE, stderr=DEVNULL, cwd=_PROJECT, env=environment, start_new_session=True
         )
-    error_type = None
-    with child:
-        try:
-            for line in _read_lines(cast("IO[bytes]", child.stdout).fileno(), on_wait):
-                match json.loads(line):
-                    case ["value", value]:
-                        yield value
-                    case ["end", _]:
-                        return
-                    case ["error", message]:
-                        raise IsolatedError(message)
-                    case ["exception", name]:
-                        error_type = name
-        finally:
-            child.kill()
+        error_type = None
+        with child:
+            try:
+                for line in _read_lines(cast("IO[bytes]", child.stdout).fileno(), on_wait):
+                    match json.loads(line):
+                        case ["value", value]:
+                            yield value
+                        case ["end", _]:
+                            return
+                        case ["error", message]:
+                            raise IsolatedError(message)
+                        case ["exception", name]:
+                            error_type = name
+            finally:
+                child.kill()
     logger.warning(
         "isolated_process_failed", extra={"function": function, "error": error_type, "status": child.returncode}
     )

@@ -20,7 +20,7 @@ from config.embedded.directory import StackDirectory
 from config.embedded.postgres import NON_DURABLE_OPTIONS, Postgres, find_postgres_programs
 from config.embedded.processes import PROJECT
 from config.env import Environment
-from exports.models import StoredFile
+from exports.models import BackgroundJob, StoredFile
 from exports.models.downloads import DeletionCause
 from exports.states import Role
 from exports.support.credentials import new_key
@@ -28,6 +28,7 @@ from tests.support.constants import ALIASES
 from tests.support.docs.pages import get_example
 from tests.support.downloads import PrintShop
 from tests.support.factories import ExportFactory, Recipient
+from tests.support.gnupg import run_gnupg
 from tests.support.installation import TIMEOUT_SECONDS, manage, run_python
 from tests.support.worker import LocalWorker
 
@@ -38,6 +39,16 @@ FUNCTIONS = """
 SELECT oid::regprocedure::text, proowner::regrole::text, proacl::text FROM pg_proc
 WHERE pronamespace = 'public'::regnamespace
 """
+UNUSUAL_DEFAULTS = {
+    "DateStyle": "German",
+    "IntervalStyle": "iso_8601",
+    "TimeZone": "Asia/Kolkata",
+    "array_nulls": "off",
+    "bytea_output": "escape",
+    "client_encoding": "LATIN1",
+    "search_path": "elsewhere",
+    "standard_conforming_strings": "off",
+}
 
 
 @pytest.fixture
@@ -51,7 +62,7 @@ def source(stack: Stack, recipient: Recipient) -> dict[str, str]:
 
 @pytest.fixture
 def target() -> Iterator[dict[str, str]]:
-    """Return the settings of a new server, whose administrator is not a superuser."""
+    """Return the settings of a new server, whose administrator is not a superuser and has unusual tastes."""
     directory = StackDirectory(Path(tempfile.mkdtemp()))
     try:
         postgres = Postgres(directory, options=NON_DURABLE_OPTIONS)
@@ -60,6 +71,8 @@ def target() -> Iterator[dict[str, str]]:
             provider.execute(
                 f"CREATE ROLE admin LOGIN CREATEROLE CREATEDB PASSWORD '{directory.get_password('admin')}'"
             )
+            for name, value in UNUSUAL_DEFAULTS.items():
+                provider.execute(f"ALTER ROLE ALL SET {name} = '{value}'")
         keys = f"{new_key()},{os.environ['CREDENTIAL_KEYS']}"
         yield {"DATABASE_URL": postgres.url("admin", "crm"), "MASTER_SECRET": "m" * 32, "CREDENTIAL_KEYS": keys}
     finally:
@@ -117,6 +130,7 @@ def test_restore_brings_back_every_row_and_freezes(
     StoredFile.objects.filter(job=shop.store(local_worker)).delete_content(DeletionCause.EXPIRY)
 
     assert "secrets" in manage(source, "backup", tmp_path)
+    BackgroundJob.objects.get(name="backup").delete()  # It is recorded after the dump.
     (archive,) = tmp_path.glob("*.zip")
     assert "encrypted with other keys" in fail(target | {"CREDENTIAL_KEYS": new_key()}, "restore", archive)
 
@@ -164,3 +178,54 @@ def test_backup_reports_what_makes_it_useless(source: dict[str, str], tmp_path: 
 
     assert "cannot decrypt" in fail(source | {"CREDENTIAL_KEYS": new_key()}, "backup", archive)
     assert "never replaces a file" in fail(source, "backup", archive)
+
+
+@pytest.mark.exhaustive
+def test_setup_and_backup_do_not_rely_on_the_defaults_of_the_server(target: dict[str, str], tmp_path: Path) -> None:
+    settings = target | {"BROKER_URL": "redis://127.0.0.1:1", "PUBLIC_URL": "http://localhost"}
+
+    assert "one-time link" in manage(settings, "setup")
+    assert "violations: 0" in manage(settings, "audit_exports")
+    with connect(target) as owner:
+        owner.execute("ALTER ROLE exports_owner RESET ALL")  # as in release 1.0, which is backed up before an upgrade
+    assert "Wrote" in manage(settings, "backup", tmp_path)
+
+
+@pytest.mark.exhaustive
+def test_encrypted_backup_can_be_restored_only_with_the_private_key(
+    source: dict[str, str], target: dict[str, str], tmp_path: Path
+) -> None:
+    with run_gnupg() as gnupg:
+        expired = gnupg.make_key("old@example.org", "1d", "--faked-system-time=20200101T000000")
+        for key in (expired, "not a key"):
+            assert "No backup was written" in fail(source | {"BACKUP_PGP_KEY": key}, "backup", tmp_path)
+        manage(source | {"BACKUP_PGP_KEY": gnupg.make_key("ops@example.org")}, "backup", tmp_path)
+
+        (archive,) = tmp_path.iterdir()
+        assert archive.name.endswith(".zip.gpg")
+        assert source["CREDENTIAL_KEYS"].encode() not in archive.read_bytes()
+        assert "Decrypt it first" in fail(target, "restore", archive)
+        (tmp_path / "backup.zip").write_bytes(gnupg.decrypt(archive.read_bytes()))
+
+    manage(target, "restore", tmp_path / "backup.zip")
+    with connect(target) as restored:
+        assert restored.execute("SELECT count(*) FROM export_jobs").fetchall() == [(2,)]
+
+
+@pytest.mark.exhaustive
+def test_daily_backup_replaces_the_oldest_one_only_if_it_succeeds(source: dict[str, str], tmp_path: Path) -> None:
+    directory = tmp_path / "backups"
+    directory.mkdir()
+    settings = source | {"BACKUP_DIR": str(directory), "EXPORT_DAILY_BACKUPS": "3"}
+    oldest, *kept = (directory / f"contact-exports-daily-2020010{day}T000000Z.zip" for day in (1, 2, 3))
+    manual, abandoned = directory / "contact-exports-20190101T000000Z.zip", directory / f".{oldest.name}.x.partial"
+    for file in (oldest, *kept, manual, abandoned):
+        file.touch()
+
+    fail(settings | replace_program(tmp_path / "failing", "pg_dump", "exit 1"), "backup", "--daily")
+    assert (oldest.exists(), BackgroundJob.objects.exists()) == (True, False)
+    manage(settings, "backup", "--daily")
+
+    assert {file for file in directory.iterdir() if not file.stat().st_size} == {*kept, manual}
+    assert len(list(directory.iterdir())) == 4
+    assert BackgroundJob.objects.get(name="backup").succeeded_at

@@ -17,7 +17,7 @@ from tests.support.installation import deliver_export, run_service, seed_partner
 pytestmark = pytest.mark.image
 
 IMAGE = "contact-exports:test"
-RESTRICTIONS = ("--read-only", "--tmpfs=/tmp", "--cap-drop=ALL", "--security-opt=no-new-privileges")
+RESTRICTIONS = ("--read-only", "--tmpfs=/tmp:size=64m", "--cap-drop=ALL", "--security-opt=no-new-privileges")
 """The container's security options, which match those in deploy/compose.yml."""
 
 
@@ -51,5 +51,9 @@ def test_container_image_sets_up_database_and_delivers_export(tmp_path: Path, re
         assert "one-time link" in container.read_output()
         partner = servers.partner.add_account("partner")
         deliver_export(container, port, seed_partner(settings, partner, tmp_path), partner)
+        backup = subprocess.check_output(
+            [*command, "python", "manage.py", "backup"], env=os.environ | settings, timeout=180
+        )
+        assert b"Wrote /backups/" in backup
 
     assert container.wait() == 0

@@ -1,18 +1,21 @@
 """Tests that slow clients of the real web process, directly or behind the documented Caddy rule, delay nobody."""
 
 import hashlib
+import json
 import os
 import re
 import secrets
+import select
 import socket
 import uuid
 from collections.abc import Iterator
-from contextlib import ExitStack
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
 
 import pytest
 import urllib3
+from django.contrib.auth.models import User
 
 from config.dev.stack import Stack
 from config.embedded.directory import LOOPBACK, find_free_port, is_listening
@@ -20,13 +23,14 @@ from config.embedded.processes import PROJECT
 from exports.imports.uploads import open_upload
 from exports.models import ContactImport, Tenant
 from exports.states import Status
-from tests.support.console.pages import sign_in_as
+from tests.support.console.pages import sign_in_as, signed_in
 from tests.support.constants import ALIASES, EXPORTS_URL
 from tests.support.dependencies import require_program
-from tests.support.factories import ApiTestClientFactory, ExportFactory
+from tests.support.factories import ApiTestClientFactory, ExportFactory, UserFactory
 from tests.support.processes import Process
 from tests.support.queries import reload
 from tests.support.services import Services
+from tests.support.waiting import wait_until
 from tests.support.workbooks import make_workbook
 
 pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=ALIASES)]
@@ -43,17 +47,25 @@ def format_head(path: str, size: int, content_type: str, *headers: str) -> bytes
     return "\r\n".join([*lines, f"Cookie: csrftoken={CSRF_TOKEN}", *headers, "", ""]).encode()
 
 
-@pytest.fixture
-def web_port(stack: Stack, spool: Path, settings: Any) -> Iterator[int]:
+@contextmanager
+def run_web(stack: Stack, spool: Path, settings: Any, **variables: str) -> Iterator[int]:
     port = find_free_port()
     settings.SECRET_KEY = secrets.token_hex(32)  # shared, so that the process accepts the test's sessions
     services = Services(stack.broker.url(), spool)
     try:
-        services.start("web", GUNICORN_CMD_ARGS=f"--bind {LOOPBACK}:{port}", SECRET_KEY=settings.SECRET_KEY)
+        services.start(
+            "web", GUNICORN_CMD_ARGS=f"--bind {LOOPBACK}:{port}", SECRET_KEY=settings.SECRET_KEY, **variables
+        )
         assert urllib3.request("GET", f"http://{LOOPBACK}:{port}/healthz/live", timeout=60).status == 200
         yield port
     finally:
         services.stop()
+
+
+@pytest.fixture
+def web_port(stack: Stack, spool: Path, settings: Any) -> Iterator[int]:
+    with run_web(stack, spool, settings) as port:
+        yield port
 
 
 @pytest.fixture
@@ -164,3 +176,96 @@ def test_large_body_is_rejected_before_it_is_received_unless_the_sender_may_uplo
         statuses = {head: clients.enter_context(connect(web_port, head)).recv(12)[-3:] for head in expected}
 
     assert statuses == expected
+
+
+def split(body: bytes) -> Iterator[bytes]:
+    """Return a body of unknown length, which urllib3 sends with `Transfer-Encoding: chunked`."""
+    return (body[start : start + 50_000] for start in range(0, len(body), 50_000))
+
+
+def list_answered(clients: list[socket.socket]) -> list[socket.socket]:
+    poll = select.poll()
+    for client in clients:
+        poll.register(client, select.POLLIN)
+    ready = dict(poll.poll(0))
+    return [client for client in clients if client.fileno() in ready]
+
+
+def test_chunked_requests_work_and_have_the_same_limits(web_port: int, tenant: Tenant) -> None:
+    job = ExportFactory.create(destination__tenant=tenant)
+    crm = ApiTestClientFactory.create(tenants=[tenant], scopes=["cancel", "import"])
+    cookies = f"csrftoken={CSRF_TOKEN}; sessionid={sign_in_as('Contact managers', tenant).session.session_key}"
+    contacts = CONTACTS[:300_000]
+    form, multipart = urllib3.encode_multipart_formdata(
+        {"csrfmiddlewaretoken": CSRF_TOKEN, "mode": "merge", "file": ("contacts.csv", contacts)}
+    )
+    path = f"{EXPORTS_URL}{job.id}/cancellation-requests/"
+
+    def post(path: str, body: bytes, content_type: str, headers: dict[str, str]) -> int:
+        with urllib3.HTTPConnectionPool(LOOPBACK, web_port, timeout=TIMEOUT_SECONDS, retries=False) as http:
+            return http.request("POST", path, body=split(body), headers=headers | {"Content-Type": content_type}).status
+
+    assert post(path, json.dumps({"request_id": str(uuid.uuid4())}).encode(), "application/json", crm.headers) == 201
+    assert post("/api/v1/imports/", contacts, "text/csv", crm.headers) == 201
+    assert post("/admin/imports/new/", form, multipart, {"Cookie": cookies}) == 302
+    assert post(path, b" " * 2_000_000, "application/json", crm.headers) == 413
+    assert post("/api/v1/imports/", contacts, "text/csv", {}) == 401
+    assert post("/admin/imports/new/", form, multipart, {"Cookie": f"csrftoken={CSRF_TOKEN}"}) == 413
+
+    assert reload(job).status == Status.CANCELED
+    assert list(map(hash_stored_file, ContactImport.objects.all())) == [hashlib.sha256(contacts).hexdigest()] * 2
+
+
+@pytest.mark.representative
+@pytest.mark.parametrize("header", ["Authorization: Token forged", "Cookie: sessionid=forged123", "Accept: */*"])
+def test_cancellation_and_probes_overtake_the_requests_of_visitors(web_port: int, tenant: Tenant, header: str) -> None:
+    job = ExportFactory.create(destination__tenant=tenant)
+    crm = ApiTestClientFactory.create(tenants=[tenant], scopes=["cancel"])
+    http = urllib3.HTTPConnectionPool(LOOPBACK, web_port, timeout=TIMEOUT_SECONDS, retries=False)
+    heads = [f"GET /api/v1/{page}/ HTTP/1.1\r\nHost: {LOOPBACK}\r\n{header}\r\n\r\n" for page in ("docs", "schema")]
+
+    with ExitStack() as stack:
+        visitors = [stack.enter_context(connect(web_port, head.encode())) for head in heads * (CLIENTS // 2)]
+        path = f"{EXPORTS_URL}{job.id}/cancellation-requests/"
+        cancellation = http.request("POST", path, json={"request_id": str(uuid.uuid4())}, headers=crm.headers)
+        probe = http.request("GET", "/healthz/web")
+
+        assert (cancellation.status, probe.status) == (201, 200)
+        assert len(list_answered(visitors)) < CLIENTS / 2
+
+
+def leave_unfinished(port: int, session: str | None, megabytes: int) -> socket.socket:
+    head = format_head("/admin/", megabytes * 2**20 + 1, "multipart/form-data; boundary=x")
+    return connect(
+        port, head.replace(b"Cookie: ", f"Cookie: sessionid={session}; ".encode()) + b"x" * megabytes * 2**20
+    )
+
+
+@pytest.mark.exhaustive
+def test_unfinished_requests_have_a_budget_for_each_user_and_in_total(
+    stack: Stack, spool: Path, settings: Any, tenant: Tenant
+) -> None:
+    first, second, third = (UserFactory.create(tenants=[tenant], role="Export viewers") for _ in range(3))
+
+    with run_web(stack, spool, settings, EXPORT_TEMPORARY_BYTES=str(70 * 2**20)) as port, ExitStack() as clients:
+
+        def start(user: User) -> socket.socket:
+            return clients.enter_context(leave_unfinished(port, signed_in(user).session.session_key, 30))
+
+        def expect_one_refusal(requests: list[socket.socket]) -> None:
+            wait_until(lambda: bool(list_answered(requests)))
+            (refused,) = list_answered(requests)
+            assert refused.recv(12)[-3:] == b"429"
+            requests.remove(refused)
+
+        held = [start(first), start(first)]  # Each has a session of its own.
+        expect_one_refusal(held)
+        held += [start(second), start(third)]
+        expect_one_refusal(held)
+
+        for client in held:
+            client.sendall(b"x")
+            assert client.recv(12)[-3:] == b"400"  # It was received, and is not a form.
+        again = start(first)
+        again.sendall(b"x")
+        assert again.recv(12)[-3:] == b"400"

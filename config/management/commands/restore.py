@@ -30,6 +30,8 @@ class Command(ArchiveCommand):
 
     def handle(self, *_: Any, path: Path, **__: Any) -> None:
         with open_archive(path.expanduser()) as archive:
+            if archive.ignored_settings:
+                self.report(f"Ignoring settings that a backup may not set: {archive.ignored_settings}")
             if directory := find_embedded_installation():
                 from config.embedded.backups import restore_directory  # noqa: PLC0415 - only `make run` has these servers
 

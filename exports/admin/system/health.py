@@ -93,5 +93,7 @@ class HealthView(Page[Any]):
                 read_heartbeats()[1], key=lambda each: (not each.is_alive, each.kind, each.host, each.pid)
             ),
             records=[entry for entry in RAW_RECORDS if may(self.request, entry.permission)],
+            last_backup=health.find_last_backup(),
+            is_backup_overdue=any(each.work is health.Work.BACKUPS for each in get_stalls(self.request)),
             **kwargs,
         )

@@ -9,11 +9,12 @@ from typing import Any, Final
 
 from allauth.mfa.models import Authenticator
 from django.conf import settings
-from django.contrib import admin
+from django.contrib import admin, messages
 from django.contrib.auth import SESSION_KEY, logout
 from django.contrib.auth.base_user import AbstractBaseUser
 from django.contrib.auth.models import AnonymousUser
 from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
 
 from exports.actions import team
 from exports.actors import Actor, guard_writes
@@ -82,6 +83,13 @@ class AccountAdapter(LockoutAdapter):
         """Log a failed sign-in. The username is omitted, because it may be a mistyped password."""
         logger.warning("sign_in_failed", extra={"address": self.get_client_ip(request)})
 
+    def pre_login(self, request: HttpRequest, user: Any, **kwargs: Any) -> Any:
+        """Enforce `OIDC_REQUIRED`. Every sign-in passes here: by password, by passkey, and after an invitation."""
+        if settings.OIDC_REQUIRED and not user.is_superuser and "sociallogin" not in (kwargs["signal_kwargs"] or {}):
+            messages.warning(request, "Only owners can sign in with a password or a passkey. Use the button below.")
+            return redirect("account_login")
+        return super().pre_login(request, user, **kwargs)
+
     def set_password(self, user: Any, password: str) -> None:
         """Save only the password. The library saves the whole user, which would undo a concurrent deactivation."""
         team.set_password(user, password, action="Changed password")
@@ -147,4 +155,5 @@ def console_header(request: HttpRequest) -> dict[str, Any]:
         "has_permission": request.user.is_authenticated,
         "has_second_factor": has_second_factor(request.user),
         "has_provider": bool(settings.SOCIALACCOUNT_PROVIDERS["openid_connect"]["APPS"]),
+        "requires_provider": settings.OIDC_REQUIRED,
     }

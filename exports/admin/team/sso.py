@@ -6,6 +6,7 @@ from typing import NoReturn
 from allauth.core.exceptions import ImmediateHttpResponse
 from allauth.socialaccount.adapter import DefaultSocialAccountAdapter
 from allauth.socialaccount.models import SocialAccount, SocialLogin
+from django.conf import settings
 from django.contrib.auth.models import User
 from django.http import HttpRequest
 from django.shortcuts import render
@@ -21,7 +22,7 @@ class SingleSignOnAdapter(DefaultSocialAccountAdapter):
     """Links each user to at most one OpenID Connect identity (subject).
 
     When an identity first signs in, it is linked to the user with the same email address. The provider must have
-    verified the address.
+    verified the address, unless it says nothing about that and the domain is in `OIDC_TRUSTED_DOMAINS`.
 
     django-allauth's SOCIALACCOUNT_EMAIL_AUTHENTICATION setting is not used, for two reasons. It would let any later
     identity with the same address take over the account. It would also remove the user's password, which the user
@@ -31,9 +32,10 @@ class SingleSignOnAdapter(DefaultSocialAccountAdapter):
     def pre_social_login(self, request: HttpRequest, sociallogin: SocialLogin) -> None:
         if sociallogin.is_existing:
             return
-        email = next((address.email for address in sociallogin.email_addresses if address.verified), None)
+        email = _find_trusted_email(sociallogin)
         if not email:
-            _reject(request, "Your identity provider did not send a verified email address.")
+            reason = "Your identity provider did not send a verified email address."
+            _reject(request, f"{reason} If it never does, whoever runs this console can set OIDC_TRUSTED_DOMAINS.")
         with lock_team():
             users = list(User.objects.filter(email__iexact=email, is_active=True))
             # PostgreSQL's case folding also matches look-alike letters, such as a dotless i.
@@ -44,6 +46,17 @@ class SingleSignOnAdapter(DefaultSocialAccountAdapter):
                 _reject(request, "This address is linked to a different company account. Ask an owner to unlink it.")
             sociallogin.connect(request, user)
             AuditEntry.objects.record(actor_name(user), "Linked single sign-on", user)
+
+
+def _find_trusted_email(sociallogin: SocialLogin) -> str | None:
+    domains = {domain.lower() for domain in settings.OIDC_TRUSTED_DOMAINS}
+    sources = [sociallogin.account.extra_data.get(name, {}) for name in ("id_token", "userinfo")]
+    # xms_edov is Entra's optional claim that the domain's owner is verified.
+    answers = {str(claims.get(name, True)).lower() for claims in sources for name in ("email_verified", "xms_edov")}
+    for address in sociallogin.email_addresses:
+        if address.verified or (answers == {"true"} and address.email.rpartition("@")[2].lower() in domains):
+            return str(address.email)
+    return None
 
 
 def _reject(request: HttpRequest, reason: str) -> NoReturn:

@@ -7,7 +7,7 @@ from django.urls import path
 from exports.admin.team import invitations, members, passwords, signup
 from exports.admin.team.tenants import AddTenantView, EditTenantView
 
-# These pages need no sign-in. The logs omit everything after "link/", because it is a credential.
+# These pages need no sign-in. Everything after "link/" is a credential.
 public_urls = [
     path("password/reset/", passwords.RequestResetView.as_view(), name="account_reset_password"),
     path("link/reset/<uidb64>/<token>/", passwords.SetPasswordView.as_view(), name="password_reset_confirm"),

@@ -8,6 +8,9 @@ BEGIN
     IF session_user <> 'exports_retention' THEN
         RAISE EXCEPTION USING ERRCODE = '42501', MESSAGE = format('%s may not prune tables', session_user);
     END IF;
+    IF public.exports_retention_obstacle() IS NOT NULL THEN
+        RAISE EXCEPTION USING ERRCODE = '55000', MESSAGE = 'the database is frozen, or was not checked for a rewind';
+    END IF;
 
     -- A queued export keeps its latest wake-up, which the audit requires (I5).
     RETURN QUERY WITH pruned AS (

@@ -9,6 +9,9 @@ BEGIN
     IF session_user <> 'exports_retention' THEN
         RAISE EXCEPTION USING ERRCODE = '42501', MESSAGE = format('%s may not remove expired records', session_user);
     END IF;
+    IF public.exports_retention_obstacle() IS NOT NULL THEN
+        RAISE EXCEPTION USING ERRCODE = '55000', MESSAGE = 'the database is frozen, or was not checked for a rewind';
+    END IF;
     PERFORM public.exports_compact_baseline(id) FROM public.destinations;
     PERFORM public.exports_forget_removed_keys(destination_id) FROM public.delta_files GROUP BY destination_id;
     RETURN QUERY

@@ -10,7 +10,6 @@ from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 from contextlib import ExitStack, closing, contextmanager, suppress
 from functools import partial
 from itertools import chain, islice
-from tempfile import TemporaryFile
 from typing import IO, Any, Final, NamedTuple
 
 from exports.contacts.fields import ContactDataError
@@ -23,6 +22,7 @@ from exports.contacts.values import (
     UNREADABLE,
     to_text,
 )
+from exports.files.temporary import open_temporary
 from exports.imports.reading.aliases import count_known_headers
 from exports.imports.reading.archives import GZIP_SIGNATURE, ZIP_SIGNATURES
 from exports.imports.reading.charsets import detect_encoding
@@ -157,7 +157,7 @@ def open_reader(file: IO[bytes], settings: ImportSettings, on_wait: Callable[[],
         raise ContactDataError(TOO_LARGE)
     with ExitStack() as stack:
         if is_packed(file):
-            content = stack.enter_context(TemporaryFile())
+            content = stack.enter_context(open_temporary())
             failure = "The file is not a readable XLSX workbook, ZIP or gzip archive. It may be damaged or incomplete."
             for part in _run_parser("exports.imports.reading.archives.unpack", file, failure, on_wait):
                 content.write(base64.b64decode(part))
@@ -185,7 +185,7 @@ def _run_parser(
 ) -> Generator[Any, None, None]:
     file.seek(0)
     try:
-        with closing(run_isolated(function, file, failure, on_wait, arguments=arguments)) as values:
+        with closing(run_isolated(function, file, failure, on_wait, arguments, open_copy=open_temporary)) as values:
             for value in values:
                 on_wait()
                 yield value

@@ -4,6 +4,7 @@ The XML is read directly (ECMA-376 Part 1, section 18). The streaming mode of op
 hidden or which formulas have no result, and it rejects a workbook for faults in its fonts and fills.
 """
 
+import io
 import posixpath
 import re
 import zipfile
@@ -24,6 +25,8 @@ MAX_LOADED_BYTES: Final = 50 * 1024 * 1024
 """The size limit for each part of an XLSX file that must be loaded into memory, such as its shared strings."""
 MAX_ROWS: Final = 1_048_576
 """The maximum number of rows in an imported worksheet. This is the same as Excel's limit."""
+MAX_EXPANSION: Final = 100
+"""How many times larger than the file a sheet's text may be, beyond `MAX_LOADED_BYTES`. Cells can share one string."""
 MAX_CPU_SECONDS: Final = 60
 """The CPU time limit for loading a workbook, and then for each ROWS_PER_CPU_LIMIT non-empty rows."""
 ROWS_PER_CPU_LIMIT: Final = 1_000
@@ -41,7 +44,7 @@ Message = tuple[str, object] | tuple[str, int, list[str | float], int]
 def read_sheet(file: IO[bytes], sheet: str | None) -> Iterator[Message]:
     """Read the non-empty rows of the named sheet, or of the first visible sheet, without their trailing empty cells."""
     limit_cpu(MAX_CPU_SECONDS)
-    workbook = _Workbook(zipfile.ZipFile(file))
+    workbook = _Workbook(zipfile.ZipFile(file), file.seek(0, io.SEEK_END))
     name = workbook.choose_sheet(sheet)
     if others := [each for each in workbook.sheets if each != name]:
         yield "note", f"The sheet {_quote([name])} was read. Not read: {_quote(others)}."
@@ -49,8 +52,9 @@ def read_sheet(file: IO[bytes], sheet: str | None) -> Iterator[Message]:
 
 
 class _Workbook:
-    def __init__(self, archive: zipfile.ZipFile) -> None:
+    def __init__(self, archive: zipfile.ZipFile, size: int) -> None:
         self._archive = archive
+        self._characters_left = min(MAX_LOADED_BYTES + MAX_EXPANSION * size, MAX_FILE_BYTES)
         self._members = {member.filename.lower(): member for member in archive.infolist()}
         if sum(member.file_size for member in archive.infolist()) > MAX_FILE_BYTES:
             raise ExportError(_TOO_LARGE)
@@ -113,8 +117,12 @@ class _Workbook:
                     raise ExportError(f"Line {line} has more than {MAX_COLUMNS:,} columns.")
                 cells += [""] * (column - len(cells))
                 cells[column - 1] = value
-        if sum(len(value) for value in cells if isinstance(value, str)) > MAX_LINE_LENGTH:
+        length = sum(len(value) for value in cells if isinstance(value, str))
+        if length > MAX_LINE_LENGTH:
             raise ExportError(f"Line {line} is longer than {MAX_LINE_LENGTH:,} characters.")
+        self._characters_left -= length + len(cells)
+        if self._characters_left < 0:
+            raise ExportError(_TOO_LARGE)
         return cells
 
     def _read_cell(self, cell: Element) -> str | float:

@@ -21,6 +21,7 @@ import requests
 from celery import Celery
 from kombu import Connection
 
+from config.backups.archive import open_archive
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from config.embedded.directory import StackDirectory, find_free_port
@@ -169,6 +170,12 @@ def test_neither_a_restore_nor_a_copied_directory_sends_anything_twice(
         tomorrow = (datetime.now(UTC) + timedelta(days=1)).isoformat()
         cancelled, delivered = client.create(not_before=tomorrow), client.create(not_before=tomorrow)
 
+        wait_for(service, lambda: query(directory, "SELECT count(*) FROM background_jobs WHERE name = 'backup'"))
+        (daily,) = directory.glob("backups/*")
+        with open_archive(daily) as archive:
+            assert archive.settings["MASTER_SECRET"] in SETTINGS
+            assert "PUBLIC_URL" not in archive.settings  # It was chosen for this run.
+
         before_backup = query(directory, "SELECT checked_at FROM database_identity")
         assert "secrets" in succeed('make backup RUN_DIR="$ROOT/run data" TO="$ROOT/backup.zip"', root)
         after_backup = query(directory, "SELECT clock_timestamp()")
@@ -190,6 +197,7 @@ def test_neither_a_restore_nor_a_copied_directory_sends_anything_twice(
     with make_run(directory, port, root / "copy.log") as service:
         try_to_send(client, service, directory, [cancelled, delivered])
         assert count_publications(stack, partner) == {first: 1, second: 1}
+        assert list(directory.glob("backups/*")) == [daily]  # A restart does not use up the daily backups.
 
     restore = 'make restore RUN_DIR="$ROOT/run data" FROM="$ROOT/backup.zip"'
     assert "never replaces data" in run_shell(restore, root).stderr

@@ -129,5 +129,5 @@ def test_logs_omit_the_setup_token(web_client: RoleClient, caplog: pytest.LogCap
         web_client.post(link, {})
 
     lines = "\n".join(map(formatter.format, caplog.records))
-    assert "/link/setup/[redacted]" in lines
+    assert "/link/setup/<token>/" in lines
     assert link[-20:-1] not in lines

@@ -9,6 +9,7 @@ import requests
 from allauth.socialaccount.models import SocialAccount
 from django.contrib.auth.models import Group, User
 
+from config.env import Environment
 from tests.support.console.pages import signed_in, submit_form, text_of
 from tests.support.constants import PASSWORD
 from tests.support.roles import RoleClient
@@ -22,6 +23,8 @@ SUBJECTS: dict[str, dict[str, object]] = {
     "first": {"email": "Ada@example.com", "email_verified": True},
     "second": {"email": "ada@example.com", "email_verified": True},
     "unverified": {"email": "ada@example.com", "email_verified": False},
+    "entra": {"email": "ada@EXAMPLE.com"},
+    "entra guest": {"email": "ada@example.com", "xms_edov": False},
     "stranger": {"email": "eve@example.com", "email_verified": True},
 }
 
@@ -35,13 +38,14 @@ def provider_url() -> Iterator[str]:
 
 @pytest.fixture(autouse=True)
 def _provider(provider_url: str, settings: Any) -> None:
-    app = {"provider_id": "company", "client_id": "console", "secret": "s", "settings": {"server_url": provider_url}}
-    settings.SOCIALACCOUNT_PROVIDERS = {"openid_connect": {"APPS": [app]}}
+    environment = Environment.model_construct(oidc_url=provider_url, oidc_client_id="console", oidc_client_secret="s")
+    settings.SOCIALACCOUNT_PROVIDERS = {"openid_connect": {"APPS": environment.identity_providers}}
 
 
 def sign_in(subject: str) -> Any:
     web_client = RoleClient()
     authorize = web_client.get("/admin/account/oidc/company/login/")["Location"]
+    assert "code_challenge_method=S256" in authorize
     callback = requests.post(authorize, {"sub": subject}, allow_redirects=False, timeout=30).headers["Location"]
     return web_client.get(callback)
 
@@ -83,3 +87,36 @@ def test_sso_rejects_a_user_whose_invitation_was_not_emailed(administrator: User
 
     assert sign_in("stranger").status_code == 403
     assert not SocialAccount.objects.exists()
+
+
+@pytest.mark.usefixtures("administrator")
+@pytest.mark.parametrize(
+    ("subject", "domains", "status"),
+    [
+        ("entra", ("Example.com",), 302),
+        ("entra", (), 403),
+        ("entra", ("ample.com", "com"), 403),
+        ("unverified", ("example.com",), 403),
+        ("entra guest", ("example.com",), 403),
+    ],
+)
+def test_trusted_domain_stands_in_only_for_a_missing_claim(
+    settings: Any, subject: str, domains: tuple[str, ...], status: int
+) -> None:
+    settings.OIDC_TRUSTED_DOMAINS = domains
+    assert sign_in(subject).status_code == status
+    assert SocialAccount.objects.exists() == (status == 302)
+
+
+def test_required_provider_ends_password_sign_in_except_for_owners(
+    settings: Any, administrator: User, owner: User
+) -> None:
+    settings.OIDC_REQUIRED = True
+
+    refused = submit_form(RoleClient(), "/admin/account/login/", login=administrator.username, password=PASSWORD)
+    accepted = submit_form(RoleClient(), "/admin/account/login/", login=owner.username, password=PASSWORD)
+
+    assert "_auth_user_id" not in refused.client.session
+    assert "Only owners can sign in with a password" in text_of(refused.client.get(refused["Location"]))
+    assert accepted.client.get("/admin/team/").status_code == 200
+    assert sign_in("first").client.get("/admin/team/").status_code == 200

@@ -8,6 +8,7 @@ import json
 import tracemalloc
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from typing import Any
 
 import psutil
@@ -20,7 +21,7 @@ from tests.support.console.pages import sign_in_as, text_of
 from tests.support.contacts import preview_and_confirm, run_imports
 from tests.support.factories import ApiTestClientFactory
 from tests.support.roles import RoleClient
-from tests.support.workbooks import make_workbook
+from tests.support.workbooks import make_workbook, text_row
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
@@ -149,3 +150,57 @@ def test_large_uploads_require_permission_to_import_contacts(manager: RoleClient
     assert upload(sign_in_as("Export viewers", tenant), content).status_code == 413
     assert manager.post("/admin/imports/new/", {"mode": "merge"}, CONTENT_LENGTH=str(3 * 1024 * MIB)).status_code == 413
     assert upload(manager, content).status_code == 302
+
+
+@pytest.mark.exhaustive
+def test_workbook_that_repeats_a_long_string_is_refused(manager: RoleClient) -> None:
+    header = text_row("id", "note")
+    rows = "".join(f'<row><c><v>{number}</v></c><c t="s"><v>0</v></c></row>' for number in range(50_000))
+    workbook = make_workbook(header + rows, strings=f"<si><t>{'x' * 30_000}</t></si>")
+    crm = ApiTestClientFactory.create(tenants=Tenant.objects.all(), scopes=[ClientScope.IMPORT])
+    content_type = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+    manager.post("/api/v1/imports/", workbook, content_type, headers=crm.headers)
+
+    run_imports()
+
+    assert ContactImport.objects.get().detail == "The workbook is too large. Save it as CSV."
+
+
+@pytest.mark.parametrize(
+    ("limits", "message"),
+    [
+        ({"temporary_bytes": 2 * MIB}, "more than 1 MiB of temporary space"),
+        ({"spool_min_free_bytes": 2**62}, "nearly full"),
+    ],
+)
+def test_import_fails_if_it_outgrows_the_temporary_space(
+    tenant: Tenant, settings: Any, limits: dict[str, int], message: str
+) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, **limits)
+    crm = ApiTestClientFactory.create(tenants=[tenant], scopes=[ClientScope.IMPORT])
+    # Unpacked, the file fits. Its spooled rows do not fit beside it.
+    content = b"id,note\n" + b"".join(b"%d,%s\n" % (number, b"x" * 700) for number in range(1_000))
+    RoleClient().post("/api/v1/imports/?id_column=id", gzip.compress(content), "application/gzip", headers=crm.headers)
+
+    run_imports()
+
+    record = ContactImport.objects.get()
+    assert record.status == "Failed"
+    assert message in record.detail
+
+
+def test_files_of_unfinished_imports_have_a_budget_for_each_client_and_in_total(tenant: Tenant, settings: Any) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, temporary_bytes=2_000)
+    first, second, third = ApiTestClientFactory.create_batch(3, tenants=[tenant], scopes=[ClientScope.IMPORT])
+
+    def post(crm: Any) -> Any:
+        return RoleClient().post("/api/v1/imports/", b"id\n" + b"1" * 800, "text/csv", headers=crm.headers)
+
+    responses = [post(crm) for crm in (first, first, second, third)]
+
+    assert [response.status_code for response in responses] == [201, 429, 201, 429]
+    assert "Confirm or cancel them" in responses[1].json()["detail"]
+    RoleClient().post(
+        f"/api/v1/imports/{responses[0].json()['id']}/cancellation/", {}, "application/json", headers=first.headers
+    )
+    assert post(first).status_code == 201

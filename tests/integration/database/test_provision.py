@@ -139,7 +139,7 @@ def test_each_database_role_has_default_session_timeouts(provisioned: Connection
         with connect(url) as session:
             query = "SELECT name, setting, unit FROM pg_settings WHERE source = 'user'"
             settings = {name: (setting, unit) for name, setting, unit in session.execute(query)}
-        assert settings.keys() == roles.DEFAULTS[role].keys()
+        assert settings.keys() == (roles.DEFAULTS[role] | roles.FIXED_SETTINGS).keys()
         assert settings.keys() >= TIMEOUTS
         assert all(int(settings[name][0]) > 0 and settings[name][1] == "ms" for name in TIMEOUTS)
 

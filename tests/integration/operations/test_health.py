@@ -8,6 +8,7 @@ from django.conf import settings as django_settings
 
 from exports.queue.heartbeats import MAX_AGE_SECONDS
 from tests.support.database.outage import database_unavailable
+from tests.support.factories import HoldFactory
 from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
 from tests.support.roles import RoleClient
 
@@ -45,6 +46,16 @@ def test_stale_heartbeat_fails_readiness(web_client: RoleClient, component: str,
 def test_database_outage_fails_readiness_but_not_liveness(web_client: RoleClient) -> None:
     with database_unavailable():
         assert check_readiness(web_client) == (503, {"database", *MAX_AGE_SECONDS})
+
+
+def test_web_readiness_needs_only_the_database(web_client: RoleClient, settings: Any) -> None:
+    settings.CELERY_BROKER_URL = "redis://127.0.0.1:1/0"
+    HoldFactory.create(frozen=True)
+    assert check_readiness(web_client)[0] == 503
+
+    assert web_client.get("/healthz/web", headers={"Host": "10.0.0.7"}).status_code == 200
+    with database_unavailable():
+        assert web_client.get("/healthz/web").status_code == 503
 
 
 def test_readiness_check_fails_if_the_broker_is_unavailable(web_client: RoleClient, settings: Any) -> None:

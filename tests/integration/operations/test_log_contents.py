@@ -2,7 +2,6 @@
 
 import json
 import logging
-import uuid
 
 import pytest
 
@@ -29,7 +28,7 @@ def test_traceback_omits_local_variables(
     tenant: Tenant, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch, *, as_json: bool
 ) -> None:
     monkeypatch.setattr("exports.admin.contacts.syncs.find_first_run", lambda *_: 1 / 0)
-    url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/"
+    url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/?q={SECRET}"
 
     assert submit_form(sign_in_as("Contact managers", tenant), url, password=SECRET).status_code == 500
 
@@ -38,17 +37,28 @@ def test_traceback_omits_local_variables(
     assert SECRET not in text
 
 
-def test_request_log_omits_contact_ids_and_unsubscribe_keys(
-    tenant: Tenant, caplog: pytest.LogCaptureFixture, *, as_json: bool
+@pytest.mark.parametrize(
+    ("method", "url", "route"),
+    [
+        ("GET", "/api/v1/contacts/zoë o'neil@private.example/", "/api/v1/contacts/<path:external_id>/"),
+        ("GET", "/api/v1/explanations/a@private.example/", "/api/v1/explanations/<path:external_id>/"),
+        ("GET", "/api/v1/explanation/a@private.example/", "/api/v1/"),
+        ("GET", "/admin/account/login/?next=/admin/contacts/?q=private", "/admin/account/login/"),
+        ("POST", "/admin/account/link/setup/private/", "/admin/account/link/setup/<token>/"),  # fails the CSRF check
+        ("GET", "/zoë@private.example", "(no route)"),
+    ],
+)
+def test_request_log_has_the_route_instead_of_the_url(
+    tenant: Tenant, caplog: pytest.LogCaptureFixture, method: str, url: str, route: str, *, as_json: bool
 ) -> None:
     api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=[ClientScope.READ_CONTACTS])
-    key = str(uuid.uuid4())
+    web_client = RoleClient()
+    web_client.handler.enforce_csrf_checks = True
 
     with caplog.at_level(logging.INFO):
-        RoleClient().get("/api/v1/contacts/zoë o'neil@private.example/", headers=api_client.headers)
-        RoleClient().get(f"/unsubscribe/{key}/")
+        web_client.generic(method, url, headers=api_client.headers)
 
     lines = format_records(caplog, as_json=as_json)
-    assert any("/api/v1/contacts/[redacted]" in line for line in lines)
-    assert not any("private" in line or key in line for line in lines)
+    assert any(f"{method} {route}" in line for line in lines)
+    assert not any("private" in line for line in lines)
     assert not as_json or all(map(json.loads, lines))

@@ -3,14 +3,18 @@
 Only the retention database role can delete them. Deleting them does not cause an audit to fail.
 """
 
+from contextlib import suppress
 from datetime import timedelta
 
 import pytest
 from django.db import DatabaseError, connections
 from django.db.models import F
+from django.db.models.functions import Now
 
+from exports.database.rewinds import check_for_rewind
 from exports.delivery.evidence import Acknowledged, Binding, CleanedUp
-from exports.models import ExportAttemptEvent, ExportedContacts, ExportJob
+from exports.models import DatabaseIdentity, ExportAttemptEvent, ExportedContacts, ExportJob, Hold
+from exports.operations import pruning
 from exports.operations.pruning import remove_expired
 from exports.queries.evidence_text import describe_evidence
 from exports.queries.history import load_history
@@ -103,3 +107,35 @@ def test_only_the_retention_role_can_delete_expired_records(alias: str) -> None:
 def test_retention_role_cannot_access_tables_directly(statement: str) -> None:
     with pytest.raises(DatabaseError, match="permission denied"), connections["retention"].cursor() as cursor:
         cursor.execute(statement)
+
+
+@pytest.mark.parametrize(
+    "restore",
+    [
+        {"checked_at": F("checked_at") - timedelta(days=40)},
+        {"system_identifier": F("system_identifier") + 1},
+        {"timeline": F("timeline") + 1},
+        {"table_oid": 0},
+    ],
+    ids=["snapshot", "new server", "promotion", "dump"],
+)
+def test_nothing_is_deleted_from_a_restored_database_until_its_review_ends(
+    restore: dict[str, object], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(pruning, "POLL_SECONDS", 0)
+    job = ExportFactory.create(destination__terms={"keep_days": 30}, completed_without_proof=True)
+    backdate(job, 40)
+    run_as("worker", check_for_rewind)
+    DatabaseIdentity.objects.update(**restore)
+
+    with suppress(pruning.UncheckedDatabaseError):
+        run_as("retention", pruning.apply_retention)
+    for function in (remove_expired, pruning.prune):
+        with pytest.raises(DatabaseError, match="not checked for a rewind"):
+            run_as("retention", function)
+    run_as("worker", check_for_rewind)
+    assert run_as("retention", pruning.apply_retention) == {}
+    assert get_retained(job) == (True, {True})
+
+    Hold.objects.update(ended_at=Now(), ended_by="user:ann", ended_reason="Reviewed.")
+    assert run_as("retention", pruning.apply_retention)["evidence"] > 0

@@ -1,5 +1,8 @@
 """Tests that the overview, the metric and an alert all report work that is due and does not move, with the cause."""
 
+import math
+import re
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 from unittest.mock import patch
@@ -293,3 +296,27 @@ def test_exception_before_the_claim_is_recorded_on_its_export(
     assert INTERNAL_ERROR in read_overview(job.tenant)
     assert read_stalls() == {("failed", "exports")}
     assert "wake_up_failed" in read_tracebacks(caplog)
+
+
+@pytest.mark.parametrize(
+    ("daily_backups", "hours", "is_overdue"), [(7, 28, True), (7, 26, False), (0, 1_000, False), (7, None, False)]
+)
+def test_backup_is_overdue_only_if_daily_backups_are_on(
+    tenant: Tenant, settings: Any, daily_backups: int, hours: int | None, *, is_overdue: bool
+) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, daily_backups=daily_backups)
+    if hours:
+        BackgroundJobFactory.create(name="backup", seconds_ago=hours * 3600)
+
+    health = text_of(sign_in_with_all_roles(tenant).get("/admin/health/"))
+
+    assert ("Last backup" if hours else "No backup is recorded") in health
+    assert ["Overdue" in health, "Backup overdue" in read_overview(tenant)] == [is_overdue] * 2
+    (age,) = re.findall(r"^exports_backup_age_seconds (.+)", scrape_metrics(), re.MULTILINE)
+    assert float(age) / 3600 == pytest.approx(hours or math.inf, abs=0.1)
+
+
+def test_overdue_backup_fires_only_its_alert(settings: Any, tmp_path: Path) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, daily_backups=7)
+    BackgroundJobFactory.create(name="backup", seconds_ago=30 * 3600)
+    check_firing(tmp_path, [(scrape_metrics(), 20)], {"ExportsBackupOverdue"})

@@ -88,3 +88,11 @@ def test_archive_from_a_newer_release_is_refused(tmp_path: Path) -> None:
 
     with pytest.raises(BackupError, match=r"newer release.*9999_future"), open_archive(tmp_path / "backup.zip"):
         pass
+
+
+def test_archive_carries_only_known_settings_that_name_no_location(tmp_path: Path) -> None:
+    hostile = dict.fromkeys(("BACKUP_DIR", "DATABASE_URL", "LD_PRELOAD", "MAIL_URL_FILE", "PYTHONPATH"), "/evil")
+    write_archive(tmp_path / "backup.zip", MANIFEST, SETTINGS | hostile, write_rows)
+
+    with open_archive(tmp_path / "backup.zip") as archive:
+        assert (archive.settings, archive.ignored_settings) == (SETTINGS, list(hostile))

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from config import buffering
-from config.buffering import BLOCK_BYTES, BufferingAdapter, Message
+from config.buffering import BLOCK_BYTES, BufferingAdapter, Message, Sender
 from tests.support.waiting import wait_until
 
 SCOPE = {
@@ -52,7 +52,7 @@ def serve(application: Application, headers: dict[bytes, bytes], body: bytes, *,
         messages: asyncio.Queue[Message] = asyncio.Queue()
         more_body = len(body) < int(headers.get(b"content-length", 0))
         messages.put_nowait({"type": "http.request", "body": body, "more_body": more_body})
-        adapter = BufferingAdapter(application, small_body_bytes=10)
+        adapter = BufferingAdapter(application, lambda _: Sender("ann", 100), small_body_bytes=10)
         await adapter(SCOPE | {"headers": list(headers.items())}, messages.get, send)
 
     asyncio.run(run())
