@@ -55,6 +55,10 @@ _TABLES = """
 SELECT relname, pg_get_userbyid(relowner) FROM pg_class
 WHERE relnamespace = 'public'::regnamespace AND relname = ANY(%s)
 """
+_COLUMNS = """
+SELECT relname, array_agg(attname::text) FROM pg_class JOIN pg_attribute ON attrelid = oid
+WHERE relnamespace = 'public'::regnamespace AND relname = ANY(%s) GROUP BY relname
+"""
 
 
 def find_differences(connection: Connection) -> list[str]:
@@ -70,8 +74,9 @@ def find_differences(connection: Connection) -> list[str]:
 def apply_grants(connection: Connection) -> list[str]:
     """Repair the database privileges of the application's roles and of PUBLIC.
 
-    The connection must use the role that owns the tables. Roles and tables that do not exist yet are
-    skipped. Privileges of other roles are reported but not revoked.
+    The connection must use the role that owns the tables. Roles, tables and columns that do not exist yet are
+    skipped, because `setup` grants before and after it migrates.
+    Privileges of other roles are reported but not revoked.
 
     Returns:
         The differences between the actual and the expected privileges, as found before the repair.
@@ -105,7 +110,7 @@ def _compare(connection: Connection) -> tuple[list[Grant], list[Grant]]:
 
 
 def _list_expected(connection: Connection) -> Iterator[Grant]:
-    tables = {name for name, _ in _find_tables(connection)}
+    tables: dict[str, list[str]] = dict(connection.execute(_COLUMNS, [list(TABLES)]).fetchall())
     query = "SELECT rolname, quote_ident(current_database()) FROM pg_roles WHERE rolname = ANY(%s)"
     for role, database in connection.execute(query, [list(GRANTS)]).fetchall():
         yield Grant(f"CONNECT ON DATABASE {database}", role)
@@ -113,7 +118,7 @@ def _list_expected(connection: Connection) -> Iterator[Grant]:
         for table, privileges in GRANTS[Role(role)].items():
             if table in tables:
                 for privilege, columns in privileges.items():
-                    names = [f" ({column})" for column in columns.split()] or [""]
+                    names = [f" ({each})" for each in columns.split() if each in tables[table]] if columns else [""]
                     yield from (Grant(f"{privilege}{name} ON TABLE {table}", role) for name in names)
 
 

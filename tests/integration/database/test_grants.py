@@ -5,6 +5,7 @@ from typing import Any
 import psycopg
 import pytest
 from django.apps import apps
+from django.db import connections
 
 from exports.database.grant_check import apply_grants, find_differences
 from exports.database.grants import GRANTS, TABLES
@@ -216,3 +217,14 @@ def test_only_worker_can_delete_heartbeats(sandbox: Sandbox) -> None:
     assert [role for role in ROLES if sandbox.attempt(role, remove) == "ok"] == [Role.WORKER]
     sandbox.set_role(Role.WORKER)
     assert sandbox.connection.execute(remove).rowcount == 1
+
+
+@pytest.mark.django_db
+def test_every_granted_column_exists() -> None:
+    """A misspelled column would be skipped, like one that a pending migration adds."""
+    with connections["default"].cursor() as cursor:
+        cursor.execute("SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = 'public'")
+        existing = set(cursor.fetchall())
+    tables = [each for grants in GRANTS.values() for each in grants.items()]
+
+    assert {(table, name) for table, each in tables for name in " ".join(each.values()).split()} <= existing
