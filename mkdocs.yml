@@ -31,6 +31,7 @@ nav:
       - mailings.md
       - downloads.md
       - names-and-deltas.md
+      - unattended.md
       - privacy.md
       - lists.md
       - team.md

@@ -58,7 +58,7 @@ PROCESSES = {
     ),
     "maintenance": ProcessType(
         "Recovers exports, ends holds, and sends notifications and privacy notices.",
-        _celery_worker("maintenance", threads=8),
+        _celery_worker("maintenance", threads=9),
         roles=("worker",),
         secrets=(*_PARTNER_SECRETS, "MAIL_URL", "PGP_SIGNING_KEY"),
     ),

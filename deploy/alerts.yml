@@ -20,7 +20,7 @@ groups:
         expr: exports_broker_up == 0
         for: 1m
         labels: {severity: page}
-        annotations: {summary: "The broker is unreachable or rejects the credentials.", runbook: docs/runbook.md#exportsbrokerdown}
+        annotations: {summary: "The broker is unreachable, full or read-only, or rejects the credentials.", runbook: docs/runbook.md#exportsbrokerdown}
       - alert: ExportsComponentDown
         expr: exports_component_down > 0
         for: 30s

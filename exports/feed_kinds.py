@@ -11,6 +11,8 @@ PAGES: Final = {
     "export": "exports/exportjob/{job_id}/change/",
     "destination": "exports/destination/{destination_id}/change/",
     "contract": "exports/destination/{destination_id}/change/",
+    "database": "rewind/",
+    "notice": "privacy-requests/",
     "import": "imports/",
     "schedule": "exports/schedule/",
     "webhook": "exports/subscription/",
@@ -42,6 +44,12 @@ class FeedKind(StrEnum):
     def subject(self) -> str:
         return self.partition(".")[0]
 
+    REWOUND = (
+        "database.Rewound",
+        PROBLEM,
+        "Database restored",
+        "All exports and schedules wait until someone has reviewed what may have been lost.",
+    )
     OUTCOME_UNKNOWN = (
         "export.OutcomeUnknown",
         PROBLEM,
@@ -76,7 +84,7 @@ class FeedKind(StrEnum):
         "export.Guard",
         PROBLEM,
         "Held by a safety check",
-        "{detail} Nothing has been sent. An operator must release or cancel the export.",
+        "{detail} Nothing has been sent. The export starts once the check passes, or when an operator releases it.",
     )
     PROPOSED = (
         "contract.Proposed",
@@ -101,6 +109,24 @@ class FeedKind(StrEnum):
         PROBLEM,
         "Import needs confirmation",
         "No contacts were changed yet. Review the preview, then confirm or cancel the import.",
+    )
+    SOURCE_STALLED = (
+        "import.Stalled",
+        PROBLEM,
+        "Source stalled",
+        "Opt-outs may not be arriving. Check the source. If it has been retired, dismiss its last import.",
+    )
+    NOTICE_UNSENT = (
+        "notice.Unsent",
+        PROBLEM,
+        "Privacy notice not sent",
+        "{detail} A privacy officer can see why on the request's page.",
+    )
+    KEY_EXPIRING = (
+        "contract.KeyExpiring",
+        PROBLEM,
+        "PGP key expires",
+        "{detail} Later exports are held. Ask the partner for a new key.",
     )
     MISSED = (
         "schedule.Missed",

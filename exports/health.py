@@ -34,13 +34,20 @@ from exports.models import (
     Hold,
     ImportSource,
     ImportStatus,
+    ProcessHeartbeat,
     RunOutcome,
     ScheduleRun,
 )
 from exports.notifications.sending import ACTIVE_SUBSCRIPTIONS, UNNUMBERED_EVENTS
 from exports.privacy.notices import NOTICES
 from exports.privacy.processing import REQUESTS, STORED_FILES
-from exports.queries.attention import STALLED_AFTER, find_stuck_uploads, find_waiting
+from exports.queries.attention import (
+    STALLED_AFTER,
+    STALLED_SOURCES,
+    describe_stalled_source,
+    find_stuck_uploads,
+    find_waiting,
+)
 from exports.queries.exports import visible_exports
 from exports.queries.rewinds import find_open_rewind
 from exports.queue.broker import is_broker_ready
@@ -54,9 +61,11 @@ MAX_RETENTION_AGE_SECONDS: Final = RETENTION_EVERY_SECONDS + 3600.0
 """A run may take an hour."""
 MAX_BACKUP_AGE: Final = timedelta(seconds=BACKUP_EVERY_SECONDS, hours=3)
 """Allows for a slow backup, and for one retry."""
+MAX_POLL_AGE: Final = timedelta(hours=25)
+"""A partner that is polled at all is polled daily."""
 
 OUTAGES: Final = {
-    "broker": ("Message broker", "The message broker is unreachable. No background work starts."),
+    "broker": ("Message broker", "The message broker is unreachable, full or read-only. No background work starts."),
     "worker": ("Workers", "No worker is running. Exports do not start."),
     "dispatcher": ("Dispatcher", "The dispatcher is not running. Exports do not start."),
     BEAT: ("Scheduler", "The scheduler is not running. Recovery and the sweeper do not run."),
@@ -90,6 +99,7 @@ class Work(Enum):
     IMPORTS = ("Import late", ("imports", BEAT))
     IMPORT_RESTARTS = ("Import interrupted", ("bulk", BEAT))
     SYNCS = ("Sync late", ("bulk", BEAT))
+    SOURCES = ("Source stalled", ())
     PRIVACY_REQUESTS = ("Request late", ("maintenance", BEAT))
     NOTICES = ("Notice not sent", ("maintenance", BEAT))
     EXPIRED_FILES = ("File not deleted", ("maintenance", BEAT))
@@ -189,7 +199,7 @@ def find_stalls(scope: TenantScope, outages: Sequence[Outage]) -> list[Stall]:
             stalls.append(replace(stall, cause=outage.component, reason=outage.reason))
         else:
             stalls.append(stall)
-    return [*stalls, *_find_jobs(scope, is_up=not outages)]
+    return [*stalls, *_find_jobs(scope, {outage.component for outage in outages})]
 
 
 def _list_overdue(rows: QuerySet[Any], due: Any, *, or_failed: Q | None = None) -> list[Any]:
@@ -309,6 +319,12 @@ def _find_syncs(scope: TenantScope) -> Iterator[Stall]:
         yield _blame(Stall(Work.SYNCS, sync, sync.name, sync.due), sync.problem)
 
 
+def _find_sources(scope: TenantScope) -> Iterator[Stall]:
+    for record in scope.narrow(STALLED_SOURCES.find_due())[:MAX_STALLS]:
+        name, reason = describe_stalled_source(record)
+        yield Stall(Work.SOURCES, record, name, record.finished_at or record.created_at, Cause.MISSED, reason)
+
+
 def _find_privacy_requests(scope: TenantScope) -> Iterator[Stall]:
     for request in _list_overdue(scope.narrow(REQUESTS.rows), REQUESTS.due_at, or_failed=~Q(problem="")):
         since = request.created_at if request.problem else request.due  # Each failure postpones the next try.
@@ -359,29 +375,38 @@ def _find_backups(_scope: TenantScope) -> Iterator[Stall]:
         yield Stall(Work.BACKUPS, None, "Daily backup", since + MAX_BACKUP_AGE, Cause.MISSED, reason)
 
 
-def _find_jobs(scope: TenantScope, *, is_up: bool) -> Iterator[Stall]:
+def _find_jobs(scope: TenantScope, down: set[str]) -> Iterator[Stall]:
     """Yield the background jobs and partner polls that keep raising, and the jobs that no longer finish.
 
-    The latter are omitted unless all components are up, because an outage already explains them.
+    Time during an outage does not count, because the outage explains it.
     """
     jobs = {job.name: job for job in settings.BACKGROUND_JOBS}
+    up_since = dict(ProcessHeartbeat.objects.filter(pk__in=(BEAT, *QUEUES)).values_list("pk", "started_at"))
     rows = BackgroundJob.objects.filter(Q(name__in=jobs) | ~Q(problem="")).annotate(now=Now())
     for row in rows.order_by("name"):
         since = row.succeeded_at or (row.now - STALLED_AFTER if row.problem else row.started_at or row.now)
         job = jobs.get(row.name)
-        if row.problem and since <= row.now - STALLED_AFTER:
-            if subject := row.name if job else _find_polled_partner(scope, row.name):
+        queue = job.queue if job else "acknowledgments"
+        if queue and row.succeeded_at:
+            since = max(since, up_since.get(BEAT, since), up_since.get(queue, since))
+        if row.problem and since <= row.now - STALLED_AFTER and not (queue and down & {"broker", queue}):
+            if subject := row.name if job else _find_polled_partner(scope, row):
                 reason = f"Its last run ended with an internal error ({row.problem}). See the log."
                 yield Stall(Work.JOBS, row, subject, since, Cause.FAILED, reason)
-        elif is_up and job and job.queue and not job.may_overlap:
+        elif not down and job and job.queue and not job.may_overlap:
             due = since + timedelta(seconds=job.seconds)
             if due < row.now - STALLED_AFTER:
                 yield Stall(Work.JOBS, row, row.name, due, reason="No run has finished since it became due.")
 
 
-def _find_polled_partner(scope: TenantScope, job_name: str) -> str | None:
-    kind, _, destination_id = job_name.partition(":")
-    partners = scope.narrow(Destination.objects.filter(id__in=[UUID(destination_id)] if kind == "poll" else []))
+def _find_polled_partner(scope: TenantScope, poll: BackgroundJob) -> str | None:
+    """Return the name of a failed poll's partner, unless it is no longer polled, so that no success could follow."""
+    kind, _, destination_id = poll.name.partition(":")
+    if kind != "poll" or (poll.started_at and poll.started_at < timezone.now() - MAX_POLL_AGE):
+        return None
+    partners = scope.narrow(
+        Destination.objects.filter(id=UUID(destination_id), is_enabled=True, tenant__is_active=True)
+    )
     return partners.values_list("name", flat=True).first()
 
 
@@ -395,6 +420,7 @@ _FINDERS: Final[tuple[Callable[[TenantScope], Iterator[Stall]], ...]] = (
     _find_connection_tests,
     _find_imports,
     _find_syncs,
+    _find_sources,
     _find_privacy_requests,
     _find_notices,
     _find_expired_files,

@@ -46,10 +46,15 @@ class Format:
         return document
 
 
-CONTRACT: Final = Format("contract")
-DRAFT: Final = Format("draft")
+def _add_choices(document: Document) -> Document:
+    """Version 2 has more choices, such as comparisons of dates, and changes the meaning of none."""
+    return document
+
+
+CONTRACT: Final = Format("contract", (_add_choices,))
+DRAFT: Final = Format("draft", (_add_choices,))
 """Some of a contract's terms, in the flat shape that forms use. The values may be invalid."""
-SELECTION: Final = Format("selection")
+SELECTION: Final = Format("selection", (_add_choices,))
 EVIDENCE: Final = Format("delivery evidence")
 """Database functions also read the keys `kind`, `accepted` and `reason`, so those must keep their meaning."""
 IMPORT_SETTINGS: Final = Format("import")

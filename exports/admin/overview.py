@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any, Final
 
+from django.conf import settings
 from django.contrib.postgres.expressions import ArraySubquery
 from django.db.models import OuterRef, Subquery
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
@@ -20,7 +21,8 @@ from exports.admin.attention import count_items, list_items, refresh_item_count
 from exports.admin.views import Page
 from exports.compat.redirects import is_local_url
 from exports.contacts.search import count_contacts
-from exports.models import AuthorizedFile, ContactStore, Destination, ExportJob, Schedule
+from exports.models import AuthorizedFile, ContactStore, Destination, ExportJob, Schedule, Tenant
+from exports.notifications.sending import find_unreachable
 from exports.states import UNFINISHED, Status
 
 MAX_ITEMS: Final = 6
@@ -70,8 +72,14 @@ def _summarize(request: HttpRequest) -> dict[str, Any]:
     contacts = sum(count_contacts(store) for store in stores)
     partners = _load_partners(scope)
     is_set_up = any(partner.last_delivered_at for partner in partners) or delivered.exists()
+    tenants = scope.narrow(Tenant.objects.order_by("name"), "id")
+    if is_set_up:  # Someone who starts every export by hand sees its problems.
+        scheduled = Schedule.objects.filter(next_run_at__isnull=False, destination__is_enabled=True)
+        tenants = tenants.filter(id__in=scheduled.values("destination__tenant_id"))
     return {
         "checklist": [] if is_set_up else _build_checklist(request, partners, contacts),
+        "unreachable": list(find_unreachable(tenants)[:MAX_ITEMS]),
+        "has_mail_server": settings.HAS_MAIL_SERVER,
         "items": list_items(request, MAX_ITEMS)[:MAX_ITEMS],
         "attention_count": refresh_item_count(request),
         "has_more_items": count_items(request) > MAX_ITEMS,

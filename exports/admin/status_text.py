@@ -263,7 +263,7 @@ def _describe_hold_end(held: ActiveHold) -> str:
         case HoldCause.DELAYED:
             return "It can still be cancelled."
         case HoldCause.GUARD:
-            return "It waits until an operator releases or cancels it."
+            return "It starts by itself once the check passes. An operator can also release or cancel it."
         case HoldCause.UNREACHABLE if held.has_new_host_key:
             return "It starts once the new host key has been reviewed and approved."
         case HoldCause.UNREACHABLE | HoldCause.REFUSED:

@@ -3,6 +3,7 @@
 import hashlib
 import json
 import uuid
+from datetime import datetime
 from functools import partial
 from tempfile import TemporaryFile
 from typing import IO, Any, ClassVar, Final
@@ -25,6 +26,7 @@ from exports.api.pagination import Pagination
 from exports.api.strict import PageQuery, StrictSerializer
 from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
 from exports.imports.background import describe_wait
+from exports.imports.history import parse_as_of
 from exports.imports.lifecycle import cancel_import, confirm_import, submit_import
 from exports.imports.reading.charsets import ENCODINGS, find_encoding
 from exports.imports.reading.import_settings import DELIMITERS, ImportSettings, UnknownColumns
@@ -70,6 +72,15 @@ class FileQuery(CountryQuery):
     )
     delimiter = serializers.ChoiceField(DELIMITERS, required=False)
     header_line = serializers.IntegerField(min_value=1, max_value=100, required=False)
+    as_of = serializers.CharField(
+        required=False, help_text="When the data was read, such as `2026-01-31T02:00:00Z`. Age limits count from it."
+    )
+
+    def validate_as_of(self, text: str) -> datetime:
+        try:
+            return parse_as_of(text)
+        except ValueError as error:
+            raise serializers.ValidationError(str(error)) from None
 
     def validate_encoding(self, name: str) -> str:
         return _find_encoding(name)
@@ -154,6 +165,7 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
             "notes",
             "ignored_columns",
             "preview_digest",
+            "as_of",
             "created_by",
             "created_at",
             "confirmed_by",
@@ -196,12 +208,14 @@ class FileViewSet(ClientViewSet):
             source=ImportSource.API,
             mode=self.query.get("mode", ImportMode.MERGE),
             settings=self._read_settings().as_json(),
+            as_of=self.query.get("as_of"),
             created_by=self.actor,
             **values,
         )
         with TemporaryFile() as file:
             target = [str(record.tenant_id), record.target, str(record.target_list_id)]
             terms = [*target, record.created_by, record.mode, record.settings, self._receive(file)]
+            terms += [record.as_of.isoformat()] if record.as_of else []
             record.request_digest = hashlib.sha256(json.dumps(terms, sort_keys=True).encode()).hexdigest()
             try:
                 submit_import(record, file)

@@ -15,9 +15,17 @@ from exports.support.printable import check_line
 MAX_CONDITIONS: Final = 20
 """The limit for one contract or one export, including the conditions in groups."""
 
-WITHOUT_VALUE: Final = (Operator.EMPTY, Operator.NOT_EMPTY)
+ANNIVERSARY_MONTHS: Final = (Operator.ANNIVERSARY_THIS_MONTH, Operator.ANNIVERSARY_NEXT_MONTH)
+WITHOUT_VALUE: Final = (Operator.EMPTY, Operator.NOT_EMPTY, *ANNIVERSARY_MONTHS)
 WITH_SEVERAL_VALUES: Final = (Operator.ONE_OF, Operator.NONE_OF, Operator.HAS_ANY, Operator.HAS_ALL, Operator.HAS_NONE)
-WITH_DAYS: Final = (Operator.WITHIN_DAYS, Operator.OLDER_THAN_DAYS)
+WITH_DAYS: Final = (
+    Operator.WITHIN_DAYS,
+    Operator.OLDER_THAN_DAYS,
+    Operator.WITHIN_NEXT_DAYS,
+    Operator.LATER_THAN_DAYS,
+    Operator.ANNIVERSARY_WITHIN_DAYS,
+)
+DATE_WINDOWS: Final = (Operator.BEFORE, Operator.AFTER, *WITH_DAYS, *ANNIVERSARY_MONTHS)
 
 POSTAL_ADDRESS: Final = "postal-address"
 """Stands for the street and postal code together. It cannot be a field's key, because of the hyphen."""

@@ -6,6 +6,7 @@ from functools import partial
 from typing import Final
 
 from exports.contacts import normalization
+from exports.contacts.conditions import DATE_WINDOWS
 from exports.contacts.normalization import DEFAULT_OPTIONS, ParseOptions, Parser
 from exports.contacts.phones import normalize_phone
 from exports.states import FieldType, Operator
@@ -55,14 +56,7 @@ TYPES: Final[dict[str, TypeDefinition]] = {
     ),
     FieldType.DATE: TypeDefinition(
         make_parser=lambda options: partial(normalization.normalize_date, order=options.date_order),
-        operators=(
-            *_EQUALITY,
-            Operator.BEFORE,
-            Operator.AFTER,
-            Operator.WITHIN_DAYS,
-            Operator.OLDER_THAN_DAYS,
-            *_PRESENCE,
-        ),
+        operators=(*_EQUALITY, *DATE_WINDOWS, *_PRESENCE),
         example="2027-01-31",
         superlative="latest",
     ),

@@ -84,6 +84,11 @@ class Contract(DeliveryTerms, ContentTerms):
         return self.only_changes or self.proof.has_reusable_name
 
     @property
+    def name_for_selections(self) -> str:
+        """A file name under which exports could choose their contacts, if only the present name prevents that."""
+        return name_patterns.add_number(self.file_name) if self.is_sequential and not self.only_changes else ""
+
+    @property
     def concurrency_limit(self) -> int:
         """How many exports may be Running or Delivering at once."""
         return 1 if self.is_sequential else self.max_running

@@ -45,6 +45,11 @@ def is_unique(pattern: str) -> bool:
     return re.search(UNIQUE_PART, pattern) is not None
 
 
+def add_number(pattern: str) -> str:
+    """Return the pattern with a sequence number before its extensions, which makes it unique."""
+    return re.sub(r"(\.[A-Za-z]\w*)*$", r"_{nnn}\g<0>", pattern, count=1)
+
+
 def depends_only_on_key(pattern: str) -> bool:
     return set(list_parts(pattern)) <= {"key"}
 

@@ -185,7 +185,9 @@ class SelectionTerms(Terms):
     max_invalid_percent: int = Field(10, ge=0, le=100, title="Maximum invalid values in a column (%)")
     """Hold an export for review if the share of invalid values exceeds this limit. 100 turns the check off."""
     max_import_age_hours: int | None = Field(None, ge=1, title="Maximum age of the last import (hours)")
-    """Hold an export for review if the last import is older than this. Leave empty for no limit."""
+    """Hold an export for review if the last import, or the time that it states for its data, is older than this.
+    Leave empty for no limit.
+    """
 
     @model_validator(mode="before")
     @classmethod

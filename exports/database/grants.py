@@ -38,7 +38,7 @@ FILE_NAME = "destination_id job_id location pattern name file_time period number
 IMPORT_STATE = (
     "sync_id target_list_id status settings size sample needs_review added changed unchanged deleted invalid skipped"
     " unreadable problems ignored_columns preview_digest detail attempt_id lease_expires_at interruptions rows_read"
-    " percent notes columns risks layout is_long queued_at started_at confirmed_by finished_at is_dismissed"
+    " percent notes columns risks layout is_long queued_at started_at confirmed_by finished_at is_dismissed stalls_at"
 )
 HOLD_REASON = "reason has_new_host_key"
 HOLD_END = "until retry_at ended_at ended_by ended_reason released_at"
@@ -227,7 +227,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "connection_tests": READ,
         "destination_secrets": READ,
         "overwrite_agreements": READ,
-        "holds": insert(HOLD) | update(f"{HOLD_END} {HOLD_REASON}"),
+        "holds": insert(HOLD) | update(f"{HOLD_END} {HOLD_REASON} findings"),
         "attempt_progress": EDIT,
         "database_identity": READ,
         "database_rewinds": READ,
@@ -235,7 +235,11 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "contacts": READ,
         "contact_fields": READ,
         "contact_stores": READ,
-        "contact_imports": {"SELECT": "tenant_id target target_list_id status holds_exports"},
+        "contact_imports": {
+            "SELECT": "id tenant_id source sync_id target target_list_id status holds_exports finished_at stalls_at"
+            " is_dismissed"
+        },
+        "database_syncs": {"SELECT": "id name next_run_at"},
         "lists": READ,
         "list_entries": READ,
         "privacy_requests": update("process_at problem planned_at"),
@@ -248,7 +252,8 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "background_jobs": BACKGROUND_JOB,
         # The worker sends notifications, and checks each recipient's permissions first.
         "feed_events": insert("tenant_id destination_id job_id kind detail recorded_at number") | update("number"),
-        "subscriptions": update("is_active cursor newest due_at lease_expires_at failing_since recent_attempts"),
+        "subscriptions": insert(ALL)
+        | update("is_active cursor newest due_at lease_expires_at failing_since recent_attempts"),
         "refused_events": EDIT,
         "subscription_secrets": READ,
         "memberships": READ,

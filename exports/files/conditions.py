@@ -4,6 +4,7 @@ Comparisons use a field's normalized value, which is NULL if the stored value is
 with NULL never matches, so bad data excludes a contact instead of including it.
 """
 
+import calendar
 import re
 from collections.abc import Mapping
 from datetime import date, datetime, timedelta
@@ -26,6 +27,8 @@ Fields = Mapping[str, ContactField]
 
 MAX_DAYS: Final = 36_500
 
+# A date is not its own anniversary, so it must lie before the window.
+_ANNIVERSARY: Final = 'right({value}, 5) IN ({operands}) AND {value} COLLATE "C" < {start}'
 _TEMPLATES: Final = {
     Operator.IS: "{value} = {operands}",
     Operator.IS_NOT: "{value} <> {operands}",
@@ -37,8 +40,13 @@ _TEMPLATES: Final = {
     # ISO dates sort chronologically as bytes.
     Operator.BEFORE: '{value} COLLATE "C" < {operands}',
     Operator.AFTER: '{value} COLLATE "C" > {operands}',
-    Operator.WITHIN_DAYS: '{value} COLLATE "C" BETWEEN {operands} AND {today}',
+    Operator.WITHIN_DAYS: '{value} COLLATE "C" BETWEEN {operands} AND {start}',
     Operator.OLDER_THAN_DAYS: '{value} COLLATE "C" < {operands}',
+    Operator.WITHIN_NEXT_DAYS: '{value} COLLATE "C" BETWEEN {start} AND {operands}',
+    Operator.LATER_THAN_DAYS: '{value} COLLATE "C" > {operands}',
+    Operator.ANNIVERSARY_WITHIN_DAYS: _ANNIVERSARY,
+    Operator.ANNIVERSARY_THIS_MONTH: _ANNIVERSARY,
+    Operator.ANNIVERSARY_NEXT_MONTH: _ANNIVERSARY,
     Operator.GREATER: "{value} > {operands}",
     Operator.LESS: "{value} < {operands}",
     Operator.HAS_ANY: "string_to_array({value}, chr(10)) && ARRAY[{operands}]",
@@ -86,14 +94,33 @@ def _compose_comparison(condition: Condition, fields: Fields, time_zone: str) ->
     today = datetime.now(ZoneInfo(time_zone)).date()
     operands = [each for text in condition.values for each in list_operands(text, condition.operator, field, today)]
     template = _TEMPLATES[condition.operator]
+    start = today
+    if template is _ANNIVERSARY:
+        start, end = (today, date.fromisoformat(operands[0])) if operands else _get_month(condition.operator, today)
+        operands = _list_anniversaries(start, end)
     if condition.include_empty:
         template += " OR {original} IS NULL"
     return sql.SQL(f"({template})").format(
         value=_compose_value(field),
         original=original_sql(field),
         operands=sql.SQL(", ").join(map(sql.Literal, operands)),
-        today=today.isoformat(),
+        start=start.isoformat(),
     )
+
+
+def _get_month(operator: Operator, today: date) -> tuple[date, date]:
+    """Return the first and the last day of this month or the next."""
+    first = today.replace(day=1)
+    if operator is Operator.ANNIVERSARY_NEXT_MONTH:
+        first = (first + timedelta(days=31)).replace(day=1)
+    return first, first.replace(day=calendar.monthrange(first.year, first.month)[1])
+
+
+def _list_anniversaries(start: date, end: date) -> list[str]:
+    """Return the days of a period as `mm-dd`. In a common year, 29 February is celebrated on the 28th."""
+    days = [start + timedelta(days=offset) for offset in range(min((end - start).days, 366) + 1)]
+    has_leap_day = any((day.month, day.day) == (2, 28) and not calendar.isleap(day.year) for day in days)
+    return [f"{day:%m-%d}" for day in days] + ["02-29"] * has_leap_day
 
 
 def label_entry(entry: Entry, fields: Fields) -> str:
@@ -158,7 +185,8 @@ def _parse_operand(text: str, operator: Operator, field: ContactField, today: da
     if operator in WITH_DAYS:
         if not text.isdecimal() or int(text) > MAX_DAYS:
             raise SelectionError(f"{field.label}: enter a number of days from 0 to {MAX_DAYS}.")
-        return (today - timedelta(days=int(text))).isoformat()
+        is_past = operator in {Operator.WITHIN_DAYS, Operator.OLDER_THAN_DAYS}
+        return (today + timedelta(days=-int(text) if is_past else int(text))).isoformat()
     if operator is Operator.CONTAINS and field.type == FieldType.PHONE:
         digits = re.sub(r"[\s()./-]", "", text)
         if not re.fullmatch(r"\+?[1-9][0-9]*", digits):

@@ -53,15 +53,11 @@ def review_file(query: ContactQuery, destination_id: UUID, page: int = 1) -> Rev
     contract = query.contract
     offset = (page - 1) * PAGE_SIZE
     if contract.only_changes:
-        comparison = deltas.compose_review(query, destination_id, offset, PAGE_SIZE)
-        statistics = read_statistics([query.statistics(count_selected=False), comparison])
-        rows = statistics.pop("page")
-        del statistics["rows"]
+        counts, rows = _compare(query, destination_id, offset, PAGE_SIZE)
     else:
-        statistics = read_statistics([query.statistics(count_selected=True), *query.cut_statistics()])
+        counts = count_file(query, destination_id)
         select = sql.SQL("{} OFFSET {} LIMIT {}").format(query.select_ordered(query.cells()), offset, PAGE_SIZE)
         rows = [list(row) for row in execute(select.as_string(), prepare=False)]
-    counts = BuildCounts.model_validate(statistics)
     return Review(
         file_name=contract.final_name(EXAMPLE_KEY, datetime.now(ZoneInfo(contract.time_zone))),
         counts=counts,
@@ -72,6 +68,20 @@ def review_file(query: ContactQuery, destination_id: UUID, page: int = 1) -> Rev
         empty_columns=query.describe_empty_columns(),
         idle_exclusions=list(describe_idle_exclusions([*contract.filters, *query.conditions], query.fields)),
     )
+
+
+def count_file(query: ContactQuery, destination_id: UUID) -> BuildCounts:
+    if query.contract.only_changes:
+        return _compare(query, destination_id, 0, 0)[0]
+    return BuildCounts.model_validate(read_statistics([query.statistics(count_selected=True), *query.cut_statistics()]))
+
+
+def _compare(
+    query: ContactQuery, destination_id: UUID, offset: int, limit: int
+) -> tuple[BuildCounts, list[list[str | None]]]:
+    comparison = deltas.compose_review(query, destination_id, offset, limit)
+    statistics = read_statistics([query.statistics(count_selected=False), comparison])
+    return BuildCounts.model_validate(statistics), statistics["page"]
 
 
 @dataclass(frozen=True, slots=True)

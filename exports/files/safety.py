@@ -1,17 +1,19 @@
 """Safety checks that run after a file is built and before its delivery is authorized.
 
-If a check fails, the export is held until a user releases it.
+If a check fails, the export is held until a user releases it or the check passes.
 """
 
+import math
 from collections.abc import Iterable, Iterator
 from datetime import datetime, timedelta
 from enum import StrEnum
-from typing import Final, Self
+from typing import Final, NamedTuple, Self
 
 from pydantic import BaseModel, ConfigDict
 
+from exports.contacts.conditions import DATE_WINDOWS, Entry, walk
 from exports.contracts.selection import SelectionTerms, TooLong
-from exports.files.counts import BuildCounts, UsedList
+from exports.files.counts import BuildCounts, StepKind, UsedList
 
 TOLERANCE_PERCENT: Final = 10
 """The percentage by which a measured value may change after a user accepts a failed safety check.
@@ -21,6 +23,8 @@ have changed in the meantime. If the measured value has changed by more than thi
 must accept the failed check again.
 """
 MAX_SIZE_FACTOR: Final = 2
+MIN_EXCLUDED: Final = 10
+MIN_STANDARD_ERRORS: Final = 3
 
 
 class Check(StrEnum):
@@ -42,6 +46,7 @@ class Check(StrEnum):
     UNFILLED_LIST = "unfilled_list"
     IMPORT_WAITING = "import_waiting"
     IMPORT_FAILED = "import_failed"
+    FEW_EXCLUDED = "few_excluded"  # contacts that the step `field` leaves out; as many as its previous share would be
 
 
 _DESCRIPTIONS: Final = {
@@ -53,12 +58,15 @@ _DESCRIPTIONS: Final = {
     Check.MANY_REMOVALS: "The file removes {value:,} of the partner's {reference:,} contacts.",
     Check.INVALID_VALUES: "The field {field} is invalid for {value:,} of {reference:,} contacts.",
     Check.TOO_LONG: "Values in the column {field} are too long ({value:,}). Releasing the export cuts them.",
-    Check.STALE_IMPORT: "The last import was over {value:,} h ago; the contract allows {reference:,} h.",
+    Check.STALE_IMPORT: "The imported data is over {value:,} h old; the contract allows {reference:,} h.",
     Check.NO_IMPORT: "The contract requires a recent import, but no import has completed.",
-    Check.STALE_LIST: "The list “{field}” was last imported over {value:,} d ago; its maximum age is {reference:,} d.",
+    Check.STALE_LIST: "The list “{field}” is over {value:,} d old; its maximum age is {reference:,} d.",
     Check.UNFILLED_LIST: "The list “{field}” has not been filled yet.",
     Check.IMPORT_WAITING: "An import needed confirmation and has not completed, so {imported} may be out of date.",
     Check.IMPORT_FAILED: "An unattended import failed, so {imported} may be out of date.",
+    Check.FEW_EXCLUDED: (
+        "The step “{field}” leaves out {value:,} contacts. At its earlier share, it would leave out {reference:,}."
+    ),
 }
 
 
@@ -78,13 +86,22 @@ class Finding(BaseModel):
         `other` is a finding from a later build of the file. Both findings must concern the same safety check
         and field, and `other.value` must be within `TOLERANCE_PERCENT` of `self.value`.
 
-        For `INVALID_VALUES`, percentages are compared instead of counts, and any decrease is accepted.
+        For `INVALID_VALUES`, percentages are compared instead of counts, and any decrease is accepted. For
+        `FEW_EXCLUDED`, any increase is.
         """
         if (self.check, self.field) != (other.check, other.field):
             return False
         if self.check is Check.INVALID_VALUES:
             return 100 * other.value / other.reference <= (100 + TOLERANCE_PERCENT) * self.value / self.reference
+        if self.check is Check.FEW_EXCLUDED and other.value >= self.value:
+            return True
         return 100 * abs(other.value - self.value) <= TOLERANCE_PERCENT * self.value
+
+    def still_describes(self, other: Self) -> bool:
+        """Return whether this finding's text is true of `other`, a later one. An age stays "over" what it was."""
+        if self.check in {Check.STALE_IMPORT, Check.STALE_LIST} and other.value >= self.value:
+            return self == other.model_copy(update={"value": self.value})
+        return self.covers(other)
 
     def describe(self) -> str:
         imported = f"the list “{self.field}”" if self.field else "the contacts"
@@ -120,6 +137,52 @@ def run_checks(
     if terms.max_import_age_hours is not None:
         yield from _check_import_age(counts.imported_at, terms.max_import_age_hours, now)
     yield from _check_list_ages(counts.lists, now)
+
+
+class MeasuredStep(NamedTuple):
+    """What one step of a file's selection left out, of the contacts that reached it.
+
+    Attributes:
+        rule: The step's condition or group, or else its kind and label. Steps of two files are the same if this is.
+        after: The rules of the earlier steps, or None if these let other people through each day.
+    """
+
+    rule: object
+    after: tuple[object, ...] | None
+    label: str
+    excluded: int
+    reached: int
+
+
+def measure_steps(counts: BuildCounts, entries: Iterable[Entry]) -> Iterator[MeasuredStep]:
+    """Yield the steps whose share should be steady. `entries` are the conditions of the contract and of the export."""
+    conditions = iter(entries)
+    reached = counts.waterfall[0].remaining
+    after: tuple[object, ...] | None = ()
+    for step in counts.exclusions:
+        is_condition = step.step in {StepKind.CONTRACT_CONDITION, StepKind.EXPORT_CONDITION}
+        entry = next(conditions, None) if is_condition else None
+        rule = entry or (step.step, step.label)
+        if step.step is StepKind.LISTED_IDS or (entry and any(each.operator in DATE_WINDOWS for each in walk([entry]))):
+            after = None
+        else:
+            yield MeasuredStep(rule, after, step.label, step.count, reached)
+            after = None if after is None else (*after, rule)
+        reached -= step.count
+
+
+def check_step(now: MeasuredStep, before: MeasuredStep) -> Iterator[Finding]:
+    """Yield a finding if a step leaves out less than half the share that it did in the previous file with that step."""
+    if before.excluded < MIN_EXCLUDED or 2 * now.excluded * before.reached >= before.excluded * now.reached:
+        return
+    if now.after is None or now.after != before.after:
+        # Other people reach the step this time, so its share varies by chance: a two-proportion z-test.
+        pooled = (now.excluded + before.excluded) / (now.reached + before.reached)
+        error = math.sqrt(pooled * (1 - pooled) * (1 / now.reached + 1 / before.reached))
+        if before.excluded / before.reached - now.excluded / now.reached < MIN_STANDARD_ERRORS * error:
+            return
+    expected = math.ceil(before.excluded * now.reached / before.reached)
+    yield Finding(check=Check.FEW_EXCLUDED, value=now.excluded, reference=expected, field=now.label)
 
 
 def _exceeds(part: int, whole: int, percent: int) -> bool:

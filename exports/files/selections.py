@@ -115,6 +115,8 @@ def check_selection(selection: Selection, contract: Contract | None) -> None:
     The selection's filter conditions must be valid for the tenant's contact fields. A one-off selection
     is never allowed for a partner whose files must arrive in order.
     """
+    if contract is not None and contract.name_for_selections:
+        raise SelectionError(SEQUENTIAL, f"Or number its files in the contract: {contract.name_for_selections}")
     if contract is not None and contract.is_sequential:
         raise SelectionError(SEQUENTIAL)
     fields = get_fields(selection.tenant_id)

@@ -18,7 +18,6 @@ from exports.imports.pipeline import Pipeline
 from exports.imports.reading.tables import Table, open_table
 from exports.imports.report import Report, Risk
 from exports.models import ContactField, ContactStore, ImportMode
-from exports.models.base import ClockTimestamp
 from exports.states import FieldType
 
 
@@ -44,7 +43,7 @@ class ContactImporter(Importer):
     def on_completed(self, report: Report) -> None:
         # A merge of no rows is what a broken export job produces, and says nothing about the contacts' age.
         if report.imported or self.record.mode == ImportMode.FULL:
-            ContactStore.objects.filter(tenant_id=self.record.tenant_id).update(imported_at=ClockTimestamp())
+            ContactStore.objects.filter(tenant_id=self.record.tenant_id).update(imported_at=self.record.data_time)
             supersede_imports(self.record)
 
     def _add_fields(self, table: Table, report: Report) -> None:

@@ -136,10 +136,14 @@ def cancel_import(record: ContactImport, canceled_by: str) -> bool:
 
 
 def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:
-    """Stop a failed import from needing attention and holding exports. Return False if it already does neither."""
-    failed = ContactImport.objects.filter(id=record.id, status=ImportStatus.FAILED, is_dismissed=False)
+    """Stop a failed import or a stalled source from needing attention, and the former from holding exports.
+
+    Return False if the import already does neither.
+    """
+    is_problem = Q(status=ImportStatus.FAILED) | Q(stalls_at__lte=ClockTimestamp())
+    problem = ContactImport.objects.filter(is_problem, id=record.id, is_dismissed=False)
     with transaction.atomic():
-        if is_dismissed := bool(failed.update(is_dismissed=True)):
+        if is_dismissed := bool(problem.update(is_dismissed=True)):
             AuditEntry.objects.record(dismissed_by, "Dismissed import", record)
     return is_dismissed
 

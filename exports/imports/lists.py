@@ -27,7 +27,6 @@ from exports.models import (
     ImportTarget,
     StoredFile,
 )
-from exports.models.base import ClockTimestamp
 from exports.queries.exported_contacts import list_contact_numbers
 from exports.states import IdentifierKind, ListKind, Status
 
@@ -98,7 +97,7 @@ class ListImporter(Importer):
             target.version += 1
         target.size += added - deleted
         lists = IdentifierList.objects.filter(id=target.id)
-        lists.update(version=target.version, size=target.size, filled_at=ClockTimestamp())
+        lists.update(version=target.version, size=target.size, filled_at=record.data_time)
         action = "Replaced list" if record.mode == ImportMode.FULL else "Added to list"
         detail = f"Version {target.version}: {added:,} added, {deleted:,} removed. {record}."
         AuditEntry.objects.record(record.created_by, action, target, detail)

@@ -9,6 +9,7 @@ import logging
 import uuid
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
+from datetime import datetime
 from io import BufferedIOBase
 from typing import IO, Any, Final, cast
 from uuid import UUID
@@ -21,6 +22,7 @@ from exports.contacts.matching.identifiers import get_hasher, get_store
 from exports.errors import NewerDataError, NoSpaceError, redact
 from exports.files.temporary import open_temporary
 from exports.imports.contacts import ContactImporter, FieldImporter
+from exports.imports.history import check_age, check_deletions, expect_next_change
 from exports.imports.importer import Importer
 from exports.imports.lease import ImportLease, ImportStoppedError, Progress, lease_expiry
 from exports.imports.lifecycle import supersede_previews
@@ -55,6 +57,7 @@ def import_file(
     mode: ImportMode = ImportMode.MERGE,
     name: str = "",
     settings: ImportSettings = AUTOMATIC,
+    as_of: datetime | None = None,
     is_confirmed: bool = False,
     on_progress: Progress | None = None,
 ) -> ContactImport:
@@ -70,6 +73,7 @@ def import_file(
         target=target,
         target_list=target_list,
         name=name,
+        as_of=as_of,
         mode=mode,
         settings=settings.as_json(),
         request_digest=_hash_file(file) if mode == ImportMode.MERGE else "",
@@ -177,6 +181,9 @@ def _import_transaction(importer: Importer) -> Iterator[None]:
 def _apply(importer: Importer, table: Table) -> tuple[Report, dict[str, Any]]:
     """Make the import's changes. Return its report, and the values to save on the `ContactImport`."""
     report = importer.apply(table)
+    if not report.risks:  # Otherwise the import waits anyway, often for the same reason.
+        report.risks += check_deletions(importer.record, report)
+    report.risks += check_age(importer.record)
     values = report.as_fields(table, get_hasher(importer.record.tenant_id))
     if report.counts["unreadable"] and not report.imported:
         first = next(each for each in values["problems"] if each["message"].startswith(UNREADABLE))
@@ -194,6 +201,7 @@ def _complete(importer: Importer, report: Report, lease: ImportLease, values: di
     if not lease.owned.finish(ImportStatus.COMPLETED, percent=100, **values):
         raise ImportStoppedError
     importer.on_completed(report)
+    expect_next_change(importer.record)
 
 
 def _pause(record: ContactImport, file: IO[bytes] | None, table: Table, lease: ImportLease, **values: Any) -> None:

@@ -2,6 +2,7 @@
 
 from argparse import ArgumentParser, ArgumentTypeError
 from collections.abc import Iterator
+from datetime import datetime
 from pathlib import Path
 from typing import Any, ClassVar
 
@@ -11,11 +12,12 @@ from tqdm import tqdm
 from exports.contacts.fields import ContactDataError
 from exports.contacts.normalization import normalize_country
 from exports.errors import NoSpaceError
+from exports.imports.history import parse_as_of
 from exports.imports.reading.charsets import ENCODINGS, find_encoding
 from exports.imports.reading.import_settings import DELIMITERS, ImportSettings
 from exports.imports.report import COUNTS
 from exports.imports.runner import check_file, import_file
-from exports.models import ContactImport, ImportStatus, Tenant
+from exports.models import ContactImport, ImportSource, ImportStatus, Tenant
 
 EXIT_WAITING = 3
 
@@ -31,6 +33,7 @@ class ImportCommand(BaseCommand):
         parser.add_argument("--tenant", required=True, metavar="SLUG")
         parser.add_argument("--confirm", action="store_true", help="import the file whatever the checks find")
         parser.add_argument("--check", action="store_true", help="show the effect without changing anything")
+        parser.add_argument("--as-of", type=_parse_as_of, metavar="TIME", help="when the data was read; default: now")
         parser.add_argument("--default-country", type=_parse_country, help="for phone numbers without a country")
 
         layout = parser.add_argument_group("file format (detected by default)")
@@ -89,7 +92,7 @@ class ImportCommand(BaseCommand):
             **{name: options[name] for name in ("sheet", "encoding", "header_line", "default_country")},
         )
         settings = self.read_settings(layout, options)
-        destination = self.get_destination(tenant, options)
+        destination = self.get_destination(tenant, options) | {"as_of": options["as_of"]}
         # disable=None shows the bar only on a terminal.
         bar = tqdm(total=100, disable=None, leave=False, bar_format="{l_bar}{bar}| {elapsed}<{remaining}")
 
@@ -101,7 +104,11 @@ class ImportCommand(BaseCommand):
             if options["check"]:
                 confirmed_by = self.actor if options["confirm"] else ""
                 record = ContactImport(
-                    tenant=tenant, settings=settings.as_json(), confirmed_by=confirmed_by, **destination
+                    tenant=tenant,
+                    source=ImportSource.COMMAND,
+                    settings=settings.as_json(),
+                    confirmed_by=confirmed_by,
+                    **destination,
                 )
                 return check_file(record, file, show_progress)
             return import_file(
@@ -129,6 +136,13 @@ def _parse_mapping(text: str) -> tuple[str, str]:
     if not name:
         raise ArgumentTypeError("expected HEADER=PART")
     return name.strip(), part.strip()
+
+
+def _parse_as_of(text: str) -> datetime:
+    try:
+        return parse_as_of(text)
+    except ValueError as error:
+        raise ArgumentTypeError(error) from None
 
 
 def _parse_encoding(text: str) -> str:

@@ -5,6 +5,8 @@ from datetime import timedelta
 from typing import Any, Final
 
 from django.db import models, transaction
+from django.db.models.functions import Least
+from django.utils import timezone
 
 from exports.models.base import ClockTimestamp, VersionedJSONField
 from exports.models.lists import IdentifierList
@@ -184,6 +186,10 @@ class ContactImport(models.Model):
     """When a worker last claimed the import."""
     confirmed_by = models.TextField(default="")
     finished_at = models.DateTimeField(null=True)
+    as_of = models.DateTimeField(null=True)
+    """When the data was read from its origin, if the sender said so."""
+    stalls_at = models.DateTimeField(null=True)
+    """On a source's latest import with changes: when the source counts as stalled unless it brings more."""
     is_dismissed = models.BooleanField(default=False)
     holds_exports = models.GeneratedField(
         expression=(models.Q(source__in=("api", "command")) | models.Q(created_by__startswith="schedule:"))  # type: ignore[arg-type]
@@ -212,10 +218,22 @@ class ContactImport(models.Model):
             models.Index(
                 fields=("tenant",), condition=models.Q(holds_exports=True), name="ix_x_contact_imports_holding"
             ),
+            models.Index(
+                fields=("stalls_at",), condition=models.Q(stalls_at__isnull=False), name="ix_x_contact_imports_stalls"
+            ),
         )
 
     def __str__(self) -> str:
         return f"Import {self.id.hex[:8]}"
+
+    @property
+    def data_time(self) -> Least:
+        """The time from which the age of the imported data counts. The sender's clock may be a little ahead."""
+        return Least(ClockTimestamp(), models.Value(self.as_of, models.DateTimeField()))
+
+    @property
+    def has_stalled_source(self) -> bool:
+        return self.stalls_at is not None and self.stalls_at <= timezone.now() and not self.is_dismissed
 
     @property
     def waited(self) -> timedelta | None:

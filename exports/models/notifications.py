@@ -86,6 +86,8 @@ class Subscription(models.Model):
     url = models.TextField("address", blank=True)
     interval_seconds = models.PositiveIntegerField("messages, at most", default=Interval.HOUR.value)
     is_active = models.BooleanField("enabled", default=True)
+    is_default = models.BooleanField(default=False, db_default=False, editable=False)
+    """Whether the user was subscribed without asking. That happens once, so that they can unsubscribe."""
     unsubscribe_key = models.UUIDField(default=uuid.uuid4, unique=True, editable=False)
 
     cursor = models.BigIntegerField(default=0, editable=False)
@@ -109,6 +111,9 @@ class Subscription(models.Model):
                 condition=Q(channel="mail", user__isnull=False, url="")
                 | Q(user=None) & ~Q(channel="mail") & ~Q(url=""),
                 name="ck_subscriptions_receiver",
+            ),
+            models.UniqueConstraint(
+                fields=("tenant", "user"), condition=Q(is_default=True), name="uq_subscriptions_default"
             ),
         )
 

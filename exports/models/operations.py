@@ -37,12 +37,13 @@ class Hold(models.Model):
 
     This field is set only for holds whose cause is `GUARD`. Each item is an
     `exports.files.safety.Finding` as JSON. The `reason` field contains only a text description.
+    The field is emptied if the hold ends without a user's release.
     """
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())
     until = models.DateTimeField(null=True, blank=True)
     retry_at = models.DateTimeField(null=True, blank=True, editable=False)
-    """When the server of an `Unreachable` hold is polled next. None until its first poll."""
+    """When the server of an `Unreachable` hold is polled next, or a `Guard` hold is checked again."""
     ended_at = models.DateTimeField(null=True, blank=True)
     ended_by = models.TextField(null=True, blank=True)
     ended_reason = models.TextField(null=True, blank=True)
@@ -101,6 +102,7 @@ class ProcessHeartbeat(models.Model):
     process_id = models.TextField(primary_key=True)
     role = models.TextField()
     started_at = models.DateTimeField(db_default=ClockTimestamp())
+    """Since when the heartbeats have come without an outage."""
     seen_at = models.DateTimeField(db_default=ClockTimestamp())
     problem = models.TextField(default="", db_default="")
     """Why the process cannot take work, such as a full disk."""

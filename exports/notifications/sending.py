@@ -13,23 +13,26 @@ from datetime import datetime, timedelta
 from typing import cast
 from uuid import UUID
 
+from django.conf import settings
 from django.contrib.auth.models import User
 from django.core.mail import EmailMessage
 from django.db import transaction
-from django.db.models import Case, Exists, F, OuterRef, Q, Subquery, When
+from django.db.models import Case, Exists, F, OuterRef, Q, QuerySet, Subquery, When
 from django.db.models.functions import Greatest
 from django.utils import timezone
 from standardwebhooks import Webhook
 
 from exports.conf import get_settings
 from exports.errors import describe_internal_error, redact
+from exports.feed_kinds import FeedKind
 from exports.leases import Backlog, lease_next
-from exports.models import Channel, Destination, FeedEvent, RefusedEvent, Subscription
+from exports.models import Channel, Destination, FeedEvent, RefusedEvent, Subscription, Tenant
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import NotificationError, post
 from exports.notifications.feed import number_events
 from exports.notifications.messages import as_chat, as_json, as_text, get_subject, summarize_events
 from exports.notifications.retries import find_refused, handle_failure, handle_success
+from exports.notifications.subscribe import AUTH_BACKEND, find_unsubscribed_administrators, subscribe_administrators
 from exports.queue.tenant_threads import TenantThreads, list_tenants
 from exports.support.credentials import SecretError, decrypt
 from exports.support.failpoints import failpoint
@@ -46,7 +49,6 @@ This is several times longer than the timeout for sending one message.
 MAX_EVENTS_PER_MESSAGE = 10_000
 """The maximum number of events in one email or chat message. Further events go into the next message."""
 MAX_LOGGED_ATTEMPTS = 20
-AUTH_BACKEND = "django.contrib.auth.backends.ModelBackend"
 
 _VIEWERS = User.objects.with_perm("exports.view_exportjob", backend=AUTH_BACKEND)
 _MEMBERS = _VIEWERS.filter(Q(is_superuser=True) | Q(memberships__tenant=OuterRef("tenant")), id=OuterRef("user"))
@@ -67,7 +69,16 @@ _threads = TenantThreads()
 
 
 def run() -> None:
+    subscribe_administrators()  # First, because a subscription receives only the events that are numbered after it.
     _threads.run(_find_due_tenants, send_next, MAX_RUN_SECONDS)
+
+
+def find_unreachable(tenants: QuerySet[Tenant]) -> QuerySet[Tenant]:
+    """Return the active ones of `tenants` in which nobody would be told about a held export."""
+    can_send = Q(user=None) | Q(user__email__gt="") if settings.HAS_MAIL_SERVER else Q(user=None)
+    told = ACTIVE_SUBSCRIPTIONS.filter(can_send, kinds__contains=[FeedKind.GUARDED], failing_since=None)
+    about_to_be = [tenant_id for tenant_id, _ in find_unsubscribed_administrators(tenants)]
+    return tenants.filter(is_active=True).exclude(id__in=told.values("tenant_id")).exclude(id__in=about_to_be)
 
 
 def _find_due_tenants() -> list[UUID]:

@@ -3,17 +3,24 @@
 import secrets
 from base64 import b64encode
 from collections.abc import Iterable
+from contextlib import suppress
 from datetime import timedelta
+from uuid import UUID
 
-from django.db import transaction
-from django.db.models import Case, F, Q, When
+from django.conf import settings
+from django.contrib.auth.models import User
+from django.contrib.postgres.expressions import ArraySubquery
+from django.db import IntegrityError, transaction
+from django.db.models import Case, Exists, F, OuterRef, Q, QuerySet, When
 
 from exports.conf import get_settings
-from exports.models import Channel, FeedEvent, RefusedEvent, Subscription, SubscriptionSecret
+from exports.feed_kinds import FeedKind
+from exports.models import Channel, FeedEvent, RefusedEvent, Subscription, SubscriptionSecret, Tenant
 from exports.models.base import ClockTimestamp
 from exports.notifications.feed import lock_numbering
 from exports.support.credentials import Secret, encrypt
 
+AUTH_BACKEND = "django.contrib.auth.backends.ModelBackend"
 SECRET_OVERLAP = timedelta(days=1)
 """How long an old webhook signing secret stays in use after a new one is issued.
 
@@ -26,6 +33,26 @@ def subscribe(subscription: Subscription) -> None:
     with lock_numbering() as latest:
         subscription.cursor = subscription.newest = latest
         subscription.save(force_insert=True)
+
+
+def find_unsubscribed_administrators(tenants: QuerySet[Tenant]) -> list[tuple[UUID, int]]:
+    """Return the (tenant, user) IDs of the owners and administrators who have yet to be subscribed by default."""
+    if not settings.HAS_MAIL_SERVER:
+        return []
+    has_chosen = Q(is_default=True) | Q(destination=None, kinds__contains=[FeedKind.GUARDED])
+    own = Subscription.objects.filter(has_chosen, user=OuterRef("id"), tenant=OuterRef(OuterRef("id")))
+    users = User.objects.with_perm("exports.change_destination", backend=AUTH_BACKEND).exclude(email="")
+    members = users.filter(Q(is_superuser=True) | Q(memberships__tenant=OuterRef("id")), ~Exists(own))
+    missing = tenants.filter(is_active=True).values_list("id", ArraySubquery(members.values("id").distinct()))
+    return [(tenant_id, user_id) for tenant_id, user_ids in missing for user_id in user_ids]
+
+
+def subscribe_administrators() -> None:
+    """Subscribe owners and administrators to their tenants' problems, however they came by their access."""
+    kinds = [kind for kind in FeedKind if kind.is_problem]
+    for tenant_id, user_id in find_unsubscribed_administrators(Tenant.objects.all()):
+        with suppress(IntegrityError):  # A concurrent run was first.
+            subscribe(Subscription(tenant_id=tenant_id, user_id=user_id, kinds=kinds, is_default=True))
 
 
 def change_subscription(subscription: Subscription, field_names: Iterable[str]) -> None:

@@ -118,7 +118,7 @@ class Gauges(Collector):
             connection.close()
             gauges = []
         yield GaugeMetricFamily("exports_database_up", "Whether the gauges could be read.", value=bool(gauges))
-        yield GaugeMetricFamily("exports_broker_up", "Whether the broker accepts connections.", value=is_broker_ready())
+        yield GaugeMetricFamily("exports_broker_up", "Whether the broker accepts messages.", value=is_broker_ready())
         yield from gauges
 
 

@@ -3,27 +3,33 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from typing import Any
 from uuid import UUID
 
 from django.contrib.postgres.expressions import ArraySubquery
-from django.db.models import BooleanField, Exists, Func, OuterRef, Q, QuerySet, Subquery, Value
+from django.db.models import BooleanField, Exists, F, Func, OuterRef, Q, QuerySet, Subquery, Value
 from django.db.models.functions import Coalesce, Now
 
 from exports.access import TenantScope
 from exports.delivery.evidence import decode
+from exports.leases import Backlog
 from exports.models import (
     AttemptProgress,
+    ContactImport,
     Destination,
     DestinationContract,
     Dismissal,
     ExportAttemptEvent,
     ExportJob,
     Hold,
+    ImportSource,
+    ImportTarget,
 )
 from exports.queries.evidence_text import contradicts
 from exports.queries.exports import any_of, visible_exports
 from exports.queries.holds import ActiveHold, find_holds
 from exports.states import EventKind, HoldCause, Status
+from exports.support.dates import format_day
 
 MAX_EXPORTS = 5_000
 MAX_RECENT_EVIDENCE = 5_000
@@ -45,6 +51,26 @@ MIN_WAIT = timedelta(seconds=30)
 """A queued export is reported as delayed only after it has waited this long. Exports normally start in seconds."""
 STALLED_AFTER = timedelta(minutes=2)
 """How long work that is due may stand still before it is reported; see `exports.health`."""
+
+STALLED_SOURCES = Backlog(
+    ContactImport.objects.filter(
+        ~Q(source=ImportSource.SYNC) | Q(sync__next_run_at__isnull=False),
+        ~Q(target=ImportTarget.LIST) | Q(target_list__isnull=False),
+        tenant__is_active=True,
+        is_dismissed=False,
+    )
+    .only("tenant_id", "source", "target", "finished_at")
+    .annotate(sync_name=F("sync__name"), list_name=F("target_list__name")),
+    F("stalls_at"),
+)
+"""The last import with changes of each source that is still in use. `exports.imports.history` sets when it is due."""
+
+
+def describe_stalled_source(record: Any) -> tuple[str, str]:
+    """Return the name of a source and what is wrong with it, given its row of STALLED_SOURCES."""
+    imported = f"list “{record.list_name}”" if record.list_name else record.target
+    name = f"{record.sync_name or ImportSource(record.source).label} ({imported})"
+    return name, f"It used to bring changes regularly, but has brought none since {format_day(record.finished_at)}."
 
 
 def find_undecided_exports(scope: TenantScope, limit: int = MAX_EXPORTS) -> list[UUID]:

@@ -23,6 +23,7 @@ from exports.queries.evidence_text import (
 )
 from exports.queries.history import History
 from exports.queries.summaries import SelectionSerializer, WaterfallLineSerializer, list_waterfall
+from exports.queue.holds import MAINTENANCE
 from exports.states import TERMINAL, EventKind, HoldCause, Status
 
 if TYPE_CHECKING:
@@ -193,7 +194,7 @@ def _list_decisions(history: History, format_outcome: EventFormatter) -> list[di
             "description": f"{hold.reason} {hold.ended_reason}",
         }
         for hold in history.holds
-        if hold.cause == HoldCause.GUARD and hold.ended_at is not None
+        if hold.cause == HoldCause.GUARD and hold.ended_by not in {None, MAINTENANCE}
     ]
     outcomes = [
         {"at": event.recorded_at, "by": event.observed_by, "kind": event.kind, "description": format_outcome(event)}

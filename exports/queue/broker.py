@@ -28,6 +28,7 @@ from exports.support.periodic import Job
 logger = logging.getLogger(__name__)
 
 PING_TIMEOUT_SECONDS: Final = 1.0
+PROBE_KEY: Final = "exports:probe"
 EXPORTS_QUEUE = "exports"
 RUN_EXPORT = "exports.run_export"
 """The name of the Celery task that runs an export.
@@ -110,6 +111,7 @@ def close_connections() -> None:
 
 
 def is_broker_ready() -> bool:
+    """Return whether the broker accepts a write. One that is full or read-only still answers a ping."""
     options = {
         "socket_timeout": PING_TIMEOUT_SECONDS,
         "socket_connect_timeout": PING_TIMEOUT_SECONDS,
@@ -117,7 +119,7 @@ def is_broker_ready() -> bool:
     }
     try:
         with current_app.connection_for_write(settings.CELERY_BROKER_URL, transport_options=options) as broker:
-            return bool(get_redis_client(broker.default_channel).ping())
+            return bool(get_redis_client(broker.default_channel).set(PROBE_KEY, "", px=1))
     except (KombuError, RedisError, OSError) as error:
         logger.warning("broker_unavailable", extra={"error": type(error).__name__})
         return False

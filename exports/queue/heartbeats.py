@@ -25,6 +25,7 @@ from exports.compat.connection_params import get_role_name
 from exports.conf import QUEUES, get_settings
 from exports.models import ProcessHeartbeat
 from exports.models.base import ClockTimestamp
+from exports.sql import execute
 from exports.support.periodic import PeriodicThread
 
 MAX_PROCESS_AGE_SECONDS = 20.0
@@ -45,6 +46,13 @@ MAX_AGE_SECONDS = {
     **dict.fromkeys((BEAT, *QUEUES), MAX_QUEUE_AGE_SECONDS),
 }
 """The maximum heartbeat age of each component, as used by the readiness check."""
+_RECORD = """
+    INSERT INTO process_heartbeats AS heartbeat (process_id, role, problem)
+    SELECT unnest(%(names)s::text[]), %(role)s::text, %(problem)s::text
+    ON CONFLICT (process_id) DO UPDATE
+    SET seen_at = excluded.seen_at, problem = excluded.problem,
+        started_at = CASE WHEN excluded.seen_at - heartbeat.seen_at > make_interval(secs => %(max_age)s::float8)
+                          THEN excluded.seen_at ELSE heartbeat.started_at END"""
 
 
 @cache
@@ -55,11 +63,8 @@ def get_process_name(kind: str) -> str:
 
 def record_heartbeats(names: Iterable[str], problem: str = "") -> None:
     """Record that the named processes or queues are alive. Rows are written in sorted order to avoid deadlocks."""
-    role = get_role_name(connection)
-    rows = [ProcessHeartbeat(process_id=name, role=role, problem=problem) for name in sorted(set(names))]
-    ProcessHeartbeat.objects.bulk_create(
-        rows, update_conflicts=True, unique_fields=["process_id"], update_fields=["seen_at", "problem"]
-    )
+    values = {"names": sorted(set(names)), "role": get_role_name(connection), "problem": problem}
+    execute(_RECORD, values | {"max_age": MAX_QUEUE_AGE_SECONDS})
 
 
 class WorkerActivity:

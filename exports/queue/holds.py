@@ -135,8 +135,8 @@ def hold_full(destination_id: UUID, created_by: str) -> None:
 def hold_for_review(job: ExportJob, findings: Sequence[Finding], created_by: str) -> None:
     """Put an export on hold because its file did not pass the safety checks.
 
-    The hold lasts until a user reviews the findings and releases the export. If the export's `version`
-    changes, the hold no longer applies.
+    The hold lasts until a user reviews the findings and releases the export, or until `exports.worker.rechecks`
+    finds that they are gone. If the export's `version` changes, the hold no longer applies.
     """
     Hold.objects.get_or_create(
         job_id=job.id,

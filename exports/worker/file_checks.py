@@ -1,51 +1,97 @@
 """Runs the safety checks on an export file, ignoring findings that a user has already accepted."""
 
+from collections.abc import Iterator
+from typing import Final
+from uuid import UUID
+
 from django.db.models import Exists, OuterRef, QuerySet
 from django.utils import timezone
+from pydantic import TypeAdapter
 
 from exports.contracts.contract import ContentTerms
+from exports.contracts.versions import find_contract
+from exports.errors import SelectionError
 from exports.files.counts import BuildCounts
-from exports.files.safety import Check, Finding, run_checks
-from exports.files.spool import ExportFile
-from exports.models import AuthorizedFile, ExportJob, Hold, ImportStatus
+from exports.files.safety import Check, Finding, MeasuredStep, check_step, measure_steps, run_checks
+from exports.files.selections import get_conditions
+from exports.models import AuthorizedFile, ExportJob, Hold, ImportStatus, Selection
 from exports.sql import execute
 from exports.states import HoldCause
 
+MAX_EARLIER_FILES: Final = 30
+"""How many of a partner's files are searched for the previous one with a step."""
+
 # An authorized export that has none of these statuses is Completed. See "Planner hints" in exports.sql.
-PREVIOUS_COUNTS = """
-SELECT counts::text FROM authorized_files
-WHERE attempt_id = (SELECT attempt_id FROM export_jobs
-                    WHERE destination_id = %(destination_id)s::uuid AND delivery_authorized_at IS NOT NULL
-                      AND status || '' NOT IN ('Delivering', 'Failed', 'OutcomeUnknown')
-                    ORDER BY delivery_authorized_at DESC LIMIT 1)
-  AND counts ? 'selected'
+PREVIOUS_FILES = """
+SELECT jsonb_build_array(f.counts, (exports_claimed_contract(j.id, j.attempt_id)).id,
+                         (SELECT selection_id FROM creation_requests WHERE job_id = j.id))::text
+FROM (SELECT id, attempt_id FROM export_jobs
+      WHERE destination_id = %(destination_id)s::uuid AND delivery_authorized_at IS NOT NULL
+        AND status || '' NOT IN ('Delivering', 'Failed', 'OutcomeUnknown')
+      ORDER BY delivery_authorized_at DESC LIMIT {limit}) j,
+     LATERAL (SELECT counts FROM authorized_files WHERE attempt_id = j.attempt_id AND counts ? 'selected' OFFSET 0) f
 """
 _CONTEXT = f"""
-SELECT ({PREVIOUS_COUNTS}),
+SELECT ({PREVIOUS_FILES.format(limit=1)}),
        ARRAY(SELECT DISTINCT ARRAY[i.status, coalesce(l.name, '')]
              FROM contact_imports i LEFT JOIN lists l ON l.id = i.target_list_id
              WHERE i.tenant_id = %(tenant_id)s::uuid AND i.holds_exports
                AND (i.target <> 'list' OR l.id = ANY (%(list_ids)s::uuid[])))
 """
+_FILE: Final = TypeAdapter(tuple[BuildCounts, UUID | None, UUID | None])
 
 
-def find_unaccepted_findings(job: ExportJob, contract: ContentTerms, file: ExportFile) -> list[Finding]:
+def find_unaccepted_findings(
+    job: ExportJob, contract: ContentTerms, counts: BuildCounts, selection: Selection | None
+) -> list[Finding]:
     """Run the safety checks on an export's file, and return the problems that no user has accepted yet.
 
     If any problems are returned, the caller must put the export on hold.
     """
-    list_ids = [each.id for each in file.counts.lists]
+    list_ids = [each.id for each in counts.lists]
     ((last, imports),) = execute(
         _CONTEXT, {"destination_id": job.destination_id, "tenant_id": job.tenant_id, "list_ids": list_ids}
     )
-    previous_size = BuildCounts.model_validate_json(last).contract_size if last else None
-    findings = list(run_checks(contract, file.counts, rows=file.rows, previous_size=previous_size, now=timezone.now()))
+    previous_size = _FILE.validate_json(last)[0].contract_size if last else None
+    findings = list(run_checks(contract, counts, rows=counts.rows, previous_size=previous_size, now=timezone.now()))
+    if last:
+        findings += _check_steps(_measure(counts, contract, selection), _read_earlier_steps(job.destination_id, last))
     findings += dict.fromkeys(
         Finding(check=Check.IMPORT_FAILED if status == ImportStatus.FAILED else Check.IMPORT_WAITING, field=list_name)
         for status, list_name in imports
     )
     released = _load_accepted_findings(job) if findings else []
     return [finding for finding in findings if not any(earlier.covers(finding) for earlier in released)]
+
+
+def _check_steps(
+    steps: dict[object, MeasuredStep], earlier_files: Iterator[dict[object, MeasuredStep]]
+) -> Iterator[Finding]:
+    """Compare each step with its latest earlier use. Usually the previous file has them all, and no other is read."""
+    while steps and (earlier := next(earlier_files, None)) is not None:
+        for rule in [rule for rule in steps if rule in earlier]:
+            yield from check_step(steps.pop(rule), earlier[rule])
+
+
+def _read_earlier_steps(destination_id: UUID, last: str) -> Iterator[dict[object, MeasuredStep]]:
+    def read(file: str) -> dict[object, MeasuredStep]:
+        counts, contract_id, selection_id = _FILE.validate_json(file)
+        contract = find_contract(contract_id)
+        selection = Selection.objects.get(id=selection_id) if selection_id else None
+        return _measure(counts, contract, selection) if contract else {}
+
+    yield read(last)
+    for (file,) in execute(PREVIOUS_FILES.format(limit=MAX_EARLIER_FILES), {"destination_id": destination_id}):
+        yield read(file)
+
+
+def _measure(counts: BuildCounts, contract: ContentTerms, selection: Selection | None) -> dict[object, MeasuredStep]:
+    try:
+        entries = (*contract.filters, *(get_conditions(selection) if selection else ()))
+    except SelectionError:  # An erasure has changed its conditions.
+        return {}
+    # If a condition is repeated, only its first step can leave anyone out.
+    return {step.rule: step for step in reversed(list(measure_steps(counts, entries)))}
 
 
 def _load_accepted_findings(job: ExportJob) -> list[Finding]:

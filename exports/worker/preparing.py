@@ -137,7 +137,9 @@ def _build(attempt: Attempt) -> ExportFile:
 
 
 def _hold_if_unsafe(attempt: Attempt, file: ExportFile) -> bool:
-    findings = attempt.read(lambda: find_unaccepted_findings(attempt.job, attempt.contract, file))
+    findings = attempt.read(
+        lambda: find_unaccepted_findings(attempt.job, attempt.contract, file.counts, attempt.selection)
+    )
     if not findings:
         return False
     attempt.write_idempotent(lambda: hold_for_review(attempt.job, findings, attempt.worker.worker_id))

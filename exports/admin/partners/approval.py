@@ -201,6 +201,7 @@ class VersionView(PartnerFormPage):
             return context
         fields = self.contact_fields
         before = find_contract(earlier.id) if earlier else None
+        context["name_for_selections"] = contract.name_for_selections
         context["may_arrive_out_of_order"] = contract.is_sequential and not contract.proof.can_fence
         context["changes"] = list_changes(before, contract.shown_terms, fields)
         if self.is_proposed and not self.is_testing:

@@ -179,7 +179,10 @@ class StepView(EditorPage):
 
     def render_form(self, form: StepForm, terms: dict[str, Any], status: int = 200) -> HttpResponse:
         live = SimpleLazyObject(lambda: self.get_preview(terms))
-        return self.render(form=form, live=live, status=status)
+        name = ""
+        with suppress(ValidationError):  # The last step then says it.
+            name = Contract.from_flat(terms).name_for_selections
+        return self.render(form=form, live=live, name_for_selections=name, status=status)
 
 
 @method_decorator(sensitive_post_parameters(), name="dispatch")

@@ -622,3 +622,13 @@ def test_editor_prefills_a_declined_first_contract_only_for_its_author(
     decline(propose(destination, contract=make_contract(folder="/typo")))
 
     assert [fields_of(web_client.get(url(destination)))["folder"] for web_client in (ann, bob)] == ["/typo", ""]
+
+
+def test_editor_explains_that_a_reusable_name_forbids_selections(ann: RoleClient, destination: Destination) -> None:
+    activate(destination)
+
+    def preview(name: str) -> str:
+        return text_of(submit_form(ann, url(destination, "file"), preview="yes", file_name=name))
+
+    assert "add a number: c_{yyyy}.{mm}.{dd}_{nnn}.csv" in preview("c_{yyyy}.{mm}.{dd}.csv")
+    assert "cannot choose their contacts" not in preview("c_{yyyy}.{mm}.{dd}_{nnn}.csv")

@@ -144,7 +144,7 @@ def test_overview_shows_the_setup_checklist_until_the_first_delivery(viewer: Rol
     ContactFactory.create(tenant=tenant)
     destination = DestinationFactory.create(approved=True, tenant=tenant)
     assert overview(viewer).count("To do") == 1
-    assert "Contacts 1 Last import" in overview(viewer)
+    assert "Contacts 1 Data as of" in overview(viewer)
 
     ExportFactory.create(destination=destination, completed=True)
 

@@ -11,7 +11,7 @@ from django.test.utils import CaptureQueriesContext
 from config.dev.stack import Stack
 from exports.conf import get_settings
 from exports.sql import PARAMETER, STATEMENTS
-from exports.worker.file_checks import PREVIOUS_COUNTS
+from exports.worker.file_checks import PREVIOUS_FILES
 from reconciliation.recovery import find_expired_attempts
 from tests.support.factories.export_history import fill_jobs
 from tests.support.roles import run_as
@@ -80,9 +80,10 @@ def test_previous_file_is_found_without_sorting_the_export_history(superuser: ps
     superuser.execute("VACUUM FULL ANALYZE export_jobs")
     superuser.execute("SET plan_cache_mode = force_generic_plan")
 
-    assert "Sort" not in _explain(superuser, PREVIOUS_COUNTS)
+    previous_file = PREVIOUS_FILES.format(limit=1)
+    assert "Sort" not in _explain(superuser, previous_file)
 
-    without_hint = re.sub(r"status \|\| '' NOT IN \(.*\)", "status = 'Completed'", PREVIOUS_COUNTS)
+    without_hint = re.sub(r"status \|\| '' NOT IN \(.*\)", "status = 'Completed'", previous_file)
     assert "Sort" in _explain(superuser, without_hint), "the planner no longer needs the hint"
 
 

@@ -172,3 +172,26 @@ def test_suppressed_count_excludes_contacts_that_are_filtered_out(tenant: Tenant
     counts = build_file(tenant, filters=[where("country", "is", "DE", include_empty=True)]).counts
 
     assert (counts.selected, counts.exclusions[-1].count, counts.unmatched_invalid) == (1, 1, 0)
+
+
+@pytest.mark.parametrize(
+    ("today", "condition", "expected"),
+    [
+        ("2026-12-30", ("within_next_days", "3"), "2026-12-30 2027-01-02"),
+        ("2026-12-30", ("later_than_days", "3"), "2027-01-03"),
+        ("2026-12-30", ("anniversary_within_days", "3"), "1970-01-02 2001-12-31"),
+        ("2026-12-30", ("anniversary_this_month",), "2001-12-31"),
+        ("2026-12-31", ("anniversary_next_month",), "1970-01-02"),
+        ("2027-01-31", ("anniversary_next_month",), "1984-02-29"),
+        ("2027-02-28", ("anniversary_within_days", "0"), "1984-02-29"),
+        ("2028-02-28", ("anniversary_within_days", "0"), ""),
+    ],
+)
+def test_dates_look_ahead(tenant: Tenant, today: str, condition: tuple[str, ...], expected: str) -> None:
+    for day in ("1970-01-02", "2026-12-29", "2026-12-30", "2027-01-02", "2027-01-03"):
+        ContactFactory.create(tenant=tenant, birthday=day)
+
+    with patch("exports.files.conditions.datetime", Mock(now=Mock(return_value=datetime.fromisoformat(today)))):
+        text = build_text(tenant, columns=["birthday"], filters=[where("birthday", *condition)])
+
+    assert " ".join(sorted(text.split()[1:])) == expected

@@ -158,7 +158,7 @@ def test_unfilled_outdated_or_failed_list_holds_only_the_exports_that_use_it(cen
     assert centre.run_import(f"{path}imports/", "phone\n")["status"] == "Completed"
     assert centre.run_import(f"{path}imports/", "phone\nnone\n")["status"] == "Failed"
     assert find_reasons() == [
-        "The list “Register” was last imported over 28 d ago; its maximum age is 28 d.",
+        "The list “Register” is over 28 d old; its maximum age is 28 d.",
         "An unattended import failed, so the list “Register” may be out of date.",
     ]
     assert centre.receive(centre.create()) == ["ann", "bob", "cy"]

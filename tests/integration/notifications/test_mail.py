@@ -7,7 +7,7 @@ import socketserver
 import time
 from contextlib import suppress
 from dataclasses import replace
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -18,13 +18,24 @@ from django.utils import timezone
 from config.dev.demo.receivers import MailServer
 from config.service_urls import mail_options
 from exports.feed_kinds import FeedKind
-from exports.models import FeedEvent, Membership
+from exports.models import DestinationContract, FeedEvent, Membership, PrivacyNotice, Subscription
+from exports.notifications import sending, watch
 from exports.notifications.subscribe import change_subscription
+from exports.privacy import processing
 from exports.queue.holds import hold_destination
 from exports.states import HoldCause
-from tests.support.console.pages import sign_in_as, submit_form
+from tests.support import privacy
+from tests.support.console.pages import sign_in_as, submit_form, text_of
 from tests.support.contacts import import_text
-from tests.support.factories import ExportFactory, FeedEventFactory, SubscriptionFactory, UserFactory
+from tests.support.factories import (
+    ExportFactory,
+    FeedEventFactory,
+    RecipientFactory,
+    SubscriptionFactory,
+    TenantFactory,
+    UserFactory,
+)
+from tests.support.rewinds import rewind_database
 from tests.support.roles import role, run_as
 from tests.support.subscriptions import make_due, refresh, send_all
 from tests.support.transitions import cancel
@@ -32,8 +43,10 @@ from tests.support.transitions import cancel
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
+    from config.dev.partner import PartnerAccount
     from exports.models import Destination, Tenant
     from tests.support.roles import RoleClient
+    from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 CONSOLE = "https://exports.example.org"
@@ -208,3 +221,74 @@ def test_default_subscription_reports_imports_that_need_attention(server: MailSe
     assert "Import failed: Line 3 repeats the ID" in mail.get_content()
     assert "Import needs confirmation: This import would delete 1 of 4 contacts" in mail.get_content()
     assert CONSOLE + reverse("admin:imports") in mail.get_content()
+
+
+@pytest.fixture
+def configured_server(server: MailServer, settings: Any) -> MailServer:
+    settings.HAS_MAIL_SERVER = True
+    return server
+
+
+def test_owners_and_administrators_are_told_of_problems_until_they_unsubscribe(
+    configured_server: MailServer, destination: Destination, web_client: RoleClient
+) -> None:
+    tenant, mails = destination.tenant, configured_server.mails
+    UserFactory.create(is_superuser=True, email="owner@example.org")
+    UserFactory.create(is_superuser=True, email="former@example.org", is_active=False)
+    UserFactory.create(tenants=[tenant], role="Export administrators", email="admin@example.org")
+    UserFactory.create(tenants=[tenant], role="Export administrators")
+    UserFactory.create(tenants=[tenant], role="Export viewers", email="viewer@example.org")
+    UserFactory.create(tenants=[TenantFactory.create()], role="Export administrators", email="stranger@example.org")
+
+    cancel(ExportFactory.create(destination=destination))
+    FeedEventFactory.create(tenant=tenant, kind=FeedKind.IMPORT_FAILED, detail="No header")
+    run_as("worker", sending.run)
+
+    assert sorted(mail["To"] for mail in mails) == ["admin@example.org", "owner@example.org"]
+    assert {mail["Subject"] for mail in mails} == {"Import failed: No header"}
+
+    web_client.post(f"/unsubscribe/{Subscription.objects.get(tenant=tenant, user__is_superuser=True).unsubscribe_key}/")
+    Subscription.objects.update(due_at=timezone.now())
+    FeedEventFactory.create(tenant=tenant, kind=FeedKind.IMPORT_FAILED, detail="No header")
+    run_as("worker", sending.run)
+    assert [mail["To"] for mail in mails[2:]] == ["admin@example.org"]
+
+
+def test_overview_warns_if_nobody_can_be_reached(tenant: Tenant, settings: Any) -> None:
+    administrator = sign_in_as("Export administrators", tenant, email="admin@example.org")
+
+    def is_warned() -> bool:
+        return "Nobody is told" in text_of(administrator.get("/admin/"))
+
+    assert is_warned()
+    settings.HAS_MAIL_SERVER = True
+    assert not is_warned()
+    run_as("worker", sending.run)
+    assert not is_warned()
+    Subscription.objects.update(is_active=False)
+    assert is_warned()
+    SubscriptionFactory.create(tenant=tenant, url="https://crm.example.org/", kinds=[FeedKind.GUARDED])
+    assert not is_warned()
+
+
+def test_rewind_expiring_key_and_unsent_notice_are_each_mailed_once(
+    configured_server: MailServer, partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    UserFactory.create(is_superuser=True, email="owner@example.org")
+    recipient = RecipientFactory.create(account=partner)
+    privacy.deliver(recipient, local_worker)
+    privacy.suppress(recipient.tenant, external_id="000003")
+    run_as("worker", processing.run)  # The contract has no address for notices.
+    PrivacyNotice.objects.update(created_at=timezone.now() - timedelta(hours=3))
+    DestinationContract.objects.update(is_encrypted=True)
+    monkeypatch.setattr(watch, "find_expiry", lambda _: datetime(2031, 5, 4, tzinfo=UTC))
+    rewind_database()
+
+    for work in (watch.run, watch.run, sending.run):
+        run_as("worker", work)
+
+    (mail,) = configured_server.mails
+    assert mail["Subject"].startswith("Database restored")
+    assert "Valid until 4 May 2031." in mail.get_content()
+    assert f"Privacy notice not sent: {recipient.destination.name}" in mail.get_content()
+    assert FeedEvent.objects.filter(job_id=None).exclude(kind=FeedKind.PROPOSED).count() == 3

@@ -3,7 +3,7 @@
 import pytest
 
 from exports.admin.contract_text import OPERATOR_LABELS
-from exports.contacts.conditions import WITH_DAYS, WITH_LIST, WITHOUT_VALUE
+from exports.contacts.conditions import DATE_WINDOWS, WITH_DAYS, WITH_LIST, WITHOUT_VALUE
 from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import get_fields
 from exports.contacts.store import save_contacts
@@ -41,5 +41,7 @@ def test_every_type_stores_its_example_and_runs_its_comparisons(tenant: Tenant, 
     counts = {operator: count(operator) for operator in definition.operators}
 
     assert value
-    # What a number of days matches depends on today's date.
-    assert {operator for operator, found in counts.items() if found} - set(WITH_DAYS) == MATCH_THEMSELVES & set(counts)
+    # What a date window matches depends on today's date.
+    assert {operator for operator, found in counts.items() if found} - set(DATE_WINDOWS) == MATCH_THEMSELVES & set(
+        counts
+    )

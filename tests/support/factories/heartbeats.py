@@ -37,6 +37,7 @@ class HeartbeatFactory(DjangoModelFactory[ProcessHeartbeat]):
 
     process_id = unique_name("worker:host")
     role = "exports_worker"
+    started_at = ClockTimestamp() - timedelta(days=1)
     seen_at = factory.LazyAttribute(lambda row: ClockTimestamp() - timedelta(seconds=row.seconds_ago))
 
     @classmethod

@@ -1,6 +1,7 @@
 """Random contracts, and the rows that they allow according to ground truth. This module imports no application code."""
 
 import operator
+from calendar import monthrange
 from collections import Counter
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
@@ -21,6 +22,16 @@ def _age(day: date) -> int:
     return (datetime.now(UTC).date() - day).days
 
 
+def _anniversaries(day: date) -> list[date]:
+    years = range(day.year + 1, datetime.now(UTC).year + 3)
+    return [date(year, day.month, min(day.day, monthrange(year, day.month)[1])) for year in years]
+
+
+def _months_ahead(day: date) -> int:
+    today = datetime.now(UTC)
+    return 12 * (day.year - today.year) + day.month - today.month
+
+
 COMPARISONS: dict[str, Callable[[Any, list[Any]], bool]] = {
     "is": lambda value, operands: value == operands[0],
     "is_not": lambda value, operands: value != operands[0],
@@ -33,6 +44,13 @@ COMPARISONS: dict[str, Callable[[Any, list[Any]], bool]] = {
     "greater": lambda value, operands: value > operands[0],
     "within_days": lambda value, operands: 0 <= _age(value) <= operands[0],
     "older_than_days": lambda value, operands: _age(value) > operands[0],
+    "within_next_days": lambda value, operands: 0 <= -_age(value) <= operands[0],
+    "later_than_days": lambda value, operands: -_age(value) > operands[0],
+    "anniversary_within_days": lambda value, operands: (
+        any(0 <= -_age(day) <= operands[0] for day in _anniversaries(value)) and _age(value) > 0
+    ),
+    "anniversary_this_month": lambda value, _operands: 0 in map(_months_ahead, _anniversaries(value)),
+    "anniversary_next_month": lambda value, _operands: 1 in map(_months_ahead, _anniversaries(value)),
     "has_any": lambda value, operands: bool(value & set(operands)),
     "has_all": lambda value, operands: value >= set(operands),
     "has_none": lambda value, operands: not value & set(operands),
@@ -45,7 +63,14 @@ OPERATORS = {
     "country": _EQUALITY,
     "consent": ("is", "is", "is_not"),
     "amount": (*_EQUALITY, *("less", "greater") * 2),
-    "last_gift": ("is", "none_of", *("before", "after", "within_days", "older_than_days") * 2),
+    "last_gift": (
+        "is",
+        "none_of",
+        *("before", "after", "within_days", "older_than_days") * 2,
+        "within_next_days",
+        "later_than_days",
+        "anniversary_within_days",
+    ),
     "tags": ("has_any", "has_all", "has_none"),
     "notes": (*_EQUALITY, "contains", "contains"),
 }

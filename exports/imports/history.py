@@ -1,0 +1,109 @@
+"""Compares an import with the earlier ones from its source, to notice a source that has stalled or a file that is cut.
+
+A source is whatever imports the same thing in the same way: one sync, or a tenant's REST or command-line imports of
+its contacts, of one list or of objections.
+"""
+
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from datetime import UTC, datetime, timedelta
+from itertools import pairwise
+from typing import Any, Final, TypeVar
+
+from django.db.models import Max, Q, QuerySet
+from django.db.models.functions import Now, TruncDate
+from django.utils import timezone
+
+from exports.imports.report import Report, Risk
+from exports.models import ContactImport, ImportMode, ImportSource, ImportStatus
+from exports.support.dates import format_utc
+
+MAX_CLOCK_SKEW: Final = timedelta(minutes=5)
+
+HISTORY: Final = timedelta(days=200)
+MIN_HISTORY: Final = 5
+"""How many days with changes, or full imports, it takes to know what is usual for a source."""
+MAX_HISTORY: Final = 40
+
+MIN_STALL: Final = timedelta(days=3, hours=12)
+"""Longer than a weekend, which a new source may not have seen yet."""
+STALL_FACTOR: Final = 2
+
+MIN_UNUSUAL_DELETIONS: Final = 10
+MIN_UNUSUAL_SHARE: Final = 0.02
+MIN_UNUSUAL_SHARE_IF_NEW: Final = 0.1
+DELETION_FACTOR: Final = 3
+
+_DAY: Final = timedelta(days=1)
+_HAS_CHANGES: Final = Q(added__gt=0) | Q(changed__gt=0) | Q(deleted__gt=0)
+_Value = TypeVar("_Value", float, timedelta)
+
+
+def parse_as_of(text: str) -> datetime:
+    """Return the time that a sender states for its data, or raise ValueError with a message for the sender."""
+    with suppress(ValueError, OverflowError):
+        as_of = datetime.fromisoformat(text)
+        if as_of.tzinfo and datetime.fromtimestamp(0, UTC) < as_of.astimezone(UTC) <= timezone.now() + MAX_CLOCK_SKEW:
+            return as_of.astimezone(UTC)
+    raise ValueError("Expected a time in the past with its offset, such as 2026-01-31T02:00:00Z.")
+
+
+def check_age(record: ContactImport) -> Iterator[Risk]:
+    """Yield a risk if the import states an earlier time than its source has already brought."""
+    stated = _find_completed(record).exclude(as_of=None).order_by("-finished_at")
+    latest = record.as_of and stated.values_list("as_of", flat=True).first()
+    if record.as_of and latest and record.as_of < latest:
+        summary = f"This data is from {format_utc(record.as_of)}, older than that of the previous import."
+        yield Risk(summary, f"It could undo changes up to {format_utc(latest)}.")
+
+
+def check_deletions(record: ContactImport, report: Report) -> Iterator[Risk]:
+    """Yield a risk if a full import deletes a much larger share than its source usually does in as many days."""
+    deleted = report.counts["deleted"]
+    if deleted < MIN_UNUSUAL_DELETIONS or report.settings.allows_deletions:
+        return
+    full = _find_completed(record).filter(_HAS_CHANGES, mode=ImportMode.FULL).order_by("-finished_at")
+    earlier: list[Any] = list(full.values_list("finished_at", "deleted", "changed", "unchanged")[:MAX_HISTORY])
+    if not earlier:
+        return
+    limit = MIN_UNUSUAL_SHARE_IF_NEW
+    if len(earlier) >= MIN_HISTORY:
+        daily_share = _get_usual(
+            lost / max(lost + sum(kept), 1) / max((at - before) / _DAY, 1)
+            for (at, lost, *kept), (before, *_) in pairwise(earlier)
+        )
+        days = max((timezone.now() - earlier[0][0]) / _DAY, 1)
+        limit = max(DELETION_FACTOR * daily_share * days, MIN_UNUSUAL_SHARE)
+    existing = deleted + report.counts["changed"] + report.counts["unchanged"]
+    if deleted > limit * existing:
+        things = "entries" if record.target_list_id else "contacts"
+        summary = f"This import would delete {deleted:,} of {existing:,} {things}, which is unusual for its source."
+        yield Risk(summary, "Is the file complete?")
+
+
+def expect_next_change(record: ContactImport) -> None:
+    """After `record` has completed, note on its source's latest change by when the next one should have come."""
+    if record.source in {ImportSource.CONSOLE, ImportSource.FIELD}:
+        return
+    completed = _find_completed(record)
+    days = completed.filter(_HAS_CHANGES).values(day=TruncDate("finished_at")).annotate(last=Max("finished_at"))
+    times = list(days.order_by("-day").values_list("last", flat=True)[:MAX_HISTORY])
+    if len(times) >= MIN_HISTORY:
+        pause = max(STALL_FACTOR * _get_usual(later - earlier for later, earlier in pairwise(times)), MIN_STALL)
+        completed.filter(finished_at=times[0]).update(stalls_at=times[0] + pause)
+    if times:
+        _find_same_source(record).filter(stalls_at__isnull=False, finished_at__lt=times[0]).update(stalls_at=None)
+
+
+def _get_usual(values: Iterable[_Value]) -> _Value:
+    """Return the second largest value. One incident then does not become the norm, but what recurs does."""
+    return sorted(values)[-2]
+
+
+def _find_completed(record: ContactImport) -> QuerySet[ContactImport]:
+    return _find_same_source(record).filter(status=ImportStatus.COMPLETED, created_at__gt=Now() - HISTORY)
+
+
+def _find_same_source(record: ContactImport) -> QuerySet[ContactImport]:
+    same = {name: getattr(record, name) for name in ("tenant_id", "source", "sync_id", "target", "target_list_id")}
+    return ContactImport.objects.filter(**same)

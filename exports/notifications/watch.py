@@ -1,0 +1,58 @@
+"""Adds feed events for what needs a person although no row has changed, so that no trigger can report it."""
+
+from collections.abc import Iterator
+from datetime import timedelta
+from typing import Final
+
+from django.db.models.functions import Now
+
+from exports.contracts.pgp import find_expiry
+from exports.contracts.versions import find_contract
+from exports.feed_kinds import FeedKind
+from exports.models import Destination, FeedEvent, PrivacyNotice, Tenant
+from exports.notifications.feed import report_late_exports
+from exports.queries.attention import STALLED_SOURCES, describe_stalled_source
+from exports.queries.rewinds import find_open_rewind
+from exports.support.dates import format_day, format_utc
+
+NOTICE_GRACE: Final = timedelta(hours=2)
+"""Long enough for a second try."""
+
+
+def run() -> None:
+    """Report each problem once. It is reported again if it outlasts its event, which retention deletes."""
+    report_late_exports()
+    for find in (_find_stalled_sources, _find_rewind, _find_expiring_keys, _find_unsent_notices):
+        for event in find():
+            same = {name: getattr(event, name) for name in ("tenant_id", "destination_id", "kind", "detail")}
+            if not FeedEvent.objects.filter(**same).exists():
+                event.save()
+
+
+def _find_stalled_sources() -> Iterator[FeedEvent]:
+    for record in STALLED_SOURCES.find_due():
+        name, reason = describe_stalled_source(record)
+        yield FeedEvent(tenant_id=record.tenant_id, kind=FeedKind.SOURCE_STALLED, detail=f"{name}. {reason}")
+
+
+def _find_rewind() -> Iterator[FeedEvent]:
+    if rewind := find_open_rewind():
+        detail = f"Detected {format_utc(rewind.detected_at)}"
+        for tenant in Tenant.objects.filter(is_active=True):
+            yield FeedEvent(tenant=tenant, kind=FeedKind.REWOUND, detail=detail)
+
+
+def _find_expiring_keys() -> Iterator[FeedEvent]:
+    for partner in Destination.objects.filter(is_enabled=True, active_contract__is_encrypted=True):
+        if (contract := find_contract(partner.active_contract_id)) and (expiry := find_expiry(contract.pgp_keys)):
+            detail = f"Valid until {format_day(expiry)}."
+            yield FeedEvent(tenant_id=partner.tenant_id, destination=partner, kind=FeedKind.KEY_EXPIRING, detail=detail)
+
+
+def _find_unsent_notices() -> Iterator[FeedEvent]:
+    unsent = PrivacyNotice.objects.filter(closed_at=None, created_at__lt=Now() - NOTICE_GRACE).exclude(problem="")
+    for notice in (
+        unsent.select_related("destination").order_by("destination_id", "-created_at").distinct("destination_id")
+    ):
+        partner, detail = notice.destination, f"The latest has waited since {format_day(notice.created_at)}."
+        yield FeedEvent(tenant_id=partner.tenant_id, destination=partner, kind=FeedKind.NOTICE_UNSENT, detail=detail)

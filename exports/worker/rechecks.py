@@ -1,0 +1,103 @@
+"""Ends a safety hold when its cause does, by running the checks again on what the file would contain now.
+
+Checking again builds no file and uses no attempt, so an export can wait for any length of time. It needs no list of
+the changes that could end each finding, either. The next build is checked like any other.
+"""
+
+import time
+from contextlib import closing, suppress
+from datetime import timedelta
+from typing import Final, cast
+from uuid import UUID
+
+from django.db import connection, transaction
+from django.db.models import F
+from django.db.models.functions import Coalesce
+
+from exports.compat.driver_connection import open_driver_connection
+from exports.contracts.versions import find_contract
+from exports.database.sessions import apply_response_timeout
+from exports.errors import NewerDataError, SelectionError
+from exports.files import builder, deltas
+from exports.files.review import count_file
+from exports.files.safety import Finding
+from exports.files.selections import load_query
+from exports.leases import Backlog
+from exports.models import ExportJob, Hold, Selection
+from exports.models.base import ClockTimestamp
+from exports.queue.holds import MAINTENANCE, MAX_HOLDS_PER_RUN, hold_for_review
+from exports.sql import execute
+from exports.states import TERMINAL, HoldCause
+from exports.worker.file_checks import find_unaccepted_findings
+
+MAX_RUN_SECONDS: Final = 2.0
+MAX_COUNT_SECONDS: Final = 100
+REST_FACTOR: Final = 50
+"""A hold is checked again after this many times the duration of its last check, which bounds the load it causes."""
+RETRY_AFTER: Final = timedelta(minutes=10)
+
+SAFETY_HOLDS: Final = Backlog(
+    Hold.objects.filter(cause=HoldCause.GUARD, ended_at=None), Coalesce("retry_at", F("created_at"))
+)
+_SETTINGS: Final = builder.SETTINGS | deltas.SETTINGS | {"statement_timeout": f"{MAX_COUNT_SECONDS}s"}
+
+
+def run() -> None:
+    if not (holds := list(SAFETY_HOLDS.find_due()[:MAX_HOLDS_PER_RUN])):
+        return
+    deadline = time.monotonic() + MAX_RUN_SECONDS
+    with closing(connection):  # Other jobs must not inherit the long timeout.
+        apply_response_timeout(open_driver_connection(connection), MAX_COUNT_SECONDS)
+        for hold in holds:
+            if (started_at := time.monotonic()) > deadline:
+                return
+            _postpone(hold, RETRY_AFTER)  # If the check raises an exception, the other holds come first next time.
+            with suppress(NewerDataError):
+                _check(hold)
+            _postpone(hold, REST_FACTOR * timedelta(seconds=time.monotonic() - started_at))
+
+
+def _check(hold: Hold) -> None:
+    job = cast("ExportJob", ExportJob.objects.find_for_policy(cast("UUID", hold.job_id)))
+    if job.status in TERMINAL or job.version != hold.version:
+        _end(hold, "The export was cancelled or changed.")
+        return
+    try:
+        findings = _find_current_findings(job)
+    except SelectionError as error:
+        _end(hold, str(error))  # The next attempt reports it.
+        return
+    if findings == []:
+        _end(hold, "The safety checks pass now.")
+    elif findings and not _is_still_true([Finding.model_validate(each) for each in hold.findings], findings):
+        # A new hold, because a user who releases this one accepts what it said.
+        with transaction.atomic():
+            if _end(hold, "The safety checks have another result now."):
+                hold_for_review(job, findings, MAINTENANCE)
+
+
+def _find_current_findings(job: ExportJob) -> list[Finding] | None:
+    """Return what a build would find now, or None if the partner has no usable contract."""
+    if (contract := find_contract(job.contract_id)) is None:
+        return None
+    selection = Selection.objects.get(id=job.selection_id) if job.selection_id else None
+    query = load_query(job.tenant_id, contract.with_values(job.column_values), selection)
+    with transaction.atomic():
+        for name, value in _SETTINGS.items():
+            execute("SELECT set_config(%(name)s, %(value)s, true)", {"name": name, "value": value})
+        counts = count_file(query, job.destination_id)
+    return find_unaccepted_findings(job, contract, counts, selection)
+
+
+def _is_still_true(stated: list[Finding], current: list[Finding]) -> bool:
+    return len(stated) == len(current) and all(any(old.still_describes(new) for old in stated) for new in current)
+
+
+def _end(hold: Hold, reason: str) -> bool:
+    # The findings of an ended hold count as accepted, and nobody has accepted these.
+    ended = {"ended_at": ClockTimestamp(), "ended_by": MAINTENANCE, "ended_reason": reason, "findings": []}
+    return bool(SAFETY_HOLDS.rows.filter(id=hold.id).update(**ended))
+
+
+def _postpone(hold: Hold, delay: timedelta) -> None:
+    SAFETY_HOLDS.rows.filter(id=hold.id).update(retry_at=ClockTimestamp() + delay)
