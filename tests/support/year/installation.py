@@ -1,0 +1,130 @@
+"""The real processes and PostgreSQL, with default settings, under a clock that a test sets forward with libfaketime."""
+
+import platform
+import tempfile
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import UTC, datetime
+from functools import partial
+from pathlib import Path
+from unittest.mock import patch
+
+from django.conf import settings
+from django.db import connections
+from django.db.models import Exists, OuterRef
+
+from config.dev.stack import Stack
+from config.embedded.directory import find_free_port
+from exports.models import BackgroundJob, ContactImport, ExportJob, FeedEvent, Hold, Schedule
+from exports.models.base import ClockTimestamp
+from exports.notifications.sending import MESSAGES
+from exports.queue import broker
+from exports.states import UNFINISHED, Status
+from tests.support.dependencies import skip_or_fail
+from tests.support.services import Services
+from tests.support.waiting import wait_until
+
+SETTLE_SECONDS = 120
+
+
+class Installation:
+    """Beat sleeps in real time, so this class sends its messages instead."""
+
+    def __init__(self, stack: Stack, spool: Path, clock: Path, mail_url: str) -> None:
+        libraries = sorted(Path("/usr/lib").glob(f"{platform.machine()}-*/faketime/libfaketimeMT.so.1"))
+        if not libraries:
+            skip_or_fail("faketime is not installed")
+        self._stack, self._spool, self._clock = stack, spool, clock
+        self._faketime = {"LD_PRELOAD": str(libraries[0]), "FAKETIME_TIMESTAMP_FILE": str(clock)}
+        self._faketime |= dict.fromkeys(
+            ("FAKETIME_NO_CACHE", "FAKETIME_DONT_FAKE_MONOTONIC", "FAKETIME_DISABLE_SHM"), "1"
+        )
+        port = find_free_port()
+        self.url = f"http://127.0.0.1:{port}"
+        self._variables = self._faketime | {
+            "PYTHONPATH": str(Path(__file__).parents[1] / "machines/clock"),
+            "MAIL_URL": mail_url,
+            "GUNICORN_CMD_ARGS": f"--bind 127.0.0.1:{port} --workers 1",
+        }
+        self._services = Services(stack.broker.url(), spool)
+        self.set_clock(datetime.now(UTC))
+
+    def set_clock(self, now: datetime) -> None:
+        self.now = now
+        draft = self._clock.with_suffix(".new")
+        draft.write_text(f"{now.timestamp() - time.time():+.3f}\n")
+        draft.chmod(0o644)
+        draft.replace(self._clock)
+
+    def start(self) -> None:
+        self._services.start("worker", "partners", "bulk", "dispatcher", "web", **self._variables)
+
+    def kill(self) -> None:
+        self._services.stop()
+        self._services = Services(self._stack.broker.url(), self._spool)
+
+    def restart_database(self, *, is_simulated: bool = True) -> None:
+        connections.close_all()
+        self._stack.postgres.stop()
+        start = partial(self._stack.processes.start, environment=self._faketime if is_simulated else {})
+        with patch.object(self._stack.processes, "start", start):
+            self._stack.postgres.start()
+
+    def manage(self, role: str, *arguments: str) -> None:
+        status, output = self._services.manage(role, *arguments, **self._variables)
+        assert status == 0, output
+
+    def settle(self, *names: str) -> None:
+        """Run the named background jobs, or all, and wait until everything that can move has moved."""
+        self._run_jobs(names)
+        deadline = time.monotonic() + SETTLE_SECONDS
+        while busy := _find_busy():
+            assert time.monotonic() < deadline, f"Still busy at {self.now}: {busy}"
+            time.sleep(0.05)
+            self._run_jobs(busy)
+
+    def _run_jobs(self, names: tuple[str, ...]) -> None:
+        jobs = [job for job in settings.BACKGROUND_JOBS if job.queue and (job.name in names or not names)]
+        before = dict(BackgroundJob.objects.values_list("name", "succeeded_at"))
+        resend_at = 0.0
+
+        def have_run() -> bool:
+            nonlocal resend_at
+            after = dict(BackgroundJob.objects.values_list("name", "succeeded_at"))
+            pending = [job for job in jobs if after.get(job.name) == before.get(job.name)]
+            if time.monotonic() > resend_at:
+                resend_at = time.monotonic() + 1
+                for job in pending:
+                    broker.send_job(job)
+            return not pending
+
+        wait_until(have_run, SETTLE_SECONDS)
+
+
+def _find_busy() -> tuple[str, ...]:
+    """Return the job that moves the first unfinished work, looking at causes before their effects."""
+    held = Hold.objects.filter(ended_at=None).exclude(cause="Full")
+    is_held = Exists(held.filter(job_id=OuterRef("id"))) | Exists(held.filter(destination=OuterRef("destination")))
+    unfinished = ExportJob.objects.filter(status__in=UNFINISHED).exclude(is_held, status=Status.QUEUED)
+    work = {
+        "exports.run_imports": ContactImport.objects.filter(status__in=("Queued", "Running")),
+        "exports.start_scheduled": Schedule.objects.filter(next_run_at__lte=ClockTimestamp()),
+        "reconciliation.recover": unfinished,
+        "exports.notify": FeedEvent.objects.filter(number=None),
+    }
+    busy = next((name for name, rows in work.items() if rows.exists()), None)
+    return (busy,) if busy else ("exports.notify",) if MESSAGES.find_due().exists() else ()
+
+
+@contextmanager
+def simulate_time(stack: Stack, spool: Path, mail_url: str) -> Iterator[Installation]:
+    with tempfile.TemporaryDirectory() as directory:
+        Path(directory).chmod(0o755)  # PostgreSQL may run as another user.
+        installation = Installation(stack, spool, Path(directory, "clock"), mail_url)
+        try:
+            installation.restart_database()
+            yield installation
+        finally:
+            installation.kill()
+            installation.restart_database(is_simulated=False)
