@@ -126,6 +126,7 @@ ADMIN_PERMISSIONS = frozenset(
 
 GROUPS: dict[str, frozenset[str]] = {
     "Export viewers": VIEW_PERMISSIONS,
+    "Export auditors": VIEW_PERMISSIONS | {"view_auditentry", "view_membership", "view_client"},
     "Export operators": VIEW_PERMISSIONS
     | {"add_exportjob", "cancel_exportjob", "change_terms_exportjob", "release_guard", "dismiss_exportjob"},
     "Downloaders": VIEW_PERMISSIONS | {"view_contact", "add_exportjob", "cancel_exportjob", "download_exportjob"},
@@ -141,6 +142,7 @@ GROUPS: dict[str, frozenset[str]] = {
 
 ROLE_SUMMARIES = {
     "Export viewers": "see exports, partners and schedules",
+    "Export auditors": "read the audit log, the team and the API clients, and change nothing",
     "Export operators": "start, cancel and release exports",
     "Downloaders": "see contacts, start and cancel exports, and download their own exports' files",
     APPROVERS: "replace failed and unknown exports",

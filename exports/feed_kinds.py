@@ -147,7 +147,7 @@ class FeedKind(StrEnum):
         "Webhook event undelivered",
         "Retries ended after two days. Fix the receiver, then redeliver the event in the console.",
     )
-    REJECTED = ("export.Rejected", PROBLEM, "Not allowed", "Nothing was sent. The export's page shows the reason.")
+    REJECTED = ("export.Rejected", PROBLEM, "Rejected", "Nothing was sent. The export's page shows the reason.")
     STOPPED = ("export.Stopped", ROUTINE, "Stopped before delivery", "It will not be sent.")
     CANCELED = ("export.Canceled", ROUTINE, "Cancelled before it started", "It will not be sent.")
     COMPLETED = ("export.Completed", ROUTINE, "Delivered", "The partner has the file.")

@@ -21,6 +21,7 @@ from exports.admin.formats import format_count
 from exports.admin.privacy.requests import list_undecided_matches
 from exports.admin.status_text import label_hold
 from exports.admin.system.health import get_stalls, list_outages, list_stalls
+from exports.admin.system.holds import freeze_links, list_active_holds
 from exports.admin.system.rewinds import list_open_rewind
 from exports.admin.views import AttentionItem, Page
 from exports.contracts.pgp import find_expiry
@@ -216,5 +217,7 @@ class AttentionView(Page[Any]):
             attention_count=refresh_item_count(self.request),
             export_count=len(find_undecided(self.request)),
             max_exports=MAX_LISTED_EXPORTS,
+            holds=list_active_holds(self.request) if may(self.request, "view_hold") else [],
+            freeze_links=freeze_links(self.request),
             **kwargs,
         )

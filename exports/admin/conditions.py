@@ -8,10 +8,11 @@ from itertools import groupby
 from typing import Any, Final
 
 from django import forms
+from django.db import OperationalError
 from django.http import QueryDict
 
 from exports.admin.contract_text import OPERATOR_LABELS, describe_preference, join_values
-from exports.admin.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset
+from exports.admin.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset, sort_fields
 from exports.contacts.conditions import (
     LIST_FIELDS,
     MAX_CONDITIONS,
@@ -27,12 +28,13 @@ from exports.contacts.conditions import (
     read_stored,
     walk,
 )
-from exports.contacts.field_types import TYPES
+from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import EXTERNAL_ID
 from exports.files.conditions import Fields, compose_entry
 from exports.files.exclusions import check_tags
-from exports.models import IdentifierList
-from exports.states import Operator
+from exports.models import ContactField, IdentifierList
+from exports.queries.contacts import count_empty_values
+from exports.states import FieldType, Operator
 
 _HINTS: Final = (
     {name: each.example for name, each in TYPES.items()}
@@ -82,6 +84,18 @@ class ConditionForm(RowForm):
                 values = next(csv.reader(values, skipinitialspace=True))
         return row | {"values": [value.strip() for value in values if value.strip()]}
 
+    @property
+    def excludes_empty(self) -> bool:
+        """Whether the row reads as if empty values passed it, although they do not: "is not Yes", or "is No"."""
+        field = self.contact_fields.get(self["field"].value())
+        if field is None or self["include_empty"].value():
+            return False
+        operator = self["operator"].value() or Operator.IS
+        if field.type == FieldType.BOOLEAN:
+            is_yes = normalize(FieldType.BOOLEAN, self["value"].value() or "") == normalize(FieldType.BOOLEAN, "Yes")
+            return bool(operator == (Operator.IS_NOT if is_yes else Operator.IS) and self["value"].value())
+        return operator in {Operator.IS_NOT, Operator.NONE_OF}
+
     def check_record(self, record: Condition) -> None:
         compose_entry(record, self.contact_fields)
         check_tags([record], self.contact_fields)
@@ -99,8 +113,8 @@ class ContractConditionForm(ConditionForm):
 class GroupingFormSet(RowFormSet):
     """Edits conditions and groups as one flat list of rows.
 
-    Its `edit` commands are `<prefix>-add`, `<prefix>-group`, `<prefix>-<index>-remove`, and `<prefix>-<index>-or`,
-    which adds a row to the group that ends with the row at `index`.
+    Its `edit` commands are `<prefix>-add`, `<prefix>-group`, `<prefix>-<index>-remove`, `<prefix>-<index>-empty`,
+    which selects "or empty", and `<prefix>-<index>-or`, which adds a row to the group that ends with that row.
     """
 
     def __init__(self, data: QueryDict | None = None, *, contact_fields: Fields, rows: Sequence[Row] = ()) -> None:
@@ -117,6 +131,19 @@ class GroupingFormSet(RowFormSet):
         """Runs of adjacent rows, as (whether they form a group, [(row number, form)])."""
         runs = groupby(enumerate(self, start=1), key=lambda row: _get_group(row[1]))
         return [(bool(group), list(rows)) for group, rows in runs]
+
+    def list_empty_warnings(self, *, may_count: bool) -> list[tuple[int, RowForm, ContactField, int | None]]:
+        """Return (row number, form, field, contacts without a value) for each row that leaves those out unexpectedly.
+
+        The number of contacts is None if the user may not know it, or if counting takes too long.
+        """
+        rows = [(number, form) for number, form in enumerate(self, start=1) if form.excludes_empty]
+        fields = [form.contact_fields[form["field"].value()] for _, form in rows]
+        counts: Sequence[int | None] = [None] * len(rows)
+        if rows and may_count:
+            with suppress(OperationalError):
+                counts = count_empty_values(fields)
+        return [(*row, field, count) for row, field, count in zip(rows, fields, counts, strict=True) if count != 0]
 
     @property
     def rows(self) -> list[Row]:
@@ -137,6 +164,8 @@ class GroupingFormSet(RowFormSet):
                     rows += [("new", {}), ("new", {})]
                 case [self.prefix, index, "or"]:
                     rows.insert(int(index) + 1, (rows[int(index)][0], {}))
+                case [self.prefix, index, "empty"]:
+                    rows[int(index)][1]["include_empty"] = True
                 case [self.prefix, index, "remove"]:
                     del rows[int(index)]
         return _nest(rows)
@@ -169,8 +198,10 @@ ContractConditionFormSet = make_formset(ContractConditionForm, MAX_CONDITIONS, G
 def make_rule_inputs(fields: Fields, stored: Row | None) -> dict[str, forms.Field]:
     rule = {"field": "", "prefer": ""} | (stored or {})
     keys = {"": "Contact", POSTAL_ADDRESS: "Postal address"}
-    keys |= {key: each.label for key, each in fields.items() if key != EXTERNAL_ID and not TYPES[each.type].is_category}
-    ranked = ["", *(key for key, each in fields.items() if TYPES[each.type].superlative)]
+    keys |= {
+        key: each.label for key, each in sort_fields(fields) if key != EXTERNAL_ID and not TYPES[each.type].is_category
+    }
+    ranked = ["", *(key for key, each in sort_fields(fields) if TYPES[each.type].superlative)]
     preferences = {key: describe_preference(key, fields) for key in ranked}
     # A rule whose field was deleted must fail validation, not disappear.
     keys.setdefault(rule["field"], f"{rule['field']} (missing)")

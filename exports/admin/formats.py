@@ -1,8 +1,11 @@
 """Formatting of timestamps and counts for the console. Each timestamp has a tooltip with the UTC time."""
 
+import csv
+from collections.abc import Iterable
 from datetime import datetime, timedelta
 
 from django.db.models import Model, QuerySet
+from django.http import HttpResponse
 from django.template.defaultfilters import pluralize
 from django.template.loader import render_to_string
 from django.utils import timezone
@@ -87,3 +90,11 @@ def format_row_count(rows: QuerySet[Model], limit: int) -> str:
 def escape_formula(value: object) -> object:
     """Prevent a spreadsheet from evaluating a CSV cell as a formula."""
     return f"'{value}" if isinstance(value, str) and value.startswith(tuple(FORMULA_STARTS)) else value
+
+
+def render_csv(name: str, rows: Iterable[Iterable[object]]) -> HttpResponse:
+    """Return a download of `rows`, the first of which is the header."""
+    headers = {"Content-Disposition": f'attachment; filename="{name}"'}
+    response = HttpResponse(content_type="text/csv; charset=utf-8", headers=headers)
+    csv.writer(response).writerows(map(escape_formula, row) for row in rows)
+    return response

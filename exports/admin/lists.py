@@ -38,7 +38,7 @@ def paginate(request: HttpRequest, rows: QuerySet[ModelT], keyset: Keyset, size:
 
 
 def _omit_only_tenant(request: HttpRequest, columns: Iterable[Any]) -> list[Any]:
-    omitted = () if has_many_tenants(request) else ("tenant", "tenant_name")
+    omitted = () if has_many_tenants(request) else ("tenant_name",)
     return [column for column in columns if column not in omitted]
 
 
@@ -107,6 +107,10 @@ class ConsoleAdmin(RecordAdmin):
 
     def links(self, request: HttpRequest, obj: Any) -> list[tuple[str, str]]:  # noqa: ARG002 - used by subclasses
         return []
+
+    @admin.display(description="organization")
+    def tenant_name(self, obj: Any) -> str:
+        return str(obj.tenant)
 
     @admin.display(description="history")
     def history(self, obj: Model) -> SafeString:

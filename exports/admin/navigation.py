@@ -40,17 +40,16 @@ PARTNERS: Final = Entry("Partners", "exports_destination_changelist", "view_dest
 NOTIFICATIONS: Final = Entry("Notifications", "exports_subscription_changelist", "view_exportjob")
 TEAM: Final = Entry("Team", "team", "view_membership")
 CLIENTS: Final = Entry("API clients", "exports_client_changelist", "view_client")
-TENANTS: Final = Entry("Tenants", "exports_tenant_changelist", "view_tenant", "Organization")
+TENANTS: Final = Entry("Organizations", "exports_tenant_changelist", "view_tenant", "Organization")
 HEALTH: Final = Entry("Health", "health", "view_exportjob")
 HOLDS: Final = Entry("Holds", "exports_hold_changelist", "view_hold")
 AUDIT_LOG: Final = Entry("Audit log", "audit_log", "view_auditentry")
 
 SECTIONS: Final = {
-    "": (OVERVIEW, EXPORTS, ATTENTION, SCHEDULES),
-    "Data": (CONTACTS, IMPORTS, FIELDS, LISTS, PRIVACY),
-    "Setup": (PARTNERS, NOTIFICATIONS, TEAM, CLIENTS, TENANTS),
-    "System": (HEALTH, HOLDS, AUDIT_LOG),
+    "": (OVERVIEW, ATTENTION, EXPORTS, SCHEDULES, PARTNERS, CONTACTS, IMPORTS, LISTS, PRIVACY),
+    "Administration": (FIELDS, NOTIFICATIONS, TEAM, CLIENTS, TENANTS, AUDIT_LOG, HEALTH),
 }
+"""A section with a heading is collapsed, unless it contains the current page."""
 
 
 def build_sidebar(request: HttpRequest) -> dict[str, Any]:
@@ -59,11 +58,12 @@ def build_sidebar(request: HttpRequest) -> dict[str, Any]:
         for heading, entries in SECTIONS.items()
         if (allowed := [entry for entry in entries if may(request, entry.permission)])
     ]
+    path = ATTENTION.url if request.path.startswith(HOLDS.url) else request.path  # Holds are listed there.
     matching = [
         entry
         for _heading, entries in sections
         for entry in entries
-        if request.path == entry.url or (entry.url_name != "index" and request.path.startswith(entry.url))
+        if path == entry.url or (entry is not OVERVIEW and path.startswith(entry.url))
     ]
     current = max(matching, key=lambda entry: len(entry.url), default=None)
     return {

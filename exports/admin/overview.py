@@ -115,8 +115,8 @@ def _build_checklist(request: HttpRequest, partners: list[Destination], contacts
     return [
         SetupStep(
             "Import contacts",
-            "Upload a CSV file, or connect your CRM.",
-            link("add_contactimport", "imports"),
+            "Upload a CSV file or an Excel workbook from your CRM.",
+            link("add_contactimport", "import_new"),
             is_done=contacts > 0,
         ),
         SetupStep(

@@ -12,12 +12,19 @@ from django.core.exceptions import BadRequest
 from django.http import QueryDict
 from pydantic import BaseModel, ValidationError
 
+from exports.contacts.normalization import fold
 from exports.contracts.contract import list_problems
 from exports.errors import SelectionError
 from exports.files.conditions import Fields
+from exports.models import ContactField
 
 Row = dict[str, Any]
 """The JSON data of one row of a formset. The data may be incomplete or invalid."""
+
+
+def sort_fields(fields: Fields) -> list[tuple[str, ContactField]]:
+    """Return each field with its key, in the alphabetical order of the labels."""
+    return sorted(fields.items(), key=lambda item: fold(item[1].label))
 
 
 class TypedSelect(forms.Select):
@@ -71,7 +78,7 @@ class RowForm(forms.Form):
     def add_field_picker(
         self, extra: Sequence[tuple[str, str]] = (), name: str = "field", label: str = "Field"
     ) -> None:
-        labels = {key: field.label for key, field in self.contact_fields.items()}
+        labels = {key: field.label for key, field in sort_fields(self.contact_fields)}
         choices = {"": "Choose a field"} | labels | dict(extra)
         # A field may be renamed while a draft uses it. Its row must fail validation, not turn blank and be skipped.
         if key := self.initial.get(name):
@@ -133,6 +140,13 @@ class RowFormSet(forms.BaseFormSet):  # type: ignore[type-arg] # generic to the 
     def items(self) -> list[Any]:
         """The formset's rows, each parsed into a pydantic model. The formset must be valid."""
         return [self.form.model.model_validate(row) for row in self.rows]
+
+    def get_displayed_data(self) -> QueryDict:
+        """Return the data that the formset would submit as it is displayed."""
+        data = QueryDict(mutable=True)
+        inputs = [*self.management_form, *(each for row in self for each in row)]
+        data.update({each.html_name: each.value() for each in inputs if each.value() is not None})
+        return data
 
     def edit(self, command: str) -> list[Row]:
         """Apply `command` to the submitted rows, and return the resulting rows.

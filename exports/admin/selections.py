@@ -235,4 +235,4 @@ class SelectionFormView(FormPage[Any]):
 
     def is_editing(self) -> bool:
         """Return whether the POST request only asks for the form again, with the user's input."""
-        return "edit" in self.request.POST
+        return "edit" in self.request.POST or "preview" in self.request.POST

@@ -38,7 +38,7 @@ from exports.admin.partners import pages as partners
 from exports.admin.partners.forms import get_connection_form
 from exports.admin.privacy.urls import PRIVACY_ROUTES
 from exports.admin.schedules.pages import ScheduleAdmin
-from exports.admin.system.audit_log import AuditLogView
+from exports.admin.system.audit_log import AuditDownloadView, AuditLogView
 from exports.admin.system.health import HealthView
 from exports.admin.system.holds import HoldAdmin, may_end
 from exports.admin.system.records import (
@@ -86,6 +86,7 @@ ROUTES: Final = (
     ("attention/count/", CountView, "attention_count"),
     ("health/", HealthView, "health"),
     ("audit-log/", AuditLogView, "audit_log"),
+    ("audit-log/download/", AuditDownloadView, "audit_log_download"),
     ("rewind/", RewindReviewView, "rewind"),
     ("exports/cancellationrequest/", CancellationRequestListView, "exports_cancellationrequest_changelist"),
     ("exports/delivery/", DeliveryKeyListView, "exports_delivery_changelist"),
@@ -181,7 +182,7 @@ class ConsoleSite(AdminSite):
                         invalidate_item_count(request)
                     return response.render() if isinstance(response, TemplateResponse) else response
                 except TenantRequiredError:
-                    context = self.each_context(request) | {"title": "Choose a tenant"}
+                    context = self.each_context(request) | {"title": "Choose an organization"}
                     return TemplateResponse(request, "admin/exports/choose_tenant.html", context).render()
 
         return wrapper

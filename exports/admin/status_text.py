@@ -56,7 +56,7 @@ BADGES: Mapping[str, Badge] = {
     Status.COMPLETED: Badge("●", "green", "Delivered"),
     Status.CANCELED: Badge("⊘", "grey", "Cancelled"),
     Status.STOPPED: Badge("⊘", "grey", "Stopped"),
-    Status.REJECTED: Badge("✕", "grey", "Not allowed"),
+    Status.REJECTED: Badge("✕", "grey", "Rejected"),
     Status.FAILED: Badge("✕", "red", "Failed"),
     Status.OUTCOME_UNKNOWN: Badge("?", "amber", "Outcome unknown"),
 }
@@ -114,7 +114,7 @@ def describe_status(history: History, held: ActiveHold | None = None) -> StatusT
             return StatusText(badge, "Stopped before delivery.", "Nothing was sent.", summary)
         case Status.REJECTED:
             reasons = " ".join(map(str, history.rejections[-1].reasons)) if history.rejections else ""
-            return StatusText(badge, "Not allowed:", f"{reasons} Nothing was sent.", reasons)
+            return StatusText(badge, "Rejected:", f"{reasons} Nothing was sent.", reasons)
         case Status.FAILED | Status.OUTCOME_UNKNOWN:
             headline = "Failed." if status is Status.FAILED else "We don't know whether it arrived."
             text = StatusText(badge, headline, failure_detail(history.job, history), summarize_failure(history))
@@ -234,11 +234,11 @@ def _add_contradiction(text: StatusText, history: History) -> StatusText:
 def describe_next(job: ExportJob, held: ActiveHold | None, rejections: tuple[str, ...]) -> str:
     """Describe what will happen to an export if no user intervenes.
 
-    `rejections` lists any reasons why the export will not be allowed to start.
+    `rejections` lists any reasons why the export will be rejected.
     """
     match Status(job.status):
         case Status.QUEUED if rejections:
-            return f"It will not be allowed: {' '.join(rejections)}"
+            return f"It will be rejected: {' '.join(rejections)}"
         case Status.QUEUED:
             return _describe_hold_end(held) if held else _describe_start()
         case Status.RUNNING if job.stop_request_id is None:

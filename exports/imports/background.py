@@ -72,9 +72,9 @@ def describe_wait(record: ContactImport) -> str:
     running = ContactImport.objects.filter(status=ImportStatus.RUNNING, lease_expires_at__gt=ClockTimestamp())
     busy = running.exclude(source=ImportSource.COMMAND, size=None).count()  # the command is its own process
     if record.is_long and busy >= IMPORT_THREADS - 1:
-        return "This is a long import. It starts when a long import of another tenant ends."
+        return "This is a long import. It starts when a long import of another organization ends."
     if busy >= IMPORT_THREADS:
-        return "The import worker is busy with the imports of other tenants."
+        return "The import worker is busy with the imports of other organizations."
     return "No import worker has picked it up yet."
 
 

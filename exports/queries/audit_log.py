@@ -7,7 +7,8 @@ performs the action, so the action always appears in the log.
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime
-from operator import itemgetter
+from functools import reduce
+from operator import itemgetter, or_
 from typing import Any
 from uuid import UUID
 
@@ -42,7 +43,26 @@ class Category(TextChoices):
     RECONCILIATION = "reconciliation", "Reconciliation"
     CONTRACTS = "contracts", "Contracts"
     HOLDS = "holds", "Holds"
+    SIGN_INS = "sign_ins", "Sign-ins and credentials"
+    TEAM = "team", "Team and API clients"
+    PRIVACY = "privacy", "Privacy requests"
+    CONTACT_ACCESS = "contact_access", "Access to contacts"
     OTHER = "other", "Data and setup"
+
+
+def _about(*kinds: str) -> Q:
+    return reduce(or_, (Q(target_key__startswith=f"{kind}:") for kind in kinds))
+
+
+_ENTRY_CATEGORIES = {
+    Category.SIGN_INS: _about("auth.user") & Q(action__regex="Signed in|password|second factor|single sign-on"),
+    Category.PRIVACY: _about("exports.privacyrequest")
+    | Q(action__regex="disclosure records|for a person|objections|deletion request"),
+    Category.CONTACT_ACCESS: _about("contacts", "exports.exportjob"),
+    Category.TEAM: _about("auth.user", "exports.invitation", "exports.client", "exports.tenant"),
+    Category.OTHER: Q(),
+}
+"""An `AuditEntry` belongs to the first category that it matches."""
 
 
 _DECISIONS = {EventKind.RECONCILED: "Reconciled export", EventKind.CORRECTED: "Corrected export"}
@@ -63,6 +83,7 @@ class LogLine:
     note: str | None
     export_id: UUID | None
     decision: models.ExportAttemptEvent | None
+    tenant_id: UUID | None
 
 
 def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: str, limit: int) -> list[LogLine]:
@@ -77,19 +98,19 @@ def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: st
         limit: The maximum number of entries to return. It also limits the rows read from each table.
     """
     found: list[Any] = []
-    for source_category, source in _list_sources():
+    for source_category, source in _list_sources(category):
         if category not in ("", source_category):
             continue
         rows = scope.narrow(source, "owner").filter(condition).order_by("-at")
         if actor:
             is_export = source_category is Category.STARTS
             rows = rows.filter(who__in=match_creators(actor) if is_export else expand_actor_name(actor))
-        found += rows.values_list("at", "who", "what", "subject", "note", "export_id", "event_id")[:limit]
+        found += rows.values_list("at", "who", "what", "subject", "note", "export_id", "owner", "event_id")[:limit]
     newest = sorted(found, key=itemgetter(0), reverse=True)[:limit]
     decisions = models.ExportAttemptEvent.objects.in_bulk([row[-1] for row in newest if row[-1] is not None])
     return [
-        LogLine(at, who, what, subject, note, export_id, decisions.get(event_id))
-        for at, who, what, subject, note, export_id, event_id in newest
+        LogLine(at, who, what, subject, note, export_id, decisions.get(event_id), owner)
+        for at, who, what, subject, note, export_id, owner, event_id in newest
     ]
 
 
@@ -118,16 +139,27 @@ def _join(*parts: Any) -> Concat:
     return Concat(*parts, output_field=TextField())
 
 
-def _list_sources() -> Iterator[tuple[Category, QuerySet[Any]]]:
+def _filter_entries(category: str) -> QuerySet[models.AuditEntry]:
+    entries = models.AuditEntry.objects.all()
+    if not category:
+        return entries
+    for each, condition in _ENTRY_CATEGORIES.items():
+        if each == category:
+            return entries.filter(condition)
+        entries = entries.exclude(condition)
+    return entries.none()
+
+
+def _list_sources(category: str) -> Iterator[tuple[str, QuerySet[Any]]]:
     entries = _select(
-        models.AuditEntry.objects.all(),
+        _filter_entries(category),
         who="actor",
         what="action",
         subject="target_name",
         note="detail",
         owner="tenant_id",
     )
-    yield Category.OTHER, entries
+    yield category, entries
     yield Category.STARTS, _select_started_exports()
     yield from ((Category.EXPORTS, rows) for rows in _list_export_sources())
     yield from ((Category.RECONCILIATION, rows) for rows in _list_reconciliation_sources())

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from uuid import UUID
 
 from django.db.models import BooleanField, F, Func, IntegerField, Q, QuerySet, Value
+from django.db.models.functions import Lower
 from structlog.contextvars import bind_contextvars
 
 from exports.access import Rows, TenantScope
@@ -20,6 +21,7 @@ MAX_MATCHES = 100
 """The row limit for each query that looks up exports by ID, delivery key or file name."""
 MAX_NAME_MATCHES = 5_000
 """How many of the newest exports a search by name finds. A nightly schedule takes 13 years to create them."""
+MIN_PREFIX_LENGTH = 3
 
 access_log = logging.getLogger("exports.access")
 
@@ -63,15 +65,20 @@ def search_exports(rows: QuerySet[ExportJob], text: str, scope: TenantScope) -> 
     """Filter exports by a search term.
 
     Return the exports whose ID, delivery key or file name matches, along with their replacements. If
-    there are none, search by the names of exports and partners instead.
+    there are none, search by the names of exports and partners, and by the start of file names, instead.
     """
-    ids = _find_originals(_extract_keys(text), scope) | _find_by_file_name(text.strip().rpartition("/")[2], scope)
+    name = text.strip().rpartition("/")[2].lower()
+    files = scope.narrow(ExportJob.objects.alias(file=Lower("expected_file_name"))).values_list("id", flat=True)
+    ids = _find_originals(_extract_keys(text), scope) | set(files.filter(file=name)[:MAX_MATCHES])
     found = _UUID.search(text)
     if found:
         ids |= _find_by_id(uuid.UUID(found.group()), scope)
     if not ids:
         partners = scope.narrow(Destination.objects.filter(name__icontains=text.strip()))
-        named = any_of("id", ids) if (ids := find_by_name(text.strip(), scope)) else Q()
+        ids = find_by_name(text.strip(), scope)
+        if len(name) >= MIN_PREFIX_LENGTH:
+            ids.update(files.filter(file__startswith=name).order_by("-created_at")[:MAX_NAME_MATCHES])
+        named = any_of("id", ids) if ids else Q()
         return rows.filter(Q(destination_id__in=list(partners.values_list("id", flat=True))) | Q(named))
     return rows.filter(id__in=ids | _find_replacements(ids))
 
@@ -136,22 +143,6 @@ def _extract_keys(text: str) -> set[str]:
 def _find_originals(keys: set[str], scope: TenantScope) -> set[UUID]:
     rows = _filter_by_tenant(Delivery.objects.filter(delivery_key__in=sorted(keys)), scope)
     return set(rows.values_list("original_job_id", flat=True)[:MAX_MATCHES])
-
-
-def _find_by_file_name(name: str, scope: TenantScope) -> set[UUID]:
-    """Return the IDs of the exports whose file name is `name`.
-
-    An export is skipped if its file name contains its delivery key, because such names are not indexed.
-    """
-    has_no_key = Func(
-        "delivery_key",
-        "expected_file_name",
-        template="position(%(expressions)s) = 0",
-        arg_joiner=" IN ",
-        output_field=BooleanField(),
-    )
-    rows = scope.narrow(ExportJob.objects.filter(has_no_key, expected_file_name=name))
-    return set(rows.values_list("id", flat=True)[:MAX_MATCHES])
 
 
 def find_by_name(text: str, scope: TenantScope) -> set[UUID]:

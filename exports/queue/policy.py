@@ -67,8 +67,8 @@ class BuiltInReason(StrEnum):
     The member's name, in lowercase, is used as a label in metrics.
     """
 
-    TENANT_NOT_ACTIVE = "The tenant is not active."
-    NO_DESTINATION = "The destination does not exist for this tenant."
+    TENANT_NOT_ACTIVE = "The organization is not active."
+    NO_DESTINATION = "The partner does not exist in this organization."
     DESTINATION_DISABLED = "The partner is disabled."
 
 

@@ -10,7 +10,8 @@ from django.forms.formsets import BaseFormSet
 from django.template.loader import render_to_string
 from django.utils.html import format_html
 
-from exports.admin.access import TENANT_FIELD, has_many_tenants, selected_tenant
+from exports.admin.access import TENANT_FIELD, has_many_tenants, may, selected_tenant
+from exports.admin.conditions import GroupingFormSet
 from exports.admin.formats import clock_tag, counted, moment_tag, render_component, time_tag
 from exports.admin.forms import DEFAULT_REQUIRED_MESSAGE
 from exports.admin.status_text import BADGES, OUTCOMES, STORED, Badge, describe_decision
@@ -122,6 +123,13 @@ def field(bound_field: forms.BoundField, *, compact: bool = False, hides_optiona
 @register.inclusion_tag("components/fields.html")
 def fields(form: forms.BaseForm) -> dict[str, Any]:
     return {"form": form}
+
+
+@register.inclusion_tag("components/empty_values.html", takes_context=True)
+def empty_values(context: template.RequestContext, formset: GroupingFormSet) -> dict[str, Any]:
+    """Warn about the conditions that leave out contacts with an empty value, and offer to include those."""
+    warnings = formset.list_empty_warnings(may_count=may(context.request, "view_contact"))
+    return {"prefix": formset.prefix, "warnings": warnings}
 
 
 @register.inclusion_tag("components/error_summary.html")

@@ -126,7 +126,9 @@ KINDS: dict[str, type[EvidenceForm]] = {"statement": StatementForm, "revoked": R
 
 class EvidenceView(ExportAction):
     name = "evidence"
-    label = title = submit_label = "Add evidence"
+    label = "Add evidence to the record"
+    is_rare = True
+    title = submit_label = "Add evidence"
     permission = "reconcile_exportjob"
     template_name = "admin/reconciliation/evidence.html"
 

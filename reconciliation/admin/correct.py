@@ -67,7 +67,7 @@ class CorrectForm(CaseForm):
 
 class CorrectView(CaseAction):
     name = "correct"
-    label = "Correct"
+    is_rare = True
     permission = "correct_exportjob"
     form_class = CorrectForm
     title = submit_label = "Correct the record"
@@ -79,6 +79,10 @@ class CorrectView(CaseAction):
             and job.delivery_authorized_at is not None
             and not job.destination.is_download
         )
+
+    @classmethod
+    def get_label(cls, job: ExportJob) -> str:
+        return "Mark as not delivered" if job.status == Status.COMPLETED else "Mark as delivered"
 
     def list_choices(self) -> list[tuple[str, list[str | SafeString]]]:
         new_status = OPPOSITE.get(Status(self.case.job.status), Status.COMPLETED)

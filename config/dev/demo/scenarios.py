@@ -92,7 +92,8 @@ SCENARIOS: Final = {
         "correct_exportjob",
         partners.MAILING_HOUSE,
         Status.COMPLETED,
-        "Suppose that the partner reports that this file never reached its systems. Click Correct.",
+        "Suppose that the partner reports that this file never reached its systems. Record that here.",
+        page="correct",
     ),
 }
 

@@ -6,24 +6,34 @@ Every access is recorded in the audit log, with contact numbers but without valu
 from functools import cached_property
 from typing import Any, Final
 
+from django import forms
+from django.core.exceptions import BadRequest
+from django.db import OperationalError
 from django.http import HttpRequest, HttpResponse
+from django.utils import timezone
 
 from exports.admin import navigation
+from exports.admin.conditions import ConditionForm, ConditionFormSet
 from exports.admin.contract_text import describe_explanation
 from exports.admin.lists import PAGE_SIZE, paginate
 from exports.admin.privacy.disclosures import get_disclosure_context
+from exports.admin.rows import RowFormSet
 from exports.admin.views import Page, RecordType, reject_null_characters
+from exports.contacts.conditions import Entry
 from exports.contacts.fields import get_fields, get_summary_fields
 from exports.contacts.search import count_contacts, search_contacts
 from exports.models import AuditEntry, Contact, ContactField, ContactStore
 from exports.models.audit import format_contact_numbers
 from exports.privacy.disclosures import find_disclosures
 from exports.privacy.subjects import find_suppressing_requests
+from exports.queries.contacts import filter_contacts
 from exports.queries.explanations import Answer, explain_for_partners
 from exports.queries.keyset import Keyset
 from exports.states import FieldRole, FieldType
 
 LISTED_FIELDS: Final = (FieldType.EMAIL, FieldRole.COMPANY, FieldRole.CITY, FieldType.COUNTRY)
+MAX_SEARCHED: Final = 1_000
+MAX_START: Final = 1_000_000_000
 CONTACT: Final = RecordType(Contact.all_objects.all(), "tenant_id", navigation.CONTACTS)
 
 
@@ -33,34 +43,76 @@ class ContactListView(Page[Any]):
     template_name = "admin/exports/contacts/list.html"
 
     def post(self, request: HttpRequest) -> HttpResponse:
-        """Search for contacts. The search uses POST to keep names and addresses out of URLs and access logs."""
+        """Search or filter. Both use POST to keep names and addresses out of URLs and access logs."""
         reject_null_characters(request.POST)
         return self.get(request)
 
-    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        if search := self.request.POST.get("q", "").strip():
-            page = None
+    @cached_property
+    def conditions(self) -> RowFormSet:
+        fields = get_fields(self.tenant.id)
+        if not any(name.startswith(ConditionForm.prefix_name) for name in self.request.POST):
+            return ConditionFormSet(contact_fields=fields)
+        formset = ConditionFormSet(self.request.POST, contact_fields=fields)
+        formset.full_clean()
+        if command := self.request.POST.get("edit"):
+            edited = ConditionFormSet(contact_fields=fields, rows=formset.edit(command))
+            return ConditionFormSet(edited.get_displayed_data(), contact_fields=fields)
+        return formset
+
+    def _find(self, search: str) -> tuple[list[Contact], dict[str, Any]]:
+        """Return the contacts to show, and the context that leads to further ones."""
+        conditions = self.conditions
+        if conditions.is_bound and not conditions.is_valid():
+            return [], {"problem": "Correct the conditions."}
+        if conditions.is_bound and conditions.items:
+            return self._filter(search, conditions.items)
+        if search:
             contacts = search_contacts(self.tenant.id, search, PAGE_SIZE + 1)
-        else:
-            order = Keyset(("external_id",), descending=False)
-            page = paginate(self.request, Contact.objects.filter(tenant=self.tenant), order)
-            contacts = page.rows
+            return contacts[:PAGE_SIZE], {"has_more": len(contacts) > PAGE_SIZE}
+        order = Keyset(("external_id",), descending=False)
+        page = paginate(self.request, Contact.objects.filter(tenant=self.tenant), order)
+        return page.rows, {"page": page}
+
+    def _filter(self, search: str, entries: list[Entry]) -> tuple[list[Contact], dict[str, Any]]:
+        found = [each.id for each in search_contacts(self.tenant.id, search, MAX_SEARCHED + 1)] if search else None
+        if found and len(found) > MAX_SEARCHED:
+            return [], {"problem": "The search finds too many contacts to filter. Add a word, or clear it."}
+        try:
+            start = forms.IntegerField(min_value=0, max_value=MAX_START).clean(self.request.POST.get("start", 0)) or 0
+        except forms.ValidationError:
+            raise BadRequest("Invalid page.") from None
+        rows = slice(start, start + PAGE_SIZE)
+        try:
+            count, contacts = filter_contacts(
+                self.tenant.id, entries, timezone.get_current_timezone_name(), among=found, rows=rows
+            )
+        except OperationalError:
+            return [], {"problem": "The contacts could not be read in time. Try again, or add a search term."}
+        starts = {
+            "Previous": max(start - PAGE_SIZE, 0) if start else None,
+            "Next": rows.stop if rows.stop < count else None,
+        }
+        return contacts, {"count": count, "starts": [each for each in starts.items() if each[1] is not None]}
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        search = self.request.POST.get("q", "").strip()
+        contacts, context = self._find(search)
         fields = get_fields(self.tenant.id)
         columns = get_summary_fields(fields, *LISTED_FIELDS)
         rows = [
             (contact, contact.get_title(fields.values()), [contact.get_original(field) for field in columns])
-            for contact in contacts[:PAGE_SIZE]
+            for contact in contacts
         ]
-        numbers = [contact.id for contact in contacts[:PAGE_SIZE]]
-        action = "Searched contacts" if search else "Listed contacts"
+        numbers = [contact.id for contact in contacts]
+        action = "Listed contacts" if "page" in context else "Searched contacts"
         AuditEntry.objects.record_contact_access(self.actor, action, self.tenant.id, format_contact_numbers(numbers))
         return super().get_context_data(
             total=sum(map(count_contacts, ContactStore.objects.filter(tenant=self.tenant).only("revision"))),
             search=search,
             columns=columns,
             rows=rows,
-            page=page,
-            has_more=len(contacts) > PAGE_SIZE,
+            conditions=self.conditions,
+            **context,
             **kwargs,
         )
 

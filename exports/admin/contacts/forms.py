@@ -6,6 +6,7 @@ from typing import Any, Final
 import pycountry
 from django import forms
 
+from exports.admin.rows import sort_fields
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.normalization import DateOrder, fold, is_ambiguous_number
 from exports.contacts.tags import TAG_SEPARATORS
@@ -216,7 +217,7 @@ class MappingForm(ColumnsForm, ParseForm):
             help_text="Identifies a contact in every import. A list without IDs can use its email column.",
         )
         self.order_fields(["id_column", "default_country"])
-        existing = [(key, field.label) for key, field in self._contact_fields.items() if key != EXTERNAL_ID]
+        existing = [(key, field.label) for key, field in sort_fields(self._contact_fields) if key != EXTERNAL_ID]
         new = [(NEW_FIELD + each, f"New field: {each}") for each in FieldType]
         choices: list[Any] = [("", "No field"), ("Existing fields", existing), ("New fields", new)]
         for index, (name, field_type) in enumerate(suggest_types(self._header, self._sample).items()):

@@ -105,7 +105,7 @@ class RecipientsForm(ModeForm):
     field_order = ("export", "mode")
 
     export = forms.ChoiceField(
-        help_text=f"The latest {MAX_OFFERED_EXPORTS} completed exports, except those that sent only changes."
+        help_text=f"The latest {MAX_OFFERED_EXPORTS} delivered exports, except those that sent only changes."
     )
 
     def __init__(self, target: IdentifierList, **kwargs: Any) -> None:

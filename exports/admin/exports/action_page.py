@@ -89,12 +89,14 @@ class ExportAction(ExportPage, FormPage[ExportJob]):
 
     Attributes:
         name: The last segment of the action's URL.
+        is_rare: Whether to offer it under "More", unless it is the next step.
         is_personal: Whether only the user who created the export sees the button.
         subpages: Further pages, with paths below the action's URL.
     """
 
     name: ClassVar[str]
     label: ClassVar[str]
+    is_rare: ClassVar[bool] = False
     is_personal: ClassVar[bool] = False
     subpages: ClassVar[tuple[Route, ...]] = ()
 
@@ -102,6 +104,10 @@ class ExportAction(ExportPage, FormPage[ExportJob]):
     def is_offered(job: ExportJob) -> bool:
         """Return whether to show the button. Preconditions are checked again under the row lock."""
         raise NotImplementedError
+
+    @classmethod
+    def get_label(cls, _job: ExportJob) -> str:
+        return cls.label
 
     def render_not_found(self) -> HttpResponse:
         return self.render_notice(Notice("red", NOT_FOUND), status=404)

@@ -1,7 +1,5 @@
 """The pages of a bulk action: its plan, its progress and its results."""
 
-import csv
-import io
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -35,7 +33,7 @@ from exports.admin.access import current_user, may, require_permission, tenant_s
 from exports.admin.exports.filter_form import ExportFilterForm
 from exports.admin.exports.replace import may_be_replaced
 from exports.admin.exports.replace_form import ReplaceForm, build_bulk_form
-from exports.admin.formats import escape_formula
+from exports.admin.formats import render_csv
 from exports.admin.forms import ActionForm, long_text, posted_data
 from exports.admin.status_text import OUTCOMES
 from exports.admin.views import Notice, Page, RecordType, reject_null_characters
@@ -228,21 +226,17 @@ class BulkView(BulkPage):
 class DownloadResultsView(BulkPage):
     def get(self, *_: Any, **__: Any) -> HttpResponse:
         action = self.record
-        text = io.StringIO()
-        writer = csv.writer(text)
-        writer.writerow(("export", "tenant", "destination", "outcome", "reason"))
-        pending = "Not done yet"
-        for result in _list_results(self.request, action):
-            cells = (
-                result.tenant_slug,
-                result.partner,
-                RESULTS[result.outcome] if result.outcome else pending,
+        rows = [
+            (
+                each.job_id,
+                each.tenant_slug,
+                each.partner,
+                RESULTS.get(each.outcome or "", "Not done yet"),
                 action.reason,
             )
-            writer.writerow((result.job_id, *map(escape_formula, cells)))
-        response = HttpResponse(text.getvalue(), content_type="text/csv; charset=utf-8")
-        response["Content-Disposition"] = f'attachment; filename="exports-{action.id}.csv"'
-        return response
+            for each in _list_results(self.request, action)
+        ]
+        return render_csv(f"exports-{action.id}.csv", [("export", "tenant", "destination", "outcome", "reason"), *rows])
 
 
 def _predict_outcome(kind: str, job: ExportJob, *, stop_requested: bool) -> str:

@@ -19,7 +19,7 @@ from exports.admin.exports.action_page import (
     export_url,
     find_actions,
 )
-from exports.admin.exports.remedies import find_blocked_by_contract, link_to_contract_editor
+from exports.admin.exports.remedies import Remedy, find_remedies
 from exports.admin.exports.timeline import build_stages, build_timeline
 from exports.admin.lists import CURSOR_VAR, PAGE_SIZE
 from exports.admin.selections import describe_selection
@@ -41,7 +41,8 @@ MAX_DUMP_LENGTH = 65_536
 """The maximum number of JSON characters shown per database table in the "Technical details" section."""
 MAX_CURSOR_DIGITS = 14
 MAX_BUTTONS = 3
-"""Any further actions are shown as links."""
+RARE = "rare"
+"""The style of an action that is always listed under "More"."""
 
 
 class ExportView(ExportPage):
@@ -53,17 +54,20 @@ class ExportView(ExportPage):
         held, rejections = self.hold
         is_delayed = held is not None and held.cause == HoldCause.DELAYED
         may_send_now = is_delayed and may(self.request, "add_exportjob")
-        is_blocked = bool(find_blocked_by_contract([job]))
-        offers = list(_list_offers(self.request, history, state, held, is_blocked=is_blocked))
+        remedy = find_remedies(self.request, [job]).get(job.id)
+        offers = list(_list_offers(self.request, history, state, held, remedy))
+        buttons = [offer for offer in offers if offer[2] != RARE]
         room = MAX_BUTTONS - may_send_now
+        if len(offers) > min(len(buttons), room):
+            buttons = buttons[: room - 1]  # "More" is a button too.
         context = super().get_context_data(**kwargs) | {
             "history": history,
             "next": describe_next(job, held, rejections),
-            "buttons": offers[:room][::-1],
-            "more_links": offers[room:],
+            "buttons": buttons[::-1],
+            "more": [offer[:2] for offer in offers if offer not in buttons],
             "is_delayed": is_delayed,
             "may_send_now": may_send_now,
-            "is_blocked": is_blocked,
+            "remedy": remedy,
             "size_change": _compare_with_previous(history),
             "stages": build_stages(history, state),
             "timeline": build_timeline(history),
@@ -78,15 +82,15 @@ class ExportView(ExportPage):
 
 
 def _list_offers(
-    request: HttpRequest, history: History, state: StatusText, held: ActiveHold | None, *, is_blocked: bool
+    request: HttpRequest, history: History, state: StatusText, held: ActiveHold | None, remedy: Remedy | None
 ) -> Iterator[tuple[str, str, str]]:
     """Yield the label, URL and CSS class of each action, the most important first."""
     job = history.job
-    yield from ((label, url, "primary") for label, url in _list_remedies(request, history, held, is_blocked=is_blocked))
+    yield from ((label, url, "primary") for label, url in _list_remedies(request, history, held, remedy))
     actions = find_actions(request, job)
-    if is_blocked:
+    if remedy:
         actions.pop("again", None)
-    if "replace" in actions and (is_blocked or history.replacement is not None or find_refusal(job)):
+    if "replace" in actions and (remedy or history.replacement is not None or find_refusal(job)):
         del actions["replace"]
     if (download := actions.pop("file", None)) and not history.is_objected_to:
         yield download.label, export_url(job.id, download.name), "primary"
@@ -98,27 +102,27 @@ def _list_offers(
     next_steps = ("correct",) if state.badge is DISPUTED else ("reconcile", "replace")
     primary = next((name for name in next_steps if name in actions), None)
     for name, action in sorted(actions.items(), key=lambda item: item[0] != primary):
-        label = "Undo dismissal" if name == "dismiss" and history.dismissal else action.label
-        style = "dangerous" if action.is_dangerous else ""
+        label = "Undo dismissal" if name == "dismiss" and history.dismissal else action.get_label(job)
+        style = RARE if action.is_rare else "dangerous" if action.is_dangerous else ""
         yield label, export_url(job.id, name), "primary" if name == primary else style
     if not is_settled:
         yield from receipt
 
 
 def _list_remedies(
-    request: HttpRequest, history: History, held: ActiveHold | None, *, is_blocked: bool
+    request: HttpRequest, history: History, held: ActiveHold | None, remedy: Remedy | None
 ) -> Iterator[tuple[str, str]]:
     """Yield the label and URL of what must be done to a hold, a contract or another export first."""
     job = history.job
     if held is not None and held.id is not None:
         yield from end_links(request, Hold.objects.select_related("destination").filter(id=held.id))
-    if is_blocked and (link := link_to_contract_editor(request, job)):
-        yield link
+    if remedy and remedy.link:
+        yield remedy.link
     if job.failure_reason == FailureReason.ORIGINAL_DELIVERED:
         for original in history.related:
             if original.id == job.replaces_job_id and original.status != Status.COMPLETED:
-                for name, action in find_actions(request, original, ("reconcile", "correct")).items():
-                    yield f"{action.label} the original", export_url(original.id, name)
+                for name in find_actions(request, original, ("reconcile", "correct")):
+                    yield f"{name.capitalize()} the original", export_url(original.id, name)
 
 
 def _describe_content(history: History) -> dict[str, Any]:

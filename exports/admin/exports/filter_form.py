@@ -25,7 +25,7 @@ TABS: Final[Mapping[str, tuple[str, tuple[Status, ...]]]] = {
     "in_progress": ("In progress", UNFINISHED),
     Status.OUTCOME_UNKNOWN: ("Outcome unknown", (Status.OUTCOME_UNKNOWN,)),
     "failed": ("Failed", (Status.FAILED, Status.REJECTED)),
-    Status.COMPLETED: ("Completed", (Status.COMPLETED,)),
+    Status.COMPLETED: ("Delivered", (Status.COMPLETED,)),
     "cancelled": ("Cancelled", (Status.CANCELED, Status.STOPPED)),
 }
 """The tabs of the export list.
@@ -56,7 +56,7 @@ class ExportFilterForm(DateRangeForm):
     )
     status = forms.ChoiceField(label="Status", choices=STATUS_LABELS, required=False, widget=forms.HiddenInput)
     tenant = forms.ModelChoiceField(
-        Tenant.objects.none(), to_field_name="slug", label="Tenant", required=False, widget=forms.HiddenInput
+        Tenant.objects.none(), to_field_name="slug", label="Organization", required=False, widget=forms.HiddenInput
     )
     age = forms.ChoiceField(label="Created", choices={"day": "Last 24 hours"}, required=False, widget=forms.HiddenInput)
     attention = forms.ChoiceField(

@@ -79,8 +79,8 @@ class StartForm(SelectionForm):
 
     def get_displayed_data(self) -> dict[str, Any]:
         """Return the data that the form would submit as it is displayed."""
-        inputs = [*self, *self.conditions.management_form, *(each for row in self.conditions for each in row)]
-        return {each.html_name: each.value() for each in inputs if each.value() is not None}
+        own = {each.html_name: each.value() for each in self if each.value() is not None}
+        return own | self.conditions.get_displayed_data().dict()
 
 
 class StartExportView(SelectionFormView):

@@ -8,7 +8,7 @@ from django.urls import reverse
 
 from exports.admin.access import may, tenant_scope
 from exports.admin.exports.action_page import export_url, find_actions
-from exports.admin.exports.remedies import find_blocked_by_contract, link_to_contract_editor
+from exports.admin.exports.remedies import find_remedies
 from exports.admin.status_text import DISPUTED, StatusText, describe_status
 from exports.models import CreationRequest, ExportJob
 from exports.queries.attention import find_open_failures
@@ -37,7 +37,7 @@ def build_rows(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[ExportRo
     failures = find_open_failures(tenant_scope(request)).filter(id__in=[job.id for job in jobs])
     undecided = set(failures.values_list("id", flat=True))
     names = dict(CreationRequest.objects.filter(job_id__in=list(histories)).values_list("job_id", "name"))
-    blocked = find_blocked_by_contract(job for job in jobs if job.id in undecided)
+    remedies = find_remedies(request, (job for job in jobs if job.id in undecided))
     rows = []
     for job in jobs:
         held = holds.get(job.id)
@@ -47,10 +47,7 @@ def build_rows(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[ExportRo
             candidates.append("correct")
         elif job.id in undecided:
             candidates.append("replace")
-        if job.id in blocked:
-            action = link_to_contract_editor(request, job)
-        else:
-            action = _choose_action(request, job, held, candidates)
+        action = remedies[job.id].link if job.id in remedies else _choose_action(request, job, held, candidates)
         rows.append(ExportRow(job, names.get(job.id, ""), histories[job.id], state, action))
     return rows
 
@@ -61,4 +58,6 @@ def _choose_action(
     if held is not None and held.cause == HoldCause.GUARD and may(request, "release_guard"):
         return "Review", reverse("admin:exports_hold_end", args=[held.id])
     actions = find_actions(request, job, candidates)
-    return next(((actions[name].label, export_url(job.id, name)) for name in candidates if name in actions), None)
+    return next(
+        ((actions[name].get_label(job), export_url(job.id, name)) for name in candidates if name in actions), None
+    )

@@ -72,7 +72,7 @@ def _list_decisions(history: History) -> Iterator[Entry]:
         yield Entry(change.recorded_at, title + _by(change.changed_by), change.reason)
     yield from map(_describe_cancellation, history.cancellations)
     for rejection in history.rejections:
-        yield Entry(rejection.recorded_at, "Not allowed to start")
+        yield Entry(rejection.recorded_at, "Rejected")
     for dismissal in history.dismissals:
         title = "Dismissal undone" if dismissal.is_undone else "Dismissed"
         yield Entry(dismissal.recorded_at, title + _by(dismissal.recorded_by), dismissal.reason)

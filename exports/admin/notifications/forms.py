@@ -49,7 +49,7 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
         exists = self.instance.pk is not None
         channels = list(Channel) if self.user.has_perm(MANAGE_WEBHOOKS) else [Channel.MAIL]
         self.fields["tenant"] = forms.ModelChoiceField(
-            scope.narrow(Tenant.objects.all(), "id"), label="Tenant", empty_label=None, disabled=exists
+            scope.narrow(Tenant.objects.all(), "id"), label="Organization", empty_label=None, disabled=exists
         )
         hide_only_tenant(self.fields["tenant"])
         self.fields["destination"] = PartnerField(
@@ -71,7 +71,7 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
             return
         values = self.cleaned_data
         if values["destination"] and values["destination"].tenant != values["tenant"]:
-            self.add_error("destination", "This partner belongs to another tenant.")
+            self.add_error("destination", "This partner belongs to another organization.")
         if values["channel"] == Channel.MAIL:
             self._clean_email_recipient()
             return

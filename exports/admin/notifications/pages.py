@@ -143,7 +143,7 @@ class RedeliverView(FormPage[Subscription]):
 
 class SubscriptionAdmin(ConsoleAdmin):
     keyset = Keyset(("id",))
-    fields = list_display = ("receiver", "tenant", "about", "state")
+    fields = list_display = ("receiver", "tenant_name", "about", "state")
     list_select_related = ("tenant", "destination")
     empty_text = "No notifications yet. Add one to learn about problems without opening the console."
     routes = (

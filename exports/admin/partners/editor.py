@@ -29,6 +29,7 @@ from exports.admin.partners.base import (
 from exports.admin.partners.effect import describe_effect, list_idle_exclusions
 from exports.admin.partners.forms import ConnectionForm, FileForm, SelectionStepForm, StepForm, get_connection_form
 from exports.admin.partners.formsets import parse_header_row
+from exports.admin.partners.mailing import has_addresses, suggest_mailing
 from exports.admin.views import reject_null_characters
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contracts.contract import ContentTerms, Contract, list_problems
@@ -206,7 +207,7 @@ class SelectionStep(StepView):
     def save(self, form: SelectionStepForm) -> bool:
         """Save the filter conditions and the columns in the draft contract.
 
-        Return True if the columns came from a preset or a pasted header row.
+        Return True if the columns came from a preset, a pasted header row or the suggested mailing.
         """
         filled: dict[str, Any] = {}
         if preset := load_presets().get(form.cleaned_data.get("preset", "")):
@@ -218,6 +219,12 @@ class SelectionStep(StepView):
         elif line := form.cleaned_data.get("header_row"):
             filled = parse_header_row(line, self.contact_fields)
             messages.success(self.request, "Columns and delimiter now follow the header row. Check each field.")
+        elif "suggest" in self.request.POST and has_addresses(self.contact_fields):
+            filled = suggest_mailing(self.contact_fields)
+            filled["filters"] = [*form.terms["filters"], *filled["filters"]]
+            messages.warning(
+                self.request, "This is a suggestion. Check that it leaves out everyone who must not get mail."
+            )
         self.draft.save(form.terms | filled)
         return bool(filled)
 

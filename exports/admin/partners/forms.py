@@ -16,6 +16,7 @@ from django.http import HttpRequest, QueryDict
 from exports.admin.conditions import ContractConditionFormSet, make_rule_inputs, read_rule
 from exports.admin.contract_text import describe_choice, get_label
 from exports.admin.partners.formsets import ColumnFormSet, ControlFileFormSet
+from exports.admin.partners.mailing import has_addresses
 from exports.admin.rows import RowFormSet
 from exports.admin.views import Route
 from exports.contracts.base import Terms
@@ -217,6 +218,7 @@ class SelectionStepForm(StepForm):
         key_column = self.fields["key_column"]
         key_column.widget = forms.Select(key_column.widget.attrs, choices={"": "Choose a column"} | choices)
         self.fields.update(make_rule_inputs(kwargs["contact_fields"], self.terms.get("one_row_per")))
+        self.offers_mailing = not self.formsets["columns"].forms and has_addresses(kwargs["contact_fields"])
 
     @classmethod
     def get_groups(cls, kind: str) -> dict[type[Terms], str]:  # noqa: ARG003

@@ -149,7 +149,7 @@ class PartnerChangeList(KeysetChangeList):
 class DestinationAdmin(ConsoleAdmin):
     keyset = Keyset(("name", "id"), descending=False)
     list_title = "Partners"
-    list_display = ("name", "tenant", "state", "who", "what", "when", "last_export")
+    list_display = ("name", "tenant_name", "state", "who", "what", "when", "last_export")
     list_select_related = ("tenant",)
 
     def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[KeysetChangeList]:  # noqa: ARG002 - the framework's signature

@@ -140,7 +140,7 @@ class ScheduleAdmin(ConsoleAdmin):
     def partner(self, schedule: Schedule) -> str:
         return schedule.destination.name
 
-    @admin.display(description="tenant")
+    @admin.display(description="organization")
     def tenant_name(self, schedule: Schedule) -> str:
         return schedule.destination.tenant.name
 

@@ -1,19 +1,29 @@
 """The Audit log page."""
 
+from datetime import UTC
+from functools import cached_property
 from typing import Any
 
 from django import forms
+from django.contrib import messages
 from django.db.models import Q
+from django.http import HttpResponse
+from django.shortcuts import redirect
 
 from exports.access import TenantScope
 from exports.admin import navigation
 from exports.admin.access import available_tenants, selected_scope, selected_tenant
+from exports.admin.formats import render_csv
 from exports.admin.forms import DateRangeForm
 from exports.admin.lists import PAGE_SIZE
+from exports.admin.status_text import describe_decision
 from exports.admin.views import Page
 from exports.models import Tenant
 from exports.queries import keyset
-from exports.queries.audit_log import Category, read_audit_log
+from exports.queries.audit_log import Category, LogLine, read_audit_log
+
+MAX_DOWNLOAD_ROWS = 50_000
+CSV_HEADER = ("time", "organization", "actor", "action", "subject", "details", "export")
 
 
 class AuditFilterForm(DateRangeForm):
@@ -46,19 +56,20 @@ class AuditLogView(Page[Any]):
     permission = "view_auditentry"
     template_name = "admin/exports/audit_log.html"
 
+    @cached_property
+    def form(self) -> AuditFilterForm:
+        return AuditFilterForm(self.request.GET)
+
+    def read(self, limit: int) -> list[LogLine]:
+        if not self.form.is_valid():
+            return []
+        actor, category = self.form.cleaned_data["actor"], self.form.cleaned_data["category"]
+        return read_audit_log(self._get_scope(), self.form.get_condition(), actor=actor, category=category, limit=limit)
+
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        form = AuditFilterForm(self.request.GET)
-        lines = []
-        if form.is_valid():
-            lines = read_audit_log(
-                self._get_scope(),
-                form.get_condition(),
-                actor=form.cleaned_data["actor"],
-                category=form.cleaned_data["category"],
-                limit=PAGE_SIZE + 1,
-            )
+        lines = self.read(PAGE_SIZE + 1)
         next_cursor = lines.pop().at.isoformat() if len(lines) > PAGE_SIZE else None
-        return super().get_context_data(form=form, page=keyset.Page(lines, next_cursor, None), **kwargs)
+        return super().get_context_data(form=self.form, page=keyset.Page(lines, next_cursor, None), **kwargs)
 
     def _get_scope(self) -> TenantScope:
         """Return the tenants whose audit log entries are shown.
@@ -68,3 +79,30 @@ class AuditLogView(Page[Any]):
         if selected_tenant(self.request) is None and len(available_tenants(self.request)) == Tenant.objects.count():
             return TenantScope(None)
         return selected_scope(self.request)
+
+
+class AuditDownloadView(AuditLogView):
+    """Downloads the entries that match the filter. If there are too many, it refuses rather than truncates."""
+
+    def get(self, *_: Any, **__: Any) -> HttpResponse:
+        lines = self.read(MAX_DOWNLOAD_ROWS + 1)
+        if len(lines) > MAX_DOWNLOAD_ROWS:
+            messages.warning(
+                self.request, f"More than {MAX_DOWNLOAD_ROWS:,} entries match. Choose a shorter date range."
+            )
+        elif self.form.is_valid():
+            slugs: dict[object, str] = {tenant.id: tenant.slug for tenant in available_tenants(self.request)}
+            rows = [
+                (
+                    f"{line.at.astimezone(UTC):%Y-%m-%dT%H:%M:%SZ}",
+                    slugs.get(line.tenant_id),
+                    line.who,
+                    line.what,
+                    line.subject,
+                    describe_decision(line.decision) if line.decision else line.note,
+                    line.export_id,
+                )
+                for line in lines
+            ]
+            return render_csv("audit-log.csv", [CSV_HEADER, *rows])
+        return redirect(f"{self.get_back_url()}?{self.request.GET.urlencode()}")

@@ -29,11 +29,11 @@ from exports.actions.holds import (
     open_hold,
 )
 from exports.admin import navigation
-from exports.admin.access import covers_all_tenants, has_many_tenants, may, tenant_scope
+from exports.admin.access import covers_all_tenants, has_many_tenants, may, selected_scope, tenant_scope
 from exports.admin.filters import OpenHoldFilter
 from exports.admin.formats import format_row_count, moment_tag, render_component, time_tag
 from exports.admin.forms import ActionForm, hidden_uuid, long_text
-from exports.admin.lists import ConsoleAdmin
+from exports.admin.lists import PAGE_SIZE, ConsoleAdmin
 from exports.admin.request_ids import request_id_for
 from exports.admin.status_text import END_HOLD, REQUEST_ID_REUSED, format_hold_target, label_hold
 from exports.admin.views import FormPage, Notice, RecordType
@@ -47,7 +47,7 @@ from exports.states import HoldCause, Status
 Links = list[tuple[str, str]]
 MAX_COUNTED = 1_000
 """The maximum number of exports to count when previewing the effect of a new hold."""
-ALL_TENANTS_REQUIRED = "This affects the exports of all tenants, so it requires membership of every tenant."
+ALL_TENANTS_REQUIRED = "This affects the exports of all organizations, so it requires membership of every organization."
 
 
 class _HoldType(RecordType[Hold]):
@@ -90,6 +90,27 @@ def end_links(request: HttpRequest, holds: Iterable[Hold]) -> Links:
         elif may_end(request, hold):
             links.append((END_HOLD[HoldCause(hold.cause)], reverse("admin:exports_hold_end", args=[hold.id])))
     return links
+
+
+def freeze_links(request: HttpRequest) -> Links:
+    """Return the "Stop all exports" link.
+
+    Omit the link if the user does not administer every tenant, or if all exports are already stopped.
+    """
+    frozen = Hold.objects.filter(cause=HoldCause.FROZEN, ended_at=None)
+    is_allowed = may(request, "add_hold") and covers_all_tenants(request) and not frozen.exists()
+    return [("Stop all exports", reverse("admin:exports_hold_freeze"))] if is_allowed else []
+
+
+def list_active_holds(request: HttpRequest) -> list[tuple[Hold, str, str, Links]]:
+    """Return each hold on a partner, a tenant or everything, with its cause, its target and the link that ends it.
+
+    Holds on single exports and concurrency limits are omitted, because they are shown with the exports that wait.
+    """
+    active = Hold.objects.filter(ended_at=None, job_id=None).exclude(cause=HoldCause.FULL)
+    holds = filter_holds(active.select_related("tenant", "destination__tenant"), selected_scope(request))
+    newest = holds.order_by("-created_at")[:PAGE_SIZE]
+    return [(hold, label_hold(hold), format_hold_target(hold), end_links(request, [hold])) for hold in newest]
 
 
 def hold_links(request: HttpRequest, tenant_id: UUID) -> Links:
@@ -291,13 +312,7 @@ class HoldAdmin(ConsoleAdmin):
         return filter_holds(rows, scope)
 
     def list_links(self, request: HttpRequest) -> Links:
-        """Return the "Stop all exports" link.
-
-        Omit the link if the user does not administer every tenant, or if all exports are already stopped.
-        """
-        frozen = Hold.objects.filter(cause=HoldCause.FROZEN, ended_at=None)
-        is_allowed = may(request, "add_hold") and covers_all_tenants(request) and not frozen.exists()
-        return [("Stop all exports", reverse("admin:exports_hold_freeze"))] if is_allowed else []
+        return freeze_links(request)
 
     def links(self, request: HttpRequest, obj: Hold) -> Links:
         return end_links(request, [obj])
@@ -306,7 +321,7 @@ class HoldAdmin(ConsoleAdmin):
     def applies_to(self, hold: Hold) -> str:
         return format_hold_target(hold)
 
-    @admin.display(description="tenant")
+    @admin.display(description="organization")
     def tenant_name(self, hold: Hold) -> str:
         return str(hold.tenant or (hold.destination.tenant if hold.destination else "All"))
 

@@ -60,7 +60,7 @@ class ClientForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
         tenants = tenant_scope(request).narrow(Tenant.objects.all(), "id")
         self.fields["name"].disabled = self.instance.pk is not None
         self.fields["tenants"] = forms.ModelMultipleChoiceField(
-            tenants, label="Tenants", widget=forms.CheckboxSelectMultiple
+            tenants, label="Organizations", widget=forms.CheckboxSelectMultiple
         )
         hide_only_tenant(self.fields["tenants"])
         self.fields["scopes"] = forms.MultipleChoiceField(
@@ -104,7 +104,7 @@ class ClientView(FormPage[Client]):
 
     def get_form(self, form_class: type[forms.BaseForm] | None = None) -> forms.BaseForm:
         form: forms.BaseForm = super().get_form(form_class)
-        added = "a scope or a tenant" if has_many_tenants(self.request) else "a scope"
+        added = "a scope or an organization" if has_many_tenants(self.request) else "a scope"
         form.fields["scopes"].help_text = f"Adding {added} revokes the client's existing tokens."
         return form
 
@@ -122,7 +122,7 @@ class ClientView(FormPage[Client]):
         tenants = form.cleaned_data["tenants"]
         with transaction.atomic():
             for tenant in self.record.tenants.exclude(id__in=tenants):
-                audit(self.request, "Removed API client from tenant", self.record, tenant_id=tenant.id)
+                audit(self.request, "Removed API client from organization", self.record, tenant_id=tenant.id)
             if self._gains_access(form) and self.record.tokens.exists():
                 # The issuer of an existing token may not be entitled to the additional access.
                 self.record.tokens.all().delete()

@@ -30,7 +30,7 @@ class AccessForm(forms.Form):
             help_text="" if user.is_superuser else "You can grant only the roles that you have yourself.",
         )
         self.fields["tenants"] = forms.ModelMultipleChoiceField(
-            tenants, label="Tenants", widget=forms.CheckboxSelectMultiple
+            tenants, label="Organizations", widget=forms.CheckboxSelectMultiple
         )
         hide_only_tenant(self.fields["tenants"])
         if user.is_superuser:

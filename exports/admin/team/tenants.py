@@ -11,7 +11,7 @@ from django.utils.safestring import SafeString
 
 from exports.actions import team
 from exports.admin import navigation
-from exports.admin.access import current_user, has_many_tenants, may
+from exports.admin.access import current_user, may
 from exports.admin.filters import export_list_links
 from exports.admin.formats import render_active_badge
 from exports.admin.lists import ConsoleAdmin
@@ -55,7 +55,7 @@ class AddTenantView(FormPage[Any]):
     permission = "add_tenant"
     reauthenticate_on = ("POST",)
     form_class = TenantForm
-    title = "Add a tenant"
+    title = "Add an organization"
 
     def act(self, form: TenantForm) -> HttpResponse:
         user = current_user(self.request)
@@ -88,8 +88,7 @@ class TenantAdmin(ConsoleAdmin):
     fields = (*list_display, "history")
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        label = "Add a tenant" if has_many_tenants(request) else "Add another organization"
-        return [(label, reverse("admin:tenant_new"))] if may(request, "add_tenant") else []
+        return [(AddTenantView.title, reverse("admin:tenant_new"))] if may(request, "add_tenant") else []
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
         return super().changelist_view(

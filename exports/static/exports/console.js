@@ -45,7 +45,7 @@
 
     /* On a narrow screen, the style sheet shows each row as a card, in which a cell needs its column's heading. */
     function labelCells() {
-        for (const table of document.querySelectorAll("main table:not(.stacked, .waterfall, .cards)")) {
+        for (const table of document.querySelectorAll("main table:not(.stacked, .waterfall, .file-rows, .cards)")) {
             const headings = [...table.tHead?.rows[0].cells ?? []].map((cell) => cell.querySelector(".visually-hidden") ? "" : cell.textContent.trim());
             table.classList.add("cards");
             for (const cell of table.querySelectorAll("tbody tr > *")) {

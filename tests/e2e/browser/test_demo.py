@@ -52,7 +52,7 @@ def follow_scenarios(page: Page, demo: Demo) -> None:
     page.get_by_label("It arrived").check()
     submit(page, "root confirmed it", reference="Ticket 7", reason="Confirmed by phone.")
 
-    start(page, demo, "Correct a record", "Correct")
+    start(page, demo, "Correct a record")
     submit(page, "root recorded that it did not arrive", reference="Ticket 8", reason="Lost at the partner.")
 
 

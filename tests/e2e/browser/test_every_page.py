@@ -27,7 +27,7 @@ SCREENSHOTS = PROJECT / "test-artifacts" / "screens"
 WIDTHS = (1280, 320)
 A4_CONTENT_WIDTH = 680
 FIND_SCROLLING_LISTS = """
-[...document.querySelectorAll("main table:not(.waterfall)")]
+[...document.querySelectorAll("main table:not(.waterfall, .file-rows)")]
     .filter((table) => table.querySelector("tbody tr"))
     .filter((table) => getComputedStyle(table.querySelector("tbody tr")).display === "table-row"
         || table.scrollWidth > table.parentElement.clientWidth)

@@ -12,7 +12,7 @@ from tests.support import samples
 from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES
 from tests.support.contacts import run_imports
-from tests.support.factories import DestinationFactory, ExportFactory, UserFactory
+from tests.support.factories import ContactFactory, ContactFieldFactory, DestinationFactory, ExportFactory, UserFactory
 from tests.support.roles import run_as
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
@@ -90,3 +90,42 @@ def test_uploaded_workbook_can_be_mapped_once_a_worker_has_read_it(
     page.get_by_role("link", name="Map columns").click()
     assert page.get_by_label("Read as empty").input_value() == "NULL"
     mia.check_accessibility("mapping")
+
+
+def test_long_select_box_is_searched_by_any_part_of_a_name(open_tab: Callable[..., BrowserTab], tenant: Tenant) -> None:
+    for key in ("LeaseEndDate", "SaleDate", "BlockMail"):
+        ContactFieldFactory.create(
+            tenant=tenant, key=key.lower(), label=key, type="date" if "Date" in key else "boolean"
+        )
+    tab = open_tab(UserFactory.create(tenants=[tenant], role="Contact managers"))
+    page = tab.open("/admin/contacts/")
+    page.get_by_role("button", name="Filter").click()
+    field = page.get_by_label("Field", exact=True)
+
+    field.click()
+    page.keyboard.type("date")
+    assert page.get_by_label("Matching choices").locator("option").all_inner_texts() == ["LeaseEndDate", "SaleDate"]
+    tab.check_accessibility("search")
+    page.get_by_role("dialog").get_by_role("option", name="SaleDate").click()
+    assert field.input_value() == "saledate"
+
+    page.keyboard.type("kmail\n")  # The focus is back on the select box.
+    assert field.input_value() == "blockmail"
+    assert page.get_by_label("Value").locator("option").all_inner_texts() == ["Yes", "No"]
+
+
+def test_editor_and_new_export_are_usable_on_a_phone(open_tab: Callable[..., BrowserTab], tenant: Tenant) -> None:
+    columns = ["external_id", "given_name", "family_name", "street", "postal_code", "city"]
+    destination = DestinationFactory.create(tenant=tenant, approved=True, terms={"columns": columns})
+    ContactFactory.create_batch(25, tenant=tenant)
+    tab = open_tab(UserFactory.create(is_superuser=True), viewport={"width": 390, "height": 800})
+
+    page = tab.open(f"/admin/exports/destination/{destination.id}/contract/selection/")
+    box = page.locator("#columns-0").get_by_text("Header in the file").bounding_box()
+    assert box is not None
+    assert box["width"] > 50
+
+    tab.open("/admin/exports/exportjob/start/")
+    assert page.locator(".file-rows tbody tr").count() == 25
+    assert page.evaluate("document.documentElement.scrollHeight") < 3 * 800
+    assert page.evaluate("document.documentElement.scrollWidth") == 390

@@ -30,6 +30,7 @@ def test_first_user_invites_a_colleague(open_tab: Callable[..., BrowserTab]) -> 
     owner.check_accessibility("setup")
     create_account(page)
 
+    page.get_by_text("Administration").click()
     page.get_by_role("link", name="Team", exact=True).click()
     page.get_by_role("link", name="Invite a colleague").click()
     page.get_by_label("Email address").fill("olga@example.com")

@@ -14,9 +14,9 @@ from exports.queue.holds import hold_for_review
 from exports.states import Status
 from reconciliation.actions import add_evidence
 from tests.support import decisions, transitions
-from tests.support.console.pages import EXPORTS, list_export_ids, submit_form, text_of
+from tests.support.console.pages import EXPORTS, list_export_ids, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
-from tests.support.factories import DestinationFactory, ExportFactory
+from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory
 from tests.support.queries import get_attempt_id
 from tests.support.roles import RoleClient, run_as
 
@@ -51,7 +51,7 @@ def test_attention_list_shows_the_oldest_export_first(operator: RoleClient, appr
 
     assert list_export_ids(operator, ATTENTION) == [str(job.id) for job in waiting]
     assert list(dict.fromkeys(list_export_ids(operator, "/admin/attention/"))) == [str(job.id) for job in waiting]
-    assert "Needs attention 3 Schedules" in text_of(operator.get("/admin/exports/hold/"))
+    assert "Needs attention 3 Exports" in text_of(operator.get("/admin/exports/hold/"))
     submit_form(operator, f"{EXPORTS}{waiting[1].id}/dismiss/", reason="Not needed.")
     assert "Needs attention 2 Schedules" in text_of(operator.get("/admin/"))
 
@@ -188,3 +188,14 @@ def test_export_reconciled_as_delivered_needs_attention_if_publishing_was_refuse
     transitions.append_evidence(job, transitions.published(job, seen.Reply.REFUSED))
 
     assert list_export_ids(staff, ATTENTION) == [str(job.id)]
+
+
+def test_attention_page_lists_a_pause_even_if_no_export_waits(destination: Destination) -> None:
+    hold = HoldFactory.create(destination=destination, reason="Server move")
+    HoldFactory.create(destination=DestinationFactory.create(), reason="Not ours")
+
+    response = sign_in_as("Export administrators", destination.tenant).get("/admin/attention/")
+
+    assert f"On hold Paused {destination.name} Server move" in text_of(response)
+    assert "Not ours" not in text_of(response)
+    assert f'/hold/{hold.id}/end/">Resume<' in response.content.decode()

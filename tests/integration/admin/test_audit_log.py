@@ -1,16 +1,21 @@
 """The Audit log page: completeness, tenant isolation, filters and pagination."""
 
+import csv
+import io
 from datetime import timedelta
 from typing import Any
 
 import pytest
+from django.contrib.auth.models import Group
 from django.utils import timezone
 
+from exports.access import GROUPS
 from exports.models import AuditEntry, Destination, Hold, Tenant
+from exports.queries.audit_log import Category
 from exports.states import Status
 from tests.support import decisions
-from tests.support.console.pages import EXPORTS, sign_in_as, signed_in, submit_form, text_of
-from tests.support.constants import ALIASES
+from tests.support.console.pages import EXPORTS, sign_in_as, sign_in_with_all_roles, signed_in, submit_form, text_of
+from tests.support.constants import ALIASES, PASSWORD
 from tests.support.contracts import approve, propose
 from tests.support.factories import (
     ApiTestClientFactory,
@@ -20,6 +25,7 @@ from tests.support.factories import (
     TenantFactory,
     UserFactory,
 )
+from tests.support.privacy import suppress
 from tests.support.queries import reload
 from tests.support.roles import RoleClient
 from tests.support.transitions import cancel
@@ -104,3 +110,55 @@ def test_starting_an_export_early_through_the_api_is_audited(approved_destinatio
     admin = sign_in_as("Export administrators", approved_destination.tenant)
     assert list_actions(admin, actor=api_client.name, category="holds") == ["Started export early"]
     assert f"Started export early {approved_destination.name}" in text_of(admin.get(LOG))
+
+
+def test_each_entry_is_in_one_category(tenant: Tenant, web_client: RoleClient) -> None:
+    admin = sign_in_with_all_roles(tenant)
+    UserFactory.create(tenants=[tenant], role="Export viewers", username="vera", password=PASSWORD)
+    web_client.post("/admin/account/login/", {"login": "vera", "password": PASSWORD})
+    submit_form(
+        admin, "/admin/team/invite/", email="eve@example.org", tenants=tenant.id, roles=Group.objects.all()[0].id
+    )
+    admin.post("/admin/privacy-requests/search/", {"name": "Zoë Müller"})
+    suppress(tenant, external_id="C-1")
+    admin.get("/admin/contacts/")
+    submit_form(admin, "/admin/fields/new/", label="Tier", key="tier", type="text")
+
+    found = {each.value: actions for each in Category if (actions := list_actions(admin, category=each.value))}
+
+    assert found == {
+        "sign_ins": ["Signed in"],
+        "team": ["Invited user"],
+        "privacy": ["Recorded privacy request", "Searched for a person"],
+        "contact_access": ["Listed contacts"],
+        "other": ["Added field"],
+    }
+
+
+def test_download_has_every_matching_entry_or_none(tenant: Tenant, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("exports.admin.system.audit_log.PAGE_SIZE", 1)
+    monkeypatch.setattr("exports.admin.system.audit_log.MAX_DOWNLOAD_ROWS", 2)
+    auditor = sign_in_as("Export auditors", tenant)
+    for actor, target in (("ada", tenant), ("ada", tenant), ("bob", tenant), ("ada", TenantFactory.create())):
+        AuditEntry.objects.record(f"user:{actor}", "Changed organization", target, "=1+1")
+
+    header, *rows = csv.reader(io.StringIO(auditor.get(f"{LOG}download/", {"actor": "ada"}).content.decode()))
+
+    assert header == ["time", "organization", "actor", "action", "subject", "details", "export"]
+    assert [row[1:] for row in rows] == [
+        [tenant.slug, "user:ada", "Changed organization", tenant.name, "'=1+1", ""]
+    ] * 2
+    assert "More than 2 entries match." in text_of(auditor.get(f"{LOG}download/", follow=True))
+    assert auditor.get(f"{LOG}download/", {"end": "x"})["Location"] == f"{LOG}?end=x"
+
+
+def test_auditor_sees_who_has_access_but_changes_nothing(tenant: Tenant) -> None:
+    auditor = sign_in_as("Export auditors", tenant)
+    member = UserFactory.create(tenants=[tenant], role="Export viewers")
+    client = ApiTestClientFactory.create(tenants=[tenant]).client
+
+    assert all(name.startswith("view_") for name in GROUPS["Export auditors"])
+    assert auditor.get("/admin/contacts/").status_code == 403
+    for url in (f"/admin/team/{member.id}/", f"/admin/exports/client/{client.id}/change/"):
+        assert auditor.get(url).status_code == 200
+        assert auditor.post(url, {}).status_code == 403

@@ -66,11 +66,11 @@ CASES: dict[str, tuple[ExportBuilder, CancellationOutcome, str, str]] = {
     ),
     "rejected": (
         lambda destination: ExportFactory.create(
-            destination=destination, rejected=True, rejection_reason="The tenant is not active."
+            destination=destination, rejected=True, rejection_reason="The organization is not active."
         ),
         CancellationOutcome.ALREADY_ENDED,
         "Record my request",
-        "It had already ended. Not allowed: The tenant is not active. Nothing was sent.",
+        "It had already ended. Rejected: The organization is not active. Nothing was sent.",
     ),
     "failed": (
         lambda destination: ExportFactory.create(destination=destination, failed=True),

@@ -98,6 +98,20 @@ def test_search_finds_an_export_by_a_file_name_without_the_delivery_key(
     assert list_export_ids(viewer, q=" /in/acme_20260131_1.csv") == [str(jobs[1].id)]
 
 
+def test_search_finds_exports_by_the_start_of_their_file_names(viewer: RoleClient, destination: Destination) -> None:
+    jobs = [
+        ExportFactory.create(destination=each, completed=True)
+        for each in (*[destination] * 3, DestinationFactory.create())
+    ]
+    names = ("Acme_202601.csv", f"Acme_{jobs[1].delivery_key}.csv", "AcmeX202601.csv", "Acme_202602.csv")
+    for job, name in zip(jobs, names, strict=True):
+        ExportJob.objects.filter(id=job.id).update(expected_file_name=name)
+
+    assert list_export_ids(viewer, q="acme_") == [str(jobs[1].id), str(jobs[0].id)]
+    assert list_export_ids(viewer, q="/in/Acme_20260") == [str(jobs[0].id)]
+    assert list_export_ids(viewer, q="202601.csv") == []
+
+
 def test_filters_return_only_matching_exports(viewer: RoleClient, destination: Destination, tenant: Tenant) -> None:
     waiting = ExportFactory.create(destination=destination)
     started = ExportFactory.create(
@@ -174,14 +188,14 @@ def test_export_list_can_be_filtered_by_values_missing_from_the_dropdown(
 
 def test_export_list_shows_the_status_of_each_export(viewer: RoleClient, destination: Destination) -> None:
     transitions.cancel(ExportFactory.create(destination=destination, running=True))
-    ExportFactory.create(destination=destination, rejected=True, rejection_reason="The tenant is not active.")
+    ExportFactory.create(destination=destination, rejected=True, rejection_reason="The organization is not active.")
     sent = ExportFactory.create(destination=destination, completed=True)
 
     text = text_of(viewer.get(EXPORTS))
 
-    assert "All In progress 1 Outcome unknown Failed 1 Completed Cancelled" in text
+    assert "All In progress 1 Outcome unknown Failed 1 Delivered Cancelled" in text
     assert f"Delivered {destination.name} {sent.expected_file_name} 1 now" in text
-    assert f"Not allowed {destination.name} The tenant is not active." in text
+    assert f"Rejected {destination.name} The organization is not active." in text
     assert f"Stopping {destination.name} By ann: wrong list" in text
 
 

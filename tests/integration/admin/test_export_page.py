@@ -14,17 +14,26 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 from django.utils.html import strip_tags
 
+from config.dev.partner import PartnerAccount
 from exports.actions import run_schedules
 from exports.delivery import evidence as seen
-from exports.models import ContactField, Destination, ExportJob, Hold
+from exports.models import ContactField, Destination, ExportJob, Hold, Selection
 from exports.queries.evidence_text import failure_detail
 from exports.queries.history import load_histories
 from exports.queue import holds, policy
 from exports.states import FailureReason, HoldCause, Status
 from tests.support import transitions
-from tests.support.console.pages import sign_in_as, sign_in_with_all_roles
+from tests.support.console.pages import sign_in_as, sign_in_with_all_roles, submit_form, text_of
 from tests.support.constants import ALIASES, SHA256
-from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory, Recipient, ScheduleFactory
+from tests.support.contacts import import_text
+from tests.support.factories import (
+    DestinationFactory,
+    ExportFactory,
+    HoldFactory,
+    Recipient,
+    RecipientFactory,
+    ScheduleFactory,
+)
 from tests.support.privacy import deliver
 from tests.support.queries import reload
 from tests.support.recovery import recover
@@ -116,7 +125,7 @@ STATUS_MESSAGES: Mapping[str, tuple[Callable[[Destination], ExportJob], str]] = 
         lambda destination: ExportFactory.create(
             destination=destination, rejected=True, rejection_reason="The partner is disabled."
         ),
-        "Not allowed: The partner is disabled. Nothing was sent.",
+        "Rejected: The partner is disabled. Nothing was sent.",
     ),
     "Failed": (
         _refused,
@@ -267,6 +276,54 @@ def test_missing_field_offers_to_edit_the_contract_until_it_exists(
     assert list_offers() == [{"Replace"}] * 3
 
 
+@pytest.mark.representative
+@pytest.mark.parametrize("is_scheduled", [False, True])
+def test_build_that_fails_on_its_own_selection_does_not_offer_a_replacement(
+    partner: PartnerAccount, local_worker: LocalWorker, *, is_scheduled: bool
+) -> None:
+    recipient = RecipientFactory.create(account=partner, terms={"encoding": "latin-1", "columns": ["family_name"]})
+    import_text(recipient.tenant, "id,family_name,city\nU-1,Łukasz,Ulm\n")
+    user = sign_in_with_all_roles(recipient.tenant)
+    condition = {
+        "filters-TOTAL_FORMS": 1,
+        "filters-0-field": "city",
+        "filters-0-operator": "is",
+        "filters-0-value": "Ulm",
+    }
+    submit_form(user, f"{LIST}start/", confirmed="yes", **condition)
+    job = ExportJob.objects.get()
+    if is_scheduled:
+        ScheduleFactory.create(destination=recipient.destination, selection=Selection.objects.get())
+    user.post(f"{LIST}{job.id}/send_now/")
+    local_worker.run(job)
+
+    def list_offers() -> list[dict[str, str]]:
+        pages = (user.get(path).content.decode() for path in (f"{LIST}{job.id}/change/", LIST, "/admin/attention/"))
+        links = r'href="([^"]*)">(Find the contacts|Choose the contacts again|Edit schedule|Edit contract|Replace)</a>'
+        return [{label: unescape(url) for url, label in re.findall(links, each)} for each in pages]
+
+    assert [list(each) for each in list_offers()] == [["Find the contacts"]] * 3
+    assert ">U-1</a>" in user.get(list_offers()[0]["Find the contacts"]).content.decode()
+    import_text(recipient.tenant, "id,family_name,city\nU-1,Lukasz,Ulm\n")
+    fields = ContactField.objects.filter(tenant=recipient.tenant)
+    fields.filter(key="city").update(key="town")
+    label = "Edit schedule" if is_scheduled else "Choose the contacts again"
+    assert [list(each) for each in list_offers()] == [[label]] * 3
+    assert "city (missing)" in text_of(user.get(list_offers()[0][label]))
+    fields.filter(key="town").update(key="city")
+    assert [list(each) for each in list_offers()] == [["Replace"]] * 3
+
+
+def test_delivered_export_offers_its_rare_actions_only_under_more(approved_destination: Destination) -> None:
+    job = ExportFactory.create(destination=approved_destination, completed=True)
+
+    shown = page(sign_in_with_all_roles(job.tenant), job)
+
+    more, rest = shown.split('<details class="more">')[1].split("</details>", 1)
+    assert re.findall(r">([^<]+)</a>", more) == ["Mark as not delivered", "Add evidence to the record"]
+    assert not re.search("/(correct|evidence)/", rest)
+
+
 def test_replacement_that_found_the_file_offers_to_reconcile_the_original(approved_destination: Destination) -> None:
     original = ExportFactory.create(destination=approved_destination, unknown=True)
     job = ExportFactory.create(original=original, failed=True, failure_reason=FailureReason.ORIGINAL_DELIVERED)
@@ -281,7 +338,7 @@ def test_export_page_keeps_technical_details_in_a_separate_section(
 ) -> None:
     export = ExportFactory.create(destination=destination, completed=True)
 
-    known, details = page(viewer, export).split("<details", 1)
+    known, details = page(viewer, export).split("Technical details", 1)
 
     assert str(export.expected_file_name) in known
     assert SHA256.hex() not in known
@@ -376,7 +433,7 @@ def test_queued_export_shows_why_it_is_waiting(viewer: RoleClient, approved_dest
     assert state(viewer, job).startswith("Waiting for its turn. The partner's limit of concurrent exports is reached.")
 
     Destination.objects.filter(id=approved_destination.id).update(is_enabled=False)
-    assert state(viewer, job).endswith("It will not be allowed: The partner is disabled.")
+    assert state(viewer, job).endswith("It will be rejected: The partner is disabled.")
 
 
 def test_page_shows_the_stages_that_an_export_reached(viewer: RoleClient, destination: Destination) -> None:

@@ -117,7 +117,7 @@ def test_freezing_all_exports_requires_membership_of_every_active_tenant(adminis
     for page in (f"{HOLDS}freeze/", end_url(frozen)):
         for response in (administrator.get(page), administrator.post(page, {"reason": "mine"})):
             assert response.status_code == 403, page
-            assert "requires membership of every tenant." in text_of(response), page
+            assert "requires membership of every organization." in text_of(response), page
     assert end_url(frozen) not in administrator.get(HOLDS).content.decode()
     assert Hold.objects.get().ended_at is None
     assert (

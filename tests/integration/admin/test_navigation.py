@@ -44,7 +44,7 @@ def test_sidebar_shows_only_entries_that_the_user_can_use(viewer: RoleClient) ->
     text = text_of(viewer.get("/admin/"))
 
     assert "Schedules" in text
-    assert not [label for label in ("Audit log", "API clients", "All tenants") if label in text]
+    assert not [label for label in ("Audit log", "API clients", "All organizations") if label in text]
 
 
 def test_switching_tenants_does_not_affect_an_open_form() -> None:

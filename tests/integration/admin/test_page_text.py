@@ -1,7 +1,10 @@
 """Rules for the text of every console page."""
 
+import re
+
 import pytest
 
+from exports.models import Tenant
 from tests.support.console.crawler import list_pages, resolve_url
 from tests.support.console.page_data import PageData
 from tests.support.console.pages import signed_in
@@ -10,7 +13,6 @@ from tests.support.constants import ALIASES
 from tests.support.factories import ExportFactory, UserFactory
 
 EXEMPT = {
-    "tenant": {"tenant_new"},
     # The organization's own pages, and the receipt, which outsiders read.
     "tenant's name": {"all of tenant", "tenant change", "tenant edit", "receipt: Completed"},
     # These offer the formats and markers of files.
@@ -40,6 +42,21 @@ def test_every_page_follows_the_rules_for_text() -> None:
     assert not violations, "\n".join(violations)
 
 
+@pytest.mark.exhaustive
+@pytest.mark.django_db(transaction=True, databases=ALIASES)
+def test_console_with_several_organizations_never_says_tenant() -> None:
+    data = PageData()
+    data.grow(1)
+    web_client = signed_in(UserFactory.create(is_superuser=True, tenants=[data.tenant]))
+    pages = [page for page in list_pages(data.tenant) if not page.name.startswith("list ")]
+
+    responses = {page.name: web_client.get(resolve_url(web_client, page)) for page in pages}
+
+    html = {name: each.content.decode() for name, each in responses.items() if "html" in each["Content-Type"]}
+    names = re.compile("|".join(Tenant.objects.values_list("name", flat=True)))
+    assert {name: found for name, text in html.items() if (found := RULES["tenant"](names.sub("", text)))} == {}
+
+
 @pytest.mark.parametrize(
     ("rule", "html"),
     [
@@ -47,6 +64,7 @@ def test_every_page_follows_the_rules_for_text() -> None:
         ("date format", "<p>Jan. 31, 2027</p>"),
         ("spelling", "<p>It was canceled.</p>"),
         ("tenant", "<th>Tenant</th>"),
+        ("status name", "<th>Last completed</th>"),
         ("joined fields", "<p>Delivered. ticket 7; confirmed</p>"),
         ("brackets", "<p>Delivered. call; confirmed [No proof.]</p>"),
         ("repeated sentence", "<p>Cancelled. Nothing was sent.</p><p>It had not started. Nothing was sent.</p>"),

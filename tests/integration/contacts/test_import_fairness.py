@@ -80,7 +80,7 @@ def test_short_import_is_not_stuck_behind_long_ones(monkeypatch: pytest.MonkeyPa
         wait_until(lambda: imports.get(id=short.id).status == "Completed")
 
         assert imports.filter(status="Running").count() == 2
-        assert "It starts when a long import of another tenant ends." in read_page(imports.get(is_long=True))
+        assert "It starts when a long import of another organization ends." in read_page(imports.get(is_long=True))
         assert "An earlier import must finish first." in read_page(follower)
 
     assert set(imports.values_list("status", "interruptions")) == {("Completed", 0)}

@@ -76,6 +76,7 @@ SITE_PAGES = (
     "attention_count",
     "switch_tenant",
     "audit_log",
+    "audit_log_download",
     "health",
     "rewind",
     "privacy_requests",
@@ -139,7 +140,9 @@ def _queries(tenant: Tenant) -> Iterator[str]:
     yield from (f"status={tab}&start=2020-01-01" for tab in TABS)
     yield from ("age=day", "end=2020-01-01", f"q={destination.name}")
     yield from (f"destination={destination.id}", f"destination={destination.id}&status=Failed")
-    yield from (f"q={text}" for text in (job.id, f"contacts-{job.delivery_key}.csv", request.id, "no-such-key"))
+    yield from (
+        f"q={text}" for text in (job.id, f"contacts-{job.delivery_key}.csv", request.id, "no-such-key", "contacts-1")
+    )
 
 
 def _exports(tenant: Tenant) -> Iterator[tuple[str, str]]:
@@ -243,6 +246,7 @@ def _others(tenant: Tenant) -> Iterator[tuple[str, str]]:
     yield "messages of an export", f"{reverse('admin:exports_outboxmessage_changelist')}?q={event.job_id}"
     for actor in ("crm", "rare", "nobody"):
         yield f"audit log: {actor}", reverse("admin:audit_log", query={"actor": actor})
+    yield "audit log: privacy", reverse("admin:audit_log", query={"category": "privacy"})
     yield "deliveries", reverse("admin:exports_delivery_changelist")
     yield "holds: open", f"{reverse('admin:exports_hold_changelist')}?state=open"
     yield "pause", f"{reverse('admin:exports_hold_pause')}?tenant={tenant.id}"

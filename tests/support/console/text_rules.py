@@ -47,6 +47,7 @@ RULES: dict[str, Callable[[str], Iterable[str]]] = {
     "date format": search(r"\b\d{4}-\d\d-\d\d\b|\b[A-Z][a-z]{2,8}\.? \d\d?, \d{4}|\d{4}, \d\d:\d\d|\b[ap]\.m\."),
     "spelling": search(r"\b[cC]ancel(?:ed|ing)\b"),
     "tenant": search(r"\b[tT]enants?\b(?!-)"),
+    "status name": search(r"Not allowed:|[Cc]ompleted export|Last completed|Completed,"),
     "tenant's name": search(PageData.TENANT_NAME),
     "joined fields": search(r"ticket \d+; "),
     "brackets": search(r"\[[^\]]*\]"),

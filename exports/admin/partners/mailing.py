@@ -1,0 +1,51 @@
+"""Suggests the selection of a contract for a postal mailing. The user reviews it in the editor."""
+
+import re
+from collections.abc import Iterator
+from typing import Any, Final
+
+from exports.admin.rows import Row
+from exports.contacts.conditions import POSTAL_ADDRESS
+from exports.contacts.fields import EXTERNAL_ID, get_roles
+from exports.files.conditions import Fields
+from exports.imports.reading.aliases import simplify
+from exports.models import Contact
+from exports.queries.contacts import count_empty_values
+from exports.states import FieldRole, FieldType, Operator
+
+_ADDRESS: Final = (FieldRole.STREET, FieldRole.POSTAL_CODE)
+_FORBIDS_MAIL: Final = re.compile(
+    r"(^no|donot|dont|block|stop|suppress)(direct|postal)?(mail|post|contact|solicit)"
+    r"|((?<!e)mail(ing)?|post(al)?)(opt(ed)?out|block|stop)|opt(ed)?out(direct|postal)?(mail|post)"
+    r"|deceased|badaddress|goneaway"
+)
+_ALLOWS_MAIL: Final = re.compile(r"((?<!e)mail(ing)?|post(al)?)(consent|optin)")
+
+
+def has_addresses(fields: Fields) -> bool:
+    return get_roles(fields).keys() >= set(_ADDRESS)
+
+
+def suggest_mailing(fields: Fields) -> dict[str, Any]:
+    """Return the terms for one letter to each complete address. Fields that no contact fills are not sent."""
+    roles = get_roles(fields)
+    countries = [each for each in fields.values() if each.type == FieldType.COUNTRY]
+    wanted = [fields[EXTERNAL_ID], *(roles[role] for role in FieldRole if role in roles), *countries[:1]]
+    total = Contact.objects.filter(tenant_id=wanted[0].tenant_id).count()
+    used = [each for each, empty in zip(wanted, count_empty_values(wanted), strict=True) if empty < total or not total]
+    has_address = [{"field": roles[role].key, "operator": Operator.NOT_EMPTY} for role in _ADDRESS]
+    return {
+        "filters": [*_suggest_opt_outs(fields), *has_address],
+        "columns": [{"field": each.key, "header": each.label} for each in used],
+        "one_row_per": {"field": POSTAL_ADDRESS},
+    }
+
+
+def _suggest_opt_outs(fields: Fields) -> Iterator[Row]:
+    for key, field in fields.items():
+        if field.type != FieldType.BOOLEAN:
+            continue
+        if _FORBIDS_MAIL.search(simplify(field.label)):
+            yield {"field": key, "operator": Operator.IS_NOT, "values": ["Yes"], "include_empty": True}
+        elif _ALLOWS_MAIL.search(simplify(field.label)):
+            yield {"field": key, "operator": Operator.IS, "values": ["Yes"]}

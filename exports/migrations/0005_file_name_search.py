@@ -1,0 +1,12 @@
+from django.db import migrations
+
+
+class Migration(migrations.Migration):
+    dependencies = [("exports", "0004_retention_waits")]
+
+    operations = [
+        migrations.RunSQL(
+            "CREATE INDEX ix_x_export_jobs_file_name ON export_jobs (lower(expected_file_name) text_pattern_ops)"
+            " WHERE expected_file_name IS NOT NULL"
+        ),
+    ]

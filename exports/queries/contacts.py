@@ -1,0 +1,44 @@
+"""Counts and lists of contacts for the console. Unlike an export, they include the contacts of people who objected."""
+
+from collections.abc import Sequence
+from uuid import UUID
+
+from psycopg import sql
+
+from exports.contacts.conditions import Entry
+from exports.contacts.fields import get_fields, original_sql
+from exports.files.conditions import compose_entry
+from exports.models import Contact, ContactField
+from exports.sql import execute
+
+_LIVE = sql.SQL("FROM contacts contact WHERE contact.tenant_id = {} AND contact.external_id IS NOT NULL")
+
+
+def count_empty_values(fields: Sequence[ContactField]) -> Sequence[int]:
+    """Return the number of contacts without a value in each field. The fields must belong to one tenant."""
+    counts = sql.SQL(", ").join(
+        sql.SQL("count(*) FILTER (WHERE {} IS NULL)").format(original_sql(each)) for each in fields
+    )
+    (row,) = execute(
+        sql.SQL("SELECT {} {}").format(counts, _LIVE.format(fields[0].tenant_id)).as_string(), prepare=False
+    )
+    return list(row)
+
+
+def filter_contacts(
+    tenant_id: UUID, entries: Sequence[Entry], time_zone: str, *, among: Sequence[int] | None, rows: slice
+) -> tuple[int, list[Contact]]:
+    """Return the number of contacts that meet all conditions, and the slice `rows` of them in the order of their IDs.
+
+    If `among` is given, only the contacts with those numbers are tested. Raises SelectionError for an invalid entry.
+    """
+    fields = get_fields(tenant_id)
+    predicates = [compose_entry(each, fields, time_zone) for each in entries]
+    if among is not None:
+        predicates.append(sql.SQL("contact.id = ANY ({}::bigint[])").format(list(among)))
+    query = sql.SQL("""
+        WITH matching AS MATERIALIZED (SELECT contact.id, contact.external_id {} AND {})
+        SELECT (SELECT count(*) FROM matching), ARRAY(SELECT id FROM matching ORDER BY external_id OFFSET {} LIMIT {})
+    """).format(_LIVE.format(tenant_id), sql.SQL(" AND ").join(predicates), rows.start, rows.stop - rows.start)
+    ((count, numbers),) = execute(query.as_string(), prepare=False)
+    return count, list(Contact.objects.filter(id__in=numbers).order_by("external_id"))
