@@ -11,11 +11,12 @@ from django import forms
 from django.db import OperationalError
 from django.http import QueryDict
 
-from exports.admin.contract_text import OPERATOR_LABELS, describe_preference, join_values
+from exports.admin.contract_text import describe_preference, join_values
 from exports.admin.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset, sort_fields
 from exports.contacts.conditions import (
     LIST_FIELDS,
     MAX_CONDITIONS,
+    OPERATOR_LABELS,
     POSTAL_ADDRESS,
     WITH_DAYS,
     WITH_LIST,

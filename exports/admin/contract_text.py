@@ -9,6 +9,7 @@ from django.template.defaultfilters import pluralize
 
 from exports.contacts.conditions import (
     LIST_FIELDS,
+    OPERATOR_LABELS,
     POSTAL_ADDRESS,
     WITH_DAYS,
     Condition,
@@ -30,34 +31,9 @@ from exports.files.conditions import Fields
 from exports.files.counts import BuildCounts, StepKind
 from exports.files.review import Explanation
 from exports.models import Contact
-from exports.states import FieldType, Operator
+from exports.states import FieldType
 from exports.support.dates import format_day
 
-OPERATOR_LABELS: Final = {
-    Operator.IS: "is",
-    Operator.IS_NOT: "is not",
-    Operator.ONE_OF: "is one of",
-    Operator.NONE_OF: "is none of",
-    Operator.HAS_ANY: "has any of",
-    Operator.HAS_ALL: "has all of",
-    Operator.HAS_NONE: "has none of",
-    Operator.CONTAINS: "contains",
-    Operator.BEFORE: "is before",
-    Operator.AFTER: "is after",
-    Operator.WITHIN_DAYS: "is within the last … days",
-    Operator.OLDER_THAN_DAYS: "is more than … days ago",
-    Operator.WITHIN_NEXT_DAYS: "is within the next … days",
-    Operator.LATER_THAN_DAYS: "is more than … days ahead",
-    Operator.ANNIVERSARY_WITHIN_DAYS: "has its anniversary within … days",
-    Operator.ANNIVERSARY_THIS_MONTH: "has its anniversary this month",
-    Operator.ANNIVERSARY_NEXT_MONTH: "has its anniversary next month",
-    Operator.GREATER: "is greater than",
-    Operator.LESS: "is less than",
-    Operator.EMPTY: "is empty",
-    Operator.NOT_EMPTY: "has a valid value",
-    Operator.NOT_ON_LIST: "is not on list",
-    Operator.ON_LIST: "is on list",
-}
 _CHOICE_LABELS: Final[dict[StrEnum, str]] = {
     Encoding.UTF_8: "UTF-8",
     Encoding.UTF_8_SIG: "UTF-8 with byte order mark",

@@ -15,6 +15,31 @@ from exports.support.printable import check_line
 MAX_CONDITIONS: Final = 20
 """The limit for one contract or one export, including the conditions in groups."""
 
+OPERATOR_LABELS: Final = {
+    Operator.IS: "is",
+    Operator.IS_NOT: "is not",
+    Operator.ONE_OF: "is one of",
+    Operator.NONE_OF: "is none of",
+    Operator.HAS_ANY: "has any of",
+    Operator.HAS_ALL: "has all of",
+    Operator.HAS_NONE: "has none of",
+    Operator.CONTAINS: "contains",
+    Operator.BEFORE: "is before",
+    Operator.AFTER: "is after",
+    Operator.WITHIN_DAYS: "is within the last … days",
+    Operator.OLDER_THAN_DAYS: "is more than … days ago",
+    Operator.WITHIN_NEXT_DAYS: "is within the next … days",
+    Operator.LATER_THAN_DAYS: "is more than … days ahead",
+    Operator.ANNIVERSARY_WITHIN_DAYS: "has its anniversary within … days",
+    Operator.ANNIVERSARY_THIS_MONTH: "has its anniversary this month",
+    Operator.ANNIVERSARY_NEXT_MONTH: "has its anniversary next month",
+    Operator.GREATER: "is greater than",
+    Operator.LESS: "is less than",
+    Operator.EMPTY: "is empty",
+    Operator.NOT_EMPTY: "has a valid value",
+    Operator.NOT_ON_LIST: "is not on list",
+    Operator.ON_LIST: "is on list",
+}
 ANNIVERSARY_MONTHS: Final = (Operator.ANNIVERSARY_THIS_MONTH, Operator.ANNIVERSARY_NEXT_MONTH)
 WITHOUT_VALUE: Final = (Operator.EMPTY, Operator.NOT_EMPTY, *ANNIVERSARY_MONTHS)
 WITH_SEVERAL_VALUES: Final = (Operator.ONE_OF, Operator.NONE_OF, Operator.HAS_ANY, Operator.HAS_ALL, Operator.HAS_NONE)

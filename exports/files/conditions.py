@@ -6,14 +6,23 @@ with NULL never matches, so bad data excludes a contact instead of including it.
 
 import calendar
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from datetime import date, datetime, timedelta
 from typing import Final
 from zoneinfo import ZoneInfo
 
 from psycopg import sql
 
-from exports.contacts.conditions import LIST_FIELDS, POSTAL_ADDRESS, WITH_DAYS, Condition, Entry, OneRowPer, walk
+from exports.contacts.conditions import (
+    LIST_FIELDS,
+    OPERATOR_LABELS,
+    POSTAL_ADDRESS,
+    WITH_DAYS,
+    Condition,
+    Entry,
+    OneRowPer,
+    walk,
+)
 from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import EXTERNAL_ID, get_roles, is_invalid_sql, normalized_sql, original_sql
 from exports.contacts.normalization import ParseOptions, normalize_id
@@ -123,14 +132,29 @@ def _list_anniversaries(start: date, end: date) -> list[str]:
     return [f"{day:%m-%d}" for day in days] + ["02-29"] * has_leap_day
 
 
-def label_entry(entry: Entry, fields: Fields) -> str:
-    """Name a condition or group by its fields and lists. The label is stored permanently, so it has no values."""
-    return " or ".join(dict.fromkeys(_label_condition(each, fields) for each in walk([entry])))
+def label_entries(entries: Sequence[Entry], fields: Fields) -> list[str]:
+    """Name each condition or group by its fields and lists. The labels are stored permanently, so they have no values.
+
+    Labels that would be equal also name their comparisons, as in "Street contains …", and then their position.
+    """
+    short = [_label_entry(each, fields, with_comparisons=False) for each in entries]
+    labels = [
+        _label_entry(each, fields, with_comparisons=short.count(label) > 1)
+        for each, label in zip(entries, short, strict=True)
+    ]
+    return [f"{each} (condition {number})" if labels.count(each) > 1 else each for number, each in enumerate(labels, 1)]
 
 
-def _label_condition(condition: Condition, fields: Fields) -> str:
+def _label_entry(entry: Entry, fields: Fields, *, with_comparisons: bool) -> str:
+    labels = (_label_condition(each, fields, with_comparison=with_comparisons) for each in walk([entry]))
+    return " or ".join(dict.fromkeys(labels))
+
+
+def _label_condition(condition: Condition, fields: Fields, *, with_comparison: bool) -> str:
     if condition.field not in LIST_FIELDS:
-        return get_field(condition.field, fields).label
+        name, comparison = get_field(condition.field, fields).label, OPERATOR_LABELS[condition.operator]
+        ellipsis = " …" if condition.values and "…" not in comparison else ""
+        return f"{name} {comparison}{ellipsis}" if with_comparison else name
     # The label describes the contacts that are left out.
     return f"{'Not on' if condition.operator is Operator.ON_LIST else 'On'} {condition.values[0]}"
 

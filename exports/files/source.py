@@ -33,7 +33,7 @@ from exports.files.conditions import (
     compose_merge_key,
     compose_preference,
     get_field,
-    label_entry,
+    label_entries,
 )
 from exports.files.counts import StepKind
 from exports.files.list_conditions import compose_is_invalid, compose_versions
@@ -150,9 +150,10 @@ class ContactQuery:
         """The steps in order. The rows, the waterfall and the explanation for one contact all derive from them."""
         entries = [(StepKind.CONTRACT_CONDITION, each) for each in self.contract.filters]
         entries += [(StepKind.EXPORT_CONDITION, each) for each in self.conditions]
+        labels = label_entries([each for _, each in entries], self.fields)
         steps = [
-            Step(kind, label_entry(each, self.fields), compose_entry(each, self.fields, self.contract.time_zone), each)
-            for kind, each in entries
+            Step(kind, label, compose_entry(each, self.fields, self.contract.time_zone), each)
+            for (kind, each), label in zip(entries, labels, strict=True)
         ]
         if self.numbers is not None:
             is_listed = sql.SQL("contact.id = ANY ({}::bigint[])").format(list(self.numbers))

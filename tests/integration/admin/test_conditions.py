@@ -116,3 +116,27 @@ def test_suggested_mailing_honors_postal_opt_outs_only(user: RoleClient, tenant:
         *((key, "not_empty", False) for key in ("street", "postal_code")),
     ]
     assert terms["one_row_per"]["field"] == "postal-address"
+
+
+@pytest.mark.usefixtures("approved_destination")
+def test_waterfall_tells_steps_on_one_field_apart_without_their_values(user: RoleClient) -> None:
+    rows = [
+        ("block", "is", "No"),
+        ("street", "not_empty", ""),
+        ("street", "contains", "Elm"),
+        ("street", "contains", "Oak"),
+    ]
+    data = {
+        f"filters-{index}-{name}": value
+        for index, row in enumerate(rows)
+        for name, value in zip(("field", "operator", "value"), row, strict=True)
+    }
+
+    response = submit_form(user, "/admin/exports/exportjob/start/", **data, **{"filters-TOTAL_FORMS": len(rows)})
+
+    assert [line.label for line in response.context["review"].counts.waterfall[1:5]] == [
+        "BlockMail",
+        "Street has a valid value",
+        "Street contains … (condition 3)",
+        "Street contains … (condition 4)",
+    ]

@@ -2,8 +2,7 @@
 
 import pytest
 
-from exports.admin.contract_text import OPERATOR_LABELS
-from exports.contacts.conditions import DATE_WINDOWS, WITH_DAYS, WITH_LIST, WITHOUT_VALUE
+from exports.contacts.conditions import DATE_WINDOWS, OPERATOR_LABELS, WITH_DAYS, WITH_LIST, WITHOUT_VALUE
 from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import get_fields
 from exports.contacts.store import save_contacts

@@ -15,7 +15,8 @@ from tests.support.totp import generate_totp_code
 
 _COUNT_ACTIONS = """
 const count = () => sessionStorage.actions = Number(sessionStorage.actions ?? 0) + 1;
-document.addEventListener("input", count, true);
+let previous; // Text with several lines arrives as several events.
+document.addEventListener("input", ({ target }) => target !== previous && count() && (previous = target), true);
 document.addEventListener("click", ({ target }) => target.closest("a, button, summary") && count(), true);
 """
 

@@ -2,7 +2,7 @@ from django.db import migrations
 
 
 class Migration(migrations.Migration):
-    dependencies = [("exports", "0004_retention_waits")]
+    dependencies = [("exports", "0005_unattended")]
 
     operations = [
         migrations.RunSQL(
