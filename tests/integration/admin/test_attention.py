@@ -53,7 +53,7 @@ def test_attention_list_shows_the_oldest_export_first(operator: RoleClient, appr
     assert list(dict.fromkeys(list_export_ids(operator, "/admin/attention/"))) == [str(job.id) for job in waiting]
     assert "Needs attention 3 Exports" in text_of(operator.get("/admin/exports/hold/"))
     submit_form(operator, f"{EXPORTS}{waiting[1].id}/dismiss/", reason="Not needed.")
-    assert "Needs attention 2 Schedules" in text_of(operator.get("/admin/"))
+    assert "Needs attention 2 Exports" in text_of(operator.get("/admin/"))
 
 
 def test_attention_list_omits_dismissed_and_replaced_exports(
