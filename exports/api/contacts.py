@@ -28,6 +28,7 @@ from exports.contacts.store import (
 from exports.contacts.tags import TAG_SEPARATORS
 from exports.contacts.values import UNREADABLE, read_array, to_text
 from exports.imports.reading.import_settings import PARSE_SETTINGS
+from exports.imports.reading.phone_columns import join_phones
 from exports.models import AuditEntry, ClientScope, Contact
 from exports.queries.explanations import Answer, explain_for_partners
 from exports.states import FieldType
@@ -206,10 +207,11 @@ class ContactViewSet(ClientViewSet):
 
     def _read_values(self) -> dict[str, str]:
         values = {key: text or "" for key, text in self.read_body(ContactBody)["values"].items()}
-        tags = {key for key, field in get_fields(self.tenant.id).items() if field.type == FieldType.TAGS}
-        if arrays := [key for key, text in values.items() if UNREADABLE in text and key not in tags]:
+        types = {key: field.type for key, field in get_fields(self.tenant.id).items()}
+        if arrays := [key for key, text in values.items() if UNREADABLE in text and types.get(key) != FieldType.TAGS]:
             raise exceptions.ValidationError({"values": {key: ["Only tags can be an array."] for key in arrays}})
-        return {key: unwrap(read_array(text)) for key, text in values.items()}
+        phones = [key for key in values if types.get(key) == FieldType.PHONE]
+        return join_phones({key: unwrap(read_array(text)) for key, text in values.items()}, phones)
 
     def _find(self, external_id: str) -> Contact:
         contacts = Contact.objects.filter(tenant=self.tenant)

@@ -7,13 +7,18 @@ from exports.contacts.currencies import suggest_currency
 from exports.contacts.fields import ContactDataError, add_field, get_fields
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, lock_store, wait_for_lock
 from exports.contacts.store import ContactWriter, changing_contacts
-from exports.contacts.values import ARRAY_SUFFIX
 from exports.files.list_conditions import count_listed
 from exports.files.temporary import open_temporary
 from exports.imports.field_changes import changing_field, read_field
 from exports.imports.importer import Importer
 from exports.imports.lifecycle import supersede_imports
-from exports.imports.mapping import describe_missing_columns, find_guessed_columns, resolve_settings, suggest_role
+from exports.imports.mapping import (
+    describe_missing_columns,
+    find_guessed_columns,
+    make_label,
+    resolve_settings,
+    suggest_role,
+)
 from exports.imports.pipeline import Pipeline
 from exports.imports.reading.tables import Table, open_table
 from exports.imports.report import Report, Risk
@@ -52,10 +57,8 @@ class ContactImporter(Importer):
             key = report.settings.columns.get(name, "")
             field_type = report.settings.field_types.get(key)
             if field_type and not (key in fields and fields[key].type == field_type):
-                title = name.removesuffix(ARRAY_SUFFIX)
-                label = title.replace("_", " ").capitalize() if title == key else title[:100]
                 role = suggest_role(name, field_type, fields)
-                fields[key] = add_field(self.record.tenant_id, key, label, field_type, role)
+                fields[key] = add_field(self.record.tenant_id, key, make_label(name, key), field_type, role)
 
     def _check_mapping(self, report: Report) -> list[Risk]:
         """Return a risk for each column whose field neither a user nor an earlier import has chosen.

@@ -19,7 +19,7 @@ from exports.imports.importer import Importer
 from exports.imports.reading.aliases import ALIASES, KNOWN_HEADERS, count_known_headers, simplify
 from exports.imports.reading.phone_columns import AREA_CODE, CALLING_CODE, find_code_columns, find_split_phones
 from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
-from exports.imports.reading.tables import MIN_PHONE_DIGITS, Table, open_table
+from exports.imports.reading.tables import MIN_PHONE_DIGITS, Table, is_unnamed, open_table
 from exports.imports.report import Report, Risk
 from exports.models import Contact, ContactImport, ImportStatus
 from exports.states import FieldType
@@ -42,6 +42,8 @@ _NOT_LITERAL: Final = {
 _DIGEST: Final = re.compile(r"[0-9a-f]{32}|[0-9a-f]{40}|[0-9a-f]{64}|[0-9a-f]{128}", re.IGNORECASE)
 _COMPACT_TIME: Final = re.compile(r"1[2-9]\d{8}(\d{3})?|(19|20)\d\d[01]\d[0-3]\d([0-2]\d[0-5]\d[0-5]\d)?")
 """A Unix time, or a date without separators. Some phone numbers look the same."""
+_NUMBERED: Final = re.compile(r"(^|\s)\d")
+"""A house number or a postal code, unlike a header such as `Address1`."""
 _SAMPLED_CONTACTS: Final = 1_000
 _CELL_SEPARATOR: Final = "; "
 
@@ -307,6 +309,8 @@ def _may_be_data(header: Sequence[str], only_part: str) -> bool:
         return any(find_emails(name) or _is_phone(name) for name in header)
     if only_part == "external_id" and len(header) == 1:
         return header != ["Column 1"]  # an ID can look like anything, and a surplus entry does no harm
+    if not only_part and any(_NUMBERED.search(name) for name in header if not is_unnamed(name)):
+        return True
     return any(find_emails(name) or sum(map(str.isdigit, name)) >= MIN_PHONE_DIGITS for name in header)
 
 

@@ -32,6 +32,8 @@ from exports.states import IdentifierKind, ListKind, Status
 
 MAX_REMOVED_PERCENT: Final = 10
 """The share of a list's entries that a replacement may lack without confirmation."""
+MAX_COUNTED_ADDITIONS: Final = 2_000_000
+"""The planner has no statistics on uncommitted entries, so a count could load all of them into memory."""
 BATCH_SIZE: Final = 5_000
 
 PARTS: Final = {
@@ -77,9 +79,7 @@ class ListImporter(Importer):
         difference = entries.save(target, replaces=replaces, checkpoint=lambda: self.checkpoint(self.rows_read, 99))
         report.counts.update(difference._asdict())
         report.record_replaced(target.version)
-        matched = count_on_list(target)
-        advice = "" if matched else " If you expected some, check the columns and the kind of list."
-        table.notes.append(f"With this import, the list matches {matched:,} of your contacts.{advice}")
+        table.notes.append(_describe_matches(target, difference.added))
         if 100 * difference.deleted > MAX_REMOVED_PERCENT * target.size:
             summary = f"This would remove {difference.deleted:,} of the list’s {target.size:,} entries."  # noqa: RUF001
             report.risks.append(Risk(summary, "Is the new list complete?"))
@@ -102,6 +102,14 @@ class ListImporter(Importer):
         detail = f"Version {target.version}: {added:,} added, {deleted:,} removed. {record}."
         AuditEntry.objects.record(record.created_by, action, target, detail)
         supersede_imports(record)
+
+
+def _describe_matches(target: IdentifierList, added: int) -> str:
+    if added > MAX_COUNTED_ADDITIONS:
+        return "The page of the list says how many of your contacts it matches."
+    matched = count_on_list(target)
+    advice = "" if matched else " If you expected some, check the columns and the kind of list."
+    return f"With this import, the list matches {matched:,} of your contacts.{advice}"
 
 
 class ListFileImporter(IdentifierImporter, ListImporter):

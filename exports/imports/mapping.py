@@ -24,7 +24,7 @@ from exports.contacts.normalization import (
 )
 from exports.contacts.tags import has_list_notation
 from exports.contacts.values import ARRAY_SUFFIX
-from exports.imports.reading.aliases import ALIASES, simplify
+from exports.imports.reading.aliases import ALIASES, KNOWN_HEADERS, simplify
 from exports.imports.reading.import_settings import (
     AUTOMATIC,
     NULL_MARKERS,
@@ -57,6 +57,7 @@ _HEADER_HINTS: Final = {
     FieldType.TEXT: re.compile(r"(^|_)(zip|code|id|nr|no|number)$"),
 }
 """The type that a column's name suggests. The first rows may be too empty to tell."""
+_ID_HINT: Final = re.compile(r"(id|no|nr|num|number|nummer|key|ref|reference|code|#)\.?$", re.IGNORECASE)
 
 
 def suggest_settings(record: ContactImport, header: Sequence[str]) -> ImportSettings:
@@ -275,6 +276,12 @@ def _allows_hint(values: Sequence[str], field_type: FieldType) -> bool:
     return any(normalize(field_type, value) for value in values)
 
 
+def make_label(name: str, key: str) -> str:
+    """Return the label of a new field for the column `name`."""
+    title = name.removesuffix(ARRAY_SUFFIX)
+    return title.replace("_", " ").capitalize() if title == key else title[:100]
+
+
 def _make_key(name: str) -> str:
     key = re.sub(r"[^a-z0-9]+", "_", fold(name)).strip("_")[:50]
     return key if key[:1].isalpha() else f"field_{key}".rstrip("_")
@@ -380,6 +387,17 @@ def _get_meaning(field: ContactField, fields: Mapping[str, ContactField]) -> str
 
 def find_id_column(header: Sequence[str]) -> str | None:
     return next(iter(_find_aliases(EXTERNAL_ID, header)), None)
+
+
+def suggest_id_column(header: Sequence[str], sample: Sequence[Sequence[str]]) -> str | None:
+    """Return the first column with a different code in each sample row that comes first or is named like an ID."""
+    for index, name in enumerate(header):
+        codes = {row[index] for row in sample if re.fullmatch(r"[\w.:/{}-]*\d[\w.:/{}-]*", row[index])}
+        is_other = simplify(name) in KNOWN_HEADERS or _HEADER_HINTS[FieldType.PHONE].search(_make_key(name))
+        is_code = _ID_HINT.search(name) or (index == 0 and not any(map(normalize_date, codes)))
+        if sample and len(codes) == len(sample) and is_code and not is_other:
+            return name
+    return None
 
 
 def _find_aliases(key: str, header: Sequence[str]) -> list[str]:

@@ -16,7 +16,7 @@ from uuid import UUID
 from django.db.models import Max
 from pyroaring import BitMap64
 
-from exports.contacts.fields import ContactDataError, get_fields
+from exports.contacts.fields import ContactDataError, MappingError, get_fields
 from exports.contacts.matching.identifiers import get_hasher
 from exports.contacts.normalization import PARSER_VERSION, normalize_email, normalize_id
 from exports.contacts.spreadsheets import ROUNDED_ID, IdSpellings, is_rounded, may_be_wrapped, unwrap
@@ -37,7 +37,7 @@ from exports.imports.mapping import FALLBACK_TYPES
 from exports.imports.reading.phone_columns import find_code_columns, find_split_phones
 from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
 from exports.imports.reading.tables import Table
-from exports.imports.report import ColumnReport, Report
+from exports.imports.report import MAX_PROBLEM_ROWS, ColumnReport, Report
 from exports.imports.row_hashes import HASH_BYTES, RowHashes, hash_rows
 from exports.models import Contact
 from exports.sql import execute
@@ -91,6 +91,7 @@ class Pipeline:
         self._total = 0  # the number of contacts that were live before the scan
         self._existing = BitMap64()  # those contacts, if the import is full
         self._stored_hashes: Sequence[int] = ()  # their hashes at that time
+        self._repeats: list[int] = []  # the lines that have the ID of another row, with different values
         self._imported = BitMap64()  # the contacts that are saved or known to be unchanged
         self._unreadable = BitMap64()  # the contacts whose rows have a readable ID and an unreadable value
 
@@ -172,7 +173,7 @@ class Pipeline:
         """Save the rows that `scan()` wrote to `spool`, delete what a full import lacks, and run the checks.
 
         Raises:
-            ContactDataError: Two different rows have the same ID.
+            MappingError: Two different rows have the same ID.
         """
         checks = Checks(self._tenant_id, self._indexes | self._unmapped_phones)
         # A thread parses each batch while PostgreSQL writes the previous one, and checks its foreign keys.
@@ -187,6 +188,11 @@ class Pipeline:
                 previous = _Parsing(lines, changes, result, percent)
             if previous:
                 self._write(previous, writer, checks)
+        if self._repeats:
+            raise MappingError(
+                f"Line {self._repeats[0]} repeats the ID of another row with different values. "
+                f"Rows that do so: {len(self._repeats):,}. Remove them, or choose another ID column."
+            )
         execute("SET CONSTRAINTS ALL DEFERRED", prepare=False)
         self._delete_missing(writer)
         self._report.risks += checks.find_risks(self._report, self._total, self._imported)
@@ -314,10 +320,8 @@ class Pipeline:
                 "Find them with GROUP BY and HAVING count(*) > 1, and make the query return one row per contact."
             )
         if not is_identical:
-            raise ContactDataError(
-                f"Line {line} repeats the ID of another row with different values. "
-                "Remove one of the rows, or choose another ID column."
-            )
+            self._repeats.append(line)
+            return
         limit = " in the imported columns" if self._ignores_columns else ""
         self._report.skip(line, f"exact duplicate of an earlier row{limit}")
 
@@ -368,6 +372,7 @@ class Pipeline:
         while numbers := list(islice(missing, BATCH_SIZE)):
             last_change = Contact.objects.filter(id__in=numbers).aggregate(Max("updated_at"))
             self._report.record_replaced((numbers, last_change))
+            self._report.deleted_numbers += numbers[: MAX_PROBLEM_ROWS - len(self._report.deleted_numbers)]
             self._report.counts["deleted"] += writer.delete(numbers)
             self.report_progress()
 

@@ -1,11 +1,11 @@
 """What an import did or would do. A saved report has counts and line numbers, but no values (invariant I13)."""
 
 import json
-from bisect import insort
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field
 from hashlib import blake2b
+from heapq import nsmallest
 from itertools import groupby
 from operator import itemgetter
 from typing import Any, Final, Literal, NamedTuple
@@ -18,6 +18,8 @@ from exports.imports.reading.tables import Table
 COUNTS: Final = ("added", "changed", "unchanged", "deleted", "invalid", "skipped", "unreadable")
 MAX_LISTED_LINES: Final = 100
 """How many lines are listed for each kind of problem, and for the invalid values of each column."""
+MAX_PROBLEM_ROWS: Final = 10_000
+"""How many problem rows, and how many contacts to delete, are in the download of a preview."""
 MAX_EXAMPLE_LENGTH: Final = 80
 
 SKIPPED: Final = "Skipped: "
@@ -71,8 +73,7 @@ class ColumnReport:
     def count(self, effect: Effect, line: int, text: str, number: int) -> None:
         self.counts[effect] += 1
         if effect == "invalid":
-            insort(self.invalid_lines, line)  # unchanged rows are counted before changed ones
-            del self.invalid_lines[MAX_LISTED_LINES:]
+            self.invalid_lines.append(line)  # not in order: unchanged rows are counted before changed ones
         if effect not in self.examples:
             self.examples[effect] = Example(effect, line, text[:MAX_EXAMPLE_LENGTH], number)
 
@@ -86,7 +87,8 @@ class Report:
     risks: list[Risk] = field(default_factory=list)
     joined_columns: set[str] = field(default_factory=set)
     """The columns that are read as a part of another, and so are not ignored even without a field."""
-    _listed: Counter[str] = field(default_factory=Counter)
+    deleted_numbers: list[int] = field(default_factory=list)
+    _lines: defaultdict[str, list[int]] = field(default_factory=lambda: defaultdict(list))
     _replaced: blake2b = field(default_factory=lambda: blake2b(digest_size=16))
 
     @property
@@ -105,9 +107,19 @@ class Report:
         self.remark(line, f"{UNREADABLE}{reason}.")
 
     def remark(self, line: int, message: str) -> None:
-        self._listed[message] += 1
-        if self._listed[message] <= MAX_LISTED_LINES:
+        self._lines[message].append(line)
+        if len(self._lines[message]) <= MAX_LISTED_LINES:
             self.problems.append({"line": line, "message": message})
+
+    def list_problem_lines(self) -> dict[int, list[str]]:
+        """Return the problems of the first rows that have any. A row that is skipped on purpose has none."""
+        by_message = {message: lines for message, lines in self._lines.items() if not message.startswith(SKIPPED)}
+        by_message |= {f"Invalid in {', '.join(each.headers)}.": each.invalid_lines for each in self.columns.values()}
+        problems = defaultdict(list)
+        for message, lines in by_message.items():
+            for line in nsmallest(MAX_PROBLEM_ROWS, lines):
+                problems[line].append(message)
+        return dict(sorted(problems.items())[:MAX_PROBLEM_ROWS])
 
     def record_replaced(self, data: object) -> None:
         """Include stored data that the import overwrites or deletes in the preview's digest.
@@ -138,7 +150,11 @@ class Report:
             "layout": ", ".join([*table.layout, date_order] if date_order else table.layout),
             "notes": table.notes,
             "columns": [
-                {"headers": column.headers, "field": key, "invalid_lines": column.invalid_lines}
+                {
+                    "headers": column.headers,
+                    "field": key,
+                    "invalid_lines": nsmallest(MAX_LISTED_LINES, column.invalid_lines),
+                }
                 | {effect: column.counts[effect] for effect in EFFECTS}
                 for key, column in self.columns.items()
             ],
@@ -153,9 +169,13 @@ class Report:
         }
 
 
-def format_lines(numbers: Sequence[int]) -> str:
+def format_lines(numbers: Sequence[int], max_runs: int | None = None) -> str:
     runs = [[number for _, number in run] for _, run in groupby(enumerate(numbers), lambda pair: pair[1] - pair[0])]
-    ranges = ", ".join(f"{run[0]:,}" if len(run) == 1 else f"{run[0]:,}\N{EN DASH}{run[-1]:,}" for run in runs)
+    ranges = ", ".join(
+        f"{run[0]:,}" if len(run) == 1 else f"{run[0]:,}\N{EN DASH}{run[-1]:,}" for run in runs[:max_runs]
+    )
+    if max_runs and (len(runs) > max_runs or len(numbers) == MAX_LISTED_LINES):
+        return f"lines {ranges} and more" if len(runs) > max_runs else f"from line {numbers[0]:,}"
     if len(numbers) == MAX_LISTED_LINES:
         return f"the first {MAX_LISTED_LINES} are on lines {ranges}"
     return f"line {ranges}" if len(numbers) == 1 else f"lines {ranges}"

@@ -28,11 +28,12 @@ from exports.imports.lease import ImportLease, ImportStoppedError, Progress, lea
 from exports.imports.lifecycle import supersede_previews
 from exports.imports.lists import ListFileImporter, RecipientImporter
 from exports.imports.objections import ObjectionImporter
+from exports.imports.problem_rows import write_problem_rows
 from exports.imports.reading.import_settings import AUTOMATIC, ImportSettings
 from exports.imports.reading.tables import Table
-from exports.imports.report import UNREADABLE, Report, Risk
+from exports.imports.report import MAX_LISTED_LINES, UNREADABLE, Report, Risk
 from exports.imports.sources.sync import download
-from exports.imports.uploads import open_upload, store_excerpt, store_upload
+from exports.imports.uploads import DELETED, open_upload, store_excerpt, store_upload
 from exports.models import ContactImport, IdentifierList, ImportMode, ImportSource, ImportStatus, ImportTarget
 from exports.sql import execute
 from exports.support.credentials import SecretError
@@ -162,9 +163,14 @@ def _run(importer: Importer, file: IO[bytes] | None, lease: ImportLease) -> None
             return
         risks = [_OUTDATED, *report.risks] if record.confirmed_by else report.risks
         values |= {"risks": [risk.as_json() for risk in risks], "detail": " ".join(map(str, risks))}
+        problem_rows = b""
+        if file is not None and (report.deleted_numbers or report.list_problem_lines()):
+            with importer.open(file) as again:
+                problem_rows = write_problem_rows(table.header, again, report, importer.check_stop)
+        excerpt = {**report.choose_examples(), DELETED: report.deleted_numbers[:MAX_LISTED_LINES]}
         with transaction.atomic():
             _pause(record, file, table, lease, status=ImportStatus.WAITING, confirmed_by="", **values)
-            store_excerpt(record.id, report.choose_examples())
+            store_excerpt(record.id, excerpt, problem_rows)
             supersede_previews(record)
 
 

@@ -9,6 +9,7 @@ from uuid import UUID
 
 import psycopg
 from django.db import connection
+from django.db.models import QuerySet
 
 from exports.compat.driver_connection import open_driver_connection
 from exports.contacts.fields import ContactDataError
@@ -17,6 +18,10 @@ from exports.sql import execute
 
 CHUNK_BYTES: Final = 1024 * 1024
 _EXCERPT_INDEX: Final = -1
+_PROBLEM_ROWS_INDEX: Final = -2
+
+DELETED: Final = "-deleted"
+"""The key of an excerpt that has the numbers of contacts to delete. No field can have it."""
 
 _SELECT: Final = "SELECT data FROM contact_import_chunks WHERE contact_import_id = %s AND index = %s"
 _INSERT: Final = """
@@ -39,13 +44,19 @@ def open_upload(import_id: UUID, size: int) -> IO[bytes]:
     return io.BufferedReader(_ChunkReader(import_id, size), CHUNK_BYTES)
 
 
-def store_excerpt(import_id: UUID, cells: Mapping[str, object]) -> None:
-    """Keep the cells that a preview shows as an extra chunk of the upload, which is deleted with the others.
+def store_excerpt(import_id: UUID, cells: Mapping[str, object], problem_rows: bytes) -> None:
+    """Keep what a preview shows and offers to download as extra chunks of the upload, which are deleted with it.
 
     The web process could not find them itself: it neither parses workbooks nor has time to read a large file.
     """
-    ContactImportChunk.objects.filter(contact_import_id=import_id, index=_EXCERPT_INDEX).delete()
+    ContactImportChunk.objects.filter(contact_import_id=import_id, index__lt=0).delete()
     execute(_INSERT, {"id": import_id, "index": _EXCERPT_INDEX, "data": json.dumps(cells).encode()})
+    if problem_rows:
+        execute(_INSERT, {"id": import_id, "index": _PROBLEM_ROWS_INDEX, "data": problem_rows})
+
+
+def find_problem_rows(import_id: UUID) -> QuerySet[ContactImportChunk]:
+    return ContactImportChunk.objects.filter(contact_import_id=import_id, index=_PROBLEM_ROWS_INDEX)
 
 
 def read_excerpt(import_id: UUID) -> dict[str, Any]:

@@ -17,6 +17,7 @@ from exports.imports.mapping import (
     list_numbers,
     suggest_date_order,
     suggest_decimal_separator,
+    suggest_id_column,
     suggest_settings,
     suggest_types,
     validate_columns,
@@ -194,6 +195,8 @@ class MappingForm(ColumnsForm, ParseForm):
         super().__init__(record, **kwargs)
         self._contact_fields = get_fields(record.tenant_id)
         self.settings = suggest_settings(record, self._header)
+        if self.settings.id_column is None:
+            self.settings = self.settings.replace(id_column=suggest_id_column(self._header, self._sample))
         self.initial = self.settings.model_dump(include={"id_column", *REMEMBERED_SETTINGS}, exclude_none=True)
         self.initial.setdefault("date_order", suggest_date_order(self._sample))
         arrays = [

@@ -18,6 +18,7 @@ from exports.admin.lists import paginate
 from exports.admin.views import (
     AttentionItem,
     FormPage,
+    Notice,
     Page,
     RecordType,
     reject_null_characters,
@@ -25,7 +26,8 @@ from exports.admin.views import (
 from exports.imports.background import describe_wait
 from exports.imports.lifecycle import cancel_import, confirm_import, dismiss_import, request_preview, submit_import
 from exports.imports.reading.import_settings import ImportSettings
-from exports.models import ContactImport, DatabaseSync, ImportMode, ImportSource, ImportStatus, ImportTarget
+from exports.imports.uploads import find_problem_rows
+from exports.models import AuditEntry, ContactImport, DatabaseSync, ImportMode, ImportSource, ImportStatus, ImportTarget
 from exports.models.imports import PAUSED_STATUSES
 from exports.queries.keyset import Keyset
 
@@ -188,6 +190,23 @@ class MappingView(FormPage[ContactImport]):
 
     def act(self, form: ColumnsForm) -> HttpResponse | None:
         return None if request_preview(self.record, form.settings) else self._refuse()
+
+
+class ProblemRowsView(Page[ContactImport]):
+    """The download of the rows that a waiting import finds fault with."""
+
+    parent = IMPORT
+    permission = ("view_contactimport", "view_contact")
+
+    def get(self, request: HttpRequest, *_args: Any, **_kwargs: Any) -> HttpResponse:
+        record = self.record
+        if record.target != ImportTarget.CONTACTS:  # its rows are not contacts
+            require_permission(request, PERMISSIONS[record.target])
+        if (chunk := find_problem_rows(record.id).first()) is None:
+            return self.render_notice(Notice("grey", "This import has no problem rows, or its file has been deleted."))
+        AuditEntry.objects.record_contact_access(self.actor, "Downloaded problem rows", record.tenant_id, str(record))
+        disposition = f'attachment; filename="problem-rows-{record.id.hex[:8]}.csv"'
+        return HttpResponse(bytes(chunk.data), "text/csv; charset=utf-8", headers={"Content-Disposition": disposition})
 
 
 class ImportView(Page[ContactImport]):

@@ -7,8 +7,9 @@ from typing import Any, Final, NamedTuple
 from exports.contacts.fields import get_fields
 from exports.contacts.phones import MIN_NATIONAL_DIGITS, find_phones
 from exports.imports.identifier_rows import label_part
+from exports.imports.mapping import make_label
 from exports.imports.report import EFFECTS, MAX_EXAMPLE_LENGTH, SKIPPED, UNREADABLE, Example, format_lines
-from exports.imports.uploads import read_excerpt
+from exports.imports.uploads import DELETED, find_problem_rows, read_excerpt
 from exports.models import Contact, ContactField, ContactImport
 from exports.states import FieldType
 
@@ -20,6 +21,13 @@ _EXPECTED: Final[dict[str, str]] = {
     FieldType.NUMBER: "a number",
     FieldType.BOOLEAN: "yes or no",
 }
+_FIXES: Final[dict[str, tuple[str, str]]] = {
+    FieldType.PHONE: ("default_country", "Choose a default country"),
+    FieldType.DATE: ("date_order", "Change the date format"),
+    FieldType.NUMBER: ("decimal_separator", "Change the number format"),
+}
+"""The input of the mapping page that can make invalid values valid, and the text of the link to it."""
+_MAX_SHOWN_RUNS: Final = 5
 
 
 @dataclass(slots=True)
@@ -40,6 +48,7 @@ class LineGroup(NamedTuple):
     reason: str
     lines: str
     anchor: str = ""
+    fix: tuple[str, str] | None = None
 
 
 class Preview:
@@ -55,6 +64,10 @@ class Preview:
         self._fields = get_fields(record.tenant_id)
         self._types = record.settings.get("field_types", {})
         self._examples = read_excerpt(record.id) if shows_file else {}
+        numbers = self._examples.pop(DELETED, [])
+        self.deleted = list(Contact.objects.filter(tenant_id=record.tenant_id, id__in=numbers).order_by("external_id"))
+        self.has_download = shows_file and find_problem_rows(record.id).exists()
+        self._max_runs = _MAX_SHOWN_RUNS if self.has_download else None
         self.shows_file = shows_file
         self.has_examples = bool(self._examples)
         self.ignored = record.ignored_columns if shows_file else []
@@ -77,7 +90,7 @@ class Preview:
         line = ColumnLine(
             header=header,
             key=key,
-            label=field.label if field else key.replace("_", " ").capitalize(),
+            label=field.label if field else make_label(column["headers"][0] if self.shows_file else key, key),
             is_new=field is None and key in self._types,
             counts={effect: column[effect] for effect in EFFECTS},
             flagged=next((risk["effect"] for risk in self._record.risks if risk["field"] == key), ""),
@@ -92,8 +105,11 @@ class Preview:
                 f"{header} → {line.label}" if self.shows_file and header != line.label else line.label
             )
         if column["invalid"]:
-            lines = format_lines(column["invalid_lines"])
-            self.doubtful.append(LineGroup(f"Invalid in {line.label}", lines, f"invalid-{key}"))
+            lines = format_lines(column["invalid_lines"], self._max_runs)
+            field_type = self._types.get(key) or (field.type if field else "")
+            has_country = field_type == FieldType.PHONE and self._record.settings.get("default_country")
+            fix = None if has_country else _FIXES.get(field_type)
+            self.doubtful.append(LineGroup(f"Invalid in {line.label}", lines, f"invalid-{key}", fix))
 
     def _describe(self, example: Example, key: str, field: ContactField | None) -> str:
         if example.effect == "invalid":
@@ -125,5 +141,7 @@ class Preview:
             lines[problem["message"]].append(problem["line"])
         for message, numbers in lines.items():
             reason = message.removeprefix(SKIPPED).removesuffix(".")
-            group = LineGroup(reason[0].upper() + reason[1:], format_lines(numbers))
+            group = LineGroup(reason[0].upper() + reason[1:], format_lines(numbers, self._max_runs))
+            if "no default country" in reason:
+                group = group._replace(fix=_FIXES[FieldType.PHONE])
             (self.skipped if message.startswith((SKIPPED, UNREADABLE)) else self.doubtful).append(group)

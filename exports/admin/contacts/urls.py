@@ -15,6 +15,7 @@ CONTACT_ROUTES: Final = (
     ("imports/new/", imports.UploadView, "import_new"),
     ("imports/<uuid:pk>/", imports.ImportView, "import"),
     ("imports/<uuid:pk>/mapping/", imports.MappingView, "import_mapping"),
+    ("imports/<uuid:pk>/problem-rows/", imports.ProblemRowsView, "import_problem_rows"),
     ("imports/objections/new/", imports.UploadObjectionsView, "import_objections"),
     ("imports/syncs/new/", syncs.AddSyncView, "sync_new"),
     ("imports/syncs/<uuid:pk>/", syncs.SyncView, "sync_edit"),

@@ -6,9 +6,10 @@ from typing import Final, NamedTuple
 
 from phonenumbers import country_code_for_region
 
+from exports.contacts.normalization import normalize_country
 from exports.contacts.phones import is_assigned
 from exports.imports.reading.aliases import simplify
-from exports.imports.reading.tables import Table
+from exports.imports.reading.tables import Table, is_unnamed
 
 CALLING_CODE: Final = "calling_code"
 AREA_CODE: Final = "area_code"
@@ -17,7 +18,7 @@ _HEADERS: Final = {
     CALLING_CODE: re.compile(
         r"(country|international)?(calling|dial|diall?ing|isd|idd)(code|prefix)|(country|international)(code|prefix)"
         r"|phonecode|(landes|lander|laender)(vorwahl|kennzahl)|landcode|landnummer|indicatif(pays)?|codigo(de)?pais"
-        r"|ddi$"
+        r"|phonecountry(code)?|ddi$"
     ),
     AREA_CODE: re.compile(r"(area|std)code|phoneprefix|(orts)?vorwahl|netnummer|prefisso|prefijo|ddd$|^npa$|^lada$"),
 }
@@ -50,7 +51,7 @@ class SplitPhone(NamedTuple):
                 # A header such as "Vorwahl" is used for both kinds.
                 parts[CALLING_CODE if match[1] else kind] = match[2]
             elif kind == CALLING_CODE:
-                parts[kind] = str(country_code_for_region(cells[index].strip().upper()))  # 0 if unknown
+                parts[kind] = str(country_code_for_region(normalize_country(cells[index]) or "ZZ"))  # 0 if unknown
         if AREA_CODE in parts and _is_local(number):
             number = f"{parts[AREA_CODE]} {number.strip().removesuffix('.0')}"
         if code := parts.get(CALLING_CODE, "").lstrip("0"):
@@ -85,7 +86,7 @@ def find_split_phones(table: Table, phones: Collection[str], kinds: Mapping[str,
     for index, name in enumerate(header):
         if not codes or (kind := kinds.get(name, "")) not in _HEADERS:
             continue
-        stem = "" if _is_unnamed(name) else _get_stem(_HEADERS[kind].sub("", simplify(name)))
+        stem = "" if is_unnamed(name) else _get_stem(_HEADERS[kind].sub("", simplify(name)))
         named = [each for each in codes if _get_stem(simplify(header[each])) == stem]
         _, _, nearest = min((abs(each - index), each < index, each) for each in named or codes)
         codes[nearest][kind] = index
@@ -99,6 +100,14 @@ def find_split_phones(table: Table, phones: Collection[str], kinds: Mapping[str,
     return found
 
 
+def join_phones(values: Mapping[str, str], phones: Collection[str]) -> dict[str, str]:
+    """Return one contact's values by field key, with the codes that other fields have for its numbers."""
+    cells = list(values.values())
+    table = Table(list(values), iter(()), lambda: 0, sample=[cells])
+    found = find_split_phones(table, phones, find_code_columns(table, phones))
+    return dict(values) | {table.header[each.number]: each.join(cells) for each in found}
+
+
 def _guess(table: Table, index: int) -> str:
     """Return the kind of the codes that a column without a known header has for the next column's numbers, if any."""
     rows = [row[index : index + 2] for row in table.sample if row[index] and row[index + 1]]
@@ -107,7 +116,7 @@ def _guess(table: Table, index: int) -> str:
         return sum(results) > _MIN_SHARE * len(rows)
 
     if not is_usual([code.startswith("+") for code, _ in rows]):
-        if not _is_unnamed(table.header[index]):
+        if not is_unnamed(table.header[index]):
             return ""
         if is_usual([_may_be_area_code(code) and _is_local(number) for code, number in rows]):
             return AREA_CODE
@@ -124,10 +133,6 @@ def _is_local(number: str) -> bool:
     """Return whether a number is too short to include its area code. A trunk zero suggests that it does."""
     digits = _NON_DIGITS.sub("", number)
     return len(digits) + digits.startswith("0") <= _MAX_LOCAL_DIGITS
-
-
-def _is_unnamed(header: str) -> bool:
-    return re.fullmatch(r"Column \d+", header) is not None
 
 
 def _get_stem(header: str) -> str:

@@ -85,7 +85,8 @@ class Table:
         """Add a note if rows from `read()` have cells such as NULL. Searching rows that are unchanged would be slow."""
         if not self._is_marker_settled and (seen := find_null_marker([records])):
             self._is_marker_settled = True
-            self.notes.append(f"Cells that contain {seen} were read as text. If they are empty, set the null marker.")
+            advice = "choose it under “Read as empty” in the mapping, or pass it as the null marker"
+            self.notes.append(f"Cells that contain {seen} were read as text. If it means empty, {advice}.")
 
     def _read_data(self, settings: ImportSettings, log: RowLog, tag_columns: Collection[str]) -> Iterator[Batch]:  # noqa: ARG002
         return self.batches
@@ -329,6 +330,10 @@ def _name_columns(cells: Sequence[str]) -> list[str]:
             name = f"{name} ({number})"
         names[name] = None
     return list(names)
+
+
+def is_unnamed(header: str) -> bool:
+    return re.fullmatch(r"Column \d+", header) is not None
 
 
 def _make_sample(body: Batch, header: Sequence[str]) -> list[list[str]]:

@@ -78,6 +78,7 @@ def test_contact_that_is_stored_with_its_wrapper_keeps_its_id(tenant: Tenant) ->
     [
         "Calling code,Phone\n1,+44,2079460101",
         "Phone,Country Code\n1,020 7946 0101,44",
+        "Phone,Phone country\n1,020 7946 0101,UK",
         "Prefix,Phone\n1,+44,2079460101",
         "Dial code,Phone\n1,+1,+44 20 7946 0101",
         "Landesvorwahl,Vorwahl,Telefon\n1,0044,020,79460101",
@@ -89,6 +90,15 @@ def test_phone_number_in_several_columns_is_joined(tenant: Tenant, columns: str)
 
     assert read_values(tenant, "phone", normalized=True) == {"1": "+442079460101"}
     assert "were joined with the codes in" in output
+
+
+def test_put_joins_a_phone_number_with_its_calling_code(centre: CallCentre) -> None:
+    ContactFieldFactory.create(tenant=centre.tenant, key="dial_code")
+    values = {"phone": "2079460101", "dial_code": "+44"}
+
+    saved = centre.call("put", "contacts/1/?default_country=US", {"values": values}).json()
+
+    assert saved["normalized"]["phone"] == "+442079460101"
 
 
 def test_change_of_only_the_calling_code_is_imported(tenant: Tenant) -> None:

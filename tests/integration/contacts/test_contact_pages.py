@@ -351,3 +351,57 @@ def test_uploaded_workbook_is_mapped_previewed_and_imported(manager: RoleClient,
     preview_and_confirm(manager, response["Location"], decimal_separator=",")
 
     assert [read_values(tenant, key, normalized=True)["1"] for key in ("birthday", "score")] == ["2007-06-05", "1.5"]
+
+
+def test_preview_offers_its_problem_rows_their_fix_and_the_contacts_to_delete(
+    manager: RoleClient, tenant: Tenant
+) -> None:
+    ContactFactory.create(tenant=tenant, external_id="gone")
+    rows = "".join(f"{n},{'(202) 555-0101' if n % 2 else ''},no,{n}0\n" for n in range(300))
+    url = upload(manager, f"id,phone,OptOutShare,Salary\n{rows},=1+1,no,5\n300,,no,1\n", "full")
+    submit_form(manager, f"{url}mapping/", column_3="")
+    run_imports()
+
+    page = manager.get(url)
+    download = manager.get(f"{url}problem-rows/").content.decode("utf-8-sig").splitlines()
+
+    assert "OptOutShare OptOutShare New" in text_of(page)
+    assert "Contacts that would be deleted · they are not in the file gone" in text_of(page)
+    assert "Choose a default country · lines 3, 5, 7, 9, 11 and more" in text_of(page)
+    assert download == [
+        "Line,Problem,id,phone,OptOutShare",
+        *(f"{n + 2},Invalid in phone.,{n},(202) 555-0101,no" for n in range(1, 300, 2)),
+        "302,Unreadable: the ID is missing or malformed.,,'=1+1,no",
+        ',"Not in the file, so the contact would be deleted.",gone,,',
+    ]
+    assert AuditEntry.objects.filter(action="Downloaded problem rows").count() == 1
+    viewer = sign_in_as("Export viewers", tenant)
+    assert viewer.get(f"{url}problem-rows/").status_code == 403
+    assert "gone" not in text_of(viewer.get(url))
+    submit_form(manager, url, action="cancel")
+    assert "its file has been deleted" in text_of(manager.get(f"{url}problem-rows/"))
+
+
+@pytest.mark.representative("CustNo")
+@pytest.mark.parametrize(
+    ("content", "suggested"),
+    [
+        ("Zip Code,Store No,CustNo\n10115,1,C-7\n20457,1,C-9\n", "CustNo"),
+        ("Cell Number,Member No\n2025550101,17\n2025550102,18\n", "Member No"),
+        ("Joined,Score\n2026-01-02,1\n2026-01-03,2\n", ""),
+    ],
+)
+def test_id_column_is_suggested_from_unique_values(manager: RoleClient, content: str, suggested: str) -> None:
+    assert fields_of(manager.get(f"{upload(manager, content)}mapping/"))["id_column"] == suggested
+
+
+def test_repeated_ids_are_counted_and_lead_back_to_the_mapping(manager: RoleClient, tenant: Tenant) -> None:
+    url = upload(manager, "id,email\n" + "".join(f"{n // 3},p{n}@example.org\n" for n in range(6)))
+    submit_form(manager, f"{url}mapping/")
+    run_imports()
+
+    assert "Map columns" in text_of(manager.get(url))
+    assert "Rows that do so: 4." in text_of(manager.get(f"{url}mapping/"))
+    preview_and_confirm(manager, url, id_column="email", column_0="")
+
+    assert len(read_values(tenant, "email")) == 6

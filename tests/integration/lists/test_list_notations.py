@@ -134,7 +134,7 @@ def test_replacement_of_equal_size_is_a_new_version(centre: CallCentre) -> None:
 
 def test_console_asks_what_the_columns_of_a_list_hold(centre: CallCentre) -> None:
     manager, officer = (sign_in_as(role, centre.tenant) for role in ("Contact managers", "Privacy officers"))
-    file = SimpleUploadedFile("returns.csv", b"Moved,Ring 2,10115\nUnknown,Tal 6,80331\n")
+    file = SimpleUploadedFile("returns.csv", b"Moved,Ring 2,10115\nUnknown,6 Mill Road,YO1 7HH\n")
     page = submit_form(manager, "/admin/lists/new/", kind="postal", file=file)["Location"]
     run_imports()
     review = f"/admin/imports/{ContactImport.objects.get().id}/"

@@ -225,7 +225,7 @@ def _contacts(tenant: Tenant) -> Iterator[tuple[str, str]]:
     pages: dict[Any, tuple[str, ...]] = {
         Contact: ("exports_contact_change",),
         ContactField: ("field_edit", "field_delete"),
-        ContactImport: ("import", "import_mapping"),
+        ContactImport: ("import", "import_mapping", "import_problem_rows"),
         IdentifierList: ("list", "list_upload", "list_recipients", "list_settings", "list_delete"),
         DatabaseSync: ("sync_edit", "sync_run", "sync_delete"),
     }
