@@ -99,7 +99,7 @@ class ExportSettings:
     dispatch_batch: PositiveInt = 500
     """Maximum number of messages published per transaction."""
     dispatch_depth: PositiveInt = 10
-    """Maximum number of wake-up messages that can wait in Redis. A tenant's new export waits behind all of them."""
+    """Maximum number of wake-up messages that can wait in Redis. A new export waits behind all of them."""
     broker_timeout_seconds: PositiveFloat = 5.0
     """Connection and response timeout for the broker."""
     synchronous_replication: bool = False

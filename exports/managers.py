@@ -498,15 +498,23 @@ class WakeUp(NamedTuple):
     message_id: UUID
     job_id: UUID
     tenant_id: UUID
+    destination_id: UUID
 
 
 class OutboxManager(StatementManager[Model]):
-    def take(self, *, batch: int, after_tenant: UUID) -> list[WakeUp]:
+    def take(self, *, batch: int, after_tenant: UUID, after_destinations: Mapping[UUID, UUID]) -> list[WakeUp]:
         """Return up to `batch` unpublished outbox messages, and lock them until the transaction ends.
 
-        Messages are taken from each tenant in turn, in order of tenant ID, starting after `after_tenant`.
+        Messages are taken from each tenant in turn, in order of tenant ID, starting after `after_tenant`. A tenant's
+        partners take turns in the same way, starting after the one that `after_destinations` has for the tenant.
         """
-        rows = self._execute("take_outbox", prepare=False, batch=batch, after_tenant=after_tenant)
+        rows = self._execute(
+            "take_outbox",
+            prepare=False,
+            batch=batch,
+            after_tenant=after_tenant,
+            after_destinations=Jsonb({str(tenant): str(partner) for tenant, partner in after_destinations.items()}),
+        )
         return [WakeUp(*row) for row in rows]
 
     def has_unpublished(self) -> bool:

@@ -9,6 +9,7 @@ from exports.api import schema
 from exports.api.clients import ClientViewSet
 from exports.api.serializers import FeedQuery
 from exports.models import ClientScope, FeedEvent
+from exports.notifications.feed import number_events
 from exports.notifications.messages import as_json
 
 PAGE_SIZE = 100
@@ -26,5 +27,6 @@ class FeedViewSet(ClientViewSet):
 
         To get the next page, pass the `id` of the last event as `after`. Repeat until the list is empty.
         """
+        number_events()
         events = self.scope.narrow(FeedEvent.objects.filter(number__gt=self.query["after"]))
         return Response({"results": [as_json(event) for event in events.order_by("number")[:PAGE_SIZE]]})

@@ -29,7 +29,7 @@ def update(columns: str) -> Privileges:
 
 
 EVENT = "job_id attempt_id kind observed_by detail recorded_at outcome explanation"
-WAKE_UP = "message_id kind job_id tenant_id created_at"
+WAKE_UP = "message_id kind job_id tenant_id destination_id created_at"
 CONTACT = (
     "external_id originals normalized has_invalid email_hashes phone_hashes postal_hash name_hash search_terms"
     " row_hash updated_at deleted_at"
@@ -187,7 +187,8 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "former_identifiers": READ,
         "process_heartbeats": HEARTBEAT,
         "background_jobs": BACKGROUND_JOB,
-        "feed_events": READ,
+        # Reading the feed numbers the events that no subscription has needed yet.
+        "feed_events": update("number"),
         "subscriptions": insert(ALL) | update(ALL),
         "refused_events": insert("subscription_id event_id since due_at problem") | update("since due_at"),
         # Write-only, like destination_secrets.

@@ -1,4 +1,4 @@
-"""Receives the notifications that the trigger function `exports_wake` sends when a transaction commits."""
+"""Receives the notifications that the trigger function `exports_wake` causes when a transaction commits."""
 
 import selectors
 from collections.abc import Collection

@@ -17,6 +17,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 
 from exports.compat.driver_connection import open_driver_connection
 from exports.compat.psycopg_timeout import set_response_timeout
+from exports.database import notifier
 from exports.database.roles import ISOLATION_LEVEL
 from exports.sql import execute
 
@@ -43,7 +44,8 @@ UNSUPPORTED_POOLER = (
 _IDENTITY = """
 SELECT host(inet_server_addr()), inet_server_port(), pg_postmaster_start_time(), pid, backend_start,
        extract(epoch FROM current_setting('statement_timeout')::interval)::float8,
-       current_setting('transaction_isolation'), set_config('default_transaction_isolation', %s, false)
+       current_setting('transaction_isolation'), set_config('default_transaction_isolation', %s, false),
+       set_config(%s, 'on', false)
 FROM pg_stat_activity WHERE pid = pg_backend_pid()
 """
 _TERMINATE = """
@@ -70,18 +72,19 @@ def prepare_session(connection: BaseDatabaseWrapper, **_: object) -> None:
     """Set up a new database connection when the `connection_created` signal is sent.
 
     Store the identity of the PostgreSQL session, so that the session can be terminated later. Also set the
-    response timeout, and the isolation level, which a URL or an administrator may have overridden. If any step
-    fails, close the connection.
+    response timeout, and the isolation level, which a URL or an administrator may have overridden, and install
+    the notifier. If any step fails, close the connection.
     """
     raw = open_driver_connection(connection)
     try:
         apply_response_timeout(raw, FIRST_QUERY_TIMEOUT_SECONDS)
         with connection.cursor() as cursor:  # not execute(): Django also opens connections that have no alias
-            cursor.execute(_IDENTITY, [ISOLATION_LEVEL])
-            *identity, statement_seconds, initial_level, _new_default = cursor.fetchone()
+            cursor.execute(_IDENTITY, [ISOLATION_LEVEL, notifier.SETTING])
+            *identity, statement_seconds, initial_level, _new_default, _setting = cursor.fetchone()
         if initial_level != ISOLATION_LEVEL:
             _check_isolation_level(raw)
         apply_response_timeout(raw, statement_seconds)
+        notifier.install(connection)
         _sessions[connection] = DatabaseSession(*identity)
     except BaseException:
         connection.close()

@@ -211,6 +211,8 @@ class CancellationRequest(StatementOwned):
 
 NO_TENANT = UUID(int=0)
 """The default for `OutboxMessage.tenant_id`. It sorts before all real tenant IDs."""
+NO_DESTINATION = UUID(int=0)
+"""The default for `OutboxMessage.destination_id`, which release 1.0 does not set."""
 
 
 class OutboxMessage(StatementOwned):
@@ -218,13 +220,15 @@ class OutboxMessage(StatementOwned):
 
     The dispatcher changes only `published_at`.
 
-    `tenant_id` is copied from the export, so that an index can find each tenant's oldest message.
+    `tenant_id` and `destination_id` are copied from the export, so that an index can find each partner's oldest
+    message.
     """
 
     message_id = models.UUIDField(primary_key=True)
     kind = models.TextField()
     job_id = models.UUIDField()
     tenant_id = models.UUIDField(db_default=NO_TENANT)
+    destination_id = models.UUIDField(db_default=NO_DESTINATION)
     created_at = models.DateTimeField()
     published_at = models.DateTimeField(null=True)
 

@@ -14,11 +14,11 @@ from django.db import transaction
 from django.db.models import Exists, Max, OuterRef, Q
 
 from exports.feed_kinds import FeedKind
-from exports.models import ExportJob, FeedEvent
+from exports.models import ExportJob, FeedEvent, Hold
 from exports.models.base import ClockTimestamp
 from exports.queue.holds import IS_EXPORT_HELD
 from exports.sql import execute
-from exports.states import Status
+from exports.states import HoldCause, Status
 from exports.support.failpoints import failpoint
 
 LATE_AFTER = timedelta(minutes=10)
@@ -86,7 +86,15 @@ def lock_numbering() -> Iterator[int]:
 
 def report_late_exports() -> int:
     reported = FeedEvent.objects.filter(job_id=OuterRef("id"), kind=FeedKind.WAITING)
-    waiting = ExportJob.objects.filter(status=Status.QUEUED, woken_at__lt=ClockTimestamp() - LATE_AFTER)
+    since = ClockTimestamp() - LATE_AFTER
+    # A stranded export is woken again every minute, so its last wake-up says nothing about how long it has waited.
+    ended = Hold.objects.filter(ended_at__gte=since).exclude(cause=HoldCause.FULL)
+    wider = Q(destination=OuterRef("destination")) | Q(destination=None) & (
+        Q(tenant=OuterRef("tenant")) | Q(tenant=None)
+    )
+    was_held = Exists(ended.filter(job_id=OuterRef("id"))) | Exists(ended.filter(wider, job_id=None))
+    is_overdue = Q(woken_at__lt=since) | Q(created_at__lt=since, attempt_count=0)
+    waiting = ExportJob.objects.filter(is_overdue, ~was_held, status=Status.QUEUED)
     late = waiting.exclude(Q(IS_EXPORT_HELD) | Exists(reported)).order_by("woken_at")[:MAX_LATE_EXPORTS]
     events = [
         FeedEvent(tenant_id=job.tenant_id, destination_id=job.destination_id, job_id=job.id, kind=FeedKind.WAITING)

@@ -62,7 +62,8 @@ MESSAGES = Backlog(
     ACTIVE_SUBSCRIPTIONS.filter(_HAS_NEW_EVENTS | Exists(_RETRIES)),
     Greatest("due_at", "lease_expires_at", Case(When(~_HAS_NEW_EVENTS, then=Subquery(_RETRIES.values("due_at")[:1])))),
 )
-UNNUMBERED_EVENTS = Backlog(FeedEvent.objects.filter(number=None), F("recorded_at"))
+UNNUMBERED_EVENTS = Backlog(FeedEvent.objects.filter(number=None), F("recorded_at") + timedelta(seconds=30))
+"""An event that has a subscriber wakes the job. The others can wait, because reading the feed numbers them too."""
 BACKLOGS = (UNNUMBERED_EVENTS, MESSAGES)
 
 _threads = TenantThreads()

@@ -17,7 +17,7 @@ from exports.conf import get_settings
 from exports.feed_kinds import FeedKind
 from exports.models import Channel, FeedEvent, RefusedEvent, Subscription, SubscriptionSecret, Tenant
 from exports.models.base import ClockTimestamp
-from exports.notifications.feed import lock_numbering
+from exports.notifications.feed import lock_numbering, number_events
 from exports.support.credentials import Secret, encrypt
 
 AUTH_BACKEND = "django.contrib.auth.backends.ModelBackend"
@@ -29,7 +29,9 @@ During this time, webhooks are signed with both secrets, so that receivers can s
 
 
 def subscribe(subscription: Subscription) -> None:
-    """Save a new subscription, which receives only future events."""
+    """Save a new subscription, which receives only future events. A default one also gets the unnumbered ones."""
+    if not subscription.is_default:
+        number_events()
     with lock_numbering() as latest:
         subscription.cursor = subscription.newest = latest
         subscription.save(force_insert=True)
@@ -64,6 +66,7 @@ def change_subscription(subscription: Subscription, field_names: Iterable[str]) 
     now = ClockTimestamp()
     rows = Subscription.objects.filter(id=subscription.id)
     changed = {name: getattr(subscription, name) for name in field_names}
+    number_events()
     with lock_numbering() as latest:
         was_unsubscribed = Q(channel=Channel.MAIL, is_active=False)
         cursor = Case(When(Q(newest__gt=F("cursor")) & ~was_unsubscribed, then=F("cursor")), default=latest)

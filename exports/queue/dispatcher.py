@@ -6,14 +6,15 @@ row is marked and the whole batch is published again. Duplicate messages are har
 The dispatcher selects rows whose `published_at` is null. It therefore finds a row even if that row was
 committed after newer rows were published. Concurrent dispatchers skip each other's locked rows.
 
-The dispatcher serves tenants in round-robin order and keeps the broker's queue short. One tenant's
-backlog therefore cannot starve other tenants.
+The dispatcher serves tenants in round-robin order, and likewise the partners of each tenant. It keeps the broker's
+queue short, so one partner's backlog cannot starve any other.
 """
 
 import logging
 import threading
 import time
-from dataclasses import dataclass
+from collections.abc import Sequence
+from dataclasses import dataclass, field
 from uuid import UUID
 
 from django.db import close_old_connections, connection, transaction
@@ -21,6 +22,7 @@ from django.db import close_old_connections, connection, transaction
 from exports import metrics
 from exports.conf import get_settings
 from exports.database.listener import Listener
+from exports.managers import WakeUp
 from exports.models import OutboxMessage
 from exports.models.exports import NO_TENANT
 from exports.queue import broker
@@ -51,11 +53,22 @@ class DispatchResult:
 
     published: int
     is_throttled: bool = False
-    last_tenant: UUID = NO_TENANT
-    """The last tenant whose messages were published. The next batch starts after this tenant."""
 
 
-def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> DispatchResult:
+@dataclass(slots=True)
+class Rotation:
+    """Who was served last: the tenant, and the partner of each tenant. The next batch starts after them."""
+
+    tenant: UUID = NO_TENANT
+    destinations: dict[UUID, UUID] = field(default_factory=dict)
+
+    def advance(self, published: Sequence[WakeUp]) -> None:
+        if published:
+            self.tenant = published[-1].tenant_id
+            self.destinations |= dict(sorted((each.tenant_id, each.destination_id) for each in published))
+
+
+def run_once(limit: int, rotation: Rotation | None = None) -> DispatchResult:
     """Publish one batch of outbox messages to the broker.
 
     EXPORT_DISPATCH_DEPTH limits the length of the broker's queue. Nothing is published while the queue
@@ -65,19 +78,24 @@ def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> DispatchResult:
     Database and broker errors propagate to the caller. The messages are then not marked as published.
 
     Args:
-        after_tenant: The `last_tenant` value that the previous call returned. This batch starts with
-            the next tenant.
+        rotation: Whose turn it is. It is updated for the next call.
     """
+    rotation = rotation or Rotation()
     outbox = OutboxMessage.objects
     if not outbox.has_unpublished():
-        return DispatchResult(0, last_tenant=after_tenant)
+        rotation.destinations.clear()
+        return DispatchResult(0)
     with broker.open_producer() as producer:
         depth = get_settings().dispatch_depth
         waiting = broker.count_waiting(producer)
         if waiting > depth / 2:
-            return DispatchResult(0, is_throttled=True, last_tenant=after_tenant)
+            return DispatchResult(0, is_throttled=True)
         with transaction.atomic():
-            wake_ups = outbox.take(batch=min(limit, depth - waiting), after_tenant=after_tenant)
+            wake_ups = outbox.take(
+                batch=min(limit, depth - waiting),
+                after_tenant=rotation.tenant,
+                after_destinations=rotation.destinations,
+            )
             if wake_ups:
                 failpoint("dispatch.publish.before")
                 broker.publish(wake_ups, producer)
@@ -86,7 +104,8 @@ def run_once(limit: int, after_tenant: UUID = NO_TENANT) -> DispatchResult:
             failpoint("dispatch.commit.before")
     failpoint("dispatch.commit.after")
     metrics.dispatched.inc(len(wake_ups))
-    return DispatchResult(len(wake_ups), last_tenant=wake_ups[-1].tenant_id if wake_ups else after_tenant)
+    rotation.advance(wake_ups)
+    return DispatchResult(len(wake_ups))
 
 
 def run(stopped: threading.Event) -> None:
@@ -100,16 +119,15 @@ def run(stopped: threading.Event) -> None:
     last_heartbeat = 0.0
     delay = BACKOFF_SECONDS[0]
     throttle = MIN_THROTTLE_SECONDS
-    last_tenant = NO_TENANT
+    rotation = Rotation()
     listener = Listener([CHANNEL])
     while not stopped.is_set():
         try:
-            result = run_once(get_settings().dispatch_batch, last_tenant)
+            result = run_once(get_settings().dispatch_batch, rotation)
             if time.monotonic() - last_heartbeat >= get_settings().heartbeat_seconds:
                 close_old_connections()  # Not on every poll, because it triggers a health check query.
                 record_heartbeats([name])
                 last_heartbeat = time.monotonic()
-            last_tenant = result.last_tenant
             if result.is_throttled or result.published >= get_settings().dispatch_depth / 2:
                 factor = 2 if result.is_throttled else 0.75
                 throttle = min(max(throttle * factor, MIN_THROTTLE_SECONDS), get_settings().dispatch_poll_ms / 1000)

@@ -27,7 +27,7 @@ from exports.conf import get_settings
 from exports.contracts.versions import find_contract
 from exports.files.safety import Finding
 from exports.leases import Backlog, get_retry_delay
-from exports.models import Destination, ExportJob, Hold
+from exports.models import Destination, ExportJob, Hold, OutboxMessage
 from exports.models.base import ClockTimestamp
 from exports.states import HoldCause, Status
 from exports.support.failpoints import failpoint
@@ -44,7 +44,7 @@ MAX_RETRY_DELAY: Final = timedelta(seconds=45)
 
 The delay is short so that waiting exports are delivered within a minute after the server is back online.
 """
-HOLD_SECONDS: Final = {HoldCause.REFUSED: 40.0, HoldCause.NEWER_DATA: 120.0}
+HOLD_SECONDS: Final = {HoldCause.REFUSED: 40.0, HoldCause.NEWER_DATA: 60.0}
 """Maps a hold's cause to the number of seconds after which the hold expires.
 
 A `Refused` hold is extended while a worker keeps retrying the refused delivery. If that worker stops, the hold
@@ -57,6 +57,10 @@ IN_FLIGHT_WINDOW: Final = timedelta(seconds=30)
 
 During this time, the export counts toward its partner's concurrency limit.
 """
+STRANDED_AFTER: Final = timedelta(seconds=60)
+"""How long after its last wake-up a queued export that has no hold is woken again, if its partner has a free slot."""
+STRANDED_CHECK_SECONDS: Final = 20.0
+MAX_STRANDED_BATCH_SIZE: Final = 10
 MAX_BATCH_SIZE: Final = 500
 """The maximum number of exports to wake per batch if a destination is disabled or has no valid contract.
 
@@ -179,14 +183,41 @@ def end_refused_hold(destination_id: UUID, ended_by: str) -> None:
     held.update(ended_at=ClockTimestamp(), ended_by=ended_by, ended_reason="The partner accepts files again.")
 
 
-def wake_next(destination_id: UUID) -> None:
+def wake_next(destination_id: UUID, *, was_late: bool = False) -> None:
     """Send a wake-up message for the destination's longest-waiting export, if there is one.
 
     This function is called whenever an export attempt ends and frees a concurrency slot. It does nothing
-    unless the destination has an active `Full` hold.
+    unless the destination has an active `Full` hold, or the attempt's export `was_late`: it had to be woken long
+    after its creation, so others may be stranded behind it.
     """
     if sql.execute(_IS_FULL, {"destination_id": destination_id})[0][0]:
         _wake(destination_id, batch=1, woken_before="infinity", job_id=None)
+    elif was_late:
+        _wake(destination_id, batch=1, woken_before=_get_stranded_before(), job_id=None)
+
+
+def wake_stranded() -> int:
+    """Wake exports that have no hold and have not started, and return how many were woken.
+
+    Their message was lost with a worker, or went to one that could not run them, such as an older release or one
+    without the signing key. Unlike the sweeper, this wakes only a few exports per partner, so it can run often even
+    while a policy holds thousands. If those few start, `wake_next()` continues with the rest.
+    """
+    before = _get_stranded_before()
+    unpublished = OutboxMessage.objects.filter(tenant_id=OuterRef("tenant_id"), destination_id=OuterRef("id"))
+    stranded = _find_wakeable(Q(woken_at__lt=before)).filter(~Exists(unpublished.filter(published_at=None)))
+    woken = sum(
+        _wake(destination.id, min(_count_free_slots(destination, before), MAX_STRANDED_BATCH_SIZE), before, None)
+        for destination in stranded.exclude(active_contract=None)  # The first approval wakes the others.
+    )
+    if woken:
+        logger.info("stranded_exports_woken", extra={"woken": woken})
+    return woken
+
+
+def _get_stranded_before() -> datetime:
+    now: datetime = sql.execute("SELECT clock_timestamp()")[0][0]
+    return now - STRANDED_AFTER
 
 
 @dataclass(frozen=True, slots=True)

@@ -28,8 +28,8 @@ delay AS (
     FROM changed
     WHERE %(window_seconds)s::int > 0),
 woken AS (
-    INSERT INTO outbox (message_id, kind, job_id, tenant_id, created_at)
-    SELECT gen_random_uuid(), 'ExportReady', id, tenant_id, clock_timestamp() FROM changed)
+    INSERT INTO outbox (message_id, kind, job_id, tenant_id, destination_id, created_at)
+    SELECT gen_random_uuid(), 'ExportReady', id, tenant_id, destination_id, clock_timestamp() FROM changed)
 INSERT INTO terms_changes (job_id, version, from_destination_id, to_destination_id, changed_by, reason)
 SELECT id, version, from_destination_id, destination_id, %(changed_by)s::text, %(reason)s::text FROM changed
 RETURNING version;

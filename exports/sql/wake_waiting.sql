@@ -18,7 +18,7 @@ woken AS (
     SET woken_at = clock_timestamp()
     FROM due
     WHERE j.id = due.id AND j.status || '' = 'Queued'
-    RETURNING j.id, j.tenant_id)
-INSERT INTO outbox (message_id, kind, job_id, tenant_id, created_at)
-SELECT gen_random_uuid(), 'ExportReady', id, tenant_id, clock_timestamp() FROM woken
+    RETURNING j.id, j.tenant_id, j.destination_id)
+INSERT INTO outbox (message_id, kind, job_id, tenant_id, destination_id, created_at)
+SELECT gen_random_uuid(), 'ExportReady', id, tenant_id, destination_id, clock_timestamp() FROM woken
 RETURNING job_id;

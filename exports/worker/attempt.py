@@ -19,7 +19,7 @@ from exports.errors import PartnerUnavailableError
 from exports.files.names import find_file_time, reserve_name
 from exports.files.spool import ExportFile
 from exports.models import ExportAttemptEvent, ExportJob, Selection
-from exports.queue.holds import end_refused_hold, hold_destination, wake_next
+from exports.queue.holds import STRANDED_AFTER, end_refused_hold, hold_destination, wake_next
 from exports.states import FailureReason, HoldCause, PublishingResult, Status
 from exports.support.stop_signal import StopReason, StopSignal
 from exports.worker.lease_renewer import HeldLease
@@ -195,7 +195,8 @@ class Attempt:
         self._write_hold(lambda: end_refused_hold(self.job.destination_id, self.worker.worker_id))
 
     def wake_next(self) -> None:
-        self._write_hold(lambda: wake_next(self.job.destination_id))
+        was_late = self.job.woken_at - self.job.created_at >= STRANDED_AFTER
+        self._write_hold(lambda: wake_next(self.job.destination_id, was_late=was_late))
 
     def _write_hold(self, write: Callable[[], object]) -> None:
         """Call `write` to update a hold or add a wake-up message.

@@ -62,7 +62,7 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
             decision = PolicyHold(str(error))
         except Exception as error:
             # A few messages that are redelivered forever would fill the broker's short queue, and stop all tenants.
-            # The sweeper wakes the export again.
+            # `wake_stranded()` wakes the export again.
             logger.exception("wake_up_failed")
             record_export_problem(job, error)
             _acknowledge(acknowledge)

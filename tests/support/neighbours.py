@@ -7,6 +7,7 @@ from contextlib import contextmanager
 from datetime import timedelta
 from pathlib import Path
 from typing import Any
+from uuid import UUID
 
 from django.db.models import F
 
@@ -23,8 +24,8 @@ WORKER_CONNECTIONS = 15
 """The documented maximum of one export worker."""
 
 _WAKE_UP = """
-    INSERT INTO outbox (message_id, kind, job_id, tenant_id, created_at)
-    SELECT gen_random_uuid(), 'ExportReady', id, tenant_id, clock_timestamp()
+    INSERT INTO outbox (message_id, kind, job_id, tenant_id, destination_id, created_at)
+    SELECT gen_random_uuid(), 'ExportReady', id, tenant_id, destination_id, clock_timestamp()
     FROM export_jobs WHERE id = ANY(%(ids)s)"""
 _DELAY = """
     INSERT INTO holds (id, tenant_id, job_id, cause, reason, created_by, until)
@@ -99,10 +100,12 @@ def _run_stalling_server(root: Path) -> Iterator[tuple[dict[str, Any], threading
         yield {"port": server.terms.port, "host_keys": server.terms.host_keys, "timeout_seconds": 300}, released
 
 
-def create_backlog(destination: Destination, count: int) -> None:
-    """Queue `count` exports at once."""
+def create_backlog(destination: Destination, count: int) -> list[UUID]:
+    """Queue `count` exports at once, and return their IDs."""
     ids = [job_id for job_id, _ in ExportBatchFactory.create(destination=destination, count=count)]
+    ExportJob.objects.filter(id__in=ids).update(woken_at=F("created_at"))
     execute(_WAKE_UP, {"ids": ids})
+    return ids
 
 
 def reach_start_time(destination: Destination, count: int) -> None:

@@ -14,6 +14,8 @@ Each kind of violation has its own SQLSTATE:
 - XJ007: contract activated without approval
 - XJ008: archiving undone
 
+XJ100 is not an error, but the notice with which `exports_wake` asks the client to notify.
+
 The table owner is exempt from these checks so that fixtures can be loaded. Unknown roles, including
 superusers, are rejected. Table names are schema-qualified so that temporary tables cannot shadow them.
 The triggers on the protocol tables have no WHEN clauses. PostgreSQL would parse such a clause for every

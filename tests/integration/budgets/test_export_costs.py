@@ -71,7 +71,7 @@ def test_export_makes_one_database_round_trip_per_sql_statement(deliver: Callabl
 
     assert len(statements) == len(WRITES) + len(READS), statements
     assert roles.count(Role.WORKER) == len(statements) + HEALTH_CHECKS
-    assert roles.count(Role.API) == 1
+    assert roles.count(Role.API) == 2  # The creation, and its notification.
 
 
 def test_worker_prepares_each_write_statement_once_per_session(deliver: Callable[[], None]) -> None:

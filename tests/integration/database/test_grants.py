@@ -36,13 +36,13 @@ WRITE_PRIVILEGES = {
     "exports_api INSERT deliveries": "delivery_key original_job_id tenant_id",
     "exports_api INSERT cancellation_requests": "found_attempt_count found_attempt_id found_delivery_authorized_at"
     " found_status id job_id outcome reason requested_by tenant_id",
-    "exports_api INSERT outbox": "created_at job_id kind message_id tenant_id",
+    "exports_api INSERT outbox": "created_at destination_id job_id kind message_id tenant_id",
     "exports_worker UPDATE export_jobs": "attempt_count attempt_id claimed_by delivery_authorized_at"
     " expected_file_bytes expected_file_name expected_file_sha256 failure_reason lease_expires_at status sweep_count"
     " woken_at",
     "exports_worker INSERT export_attempt_events": "attempt_id contract_id detail explanation job_id kind observed_by"
     " outcome recorded_at version worker_id",
-    "exports_worker INSERT outbox": "created_at job_id kind message_id tenant_id",
+    "exports_worker INSERT outbox": "created_at destination_id job_id kind message_id tenant_id",
     "exports_dispatcher UPDATE outbox": "published_at",
     "exports_acknowledger UPDATE export_jobs": "status",
     "exports_acknowledger INSERT export_attempt_events": "attempt_id detail evidence_ref explanation job_id kind"

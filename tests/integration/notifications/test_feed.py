@@ -107,8 +107,6 @@ def test_event_feed_does_not_skip_events_that_commit_out_of_order(destination: D
             [destination.tenant_id, early.id],
         )
         cancel(late)
-        assert read(api_client) == [], "unnumbered events are hidden"
-        run_as("worker", number_events)
         (first,) = read(api_client)
         assert first["data"]["job_id"] == str(late.id)
         slow.commit()

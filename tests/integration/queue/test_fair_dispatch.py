@@ -1,6 +1,8 @@
-"""The dispatcher serves tenants round-robin and limits the length of the broker's queue."""
+"""The dispatcher serves tenants and their partners round-robin, and limits the length of the broker's queue."""
 
+import math
 import uuid
+from collections import Counter
 from dataclasses import replace
 from typing import Any
 
@@ -10,7 +12,6 @@ from django.db import connection
 
 from config.dev.partner import PartnerAccount
 from exports.models import OutboxMessage
-from exports.models.exports import NO_TENANT
 from exports.queue import dispatcher
 from exports.sql import STATEMENTS
 from tests.support.broker.messages import get_queued_messages
@@ -23,21 +24,23 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"
 BACKLOG_SIZE = 10_000
 
 _WAKE_UPS = """
-INSERT INTO outbox (message_id, kind, job_id, tenant_id, created_at, published_at)
-SELECT gen_random_uuid(), 'ExportReady', gen_random_uuid(), %(tenant)s,
+INSERT INTO outbox (message_id, kind, job_id, tenant_id, destination_id, created_at, published_at)
+SELECT gen_random_uuid(), 'ExportReady', gen_random_uuid(), %(tenant)s, %(destination)s,
        clock_timestamp() - interval '1 hour' + n * interval '1 ms', %(published)s
 FROM generate_series(1, %(count)s) n
 """
 
 
-def add_wake_ups(tenant: uuid.UUID, count: int = BACKLOG_SIZE, published: str | None = None) -> None:
+def add_wake_ups(tenant: uuid.UUID, count: int = BACKLOG_SIZE, published: str | None = None, partner: int = 1) -> None:
     """Insert `count` wake-up messages for a tenant, each one hour old."""
     with connection.cursor() as cursor:
-        cursor.execute(_WAKE_UPS, {"tenant": tenant, "count": count, "published": published})
+        cursor.execute(
+            _WAKE_UPS, {"tenant": tenant, "destination": uuid.UUID(int=partner), "count": count, "published": published}
+        )
 
 
-def dispatch(limit: int, after_tenant: uuid.UUID = NO_TENANT) -> dispatcher.DispatchResult:
-    return run_as("dispatcher", dispatcher.run_once, limit, after_tenant)
+def dispatch(limit: int, rotation: dispatcher.Rotation | None = None) -> dispatcher.DispatchResult:
+    return run_as("dispatcher", dispatcher.run_once, limit, rotation)
 
 
 def count_unpublished() -> int:
@@ -100,17 +103,34 @@ def test_tenant_rotation_continues_from_batch_to_batch(
 ) -> None:
     for number in range(1, 8):
         add_wake_ups(uuid.UUID(int=number), 5)
-    last = NO_TENANT
+    rotation = dispatcher.Rotation()
     for _ in range(7):
-        result = dispatch(3, last)
-        assert result.published == 3
-        last = result.last_tenant
+        assert dispatch(3, rotation).published == 3
 
     remaining = [
         OutboxMessage.objects.filter(published_at=None, tenant_id=uuid.UUID(int=n)).count() for n in range(1, 8)
     ]
     assert remaining == [2] * 7, "each of seven tenants had three of the 21 turns"
     assert len(get_queued_job_ids(empty_broker)) == 21
+
+
+@pytest.mark.parametrize("batch", [2, 4, 6, 10])
+@pytest.mark.usefixtures("empty_broker")
+def test_partners_of_each_tenant_take_turns_however_many_partners_another_has(batch: int) -> None:
+    many, few = uuid.UUID(int=1), uuid.UUID(int=2)
+    for tenant, partners in ((many, 7), (few, 2)):
+        for partner in range(partners):
+            add_wake_ups(tenant, 50, partner=partner)
+    rotation = dispatcher.Rotation()
+
+    def count_turns() -> Counter[tuple[uuid.UUID, uuid.UUID]]:
+        return Counter(OutboxMessage.objects.exclude(published_at=None).values_list("tenant_id", "destination_id"))
+
+    for _ in range(math.ceil(7 / (batch / 2))):
+        assert dispatch(batch, rotation).published <= batch
+
+    assert len(count_turns()) == 7 + 2
+    assert sum(turns for (tenant, _), turns in count_turns().items() if tenant == few) >= 6
 
 
 def test_throttled_dispatcher_resumes_when_the_broker_queue_is_half_empty(
@@ -175,13 +195,14 @@ def test_message_is_dispatched_even_if_it_has_no_tenant(recipient: Recipient, em
     assert get_queued_job_ids(empty_broker) == [job.id]
 
 
-def test_every_outbox_insert_sets_the_tenant(recipient: Recipient) -> None:
+def test_every_outbox_insert_sets_the_tenant_and_the_destination(recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     assert OutboxMessage.objects.get(job_id=job.id).tenant_id == recipient.tenant.id
+    assert OutboxMessage.objects.get(job_id=job.id).destination_id == recipient.destination.id
     statements = {name: s.text for name, s in STATEMENTS.items() if "INTO outbox" in s.text}
     assert len(statements) == 6
     for name, text in statements.items():
-        assert "INTO outbox (message_id, kind, job_id, tenant_id, created_at)" in text, name
+        assert "INTO outbox (message_id, kind, job_id, tenant_id, destination_id, created_at)" in text, name
 
 
 @pytest.mark.exhaustive
@@ -192,7 +213,7 @@ def test_dispatcher_reads_few_rows_even_if_the_outbox_is_large(recipient: Recipi
     with connection.cursor() as cursor:
         cursor.execute("ANALYZE outbox")
         explain = f"EXPLAIN (ANALYZE, FORMAT JSON) {STATEMENTS['take_outbox'].text}"
-        cursor.execute(explain, {"batch": 20, "after_tenant": uuid.UUID(int=0)})
+        cursor.execute(explain, {"batch": 20, "after_tenant": uuid.UUID(int=0), "after_destinations": "{}"})
         ((plan,),) = cursor.fetchall()
     scans = [node for node in flatten_plan(plan[0]["Plan"]) if node.get("Relation Name") == "outbox"]
     assert {node["Node Type"] for node in scans} <= {"Index Scan", "Index Only Scan"}

@@ -12,12 +12,13 @@ from django.conf import settings
 from django.db import DatabaseError, connection
 from django.utils import timezone
 
+from exports.feed_kinds import FeedKind
 from exports.models import BackgroundJob, ExportJob, FeedEvent, OutboxMessage
 from exports.queue import dispatcher, jobs
 from exports.support.periodic import Job
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import BackgroundCall
-from tests.support.factories import DestinationFactory, ExportFactory, Recipient, ScheduleFactory
+from tests.support.factories import DestinationFactory, ExportFactory, Recipient, ScheduleFactory, SubscriptionFactory
 from tests.support.monitoring import set_heartbeats
 from tests.support.roles import role, run_as
 from tests.support.services import Services
@@ -112,6 +113,7 @@ def test_exception_is_recorded_logged_and_retried(
 def test_work_is_done_on_demand_without_beat_and_after_a_reconnection(
     recipient: Recipient, services: Services, superuser_connection: psycopg.Connection[Any]
 ) -> None:
+    SubscriptionFactory.create(tenant=recipient.tenant, by_email=True, kinds=[FeedKind.COMPLETED])
     services.start("worker", "bulk", "dispatcher")
     wait_until(lambda: BackgroundJob.objects.exclude(succeeded_at=None).count() >= 7)
     superuser_connection.execute(

@@ -13,7 +13,7 @@ from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from config.embedded.processes import PROJECT
 from exports.leases import get_time_until_due
-from exports.models import ExportJob, Hold
+from exports.models import ExportJob, Hold, OutboxMessage
 from exports.queue import holds
 from exports.states import EventKind, HoldCause, Status
 from exports.worker import threads
@@ -135,15 +135,35 @@ def test_silent_partners_stay_on_hold_and_have_one_poll_each(
 
 @pytest.mark.exhaustive
 @pytest.mark.processes
-def test_export_waits_for_at_most_20_of_another_tenants_backlog(
+def test_export_waits_for_at_most_20_of_another_partners_backlog(
     recipient: Recipient, partner: PartnerAccount, services: Services
 ) -> None:
     busy = RecipientFactory.create(account=partner)
+    sibling = RecipientFactory.create(account=partner, tenant=busy.tenant, destination__name="Sibling")
     services.start("worker", "dispatcher")
     neighbours.create_backlog(busy.destination, 2_000)
     wait_until(ExportJob.objects.filter(status=Status.COMPLETED).exists)
 
-    assert neighbours.count_overtakers(ExportFactory.create(destination=recipient.destination)) <= 20
+    for bystander in (recipient, sibling):
+        assert neighbours.count_overtakers(ExportFactory.create(destination=bystander.destination)) <= 20
+    assert OutboxMessage.objects.filter(destination_id=busy.destination.id, published_at=None).exists()
+
+
+@pytest.mark.exhaustive
+@pytest.mark.processes
+def test_workers_do_not_try_to_claim_exports_of_a_partner_that_is_known_to_be_full(
+    recipient: Recipient, services: Services
+) -> None:
+    destination = recipient.destination
+    ExportFactory.create_batch(4, destination=destination, running=True)
+    run_as("worker", holds.hold_full, destination.id, "worker:test")
+    # A claim would kill the worker.
+    worker = services.start("worker", "dispatcher", EXPORT_FAILPOINTS="claim.before=kill")
+
+    ExportFactory.create_batch(30, destination=destination)
+
+    worker.until(lambda: not OutboxMessage.objects.filter(published_at=None).exists())
+    assert worker.is_running
 
 
 def test_exports_with_one_start_time_are_woken_in_bounded_batches() -> None:

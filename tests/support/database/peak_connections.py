@@ -8,14 +8,13 @@ from dataclasses import dataclass
 
 import psycopg
 
-SAMPLE_SECONDS = 0.05
+SAMPLE_SECONDS = 0.1
 _COUNT = "SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend' AND usename LIKE %s"
 
 
 @dataclass
 class Peak:
     connections: int = 0
-    samples: int = 0
 
 
 @contextmanager
@@ -29,7 +28,6 @@ def watch_connections(superuser_url: str, roles: str) -> Iterator[Peak]:
             while not stopped.wait(SAMPLE_SECONDS):
                 ((count,),) = session.execute(_COUNT, [roles])
                 peak.connections = max(peak.connections, count)
-                peak.samples += 1
 
     with ThreadPoolExecutor(1) as pool:
         sampler = pool.submit(sample)

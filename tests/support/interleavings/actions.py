@@ -77,6 +77,7 @@ def _values(call: Call) -> dict[str, Any]:
         "sweep_after_seconds": SWEEP_AFTER_SECONDS,
         "batch": 1,
         "after_tenant": LAST_TENANT,
+        "after_destinations": "{}",
         "evidence_count": call.evidence_count,
         "outcome": call.outcome or call.to.value,
         "resolution": call.to.value,

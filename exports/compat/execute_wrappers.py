@@ -1,0 +1,24 @@
+"""Installs a database instrumentation wrapper for the whole life of a Django connection.
+
+Reason: Django's `execute_wrapper()` lasts for one block. Every statement must be followed by its notifications, whoever
+runs it; see `exports.database.notifier`.
+
+Private API: the connection's `execute_wrappers` list.
+
+Contract test: tests/integration/database/test_notifier.py. Django is pinned to one feature release.
+"""
+
+from typing import Any, TypeVar
+
+from django.db.backends.base.base import BaseDatabaseWrapper
+
+Wrapper = TypeVar("Wrapper")
+
+
+def install_once(connection: BaseDatabaseWrapper, wrapper_class: type[Wrapper]) -> Wrapper:
+    """Return the connection's wrapper of this class, creating it if necessary."""
+    wrappers: list[Any] = connection.execute_wrappers
+    if not (wrappers and isinstance(wrappers[0], wrapper_class)):
+        wrappers.insert(0, wrapper_class())  # Not last, where the end of an `execute_wrapper()` block would remove it.
+    installed: Wrapper = wrappers[0]
+    return installed
