@@ -22,26 +22,17 @@ UNTHROTTLED = {f"EXPORT_API_{kind}S_PER_MINUTE": "1000000" for kind in ("READ", 
 
 
 @contextmanager
-def run_workers(bench: Bench, processes: int = 2) -> Iterator[None]:
+def run_workers(bench: Bench, processes: int = 2, **variables: str) -> Iterator[None]:
     """Run export workers until the block ends. The workers are ready when the block begins."""
     with ExitStack() as stack:
         started = []
         for number in range(processes):
             command = ["-m", "celery", "-A", "config", "--quiet", "worker", "-n", f"bench{number}@%h"]
             command += ["-Q", "exports", "-c", str(SLOTS), "--without-gossip", "--without-mingle"]
-            started.append(stack.enter_context(bench.process("worker", command, "worker")))
+            started.append(
+                stack.enter_context(bench.process("worker", command, "worker", descriptor=None, **variables))
+            )
         _wait(lambda: all("ready." in child.read_output() for child in started))
-        yield
-
-
-@contextmanager
-def run_plain_workers(bench: Bench, processes: int, **variables: str) -> Iterator[None]:
-    """Run Celery workers for `tests.bench.plain_task` until the `with` block ends."""
-    with ExitStack() as stack:
-        command = ["-m", "celery", "-A", "tests.bench.plain_task", "--quiet", "worker", "-c", str(SLOTS)]
-        for number in range(processes):
-            named = [*command, "-n", f"plain{number}@%h", "--without-gossip", "--without-mingle"]
-            stack.enter_context(bench.process("plain", named, "worker", descriptor=None, **variables))
         yield
 
 

@@ -6,6 +6,7 @@ DEFAULT = (
     "cancel",
     "idle",
     "isolation",
+    "contention",
     "imports",
     "build",
     "people",

@@ -1,90 +1,100 @@
-"""Compares how fast the application and a plain Celery task deliver small exports to an OpenSSH server."""
+"""Measures what a small export costs with every process of `manage.py serve`, for a nearby and a distant partner."""
 
+import time
 from collections.abc import Iterator
+from dataclasses import astuple, dataclass
+from functools import partial
+from statistics import median
 
-import redis
+import psutil
 
-from config.embedded.processes import wait_until
-from exports.models import Destination, Tenant
+from config.embedded.directory import LOOPBACK
+from exports.models import Destination
 from exports.states import Status
 from tests.bench import deployment
 from tests.bench.bench import Bench
-from tests.bench.results import Figure, compare
+from tests.bench.results import Figure, format_rounds
+from tests.bench.usage import read_cpu
 from tests.bench.workload import create_destination, run_partner, wait_for_status
-from tests.support.factories import ExportFactory, TenantFactory
-from tests.support.sftp.partner import TestPartner
+from tests.support import neighbours
+from tests.support.database.peak_connections import watch_connections
+from tests.support.factories import TenantFactory
+from tests.support.faults.relay import DelayedTraffic, Relay
 
-JOBS = 1_000
+EXPORTS = 600
+WARM_UP_EXPORTS = 100
 CONTACTS = 100
-PROCESSES = 2
-MIN_SPEED_OF_PLAIN_TASK = 0.3
-MAX_ROUND_SECONDS = 300.0
-DURATION = """
-    SELECT extract(epoch FROM max(e.recorded_at) - least(min(e.recorded_at), min(o.published_at)))::float8
-    FROM export_attempt_events e JOIN outbox o USING (job_id)
-    WHERE job_id = ANY (%s)"""
-"""SQL that returns the duration of a batch of exports, in seconds.
+CONCURRENT_EXPORTS = 32
+"""The partner's limit. With the default of four, a distant partner would leave the installation mostly idle."""
+ROUND_TRIP_SECONDS = 0.1
+MAX_COST_OF_DISTANCE = 1.3
+MAX_CONNECTIONS = 100
+"""What docs/running.md tells operators to allow."""
 
-The duration is measured from the publication of the first wake-up message to the last export event.
-It excludes process startup, as does the baseline benchmark of a plain Celery task.
-"""
+# Only a transaction that writes or notifies gets an ID.
+_COUNTERS = """
+    SELECT pg_snapshot_xmax(pg_current_snapshot())::text::bigint, sessions, pg_database_size(datid)
+    FROM pg_stat_database WHERE datname = current_database()"""
+
+
+@dataclass(frozen=True, slots=True)
+class _Cost:
+    """Counters, or their increase per export."""
+
+    application_cpu: float
+    database_cpu: float
+    broker_cpu: float
+    commits: float
+    sessions: float
+    stored_bytes: float
+    seconds: float
+
+    @property
+    def cpu(self) -> float:
+        return self.application_cpu + self.database_cpu + self.broker_cpu
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    """Compare the throughput of exports with that of a plain Celery task.
-
-    Also count the SFTP connections that each worker process opens.
-    """
+    """Deliver backlogs to one OpenSSH server, alternately over loopback and through a relay that delays the traffic."""
     tenant = TenantFactory.create(contacts=CONTACTS)
-    with run_partner() as partner:
-        destination = create_destination(partner, tenant)
-        rounds = [
-            (_time_plain_tasks(bench, tenant, partner), _time_exports(bench, destination)) for _ in range(bench.rounds)
-        ]
-        log = (partner.root.parent / "sshd.log").read_text(errors="replace")
-    yield compare(f"{JOBS:,} exports", "of the plain task's speed", rounds, at_least=MIN_SPEED_OF_PLAIN_TASK)
-    # The log also has one connection for each slot of the plain task.
-    connections = log.count("Accepted publickey") / bench.rounds / PROCESSES - deployment.SLOTS
-    yield Figure("SFTP connections per worker process", connections, "", at_most=deployment.SLOTS)
+    delayed = partial(DelayedTraffic, seconds=ROUND_TRIP_SECONDS / 2)
+    with (
+        run_partner() as partner,
+        Relay(LOOPBACK, partner.terms.port, delayed) as relay,
+        deployment.run_installation(bench) as service,
+    ):
+        application = psutil.Process(service.popen.pid)
+        nearby = create_destination(partner, tenant, max_running=CONCURRENT_EXPORTS)
+        distant = create_destination(partner, tenant, max_running=CONCURRENT_EXPORTS, port=relay.port)
+        wait_for_status(neighbours.create_backlog(nearby, WARM_UP_EXPORTS), Status.COMPLETED)
+        rounds = [[_measure(bench, application, each) for each in (nearby, distant)] for _ in range(bench.rounds)]
+    for name, results in zip(("loopback", "100 ms"), zip(*rounds, strict=True), strict=True):
+        cost = _Cost(*map(median, zip(*(astuple(each) for each, _ in results), strict=True)))
+        shares = (
+            f"application {cost.application_cpu * 1000:.1f}, PostgreSQL {cost.database_cpu * 1000:.1f},"
+            f" broker {cost.broker_cpu * 1000:.1f}; {1 / cost.seconds:.0f} exports/s"
+        )
+        yield Figure(f"{name}: CPU per export", cost.cpu * 1000, "ms", detail=shares)
+        detail = f"{cost.sessions:.2f} new sessions, {cost.stored_bytes / 1000:.1f} kB stored"
+        yield Figure(f"{name}: commits per export", cost.commits, "", detail=detail)
+        yield Figure(f"{name}: peak connections", max(peak for _, peak in results), "", at_most=MAX_CONNECTIONS)
+    ratios = [far.cpu / near.cpu for (near, _), (far, _) in rounds]
+    yield Figure(
+        "100 ms: CPU", median(ratios), "times loopback", at_most=MAX_COST_OF_DISTANCE, detail=format_rounds(ratios)
+    )
 
 
-def _time_exports(bench: Bench, destination: Destination) -> float:
-    """Queue the exports, start the workers, and return the total delivery time in seconds."""
-    ids = [job.id for job in ExportFactory.create_batch(JOBS, destination=destination)]
-    with deployment.run_workers(bench, PROCESSES), deployment.run_dispatcher(bench):
-        wait_for_status(ids, Status.COMPLETED)
+def _measure(bench: Bench, application: psutil.Process, destination: Destination) -> tuple[_Cost, int]:
+    """Return the cost per export, and the most connections that all processes had at once."""
+    with watch_connections(bench.url(), "exports%") as peak:
+        before = astuple(_read_counters(bench, application))
+        wait_for_status(neighbours.create_backlog(destination, EXPORTS), Status.COMPLETED)
+        after = astuple(_read_counters(bench, application))
+    return _Cost(*((end - start) / EXPORTS for start, end in zip(before, after, strict=True))), peak.connections
+
+
+def _read_counters(bench: Bench, application: psutil.Process) -> _Cost:
     with bench.session() as admin:
-        ((seconds,),) = admin.execute(DURATION, [ids])
-    return float(seconds)
-
-
-def _time_plain_tasks(bench: Bench, tenant: Tenant, partner: TestPartner) -> float:
-    """Run the benchmark's uploads with a minimal Celery task, and return the duration in seconds.
-
-    The result is a baseline for comparison with the application. To keep the comparison fair, the task
-    gets as many processes and threads as the application does.
-    """
-    key = bench.directory / "plain_key"
-    key.write_text(partner.secret.private_key)
-    key.chmod(0o600)
-    url = bench.values["BROKER_URL"].removesuffix("/0") + "/1"
-    variables = {
-        "BROKER_URL": url,
-        "PLAIN_DATABASE": bench.url(),
-        "PLAIN_TENANT": str(tenant.id),
-        "PLAIN_KEY": str(key),
-        "PLAIN_PORT": str(partner.terms.port),
-        "PLAIN_USER": partner.terms.user,
-        "PLAIN_FOLDER": partner.terms.folder,
-    }
-    with redis.Redis.from_url(url) as broker:
-        broker.flushdb()
-        send = f"from tests.bench.plain_task import deliver\nfor each in range({JOBS}): deliver.delay(each)"
-        with bench.process("plain-send", ["-c", send], "worker", descriptor=None, **variables) as sender:
-            is_sent = wait_until(lambda: broker.llen("celery") == JOBS, MAX_ROUND_SECONDS)
-        assert is_sent, sender.read_output()
-        with deployment.run_plain_workers(bench, PROCESSES, **variables):
-            assert wait_until(lambda: broker.llen("times") >= JOBS, MAX_ROUND_SECONDS)
-        times = [tuple(map(float, each.split())) for each in broker.lrange("times", 0, -1)]
-        broker.flushdb()
-    return max(end for _, end in times) - min(start for start, _ in times)
+        ((commits, sessions, size),) = admin.execute(_COUNTERS)
+    cpu = read_cpu(bench, application)
+    return _Cost(cpu.application, cpu.database, cpu.broker, commits, sessions, size, time.monotonic())

@@ -14,6 +14,7 @@ from exports.models.base import ClockTimestamp
 from tests.bench import deployment
 from tests.bench.bench import Bench
 from tests.bench.results import Figure
+from tests.bench.usage import find_postmaster, list_family, read_cpu
 from tests.bench.workload import create_destination, run_partner
 from tests.support.factories import ExportFactory, TenantFactory
 
@@ -63,7 +64,7 @@ def _measure(bench: Bench, name: str) -> Iterator[Figure]:
                 before = astuple(_read_counters(bench, application))
                 time.sleep(SECONDS)
                 after = astuple(_read_counters(bench, application))
-                memory = sum(each.memory_full_info().pss for each in _list_family(application)) / 2**20
+                memory = sum(each.memory_full_info().pss for each in list_family(application)) / 2**20
         finally:
             admin.execute("ALTER SYSTEM RESET log_statement")
             admin.execute("SELECT pg_reload_conf()")
@@ -79,25 +80,15 @@ def _measure(bench: Bench, name: str) -> Iterator[Figure]:
 
 def _read_counters(bench: Bench, application: psutil.Process) -> _Counters:
     with bench.session() as admin, redis.Redis.from_url(bench.values["BROKER_URL"]) as broker:
-        ((wal_bytes, pid),) = admin.execute("SELECT (pg_current_wal_lsn() - '0/0')::float8, pg_backend_pid()")
-        postmaster = psutil.Process(psutil.Process(pid).ppid())
+        ((wal_bytes,),) = admin.execute("SELECT (pg_current_wal_lsn() - '0/0')::float8")
         info = broker.info()
-    log = Path(f"/proc/{postmaster.pid}/fd/2").read_bytes()
+    log = Path(f"/proc/{find_postmaster(bench).pid}/fd/2").read_bytes()
+    cpu = read_cpu(bench, application)
     return _Counters(
-        _get_cpu_seconds(application),
-        _get_cpu_seconds(postmaster),
-        info["used_cpu_sys"] + info["used_cpu_user"],
+        cpu.application,
+        cpu.database,
+        cpu.broker,
         log.count(b"LOG:  statement: ") + log.count(b"LOG:  execute "),
         info["total_commands_processed"],
         wal_bytes,
     )
-
-
-def _get_cpu_seconds(root: psutil.Process) -> float:
-    """Return the CPU time of a process and its descendants, including those that have exited."""
-    times = (each.cpu_times() for each in _list_family(root))
-    return float(sum(each.user + each.system + each.children_user + each.children_system for each in times))
-
-
-def _list_family(root: psutil.Process) -> list[psutil.Process]:
-    return [root, *root.children(recursive=True)]

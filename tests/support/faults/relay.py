@@ -9,6 +9,8 @@ from __future__ import annotations
 import socket
 import struct
 import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from enum import Enum, auto
 from typing import TYPE_CHECKING, Self
@@ -76,6 +78,27 @@ class TrafficHandler:
     def from_server(self, data: bytes) -> None:
         """Handle data received from the server."""
         self.link.to_client(data)
+
+
+class DelayedTraffic(TrafficHandler):
+    """Delays the data in each direction by `seconds`, without limiting the throughput."""
+
+    def __init__(self, link: Link, seconds: float) -> None:
+        super().__init__(link)
+        self._seconds = seconds
+        self._to_server = ThreadPoolExecutor(1)
+        self._to_client = ThreadPoolExecutor(1)
+
+    def from_client(self, data: bytes) -> None:
+        self._to_server.submit(_send_at, time.monotonic() + self._seconds, self.link.to_server, data)
+
+    def from_server(self, data: bytes) -> None:
+        self._to_client.submit(_send_at, time.monotonic() + self._seconds, self.link.to_client, data)
+
+
+def _send_at(moment: float, send: Callable[[bytes], None], data: bytes) -> None:
+    time.sleep(max(0.0, moment - time.monotonic()))
+    send(data)
 
 
 class Relay:
