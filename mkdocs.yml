@@ -41,6 +41,7 @@ nav:
       - backups.md
       - runbook.md
   - Reference:
+      - matching.md
       - settings.md
       - commands.md
       - compatibility.md

@@ -256,7 +256,10 @@ class FieldRole(StrEnum):
 
     GIVEN_NAME = "given_name"
     FAMILY_NAME = "family_name"
+    FULL_NAME = "full_name"
     STREET = "street"
+    HOUSE_NUMBER = "house_number"
+    ADDRESS_LINE_2 = "address_line_2"
     POSTAL_CODE = "postal_code"
     CITY = "city"
     REGION = "region"
@@ -275,6 +278,8 @@ class IdentifierKind(StrEnum):
     PHONE = "phone"
     POSTAL = "postal"
     NAME = "name"
+    NEAR = "near"
+    """A name with an address or a phone number, less one part. It makes a possible match, and never a link."""
 
 
 class ListKind(StrEnum):
@@ -303,9 +308,9 @@ class LinkState(StrEnum):
     LINKED = "Linked"
     """The contact is taken for the person, and left out. The request learns its identifiers."""
     POSSIBLE = "Possible"
-    """The contact is left out while it holds one of the person's email addresses or an entered phone number."""
+    """The contact is left out while it has the person's ID, email address, an entered number or similar details."""
     FORMER = "Former"
-    """The contact once had an entered address, or has the person's ID under another name. It is not left out."""
+    """The contact once had an entered email address. It is not left out."""
     REJECTED = "Rejected"
     """A user decided that the contact is someone else."""
 

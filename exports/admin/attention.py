@@ -18,7 +18,7 @@ from exports.admin.contacts.imports import list_import_problems
 from exports.admin.exports.action_page import export_url
 from exports.admin.exports.summaries import build_rows
 from exports.admin.formats import format_count
-from exports.admin.privacy.requests import list_undecided_matches
+from exports.admin.privacy.decisions import list_waiting_requests
 from exports.admin.status_text import label_hold
 from exports.admin.system.health import get_stalls, list_outages, list_stalls
 from exports.admin.system.holds import freeze_links, list_active_holds
@@ -109,7 +109,7 @@ PROVIDERS: Final[list[Provider]] = [
     list_stalls,
     _list_blocked_partners,
     _list_expiring_keys,
-    list_undecided_matches,
+    list_waiting_requests,
     list_import_problems,
 ]
 """The functions that build the "Needs attention" list.

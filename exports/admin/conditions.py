@@ -14,6 +14,7 @@ from django.http import QueryDict
 from exports.admin.contract_text import describe_preference, join_values
 from exports.admin.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset, sort_fields
 from exports.contacts.conditions import (
+    HOUSEHOLD,
     LIST_FIELDS,
     MAX_CONDITIONS,
     OPERATOR_LABELS,
@@ -198,7 +199,11 @@ ContractConditionFormSet = make_formset(ContractConditionForm, MAX_CONDITIONS, G
 
 def make_rule_inputs(fields: Fields, stored: Row | None) -> dict[str, forms.Field]:
     rule = {"field": "", "prefer": ""} | (stored or {})
-    keys = {"": "Contact", POSTAL_ADDRESS: "Postal address"}
+    keys = {
+        "": "Contact",
+        HOUSEHOLD: "Household: same address and family name (suggested for letters)",
+        POSTAL_ADDRESS: "Postal address, which can be a whole building",
+    }
     keys |= {
         key: each.label for key, each in sort_fields(fields) if key != EXTERNAL_ID and not TYPES[each.type].is_category
     }

@@ -8,9 +8,9 @@ from typing import Any, Final
 from django.template.defaultfilters import pluralize
 
 from exports.contacts.conditions import (
+    ADDRESS_RULES,
     LIST_FIELDS,
     OPERATOR_LABELS,
-    POSTAL_ADDRESS,
     WITH_DAYS,
     Condition,
     Entry,
@@ -20,6 +20,7 @@ from exports.contacts.conditions import (
 )
 from exports.contacts.field_types import TYPES
 from exports.contacts.fields import get_fields
+from exports.contacts.matching.rules import MIN_SHARING_NAMES
 from exports.contracts.base import ShownAs
 from exports.contracts.column_formats import FORMATS, ColumnFormat
 from exports.contracts.contract import Contract, get_term
@@ -96,7 +97,7 @@ def _format_date(text: str) -> str:
 
 def describe_rule(rule: OneRowPer, fields: Fields) -> str:
     """Return what there is one row per, such as "Postal address, preferring the highest Total given"."""
-    key = "Postal address" if rule.field == POSTAL_ADDRESS else get_field_label(rule.field, fields)
+    key = ADDRESS_RULES.get(rule.field) or get_field_label(rule.field, fields)
     return f"{key}, preferring {describe_preference(rule.prefer, fields)}"
 
 
@@ -210,3 +211,5 @@ def describe_counts(counts: BuildCounts, fields: Fields) -> Iterator[str]:
         yield f"{get_field_label(key, fields)}: {count:,} invalid, {treatment}"
     if count := counts.unmatched_invalid:
         yield f"{count:,} left out: a condition tests an invalid value"
+    if count := counts.placeholder_keys:
+        yield f"{count:,} not merged: {MIN_SHARING_NAMES} or more families have their key, so it must be a placeholder"

@@ -40,12 +40,12 @@ from exports.privacy.requests import (
     decide_match,
     record_request,
 )
-from exports.privacy.subjects import SharedValueError, Subject, SubjectError, find_matches, search_person
+from exports.privacy.subjects import SharedValueError, Subject, SubjectError, find_matches, find_similar, search_person
 from exports.queries.exports import as_uuid
 from exports.queries.rewinds import find_disclosure_gaps
 
 CREATE_RESPONSES = schema.WRITE_ERRORS | {
-    201: schema.response("Recorded. The suppression is in force.", PrivacyRequestDetailSerializer),
+    201: schema.response("Recorded. If `is_unmatched`, it leaves nobody out yet.", PrivacyRequestDetailSerializer),
     200: schema.response("A replay; the request in its current state.", PrivacyRequestDetailSerializer),
     409: schema.response(
         "`IdReused`, `SharedValue`, or `ConfirmationRequired` for an erasure without a single, certain match.",
@@ -157,6 +157,7 @@ class PrivacyRequestViewSet(ClientViewSet):
     def _represent(self, request_id: uuid.UUID | None) -> dict[str, Any]:
         found: Any = self._get_request(request_id)
         found.matches = find_matches(found)
+        found.similar = find_similar(found)
         found.disclosures = find_confirmed_disclosures(found)
         found.disclosure_gaps = find_disclosure_gaps(found.tenant_id)
         found.pending_removals = [each.id for each in find_pending_removals(found)]

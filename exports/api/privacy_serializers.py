@@ -6,6 +6,7 @@ from rest_framework import serializers
 
 from exports.api.strict import RequestIdField, StrictSerializer
 from exports.models import RequestKind
+from exports.models.privacy import validate_receipt
 from exports.privacy.subjects import MAX_MATCHES
 from exports.states import IdentifierKind, LinkState
 
@@ -18,8 +19,14 @@ class SubjectBody(StrictSerializer):
     phone = serializers.CharField(
         required=False, max_length=50, help_text="Needs a country code unless a contact has it."
     )
-    name = serializers.CharField(required=False, max_length=255, help_text="The given name, then the family name.")
+    name = serializers.CharField(
+        required=False, max_length=255, help_text="The whole name, unless its parts are given."
+    )
+    given_name = serializers.CharField(required=False, max_length=255)
+    family_name = serializers.CharField(required=False, max_length=255)
     street = serializers.CharField(required=False, max_length=255)
+    house_number = serializers.CharField(required=False, max_length=50, help_text="Unless it is part of `street`.")
+    address_line_2 = serializers.CharField(required=False, max_length=255)
     postal_code = serializers.CharField(required=False, max_length=20)
     allow_shared = serializers.BooleanField(
         required=False, help_text="Accept an email address or phone number that ten or more people share."
@@ -35,11 +42,12 @@ class PrivacyRequestBody(SubjectBody):
     id = RequestIdField(required=False, help_text="The idempotency key, which becomes the request's ID.")
     kind = serializers.ChoiceField(RequestKind.values)
     reference = serializers.CharField(required=False, max_length=200, help_text="Kept permanently; no personal data.")
+    received_on = serializers.DateField(required=False, validators=[validate_receipt], help_text="Defaults to today.")
     contacts = serializers.ListField(
         child=serializers.IntegerField(),
         required=False,
         max_length=MAX_MATCHES,
-        help_text="The `number` of each match that is this person. Implies `external_id`, if linked and not rejected.",
+        help_text="The `number` of each match that is this person. Implies `external_id`, unless that is in doubt.",
     )
     rejected_contacts = serializers.ListField(
         child=serializers.IntegerField(),
@@ -65,8 +73,18 @@ class MatchSerializer(serializers.Serializer[Any]):
         [each.value for each in LinkState],
         help_text="Linked, Possible and Former are undecided. Former and Rejected contacts are still exported.",
     )
-    matched_by = serializers.ListField(child=serializers.ChoiceField([each.value for each in IdentifierKind]))
+    matched_by = serializers.ListField(
+        child=serializers.ChoiceField([each.value for each in IdentifierKind]),
+        help_text="`near` means a similar name with a similar address or the same phone number.",
+    )
     has_address = serializers.BooleanField(help_text="The contact has the given address now.")
+
+
+class SimilarContactSerializer(serializers.Serializer[Any]):
+    """A contact that has only the person's name or only their address. It is still exported."""
+
+    number = serializers.IntegerField(source="id")
+    external_id = serializers.CharField()
 
 
 class DisclosedColumnSerializer(serializers.Serializer[Any]):
@@ -151,7 +169,12 @@ class PrivacyRequestSerializer(serializers.Serializer[Any]):
     tenant_id = serializers.UUIDField()
     kind = serializers.CharField(help_text="Objection or Erasure.")
     status = serializers.CharField(help_text="InProgress, NeedsAttention, Completed or Lifted.")
+    is_unmatched = serializers.BooleanField(
+        help_text="True if no contact was found, so that nobody is left out yet, whatever the status. Check `similar`."
+    )
     reference = serializers.CharField(allow_blank=True)
+    received_on = serializers.DateField()
+    due_on = serializers.DateField(help_text="One month after `received_on`.")
     contacts = serializers.ListField(source="contact_ids", child=serializers.IntegerField())
     notices = NoticeSerializer(many=True)
     created_by = serializers.CharField()
@@ -164,6 +187,7 @@ class PrivacyRequestDetailSerializer(PrivacyRequestSerializer, DisclosureListSer
     """A privacy request and the exports that contained the data subject's personal data."""
 
     matches = MatchSerializer(many=True)
+    similar = SimilarContactSerializer(many=True, help_text="If `is_unmatched`, contacts that a decision can confirm.")
     pending_removals = serializers.ListField(
         child=serializers.UUIDField(), help_text="Destinations whose removal row an erasure is waiting for."
     )

@@ -8,6 +8,7 @@ from rest_framework import serializers
 
 from exports.api.strict import StrictSerializer
 from exports.contacts.conditions import (
+    HOUSEHOLD,
     MAX_CONDITIONS,
     POSTAL_ADDRESS,
     Condition,
@@ -75,7 +76,10 @@ class EntryField(serializers.Field[Entry, Any, Any, Any]):
 class OneRowPerSerializer(StrictSerializer):
     """Sends only one of the contacts that share a postal address or a value."""
 
-    field = serializers.CharField(max_length=200, help_text=f"The key of a contact field, or `{POSTAL_ADDRESS}`.")
+    field = serializers.CharField(
+        max_length=200,
+        help_text=f"A field's key, `{POSTAL_ADDRESS}`, or `{HOUSEHOLD}` for the same address and family name.",
+    )
     prefer = serializers.CharField(
         required=False,
         max_length=200,

@@ -52,8 +52,10 @@ WITH_DAYS: Final = (
 )
 DATE_WINDOWS: Final = (Operator.BEFORE, Operator.AFTER, *WITH_DAYS, *ANNIVERSARY_MONTHS)
 
+HOUSEHOLD: Final = "postal-household"
 POSTAL_ADDRESS: Final = "postal-address"
-"""Stands for the street and postal code together. It cannot be a field's key, because of the hyphen."""
+ADDRESS_RULES: Final = {HOUSEHOLD: "Household", POSTAL_ADDRESS: "Postal address"}
+"""The label of each rule that merges contacts by address. Neither can be a field's key, because of the hyphen."""
 WITH_LIST: Final = (Operator.NOT_ON_LIST, Operator.ON_LIST)
 
 LIST_FIELDS: Final = {f":{kind}": kind for kind in ListKind}
@@ -116,7 +118,7 @@ class OneRowPer(BaseModel):
     model_config = ConfigDict(frozen=True, extra="forbid")
 
     field: _Text = Field(min_length=1)
-    """A field's key, or POSTAL_ADDRESS."""
+    """A field's key, POSTAL_ADDRESS, or HOUSEHOLD for the same address and family name."""
     prefer: _Text = ""
     """The field whose highest or latest value wins. Empty and invalid values lose. The oldest contact wins a tie."""
 

@@ -34,9 +34,13 @@ MAX_AGE_DAYS: Final = 3_650
 _RANGE_BITS: Final = 58
 _RANGES: Final = range(-32, 32)
 _READ: Final = """
-SELECT ARRAY(SELECT hash FROM list_entries WHERE list_id = %(list)s AND hash BETWEEN %(first)s AND %(last)s)
+SELECT array_agg(hash) FILTER (WHERE NOT is_variant), array_agg(hash) FILTER (WHERE is_variant)
+FROM list_entries WHERE list_id = %(list)s AND hash BETWEEN %(first)s AND %(last)s
 """
 _INSERT: Final = "INSERT INTO list_entries (list_id, hash) SELECT %(list)s, unnest(%(hashes)s::bigint[])"
+_INSERT_VARIANTS: Final = """
+INSERT INTO list_entries (list_id, hash, is_variant) SELECT %(list)s, unnest(%(hashes)s::bigint[]), true
+"""
 _DELETE: Final = "DELETE FROM list_entries WHERE list_id = %(list)s AND hash = ANY (%(hashes)s::bigint[])"
 
 
@@ -141,16 +145,24 @@ class Difference(NamedTuple):
 
 
 class NewEntries:
-    """Collects the hashes that an import puts on a list, in eight bytes each."""
+    """Collects the hashes that an import puts on a list, in eight bytes each.
+
+    Attributes:
+        has_changes: Whether `save()` has written anything, if only a variant.
+    """
 
     def __init__(self) -> None:
+        self.has_changes = False
         self._ranges = {number: array("q") for number in _RANGES}
+        self._variants = {number: array("q") for number in _RANGES}
         self._removed: set[int] = set()
 
-    def add(self, hashes: Iterable[int]) -> None:
+    def add(self, hashes: Iterable[int], variants: Iterable[int] = ()) -> None:
         for each in hashes:
             self._ranges[each >> _RANGE_BITS].append(each)
             self._removed.discard(each)
+        for each in variants:
+            self._variants[each >> _RANGE_BITS].append(each)
 
     def remove(self, hashes: Iterable[int]) -> None:
         """Take entries off the list, unless they are added again later."""
@@ -160,21 +172,27 @@ class NewEntries:
         """Write only what differs from the stored entries. The transaction must have locked the list's row."""
         added = unchanged = deleted = 0
         for number, first, last in _list_ranges():
-            ((hashes,),) = execute(_READ, {"list": target.id, "first": first, "last": last})
-            stored, new = set(hashes), set(self._ranges[number]) - self._removed
-            added += _write(_INSERT, target, new - stored)
+            (row,) = execute(_READ, {"list": target.id, "first": first, "last": last})
+            stored, stored_variants = (set(each or ()) for each in row)
+            new, variants = set(self._ranges[number]) - self._removed, set(self._variants[number])
+            entries = new if replaces else (stored | new) - self._removed
+            variants = (variants if replaces else variants | stored_variants) - entries
+            _write(_DELETE, target, (stored - entries) | (stored_variants - variants))
+            _write(_INSERT, target, entries - stored)
+            _write(_INSERT_VARIANTS, target, variants - stored_variants)
+            added += len(new - stored)
             unchanged += len(new & stored)
-            deleted += _write(_DELETE, target, stored - new if replaces else stored & self._removed)
+            deleted += len(stored - entries)
+            self.has_changes |= (entries, variants) != (stored, stored_variants)
             checkpoint()
         return Difference(added, unchanged, deleted)
 
 
-def _write(statement: str, target: IdentifierList, hashes: set[int]) -> int:
+def _write(statement: str, target: IdentifierList, hashes: set[int]) -> None:
     if hashes:
         # psycopg adapts a list element by element, which is several times slower than this array literal.
         literal = f"{{{','.join(map(str, sorted(hashes)))}}}"
         execute(statement, {"list": target.id, "hashes": literal}, prepare=False)
-    return len(hashes)
 
 
 def _list_ranges() -> Iterator[tuple[int, int, int]]:

@@ -28,6 +28,14 @@ _MANGLED: Final = re.compile(
 _SEPARATOR: Final = re.compile(r"[^\d\s()\[\]./+\u2010-\u2015\u2212-]+|[\r\n]|(?<=\d)[\s(]*(?=\+)")
 _NON_DIGITS: Final = re.compile(r"\D")
 _EXTENSION: Final = re.compile(r"\W*(x|ext|extension|#)\W*\d{1,6}\W*$", re.IGNORECASE)
+_OTHER_FORMS: Final = (
+    (re.compile(r"(\+55\d\d)9([6-9]\d{7})"), r"\1\2"),  # Brazil's mobile numbers gained a ninth digit by 2016.
+    (re.compile(r"(\+55\d\d)([6-9]\d{7})"), r"\g<1>9\2"),
+    (re.compile(r"\+549(\d{10})"), r"+54\1"),  # Argentina's take a 9 from abroad, which people omit.
+    (re.compile(r"\+54(\d{10})"), r"+549\1"),
+)
+_MEXICAN_MOBILE: Final = re.compile(r"^\+?52[ (-]*1[ )-]*(?=(?:[ ()-]*\d){10}$)")
+"""The 1 that Mexico's mobile numbers had until 2019, and that messaging services still write."""
 _MIN_UNPREFIXED_DIGITS: Final = 8
 _MIN_INTERNATIONAL_DIGITS: Final = 11
 
@@ -43,7 +51,17 @@ def normalize_phone(text: str, country: str = "") -> str | None:
 
 def find_phones(text: str, country: str = "") -> list[str]:
     """Return the phone numbers in text such as `+49 30 123456 (office), 0171 2345678`, in E.164."""
-    return list(dict.fromkeys(filter(None, _parse_all(text[: 4 * MAX_TEXT_LENGTH], country))))
+    text = text[: 4 * MAX_TEXT_LENGTH]
+    if text.startswith("+52") or country == "MX":
+        text = _MEXICAN_MOBILE.sub(r"+52", text)
+    return list(dict.fromkeys(filter(None, _parse_all(text, country))))
+
+
+def list_forms(number: str) -> list[str]:
+    """Return an E.164 number, and any other number that national rules make the same line."""
+    if not number.startswith(("+54", "+55")):
+        return [number]
+    return [number, *(match.expand(form) for pattern, form in _OTHER_FORMS if (match := pattern.fullmatch(number)))]
 
 
 def is_assigned(text: str) -> bool:

@@ -9,10 +9,11 @@ from django.db.models import Q
 from psycopg import sql
 
 from exports.contacts.fields import get_fields, get_roles, original_sql
-from exports.contacts.matching.identifiers import get_hasher, squeeze
+from exports.contacts.matching.addresses import read_postal_code
+from exports.contacts.matching.identifiers import get_hasher
 from exports.contacts.normalization import fold
 from exports.models import Contact, ContactField, ContactStore
-from exports.models.contacts import LookupHashes
+from exports.models.contacts import LOOKUP_HASHES
 from exports.sql import execute
 from exports.states import FieldRole, FieldType
 
@@ -24,7 +25,9 @@ MIN_PREFIX_LENGTH: Final = 3
 Shorter terms match only whole words, because a short prefix would read much of the index.
 """
 
-_SEARCHABLE_ROLES: Final = frozenset({FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME, FieldRole.COMPANY})
+_SEARCHABLE_ROLES: Final = frozenset(
+    {FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME, FieldRole.FULL_NAME, FieldRole.COMPANY}
+)
 # Without the lookbehind, a long run of words and punctuation would take quadratic time.
 _WORD: Final = re.compile(r"(?<!\S)\S+@\S+|\w+")
 _PHONE: Final = re.compile(r"(\+|00)([\d ()/.-]+)")
@@ -71,7 +74,7 @@ def search_contacts(tenant_id: UUID, text: str, limit: int) -> list[Contact]:
 
     Exact matches are found by hash, so the search also finds deleted contacts and former email addresses.
     """
-    contacts = Contact.all_objects.alias(lookup_hashes=LookupHashes()).filter(tenant_id=tenant_id)
+    contacts = Contact.all_objects.alias(lookup_hashes=LOOKUP_HASHES).filter(tenant_id=tenant_id)
     hasher = get_hasher(tenant_id)
     is_exact = Q(id_hash=hasher.hash_id(text))
     if hashes := hasher.hash_emails(text) + hasher.hash_phones(text):
@@ -90,10 +93,12 @@ def find_by_name(tenant_id: UUID, name: str, postal_code: str, limit: int) -> li
     conditions = []
     if terms := split_terms(name)[:MAX_SEARCH_TERMS]:
         conditions.append(sql.SQL("search_terms @@ {}::tsquery").format(" & ".join(map(_quote_term, terms))))
-    if code := squeeze(postal_code):
+    if code := read_postal_code(postal_code):
         if (field := get_roles(get_fields(tenant_id)).get(FieldRole.POSTAL_CODE)) is None:
             return []
-        conditions.append(sql.SQL("translate(lower({}), ' -.', '') = {}").format(original_sql(field), code))
+        # The pattern allows for what `read_postal_code()` removes.
+        pattern = rf"^[a-z]{{0,3}}0*{code}(\d{{4}}|\D{{3,}})?$"
+        conditions.append(sql.SQL("translate(lower({}), ' -.', '') ~ {}").format(original_sql(field), pattern))
     if not conditions:
         return []
     query = _SEARCH.format(tenant_id, sql.SQL(" AND ").join(conditions), limit)

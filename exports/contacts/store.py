@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from functools import lru_cache
-from typing import Final, NamedTuple, TypedDict
+from typing import Any, Final, NamedTuple
 from uuid import UUID
 
 from django.db import transaction
@@ -44,43 +44,45 @@ _REPETITIVE_TYPES: Final = (FieldType.BOOLEAN, FieldType.COUNTRY, FieldType.DATE
 
 Values = list[str | None]
 
+_HASHES: Final = ", ".join(Identifiers._fields)
+_HASH_TYPES: Final = ", ".join(f"{each} bigint{'[]' * each.endswith('hashes')}" for each in Identifiers._fields)
+_NEW_HASHES: Final = ", ".join(f"{each} = given.{each}" for each in Identifiers._fields if each != "id_hash")
+
 # IS TRUE keeps the planner from reading all of the tenant's contacts, which it takes for none during a first import.
-_SELECT: Final = """
-SELECT id, external_id IS NOT NULL, originals, normalized, row_hash,
-       id_hash, email_hashes, phone_hashes, postal_hash, name_hash
+_SELECT: Final = f"""
+SELECT id, external_id IS NOT NULL, originals, normalized, row_hash, {_HASHES}
 FROM contacts WHERE id_hash = ANY (%(hashes)b::bigint[]) AND (tenant_id = %(tenant_id)s) IS TRUE
 """
-_INPUT_ROWS: Final = """
+_INPUT_ROWS: Final = f"""
 json_to_recordset(%(rows)s::json) AS given (
-    id bigint, external_id text, id_hash bigint, originals text[], normalized text[], has_invalid boolean,
-    email_hashes bigint[], phone_hashes bigint[], postal_hash bigint, name_hash bigint,
-    search_terms text[], row_hash bytea, is_changed boolean)
+    id bigint, external_id text, originals text[], normalized text[], has_invalid boolean,
+    search_terms text[], row_hash bytea, is_changed boolean, {_HASH_TYPES})
 """
 _INSERT: Final = f"""
-INSERT INTO contacts (tenant_id, external_id, id_hash, originals, normalized, has_invalid, email_hashes,
-                      phone_hashes, postal_hash, name_hash, search_terms, row_hash)
-SELECT %(tenant_id)s, external_id, id_hash, originals, normalized, has_invalid, email_hashes,
-       phone_hashes, postal_hash, name_hash, array_to_tsvector(search_terms), row_hash
+INSERT INTO contacts (tenant_id, external_id, originals, normalized, has_invalid, search_terms, row_hash, {_HASHES})
+SELECT %(tenant_id)s, external_id, originals, normalized, has_invalid, array_to_tsvector(search_terms), row_hash,
+       {_HASHES}
 FROM {_INPUT_ROWS}
 RETURNING external_id, id
 """
 _UPDATE: Final = f"""
 UPDATE contacts AS contact
 SET external_id = given.external_id, originals = given.originals, normalized = given.normalized,
-    has_invalid = given.has_invalid, email_hashes = given.email_hashes,
-    phone_hashes = given.phone_hashes, postal_hash = given.postal_hash, name_hash = given.name_hash,
+    has_invalid = given.has_invalid, {_NEW_HASHES},
     search_terms = array_to_tsvector(given.search_terms), row_hash = given.row_hash, deleted_at = NULL,
     updated_at = CASE WHEN given.is_changed THEN clock_timestamp() ELSE contact.updated_at END
 FROM {_INPUT_ROWS}
 WHERE contact.id = given.id
 RETURNING contact.id
 """
-_DELETE: Final = """
+# Only live contacts are merged into households, so a tombstone keeps no hashes for that.
+_DELETE: Final = f"""
 UPDATE contacts
-SET external_id = NULL, originals = '{}', normalized = '{}', has_invalid = false, search_terms = NULL, row_hash = NULL,
+SET external_id = NULL, originals = '{{}}', normalized = '{{}}', has_invalid = false, search_terms = NULL,
+    row_hash = NULL, family_name_hash = NULL, mailbox_hash = NULL,
     updated_at = clock_timestamp(), deleted_at = clock_timestamp()
 WHERE tenant_id = %(tenant_id)s AND id = ANY (%(numbers)b::bigint[]) AND external_id IS NOT NULL
-RETURNING id_hash, email_hashes, phone_hashes, postal_hash, name_hash
+RETURNING {_HASHES}
 """
 
 
@@ -132,22 +134,8 @@ class Saved:
     normalized: Values
 
 
-class _ContactRow(TypedDict):
-    """A row of the `contacts` table, sent to PostgreSQL as JSON. `row_hash` uses the `bytea` text format."""
-
-    id: int | None
-    external_id: str
-    id_hash: int
-    originals: Values
-    normalized: Values
-    has_invalid: bool
-    email_hashes: list[int]
-    phone_hashes: list[int]
-    postal_hash: int | None
-    name_hash: int | None
-    search_terms: list[str]
-    row_hash: str | None
-    is_changed: bool
+_ContactRow = dict[str, Any]
+"""A row of `_INPUT_ROWS`, sent to PostgreSQL as JSON. `row_hash` uses the `bytea` text format."""
 
 
 class Prepared(NamedTuple):
@@ -252,18 +240,14 @@ class ContactWriter:
         row: _ContactRow = {
             "id": stored.number or None,
             "external_id": change.external_id,
-            "id_hash": identifiers.id_hash,
             "originals": originals,
             "normalized": normalized,
             "has_invalid": bool(invalid),
-            "email_hashes": identifiers.email_hashes,
-            "phone_hashes": identifiers.phone_hashes,
-            "postal_hash": identifiers.postal_hash,
-            "name_hash": identifiers.name_hash,
             "search_terms": split_terms(" ".join([normalized[index] or "" for index in self._searchable])),
             "row_hash": _bytea(change.row_hash) if change.row_hash else None,
             "is_changed": outcome is not Outcome.UNCHANGED,
         }
+        row.update(zip(Identifiers._fields, identifiers, strict=True))
         return Saved(outcome, row["id"], invalid, stored, originals, normalized), row, identifiers
 
     def _identify(self, change: Change, stored: Stored, originals: Values, normalized: Values) -> Identifiers:
@@ -358,7 +342,8 @@ def changing_contacts(tenant_id: UUID) -> Iterator[Linker]:
         linker = Linker(tenant_id)
         yield linker
         linker.finish()
-        ContactStore.objects.filter(tenant_id=tenant_id).update(revision=F("revision") + 1)
+        store = ContactStore.objects.filter(tenant_id=tenant_id)
+        store.update(revision=F("revision") + 1, hashed_revision=F("hashed_revision") + 1)
 
 
 def save_contacts(

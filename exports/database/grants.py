@@ -32,6 +32,7 @@ EVENT = "job_id attempt_id kind observed_by detail recorded_at outcome explanati
 WAKE_UP = "message_id kind job_id tenant_id destination_id created_at"
 CONTACT = (
     "external_id originals normalized has_invalid email_hashes phone_hashes postal_hash name_hash search_terms"
+    " full_name_hash family_name_hash address_hash building_hash mailbox_hash relatives_hash near_hashes"
     " row_hash updated_at deleted_at"
 )
 FILE_NAME = "destination_id job_id location pattern name file_time period number"
@@ -172,12 +173,17 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "contact_imports": insert(ALL) | update(IMPORT_STATE),
         "contact_import_chunks": insert(ALL) | {"DELETE": ALL},
         # Conditions refer to a list by name, so its name and kind are immutable.
-        "lists": insert(ALL) | update("max_age_days version size filled_at") | {"DELETE": ALL},
+        "lists": insert(ALL)
+        | update("max_age_days version size filled_at has_unstandardized_entries")
+        | {"DELETE": ALL},
         "list_entries": insert(ALL) | {"DELETE": ALL},
         # Imports run under this role, so unlike a partner's credential, it can read a sync's encrypted password.
         "database_syncs": EDIT,
-        "contact_stores": insert("tenant_id ciphertext revision imported_at") | update("revision imported_at"),
-        "privacy_requests": insert(f"id tenant_id kind reference created_by created_at problem {PRIVACY_PROGRESS}")
+        "contact_stores": insert("tenant_id ciphertext revision hashed_revision imported_at")
+        | update("revision hashed_revision imported_at"),
+        "privacy_requests": insert(
+            f"id tenant_id kind reference received_on created_by created_at problem {PRIVACY_PROGRESS}"
+        )
         | update(PRIVACY_PROGRESS),
         "privacy_identifiers": insert(ALL) | {"DELETE": ALL},
         "privacy_links": insert(ALL)
@@ -312,7 +318,8 @@ Sequences are not listed, because a role can use an identity column without priv
 """
 
 # Every process checks the schema when it starts.
-GRANTS = {role: tables | {"django_migrations": READ} for role, tables in GRANTS.items()}
+SCHEMA_CHECK: dict[str, Privileges] = {"django_migrations": READ, "contact_stores": {"SELECT": "hashed_revision"}}
+GRANTS = {role: SCHEMA_CHECK | tables for role, tables in GRANTS.items()}
 
 GRANTS[Role.AUDITOR] = {
     **{table: READ for tables in GRANTS.values() for table in tables},
@@ -328,7 +335,7 @@ GRANTS[Role.AUDITOR] = {
     "stored_files": {"SELECT": "job_id tenant_id expires_at deleted_at deletion_cause"},
     "stored_file_chunks": {"SELECT": "file_id index"},
     "database_syncs": {"SELECT": "id tenant_id name engine host port tls_mode mode next_run_at"},
-    "contact_stores": {"SELECT": "tenant_id revision imported_at"},
+    "contact_stores": {"SELECT": "tenant_id revision hashed_revision imported_at"},
     "django_session": {"SELECT": "expire_date"},
     "api_tokens": {"SELECT": "prefix client_id approver_id created_at expires_at used_at"},
     "mfa_authenticator": {"SELECT": "id user_id type created_at last_used_at"},

@@ -14,9 +14,10 @@ from zoneinfo import ZoneInfo
 from psycopg import sql
 
 from exports.contacts.conditions import (
+    ADDRESS_RULES,
+    HOUSEHOLD,
     LIST_FIELDS,
     OPERATOR_LABELS,
-    POSTAL_ADDRESS,
     WITH_DAYS,
     Condition,
     Entry,
@@ -25,6 +26,7 @@ from exports.contacts.conditions import (
 )
 from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import EXTERNAL_ID, get_roles, is_invalid_sql, normalized_sql, original_sql
+from exports.contacts.matching.rules import MIN_SHARING_NAMES
 from exports.contacts.normalization import ParseOptions, normalize_id
 from exports.contacts.tags import strip_notation
 from exports.errors import SelectionError
@@ -62,6 +64,10 @@ _TEMPLATES: Final = {
     Operator.HAS_ALL: "string_to_array({value}, chr(10)) @> ARRAY[{operands}]",
     Operator.HAS_NONE: "NOT string_to_array({value}, chr(10)) && ARRAY[{operands}] OR {original} IS NULL",
 }
+
+_IS_PLACEHOLDER: Final = sql.SQL("""({key} IN (
+    SELECT {key} FROM contacts contact WHERE tenant_id = {tenant} AND {key} IS NOT NULL
+    GROUP BY 1 HAVING count(DISTINCT coalesce(family_name_hash, id)) >= {names}))""")
 
 
 def get_field(key: str, fields: Fields) -> ContactField:
@@ -160,15 +166,36 @@ def _label_condition(condition: Condition, fields: Fields, *, with_comparison: b
 
 
 def compose_merge_key(rule: OneRowPer, fields: Fields) -> sql.Composable:
-    """Return the expression that contacts share if they are merged. It is NULL if the key is empty or invalid."""
-    if rule.field == POSTAL_ADDRESS:
+    """Return the expression that merged contacts share. It is NULL for an empty, invalid or placeholder key.
+
+    Two letters are a smaller harm than none, so only equal keys merge.
+    """
+    if rule.field in ADDRESS_RULES:
         if not get_roles(fields).keys() >= {FieldRole.STREET, FieldRole.POSTAL_CODE}:
-            raise SelectionError("One row per postal address needs fields with the roles Street and Postal code.")
-        return sql.SQL("contact.postal_hash")
+            label = ADDRESS_RULES[rule.field].lower()
+            raise SelectionError(f"One row per {label} needs fields with the roles Street and Postal code.")
+        is_household = rule.field == HOUSEHOLD
+        return sql.SQL("(contact.mailbox_hash # contact.family_name_hash)" if is_household else "contact.mailbox_hash")
+    key = _compose_key(get_field(rule.field, fields))
+    return sql.SQL("CASE WHEN NOT {} THEN {} END").format(compose_is_placeholder(rule, fields), key)
+
+
+def compose_is_placeholder(rule: OneRowPer | None, fields: Fields) -> sql.Composable:
+    """Return whether a contact's key is held by so many families that it must be a placeholder, such as 0."""
+    if rule is None or rule.field in ADDRESS_RULES:
+        return sql.SQL("false")
     field = get_field(rule.field, fields)
+    return _IS_PLACEHOLDER.format(key=_compose_key(field), tenant=field.tenant_id, names=MIN_SHARING_NAMES)
+
+
+def _compose_key(field: ContactField) -> sql.Composable:
     if TYPES[field.type].is_category:
         raise SelectionError(f"{field.label} has the type {field.type}, which cannot identify a household or person.")
-    return sql.SQL('{} COLLATE "C"').format(normalized_sql(field))
+    if field.type != FieldType.TEXT:
+        return sql.SQL('({} COLLATE "C")').format(normalized_sql(field))
+    # Normalized text has lost its case, which is all that tells some CRMs' keys apart.
+    key = sql.SQL('(CASE WHEN {} IS NOT NULL THEN btrim({}) END COLLATE "C")')
+    return key.format(normalized_sql(field), original_sql(field))
 
 
 def compose_preference(rule: OneRowPer, fields: Fields) -> sql.Composable:

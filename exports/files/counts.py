@@ -80,6 +80,8 @@ class BuildCounts(BaseModel):
     """
     unmatched_invalid: int = 0
     """The number of contacts that the filters exclude only because of an invalid value."""
+    placeholder_keys: int = 0
+    """The number of selected contacts that "one row per" did not merge, because their key is a placeholder."""
     invalid: dict[str, int] = {}
     """The number of invalid values in each exported field, counting only the selected contacts."""
     blanked: dict[str, int] = {}

@@ -1,7 +1,8 @@
 """Translates "is on list" and "is not on list" to SQL predicates on the table alias `contact` (invariant I11).
 
-A contact is on a list if any of its identifiers of the list's kind is. "Is not on list" also fails for a contact with
-an invalid value of that kind, because nobody can tell whether that value is listed.
+A contact is on a list if any of its identifiers of the list's kind is. "Is not on list" is more generous. It also
+fails for a similar name and address, for the listed building, and for an invalid value of the list's kind, because
+nobody can tell whether that value is listed.
 """
 
 from collections.abc import Iterable, Mapping
@@ -24,9 +25,15 @@ SELECT count(*) FROM (SELECT FROM contacts contact
                       WHERE tenant_id = {} AND external_id IS NOT NULL AND {} LIMIT {}) listed""")
 _HASHES: Final = {
     ListKind.ID: "contact.id_hash",
+    ListKind.POSTAL: "contact.address_hash",
+    ListKind.NAME_POSTAL: "(contact.full_name_hash # contact.address_hash)",
+}
+_UNSTANDARDIZED_HASHES: Final = {
     ListKind.POSTAL: "contact.postal_hash",
     ListKind.NAME_POSTAL: "(contact.name_hash # contact.postal_hash)",
 }
+# The planner expects few rows from a function, so it always puts them in a hash table.
+_IS_NEAR: Final = sql.SQL("contact.id IN (SELECT exports_near_listed_contacts({}, {}, {}))")
 _ARRAYS: Final = {ListKind.EMAIL: "email_hashes", ListKind.PHONE: "phone_hashes"}
 _FIELD_TYPES: Final = {ListKind.EMAIL: FieldType.EMAIL, ListKind.PHONE: FieldType.PHONE}
 _ADDRESS_ROLES: Final = (FieldRole.STREET, FieldRole.POSTAL_CODE)
@@ -53,11 +60,13 @@ def compose_list_condition(
 ) -> sql.Composed:
     """Return the condition's predicate. With `or_invalid`, it gives an invalid value the benefit of the doubt."""
     target = get_list(condition, fields)
-    is_listed, is_invalid = _compose_is_listed(target), compose_is_invalid(condition, fields)
+    is_invalid = compose_is_invalid(condition, fields)
     if condition.operator is Operator.ON_LIST:
-        return sql.SQL("({} OR {})").format(is_listed, is_invalid if or_invalid else sql.SQL("false"))
+        return sql.SQL("({} OR {})").format(_compose_is_listed(target), is_invalid if or_invalid else sql.SQL("false"))
     # Under OR, EXISTS stays a filter. As an anti-join, it would cost the scan its order, and the build a sort.
-    return sql.SQL("(NOT ({} OR {}))").format(sql.SQL("false") if or_invalid else is_invalid, is_listed)
+    return sql.SQL("(NOT ({} OR {}))").format(
+        sql.SQL("false") if or_invalid else is_invalid, _compose_may_be_listed(target)
+    )
 
 
 def compose_is_invalid(condition: Condition, fields: Mapping[str, ContactField]) -> sql.Composable:
@@ -71,8 +80,11 @@ def compose_is_invalid(condition: Condition, fields: Mapping[str, ContactField])
     roles = get_roles(fields)
     if not roles.keys() >= set(_ADDRESS_ROLES):
         raise SelectionError("A list of postal addresses needs fields with the roles Street and Postal code.")
-    parts = sql.SQL(", ").join(original_sql(roles[role]) for role in _ADDRESS_ROLES)
-    return sql.SQL("({} IS NULL AND coalesce({}) IS NOT NULL)").format(sql.SQL(_HASHES[kind]), parts)
+    lines = (*_ADDRESS_ROLES, FieldRole.ADDRESS_LINE_2)
+    parts = sql.SQL(", ").join(original_sql(roles[role]) for role in lines if role in roles)
+    is_unstandardized = get_list(condition, fields).has_unstandardized_entries
+    compared = _UNSTANDARDIZED_HASHES[kind] if is_unstandardized else _HASHES[kind]
+    return sql.SQL("({} IS NULL AND coalesce({}) IS NOT NULL)").format(sql.SQL(compared), parts)
 
 
 def compose_versions(conditions: Iterable[Condition], fields: Mapping[str, ContactField]) -> sql.Composable:
@@ -87,13 +99,22 @@ def count_listed(tenant_id: UUID) -> dict[str, int]:
 
 
 def count_on_list(target: IdentifierList, limit: int | None = None) -> int:
-    query = _COUNT.format(target.tenant_id, _compose_is_listed(target), limit)
+    query = _COUNT.format(target.tenant_id, _compose_may_be_listed(target), limit)
     ((count,),) = execute(query.as_string(), prepare=False)
     return int(count)
 
 
+def _compose_may_be_listed(target: IdentifierList) -> sql.Composed:
+    if target.kind not in _UNSTANDARDIZED_HASHES:
+        return _compose_is_listed(target)
+    return _IS_NEAR.format(target.tenant_id, target.id, target.kind == ListKind.NAME_POSTAL)
+
+
 def _compose_is_listed(target: IdentifierList) -> sql.Composed:
     kind = ListKind(target.kind)
+    if target.has_unstandardized_entries:
+        tests = (_CONTAINS.format(target.id, sql.SQL(each[kind])) for each in (_HASHES, _UNSTANDARDIZED_HASHES))
+        return sql.SQL("({} OR {})").format(*tests)
     if kind in _HASHES:
         return _CONTAINS.format(target.id, sql.SQL(_HASHES[kind]))
     hashes = sql.Identifier("contact", _ARRAYS[kind])

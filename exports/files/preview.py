@@ -25,6 +25,8 @@ _SAMPLE_VALUES: Final[dict[str, str]] = {
     FieldType.EMAIL: "zoe@example.org",
     FieldRole.GIVEN_NAME: "Zoë",
     FieldRole.FAMILY_NAME: "Müller",
+    FieldRole.FULL_NAME: "Zoë Müller",
+    FieldRole.HOUSE_NUMBER: "4",
     FieldRole.COMPANY: "Weiß & Söhne",
     FieldRole.STREET: "Lindenweg 4",
     FieldRole.POSTAL_CODE: "01067",

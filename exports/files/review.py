@@ -20,6 +20,7 @@ from exports.models import Contact, ContactField
 from exports.sql import execute
 
 PAGE_SIZE: Final = 25
+MAX_LISTED_GROUPS: Final = 5
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,6 +39,8 @@ class Review:
     """A warning about the columns that are mostly empty, if there are any."""
     idle_exclusions: list[str]
     """Warnings about conditions that leave nobody out."""
+    largest_groups: list[tuple[ContactReference, int]]
+    """The contacts that are sent in place of the most others, each with the size of its group."""
 
     @property
     def first_row(self) -> int:
@@ -67,6 +70,7 @@ def review_file(query: ContactQuery, destination_id: UUID, page: int = 1) -> Rev
         unencodable_contacts=query.find_unencodable(MAX_LISTED_CONTACTS),
         empty_columns=query.describe_empty_columns(),
         idle_exclusions=list(describe_idle_exclusions([*contract.filters, *query.conditions], query.fields)),
+        largest_groups=query.find_largest_groups(MAX_LISTED_GROUPS),
     )
 
 

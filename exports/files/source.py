@@ -14,8 +14,8 @@ from uuid import UUID
 from psycopg import sql
 
 from exports.contacts.conditions import (
+    ADDRESS_RULES,
     LIST_FIELDS,
-    POSTAL_ADDRESS,
     Condition,
     Entry,
     OneRowPer,
@@ -30,6 +30,7 @@ from exports.files.columns import compose_cell, compose_counts, count_cut_cells
 from exports.files.conditions import (
     Fields,
     compose_entry,
+    compose_is_placeholder,
     compose_merge_key,
     compose_preference,
     get_field,
@@ -63,12 +64,16 @@ SELECT {expressions}
 FROM (SELECT id, external_id FROM ({judged}) judged WHERE step IS NULL ORDER BY external_id OFFSET 0) winner,
      LATERAL (SELECT * FROM contacts WHERE id = winner.id OFFSET 0) contact
 WHERE true""")
+_LARGEST_GROUPS: Final = sql.SQL("""
+SELECT min(external_id) FILTER (WHERE id = winner), winner, count(*) FROM ({judged}) judged WHERE winner IS NOT NULL
+GROUP BY winner HAVING count(*) > 1 ORDER BY count(*) DESC, winner LIMIT {limit}""")
 _STATISTICS: Final = sql.SQL("""
 SELECT jsonb_strip_nulls(jsonb_build_object(
     'selected', {selected},
     'exclusions', jsonb_build_array({exclusions}),
     'before_narrowing', {before_narrowing},
     'unmatched_invalid', count(*) FILTER (WHERE is_unmatched_invalid),
+    'placeholder_keys', count(*) FILTER (WHERE has_placeholder AND step IS NULL),
     'invalid', {invalid},
     'blanked', {blanked},
     'lists', {lists},
@@ -160,8 +165,7 @@ class ContactQuery:
             steps.append(Step(StepKind.LISTED_IDS, "Not listed by ID", is_listed))
         steps.append(Step(StepKind.PRIVACY_REQUESTS, "Privacy requests", self._is_not_suppressed()))
         if self.rule:
-            is_postal = self.rule.field == POSTAL_ADDRESS
-            key = "postal address" if is_postal else get_field(self.rule.field, self.fields).label
+            key = ADDRESS_RULES.get(self.rule.field, "").lower() or get_field(self.rule.field, self.fields).label
             steps.append(Step(StepKind.ONE_ROW_PER, f"Same {key}"))
         return steps
 
@@ -240,6 +244,15 @@ class ContactQuery:
         query = sql.SQL("SELECT {} FROM contacts contact WHERE {} AND {}")
         return _find_contacts(query.format(_REFERENCE, self._is_live(), self._is_unmatched_invalid()), limit)
 
+    def find_largest_groups(self, limit: int) -> list[tuple[ContactReference, int]]:
+        """Return the contacts that "one row per" sends in place of the most others, each with the size of its group."""
+        if not self.rule:
+            return []
+        query = _LARGEST_GROUPS.format(judged=self.judge(sql.SQL("true")), limit=limit)
+        return [
+            (ContactReference(name, number), size) for name, number, size in execute(query.as_string(), prepare=False)
+        ]
+
     def find_unencodable(self, limit: int) -> list[ContactReference]:
         """Return up to `limit` selected contacts whose data cannot be written in the contract's character encoding."""
         if self.contract.encoding in {Encoding.UTF_8, Encoding.UTF_8_SIG}:
@@ -281,6 +294,7 @@ class ContactQuery:
                 is_allowed=self._is_not_suppressed(),
                 is_unmatched_invalid=self._is_unmatched_invalid(),
                 tests_invalid=self._list_invalid_steps(),
+                has_placeholder=compose_is_placeholder(self.rule, self.fields),
                 invalid=_list_keys(invalid),
                 blanked=_list_keys(blanked),
             ),

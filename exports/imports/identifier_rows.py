@@ -10,7 +10,7 @@ from typing import IO, Final, NamedTuple
 import phonenumbers
 
 from exports.contacts.fields import ContactDataError, get_fields
-from exports.contacts.matching.identifiers import find_emails
+from exports.contacts.matching.identifiers import Details, find_emails
 from exports.contacts.normalization import DateOrder, normalize_country, normalize_date
 from exports.contacts.phones import find_phones
 from exports.contacts.spreadsheets import ROUNDED_ID, IdSpellings, is_rounded, may_be_wrapped, unwrap
@@ -58,20 +58,15 @@ class Row(NamedTuple):
     given_name: str = ""
     family_name: str = ""
     street: str = ""
+    house_number: str = ""
+    address_line_2: str = ""
     postal_code: str = ""
     country: str = ""
 
     @property
-    def full_name(self) -> str:
-        """Beside only one of the two parts, `name` is the full name or else the other part, as in "Vorname, Name"."""
-        given, family = self.given_name, self.family_name
-        if given and family:
-            return f"{given} {family}"
-        if self.name.casefold().startswith(f"{given} ".casefold()) or (
-            family and self.name.casefold().endswith(f" {family}".casefold())
-        ):
-            return self.name
-        return " ".join(filter(None, (given, self.name, family)))
+    def details(self) -> Details:
+        address = self.street, self.house_number, self.address_line_2, self.postal_code
+        return Details(self.name, self.given_name, self.family_name, *address)
 
     @property
     def phones(self) -> list[str]:
@@ -80,7 +75,7 @@ class Row(NamedTuple):
         return list(dict.fromkeys(number for cell in cells for number in find_phones(cell, self.country)))
 
 
-_HEADERS: Final = {part: ALIASES.get(part, ["name", "fullname"]) for part in Row._fields}
+_HEADERS: Final = {part: ALIASES["full_name" if part == "name" else part] for part in Row._fields}
 IDENTIFYING_PARTS: Final = frozenset({"external_id", "email", "phone", "street"})
 _REPEATABLE: Final = ("email", "phone")
 

@@ -6,7 +6,7 @@ from typing import IO, Final
 
 from exports.contacts.fields import ContactDataError, MappingError
 from exports.contacts.lists import NewEntries
-from exports.contacts.matching.identifiers import Hasher, Identifiers, get_hasher, remove_invisible
+from exports.contacts.matching.identifiers import Hasher, Identifiers, counterpart, get_hasher, remove_invisible
 from exports.contacts.normalization import normalize_id
 from exports.files.list_conditions import count_on_list
 from exports.imports.identifier_rows import IdentifierImporter, Row, describe_invalid_phone
@@ -36,12 +36,14 @@ MAX_COUNTED_ADDITIONS: Final = 2_000_000
 """The planner has no statistics on uncommitted entries, so a count could load all of them into memory."""
 BATCH_SIZE: Final = 5_000
 
+_ADDRESS: Final = ("street", "house_number", "address_line_2", "postal_code")
+_OPTIONAL_PARTS: Final = frozenset({"name", "house_number", "address_line_2", "country"})
 PARTS: Final = {
     ListKind.ID: ("external_id",),
     ListKind.EMAIL: ("email",),
     ListKind.PHONE: ("phone", "country"),
-    ListKind.POSTAL: ("street", "postal_code"),
-    ListKind.NAME_POSTAL: ("name", "given_name", "family_name", "street", "postal_code"),
+    ListKind.POSTAL: _ADDRESS,
+    ListKind.NAME_POSTAL: ("name", "given_name", "family_name", *_ADDRESS),
 }
 _MISSING_COLUMNS: Final = {
     ListKind.ID: "No ID column was found. Map it, or name it external_id.",
@@ -58,6 +60,9 @@ _UNUSABLE_ROWS: Final = {
     ListKind.NAME_POSTAL: "the name, the street or the postal code is missing",
 }
 
+_Hashes = tuple[list[int], list[int]]
+"""The entries for one person, and their variants."""
+
 
 class ListImporter(Importer):
     rows_read = 0
@@ -73,15 +78,17 @@ class ListImporter(Importer):
         if target is None:
             raise ContactDataError("The list was deleted.")
         self._list = target
-        entries = NewEntries()
+        self._entries = entries = NewEntries()
         report = self.collect(table, ListKind(target.kind), entries)
         replaces = self.record.mode == ImportMode.FULL
         difference = entries.save(target, replaces=replaces, checkpoint=lambda: self.checkpoint(self.rows_read, 99))
         report.counts.update(difference._asdict())
         report.record_replaced(target.version)
         table.notes.append(_describe_matches(target, difference.added))
-        if 100 * difference.deleted > MAX_REMOVED_PERCENT * target.size:
-            summary = f"This would remove {difference.deleted:,} of the list’s {target.size:,} entries."  # noqa: RUF001
+        # The same addresses now have other hashes, so only a shorter list is a sign of missing ones.
+        removed = difference.deleted - (difference.added if target.has_unstandardized_entries else 0)
+        if 100 * removed > MAX_REMOVED_PERCENT * target.size:
+            summary = f"This would remove {removed:,} of the list’s {target.size:,} entries."  # noqa: RUF001
             report.risks.append(Risk(summary, "Is the new list complete?"))
         elif replaces and not (report.imported or target.version):
             report.risks.append(Risk("The list would count as filled, but has no entries.", "Is it really empty?"))
@@ -93,11 +100,13 @@ class ListImporter(Importer):
         if not (report.imported or report.counts["deleted"] or record.mode == ImportMode.FULL):
             return
         added, deleted = report.counts["added"], report.counts["deleted"]
-        if added or deleted or not target.version:
+        if self._entries.has_changes or not target.version:
             target.version += 1
         target.size += added - deleted
         lists = IdentifierList.objects.filter(id=target.id)
         lists.update(version=target.version, size=target.size, filled_at=record.data_time)
+        if record.mode == ImportMode.FULL:
+            lists.update(has_unstandardized_entries=False)
         action = "Replaced list" if record.mode == ImportMode.FULL else "Added to list"
         detail = f"Version {target.version}: {added:,} added, {deleted:,} removed. {record}."
         AuditEntry.objects.record(record.created_by, action, target, detail)
@@ -120,14 +129,14 @@ class ListFileImporter(IdentifierImporter, ListImporter):
         found = set(report.settings.columns.values())
         if "name" in found:
             found |= {"given_name", "family_name"}
-        if set(PARTS[kind]) - {"name", "country"} - found:
+        if set(PARTS[kind]) - _OPTIONAL_PARTS - found:
             raise MappingError(_MISSING_COLUMNS[kind])
-        self._entries = entries
         self._hasher = hasher = get_hasher(self.record.tenant_id)
         for batch in self.read_rows(table, report):
             for line, row in batch:
-                if hashes := _hash_row(row, kind, hasher):
-                    entries.add(hashes)
+                hashes, variants = _hash_row(row, kind, hasher)
+                if hashes:
+                    entries.add(hashes, variants)
                 else:
                     report.reject(line, describe_invalid_phone(row) if row.phone else _UNUSABLE_ROWS[kind])
         self.check_rows(table, report)
@@ -138,26 +147,41 @@ class ListFileImporter(IdentifierImporter, ListImporter):
         if "street" in PARTS[kind]:  # several people's entries can have a hash in common
             report.reject(line, "a postal address cannot be deleted by itself; replace the list instead")
         else:
-            self._entries.remove(_hash_row(row, kind, self._hasher))
+            self._entries.remove(_hash_row(row, kind, self._hasher)[0])
 
 
-def _hash_row(row: Row, kind: ListKind, hasher: Hasher) -> list[int]:
+def _hash_row(row: Row, kind: ListKind, hasher: Hasher) -> _Hashes:
     if kind is ListKind.PHONE:
-        return [hasher.hash(IdentifierKind.PHONE, number) for number in row.phones]
+        return [hasher.hash(IdentifierKind.PHONE, number) for number in row.phones], []
     if kind is ListKind.EMAIL:
-        return hasher.hash_emails(row.email)
+        return hasher.hash_emails(row.email), []
     if kind is ListKind.ID:
         external_id = remove_invisible(row.external_id).strip()
-        return [hasher.hash_id(normalize_id(external_id))] if external_id else []
-    return _hash_address(kind, hasher.hash_postal(row.postal_code, row.street), hasher.hash_name(row.full_name))
+        return [hasher.hash_id(normalize_id(external_id))] if external_id else [], []
+    person = hasher.identify(row.details)
+    hashes, variants = _hash_address(person, kind)
+    # During an upgrade, a worker of release 1.0 knows only this hash. It stands for the street column alone.
+    if not (row.house_number or row.address_line_2):
+        variants += _hash_as_written(person, kind)
+    return hashes, variants
 
 
-def _hash_address(kind: ListKind, postal_hash: int | None, name_hash: int | None) -> list[int]:
-    if postal_hash is None:
-        return []
+def _hash_address(person: Identifiers, kind: ListKind) -> _Hashes:
+    """Return the hashes that `exports_near_listed_contacts` compares with those of contacts."""
     if kind is ListKind.POSTAL:
-        return [postal_hash]
-    return [] if name_hash is None else [name_hash ^ postal_hash]
+        if person.address_hash is None or person.building_hash is None:
+            return _hash_as_written(person, kind), []
+        return [person.address_hash], [counterpart(person.building_hash)]
+    variants = [*person.near_hashes, *filter(None, [person.relatives_hash])]
+    if person.address_hash is None or person.full_name_hash is None:
+        return _hash_as_written(person, kind) or variants[:1], variants
+    return [person.full_name_hash ^ person.address_hash], variants
+
+
+def _hash_as_written(person: Identifiers, kind: ListKind) -> list[int]:
+    if kind is ListKind.POSTAL or person.postal_hash is None:
+        return [] if person.postal_hash is None else [person.postal_hash]
+    return [] if person.name_hash is None else [person.name_hash ^ person.postal_hash]
 
 
 def import_recipients(
@@ -208,8 +232,8 @@ class RecipientImporter(ListImporter):
         listed = start = 0
         while numbers := list_contact_numbers(job, start=start, limit=BATCH_SIZE):
             for values in contacts.filter(id__in=numbers):
-                hashes = _get_hashes(Identifiers(*values), kind)
-                entries.add(hashes)
+                hashes, variants = _get_hashes(Identifiers(*values), kind)
+                entries.add(hashes, variants)
                 listed += bool(hashes)
             start = numbers[-1] + 1
             self.rows_read += len(numbers)
@@ -221,12 +245,12 @@ class RecipientImporter(ListImporter):
         return report
 
 
-def _get_hashes(identifiers: Identifiers, kind: ListKind) -> list[int]:
+def _get_hashes(identifiers: Identifiers, kind: ListKind) -> _Hashes:
     match kind:
         case ListKind.ID:
-            return [identifiers.id_hash]
+            return [identifiers.id_hash], []
         case ListKind.EMAIL:
-            return identifiers.email_hashes
+            return identifiers.email_hashes, []
         case ListKind.PHONE:
-            return identifiers.phone_hashes
-    return _hash_address(kind, identifiers.postal_hash, identifiers.name_hash)
+            return identifiers.phone_hashes, []
+    return _hash_address(identifiers, kind)

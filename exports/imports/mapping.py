@@ -255,6 +255,8 @@ def _suggest_type(name: str, values: Sequence[str]) -> FieldType:
 
     if name.endswith(ARRAY_SUFFIX) or any(map(has_list_notation, values)):
         return FieldType.TAGS
+    if any(simplify(name) in ALIASES[role] for role in FieldRole):  # such as a house number
+        return FieldType.TEXT
     for field_type in (FieldType.BOOLEAN, FieldType.EMAIL):
         if fits(field_type):
             return field_type

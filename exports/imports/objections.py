@@ -2,22 +2,22 @@
 
 import json
 from collections.abc import Sequence
-from dataclasses import astuple, replace
+from dataclasses import replace
 from typing import Final
 from uuid import UUID
 
 from exports.contacts.fields import MappingError
 from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_links, wait_for_lock
-from exports.contacts.matching.identifiers import find_emails, get_hasher
+from exports.contacts.matching.identifiers import Hasher, find_emails, get_hasher
 from exports.imports.identifier_rows import IDENTIFYING_PARTS, IdentifierImporter, Row, describe_invalid_phone
 from exports.imports.lifecycle import supersede_imports
 from exports.imports.reading.tables import Table
 from exports.imports.report import Report, Risk
-from exports.models import AuditEntry, Contact, PrivacyRequest, RequestKind
+from exports.models import AuditEntry, Contact, PrivacyLink, PrivacyRequest, RequestKind
 from exports.privacy.requests import record_objections
 from exports.privacy.subjects import SharedValueError, Subject
 from exports.sql import execute
-from exports.states import IdentifierKind
+from exports.states import IdentifierKind, LinkState
 from exports.support.ids import derive_id
 
 MAX_EXCLUDED_PERCENT: Final = 10
@@ -44,12 +44,17 @@ class ObjectionImporter(IdentifierImporter):
             )
         self._ignore_doubtful_id(table, report)
         before = self._count_excluded()
+        hasher = get_hasher(self.record.tenant_id)
         for batch in self.read_rows(table, report):
-            self._record([(line, _read_subject(line, row, report)) for line, row in batch], report)
+            self._record([(line, _read_subject(line, row, report, hasher)) for line, row in batch], report)
         self.check_rows(table, report)
         excluded = self._count_excluded() - before
         total = Contact.objects.filter(tenant_id=self.record.tenant_id).count()
         table.notes.append(f"Contacts that these objections newly leave out: {excluded:,} of {total:,}.")
+        if count := report.counts["unmatched"]:
+            table.notes.append(f"New objections for which we found no contact: {count:,}. They apply to later imports.")
+        if count := report.counts["undecided"]:
+            table.notes.append(f"New objections with a possible match to decide under Privacy requests: {count:,}.")
         # Notices to partners cannot be taken back, and requests are lifted one by one.
         if excluded > MIN_CHECKED_EXCLUSIONS and 100 * excluded > MAX_EXCLUDED_PERCENT * total:
             summary = f"This would leave out {excluded:,} of {total:,} contacts, and notify their partners."
@@ -80,11 +85,12 @@ class ObjectionImporter(IdentifierImporter):
         hasher = get_hasher(record.tenant_id)
         # Reversed, so that the first of several equal rows gives the line.
         new = {
-            derive_id(record.tenant_id, str(hasher.hash_id(json.dumps(astuple(subject))))): (line, subject)
+            derive_id(record.tenant_id, str(hasher.hash_id(_serialize(subject)))): (line, subject)
             for line, subject in reversed(rows)
         }
         _drop_recorded(new)
         report.counts["unchanged"] += len(rows) - len(new)
+        added: dict[UUID, int] = {}
         while new:
             objections = [(self._make_request(key, line), subject) for key, (line, subject) in new.items()]
             for key, error in zip(list(new), record_objections(record.tenant_id, objections), strict=True):
@@ -96,7 +102,9 @@ class ObjectionImporter(IdentifierImporter):
                 elif error:
                     report.reject(line, str(error).removesuffix("."))
                 else:
-                    report.counts["added"] += 1
+                    added[key] = line
+        report.counts["added"] += len(added)
+        _report_doubts(added, report)
 
     def _make_request(self, request_id: UUID, line: int) -> PrivacyRequest:
         return PrivacyRequest(
@@ -112,6 +120,26 @@ class ObjectionImporter(IdentifierImporter):
         return int(count)
 
 
+def _serialize(subject: Subject) -> str:
+    """Return what makes a row the same objection as in an earlier file, including one that release 1.0 imported."""
+    whole = "" if subject.given_name and subject.family_name else subject.name
+    name = " ".join(filter(None, (subject.given_name, whole, subject.family_name)))
+    first = subject.external_id, subject.email, subject.phone, name, subject.street, subject.postal_code, "", False
+    return json.dumps([*first, *filter(None, (subject.house_number, subject.address_line_2))])
+
+
+def _report_doubts(lines: dict[UUID, int], report: Report) -> None:
+    """List the new requests that match nobody, or not for certain. `lines` has the line of each request."""
+    links = list(PrivacyLink.objects.filter(request_id__in=lines).values_list("request_id", "state"))
+    unmatched = lines.keys() - {request_id for request_id, _ in links}
+    undecided = {request_id for request_id, state in links if LinkState(state).is_undecided}
+    report.counts.update(unmatched=len(unmatched), undecided=len(undecided))
+    for line in sorted(lines[each] for each in unmatched):
+        report.remark(line, "No contact was found.")
+    for line in sorted(lines[each] for each in undecided):
+        report.remark(line, "A contact may be this person, and needs a decision.")
+
+
 def _drop_recorded(rows: dict[UUID, tuple[int, Subject]]) -> None:
     """Remove the rows whose request is in force. A row whose request was lifted gets the next request ID."""
     while recorded := list(PrivacyRequest.objects.filter(id__in=rows).values_list("id", "lifted_at")):
@@ -121,21 +149,19 @@ def _drop_recorded(rows: dict[UUID, tuple[int, Subject]]) -> None:
                 rows[derive_id(request_id, "again")] = row
 
 
-def _read_subject(line: int, row: Row, report: Report) -> Subject:
+def _read_subject(line: int, row: Row, report: Report, hasher: Hasher) -> Subject:
     """Return a row's usable values. One mistyped value must not void an objection that the others identify."""
     emails, phones = find_emails(row.email), row.phones
-    has_address = bool(row.street and row.postal_code)
     if row.email and not emails:
         report.remark(line, "Ignored a value: the email address is not valid.")
     if row.phone and not phones:
         report.remark(line, f"Ignored a value: {describe_invalid_phone(row)}.")
-    if (row.street or row.postal_code) and not has_address:
-        report.remark(line, "Ignored a value: the address lacks the street or the postal code.")
-    return Subject(
-        external_id=row.external_id,
-        email=" ".join(emails),
-        phone="; ".join(phones),
-        name=row.full_name,
-        street=row.street if has_address else "",
-        postal_code=row.postal_code if has_address else "",
+    address = {part: getattr(row, part) for part in ("street", "house_number", "address_line_2", "postal_code")}
+    without_address = Subject(
+        row.external_id, " ".join(emails), "; ".join(phones), row.name, row.given_name, row.family_name
     )
+    subject = replace(without_address, **address)
+    if any(address.values()) and not subject.has_usable_address(hasher):
+        report.remark(line, "Ignored a value: the address lacks the street or the postal code.")
+        return without_address
+    return subject

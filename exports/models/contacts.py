@@ -48,17 +48,26 @@ class ContactStore(models.Model):
     """
     revision = models.BigIntegerField(db_default=0)
     """A counter that increases whenever contacts change. It identifies the snapshot that a file was built from."""
+    hashed_revision = models.BigIntegerField(null=True, db_default=0)
+    """NULL until `manage.py setup` has added the hashes that release 1.0 lacked, and then equal to `revision`.
+
+    A process of that release raises only `revision`, so it cannot commit contacts without those hashes.
+    """
     imported_at = models.DateTimeField(null=True)
 
     class Meta:
         db_table = "contact_stores"
         default_permissions = ()
+        constraints = (
+            models.CheckConstraint(condition=models.Q(hashed_revision=models.F("revision")), name="ck_contacts_hashed"),
+        )
 
     def __str__(self) -> str:
         return f"Contacts of {self.tenant_id}"
 
 
 MAX_TITLE_LENGTH = 100
+MAX_INDEXED_NEAR_HASHES: Final = 4
 
 
 class ContactField(models.Model):
@@ -110,9 +119,17 @@ class LookupHashes(models.Func):
     template = "(%(expressions)s)"
     output_field = ArrayField(models.BigIntegerField())
 
-    def __init__(self) -> None:
+    def __init__(self, *more: str | models.Func) -> None:
         name_and_postal = models.Func("name_hash", "postal_hash", template=self.template, arg_joiner=" # ")
-        super().__init__("email_hashes", "phone_hashes", "former_email_hashes", name_and_postal)
+        super().__init__("email_hashes", "phone_hashes", "former_email_hashes", name_and_postal, *more)
+
+
+# The first migration uses the class without arguments.
+LOOKUP_HASHES: Final = LookupHashes(
+    models.Func("full_name_hash", "address_hash", arg_joiner=" # ", template=LookupHashes.template),
+    "relatives_hash",
+    models.Func("near_hashes", template=f"%(expressions)s[1:{MAX_INDEXED_NEAR_HASHES}]"),
+)
 
 
 class LiveContactManager(models.Manager["Contact"]):
@@ -142,6 +159,19 @@ class Contact(models.Model):
     phone_hashes = ArrayField(models.BigIntegerField(), db_default=[])
     postal_hash = models.BigIntegerField(null=True)
     name_hash = models.BigIntegerField(null=True)
+    """These two are not standardized. They match what only release 1.0 has hashed: lists, tombstones and requests."""
+    full_name_hash = models.BigIntegerField(null=True)
+    family_name_hash = models.BigIntegerField(null=True)
+    address_hash = models.BigIntegerField(null=True)
+    """The postal code, street, house number and unit."""
+    building_hash = models.BigIntegerField(null=True)
+    """With a unit, the `address_hash` without it. Otherwise, the counterpart of `address_hash`."""
+    mailbox_hash = models.BigIntegerField(null=True)
+    """The whole address, including the city and the country. NULL unless it names one house."""
+    relatives_hash = models.BigIntegerField(null=True)
+    """The start of the family name at this house. It matches only a person whose given name is unknown."""
+    near_hashes = ArrayField(models.BigIntegerField(), db_default=[])
+    """Two people who have one of these in common are a possible match."""
     former_email_hashes = ArrayField(models.BigIntegerField(), db_default=[])
     """The addresses that the contact once had and has no longer. A trigger maintains this."""
     first_revision = models.BigIntegerField(db_default=0)
@@ -174,7 +204,7 @@ class Contact(models.Model):
         )
         indexes = (
             # Every lookup reads the whole pending list (in kB).
-            GinIndex(LookupHashes(), name="ix_x_contacts_identifiers", gin_pending_list_limit=64),
+            GinIndex(LOOKUP_HASHES, name="ix_x_contacts_identifiers", gin_pending_list_limit=64),
             GinIndex(fields=("search_terms",), name="ix_x_contacts_search"),
             models.Index(fields=("tenant",), condition=models.Q(has_invalid=True), name="ix_x_contacts_invalid"),
         )
@@ -193,7 +223,10 @@ class Contact(models.Model):
 
     def get_name(self, fields: Iterable[ContactField]) -> str:
         parts = {field.role: self.get_original(field) for field in fields}
-        return " ".join(filter(None, (parts.get(FieldRole.GIVEN_NAME), parts.get(FieldRole.FAMILY_NAME))))
+        given, family, full = map(parts.get, (FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME, FieldRole.FULL_NAME))
+        if full and not (given and family):
+            return " ".join(each for each in (given, full, family) if each is full or (each and each not in full))
+        return " ".join(filter(None, (given, family)))
 
     def get_title(self, fields: Iterable[ContactField]) -> str:
         """Return what to call the contact on a page: its name, or else its ID. Never store or log it."""

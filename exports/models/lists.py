@@ -25,6 +25,8 @@ class IdentifierList(models.Model):
     size = models.BigIntegerField(default=0)
     filled_at = models.DateTimeField(null=True)
     """When the last import completed, whether or not it changed the entries."""
+    has_unstandardized_entries = models.BooleanField(db_default=False)
+    """Whether release 1.0 hashed some of the postal addresses, which therefore match only as they were written."""
 
     class Meta:
         db_table = "lists"
@@ -53,6 +55,8 @@ class ListEntry(models.Model):
     # A foreign key check for each row would double the time of an import. Writers lock the list's row instead.
     list = unconstrained_foreign_key("exports.IdentifierList")
     hash = models.BigIntegerField()
+    is_variant = models.BooleanField(db_default=False)
+    """Whether the hash only widens another entry, for "is not on list". It does not count toward the list's size."""
 
     class Meta:
         db_table = "list_entries"

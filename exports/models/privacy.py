@@ -1,10 +1,14 @@
 """Models for privacy requests, their links to contacts, notices to partners, and contacts' former identifiers."""
 
+import calendar
 import uuid
-from datetime import datetime
+from datetime import date, datetime, timedelta
 
 from django.contrib.postgres.fields import ArrayField
+from django.core.exceptions import ValidationError
 from django.db import models
+from django.db.models.functions import Cast
+from django.utils import timezone
 
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 from exports.states import IdentifierKind, LinkState
@@ -17,6 +21,12 @@ class RequestKind(models.TextChoices):
     ERASURE = "Erasure", "Erasure"
 
 
+def validate_receipt(day: date) -> None:
+    # The user's day may be ahead of the server's.
+    if day > timezone.localdate() + timedelta(days=1):
+        raise ValidationError("Enter a day that is not in the future.")
+
+
 class PrivacyRequest(models.Model):
     """A person's request to exclude their data from exports (an objection) or to erase it (an erasure).
 
@@ -27,6 +37,8 @@ class PrivacyRequest(models.Model):
     tenant = models.ForeignKey("exports.Tenant", on_delete=models.PROTECT, related_name="+", db_index=False)
     kind = models.TextField(choices=RequestKind)
     reference = models.TextField(default="")
+    received_on = models.DateField(db_default=Cast(ClockTimestamp(), models.DateField()))
+    """The day on which the person's letter or call arrived, which starts the time limit."""
     is_stale = models.BooleanField(db_default=False)
     """Whether the links were made while another transaction was changing contacts. That transaction updates them."""
     created_by = models.TextField()
@@ -69,6 +81,25 @@ class PrivacyRequest(models.Model):
 
     def __str__(self) -> str:
         return f"{self.get_kind_display()} {self.id.hex[:8]}"
+
+    @property
+    def title(self) -> str:
+        return f"{self.get_kind_display()}: {self.reference}" if self.reference else str(self)
+
+    @property
+    def due_on(self) -> date:
+        """One month after the request was received (GDPR article 12(3)). Other laws may allow more or less time."""
+        year, month = divmod(12 * self.received_on.year + self.received_on.month, 12)
+        return date(year, month + 1, min(self.received_on.day, calendar.monthrange(year, month + 1)[1]))
+
+    @property
+    def is_overdue(self) -> bool:
+        return self.status in {"InProgress", "NeedsAttention"} and timezone.localdate() > self.due_on
+
+    @property
+    def is_unmatched(self) -> bool:
+        """Whether no contact, live or deleted, is or may be the person."""
+        return all(each.state == LinkState.REJECTED for each in self.links.all())
 
     @property
     def contact_ids(self) -> list[int]:

@@ -20,11 +20,7 @@ from exports.states import FieldRole, FieldType
 Identifiers = dict[str, str]
 """The values that identify a person in one exported row, keyed by column header."""
 
-MIN_POSTAL_ROLES: Final = frozenset({FieldRole.FAMILY_NAME, FieldRole.STREET})
-"""The contact fields that must all be present to identify a person by postal address.
-
-With fewer fields, the address could match a different person.
-"""
+_NAME_ROLES: Final = frozenset({FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME, FieldRole.FULL_NAME})
 _CELLS: Final = sql.SQL("""
 SELECT DISTINCT {cells}
 FROM unnest({contact_ids}::bigint[], {revisions}::bigint[]) sent (contact_id, revision),
@@ -84,11 +80,16 @@ def _read_identifiers(request: PrivacyRequest, contract_id: UUID, rows: list[tup
             key for key, value in zip(keys, values, strict=True) if _is_personal(fields[key], value, hasher, request)
         }
         direct = {key for key in personal if not is_postal[key]}
-        if direct or {fields[key].role for key in personal} >= MIN_POSTAL_ROLES:
+        names = {key for key in personal if fields[key].role in _NAME_ROLES}
+        roles = {fields[key].role for key in personal}
+        # With less than a family name and a street, an address could be someone else's.
+        if direct or (FieldRole.STREET in roles and roles & {FieldRole.FAMILY_NAME, FieldRole.FULL_NAME}):
+            # The name keeps a partner from removing a relative who has the same phone number or email address.
+            named = direct | names if direct else personal
             yield {
                 column.title: cell
                 for column, cell in zip(columns, cells, strict=True)
-                if cell and (direct or personal).intersection(column.field_keys)
+                if cell and named.intersection(column.field_keys)
             }
 
 

@@ -220,6 +220,6 @@ def _compose_email(request: PrivacyRequest, address: str, details: str) -> Email
         cause = "We have erased the data of a person that you received from us."
     else:
         cause = "A person objects to the use of the data that you received from us."
-    instruction = "Please delete it and inform anyone you have passed it to (GDPR article 19)."
+    instruction = "Please delete it and inform anyone you have passed it to."
     text = f"{cause} {instruction}\n\n{details}\n\n{request.tenant.name}\n"
     return EmailMessage("Please delete a person's data", text, to=[address])

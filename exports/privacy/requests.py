@@ -10,7 +10,7 @@ from uuid import UUID
 
 from django.db import IntegrityError, transaction
 
-from exports.contacts.matching.identifiers import get_hasher
+from exports.contacts.matching.identifiers import counterpart, get_hasher
 from exports.contacts.matching.links import (
     StoredDirectory,
     adding_requests,
@@ -18,13 +18,13 @@ from exports.contacts.matching.links import (
     load_people,
     save_people,
 )
-from exports.contacts.matching.rules import ENTERED, Person, get_kinds
+from exports.contacts.matching.rules import ENTERED, Identifier, Person, get_kinds
 from exports.errors import ExportError
 from exports.models import AuditEntry, Destination, PrivacyRequest, RequestKind
 from exports.models.base import ClockTimestamp
 from exports.privacy.erasure import erase_contacts, erasing
 from exports.privacy.notices import close_notice, get_content
-from exports.privacy.subjects import Match, Subject, SubjectError, list_matches
+from exports.privacy.subjects import Match, Subject, SubjectError, find_similar, identify_entered, list_matches
 from exports.states import IdentifierKind, LinkState
 from exports.support.ids import derive_id
 
@@ -52,7 +52,7 @@ class Decisions:
     confirmed: Collection[int] = ()
     rejected: Collection[int] = ()
     confirms_id: bool = False
-    """Whether the contact with the entered ID is confirmed too, if it is linked and not rejected."""
+    """Whether the contact with the entered ID is confirmed too, if it is linked, and nothing contradicts that."""
 
 
 def record_request(request: PrivacyRequest, subject: Subject, decisions: Decisions | None = None) -> bool:
@@ -75,7 +75,7 @@ def record_request(request: PrivacyRequest, subject: Subject, decisions: Decisio
         OperationalError: An import kept the contacts locked. The request was not recorded.
     """
     directory = StoredDirectory(request.tenant_id)
-    entered = subject.identify(get_hasher(request.tenant_id), directory)
+    entered = identify_entered(subject, directory)
     if _is_replay(request, entered, decisions):
         return False
 
@@ -171,7 +171,8 @@ def escalate_to_erasure(objection: PrivacyRequest, actor: str, decisions: Decisi
 def decide_match(request: PrivacyRequest, number: int, actor: str, *, is_same_person: bool) -> None:
     """Confirm or reject an undecided match (rules 5 and 6). Repeating a decision changes nothing.
 
-    A confirmed contact gets its notices and, if the request is an erasure, is erased.
+    A confirmed contact gets its notices and, if the request is an erasure, is erased. If the request matches nobody,
+    one of the contacts from `find_similar()` can be confirmed too.
 
     Raises:
         SubjectError: The contact is not listed on the request.
@@ -184,6 +185,9 @@ def decide_match(request: PrivacyRequest, number: int, actor: str, *, is_same_pe
     def is_open() -> bool:
         link = request.links.select_related("request").filter(contact_id=number).first()
         if link is None:
+            current = PrivacyRequest.objects.get(id=request.id)
+            if is_same_person and number in {each.id for each in find_similar(current)}:
+                return True
             raise SubjectError("This contact is no longer listed on the request.")
         if link.state != state and (link.request.lifted_at or not LinkState(link.state).is_undecided):
             raise DecidedError
@@ -201,8 +205,11 @@ def decide_match(request: PrivacyRequest, number: int, actor: str, *, is_same_pe
             return
         stored = load_people([request.id])
         person = stored[request.id].copy()
-        directory.load(person.list_lookups(), numbers=person.links)
-        _apply(Decisions(confirmed=[number]) if is_same_person else Decisions(rejected=[number]), person, directory)
+        directory.load(person.list_lookups(), numbers=[number, *person.links])
+        if is_same_person:
+            person.confirm(directory.records[number])
+        else:
+            person.reject(directory.records[number], directory)
         directory.link([person], is_new=lambda _: False)
         save_people({request.id: person}, stored)
         action = "Confirmed match" if is_same_person else "Rejected match"
@@ -230,11 +237,18 @@ def _is_replay(request: PrivacyRequest, entered: Person, decisions: Decisions | 
     is_same = all(
         getattr(recorded, name) == getattr(request, name) for name in ("tenant_id", "kind", "reference", "created_by")
     )
-    if not (is_same and person.sources[ENTERED] == entered.sources[ENTERED]):
+    if not (is_same and _is_same_entry(person.sources[ENTERED], entered.sources[ENTERED])):
         raise RequestIdReusedError
     if decisions and not confirmed.issuperset(decisions.confirmed):
         raise RequestIdReusedError
     return True
+
+
+def _is_same_entry(stored: set[Identifier], entered: set[Identifier]) -> bool:
+    """Compare what was entered. If release 1.0 recorded the request, it has fewer hashes for a name and an address."""
+    as_written = {(kind, counterpart(value)) for kind, value in entered}
+    is_older = not stored.isdisjoint(as_written - entered) and stored <= entered | as_written
+    return stored == entered or (is_older and get_kinds(stored) == get_kinds(entered) - {IdentifierKind.NEAR})
 
 
 def _link(directory: StoredDirectory, people: Iterable[Person]) -> None:
@@ -243,13 +257,11 @@ def _link(directory: StoredDirectory, people: Iterable[Person]) -> None:
 
 
 def _decide_automatically(request: PrivacyRequest, person: Person, directory: StoredDirectory) -> Decisions:
-    """Apply rule 4. An only match is uncertain if it merely once had the address, or lacks an entered name or ID."""
-    has_name = IdentifierKind.NAME in get_kinds(person.sources[ENTERED])
-    states = [link.state for link in person.links.values()]
-    ids = {value for kind, value in person.sources[ENTERED] if kind is IdentifierKind.ID}
-    has_other_id = ids and any(directory.records[number].id_hash not in ids for number in person.links)
-    if not has_other_id and (states in ([], [LinkState.LINKED]) or (states == [LinkState.POSSIBLE] and not has_name)):
-        return Decisions(confirmed=list(person.links))
+    """Apply rule 4. Near matches stay undecided, and do not keep an only match from being confirmed."""
+    if only := person.find_only_match(directory):
+        return Decisions(confirmed=[only.number])
+    if not person.list_exact_matches(directory):
+        return Decisions()
     if request.kind == RequestKind.ERASURE:
         raise ConfirmationRequiredError(list_matches(person, directory))
     return Decisions(confirms_id=True)
@@ -263,8 +275,9 @@ def _apply(decisions: Decisions, person: Person, directory: StoredDirectory) -> 
         raise SubjectError("A selected contact does not match the person. Search again.")
     if decisions.confirms_id:
         entered = person.sources[ENTERED]
-        linked = (number for number, link in person.links.items() if link.state is LinkState.LINKED)
-        confirmed |= {each for each in linked if (IdentifierKind.ID, directory.records[each].id_hash) in entered}
+        linked = (directory.records[number] for number, link in person.links.items() if link.state is LinkState.LINKED)
+        with_id = (each for each in linked if (IdentifierKind.ID, each.id_hash) in entered)
+        confirmed |= {each.number for each in with_id if not person.is_contradicted(each, directory)}
     for number in confirmed - rejected:
         person.confirm(directory.records[number])
     for number in rejected:

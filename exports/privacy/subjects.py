@@ -3,36 +3,45 @@
 The search compares keyed hashes, so it also finds contacts that have been deleted or erased.
 """
 
-from collections.abc import Iterable
-from dataclasses import dataclass
-from typing import Final
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, replace
+from typing import Any, Final
 from uuid import UUID
 
 import phonenumbers
 from django.db.models import Count, Q, QuerySet
 from django.db.models.functions import Coalesce
 
-from exports.contacts.matching.identifiers import Hasher, get_hasher, remove_invisible
-from exports.contacts.matching.links import StoredDirectory, load_people
+from exports.contacts.fields import get_fields, get_roles
+from exports.contacts.matching.identifiers import Details, Hasher, get_hasher, remove_invisible
+from exports.contacts.matching.links import StoredDirectory, load_people, make_record
 from exports.contacts.matching.rules import (
+    DISTINCTIVE,
     ENTERED,
     MIN_SHARING_NAMES,
     SHAREABLE,
     Comparison,
-    Identifier,
     Lookup,
     Person,
     get_kinds,
 )
 from exports.contacts.normalization import normalize_id
 from exports.contacts.phones import normalize_phone
+from exports.contacts.spreadsheets import IdSpellings
 from exports.errors import ExportError
 from exports.models import Contact, PrivacyIdentifier, PrivacyLink, PrivacyRequest
-from exports.models.contacts import LookupHashes
-from exports.states import IdentifierKind, LinkState
+from exports.models.contacts import LOOKUP_HASHES
+from exports.states import FieldRole, FieldType, IdentifierKind, LinkState
 
 MAX_MATCHES: Final = 500
-"""The maximum number of contacts that a new request can match, since a user must be able to review them."""
+"""The maximum number of contacts that a new request can match, since a user must be able to review them.
+
+Near matches do not count, because the user could not avoid them.
+"""
+MAX_SIMILAR: Final = 10
+
+_NAME_PARTS: Final = ("name", "given_name", "family_name")
+_ADDRESS_PARTS: Final = ("street", "house_number", "address_line_2", "postal_code")
 
 
 class SubjectError(ExportError):
@@ -57,43 +66,57 @@ class Subject:
     email: str = ""
     phone: str = ""
     name: str = ""
-    """The given name, followed by the family name."""
+    """The whole name, as in "Mrs Ann Adler" or "Adler, Ann"."""
+    given_name: str = ""
+    family_name: str = ""
     street: str = ""
+    house_number: str = ""
+    address_line_2: str = ""
     postal_code: str = ""
     country: str = ""
     """The ISO alpha-2 code for a national phone number. Without it, a contact must have the number."""
     allow_shared: bool = False
     """Whether the user confirmed that the request applies to an email address or phone number that is shared."""
 
-    def identify(self, hasher: Hasher, directory: StoredDirectory) -> Person:
+    @property
+    def details(self) -> Details:
+        address = self.street, self.house_number, self.address_line_2, self.postal_code
+        return Details(self.name, self.given_name, self.family_name, *address)
+
+    def identify(self, hasher: Hasher, directory: StoredDirectory, other_ids: Iterable[str] = ()) -> Person:
         """Return a person with the entered identifiers and no links yet.
+
+        `other_ids` are other spellings of the ID. A contact that has one is a possible match.
 
         Raises:
             SubjectError: A value is invalid, or the values cannot identify anyone.
         """
-        entered: set[Identifier] = set()
-        if external_id := remove_invisible(self.external_id).strip():
-            entered.add((IdentifierKind.ID, hasher.hash_id(normalize_id(external_id))))
-        if self.email:
-            if not (emails := hasher.hash_emails(self.email)):
-                raise SubjectError("Enter a valid email address.")
-            entered.update((IdentifierKind.EMAIL, each) for each in emails)
-        if self.phone:
-            phones = hasher.hash_phones(self.phone, self.country) or self._guess_phone(hasher, directory)
-            entered.update((IdentifierKind.PHONE, each) for each in phones)
-        if (name := hasher.hash_name(self.name)) is not None:
-            entered.add((IdentifierKind.NAME, name))
-        if self.street or self.postal_code:
-            if (postal := hasher.hash_postal(self.postal_code, self.street)) is None:
-                raise SubjectError("A postal address needs both a street and a postal code.")
-            entered.add((IdentifierKind.POSTAL, postal))
+        external_id = remove_invisible(self.external_id).strip()
+        emails = hasher.hash_emails(self.email)
+        if self.email and not emails:
+            raise SubjectError("Enter a valid email address.")
+        phones = hasher.hash_phones(self.phone, self.country)
+        if self.phone and not phones:
+            phones = self._guess_phone(hasher, directory)
+        if (self.street or self.postal_code) and not self.has_usable_address(hasher):
+            raise SubjectError("A postal address needs both a street and a postal code.")
+        id_hash = hasher.hash_id(normalize_id(external_id))
+        entered = set(make_record(hasher.identify(self.details, id_hash, emails, phones)).taught)
+        if not external_id:
+            entered.remove((IdentifierKind.ID, id_hash))
+        entered.update((IdentifierKind.ID, hasher.hash_id(each)) for each in other_ids)
         if get_kinds(entered) in (set(), {IdentifierKind.NAME}, {IdentifierKind.POSTAL}):
             raise SubjectError("Enter a contact ID, an email address, a phone number, or a name with a postal address.")
         return Person({ENTERED: entered})
 
+    def has_usable_address(self, hasher: Hasher) -> bool:
+        """Return whether the address is whole, or lacks so little that it can still find a similar contact."""
+        hashes = hasher.identify(self.details)
+        return hashes.address_hash is not None or bool(hashes.near_hashes)
+
     def check(self, person: Person, directory: StoredDirectory) -> None:
         """Raise SubjectError if the entered values match too many people. `person` must have been linked."""
-        if len(person.links) > MAX_MATCHES:
+        if len(person.links) > MAX_MATCHES and len(person.list_exact_matches(directory)) > MAX_MATCHES:
             raise SubjectError(f"More than {MAX_MATCHES} contacts match. Leave out the value that they share.")
         for kind, value in person.sources[ENTERED]:
             if kind in SHAREABLE and value in directory.shared and not self.allow_shared:
@@ -124,10 +147,18 @@ class Match:
     """Whether the contact's ID is, or once was, the person's."""
     has_address: bool
     """Whether the contact is live and has an entered email address."""
+    is_likely: bool
+    """Whether nothing suggests that the contact is someone else, so that a page may preselect it."""
 
     @property
     def matched_by(self) -> list[IdentifierKind]:
         return list(self.comparison.same)
+
+
+def identify_entered(subject: Subject, directory: StoredDirectory) -> Person:
+    """Identify what a user or a client entered. A spreadsheet may have changed the ID, such as by dropping zeros."""
+    respelled = IdSpellings(directory.tenant_id).respell(filter(None, [subject.external_id.strip()]))
+    return subject.identify(get_hasher(directory.tenant_id), directory, respelled.values())
 
 
 def search_person(tenant_id: UUID, subject: Subject) -> tuple[list[Match], QuerySet[PrivacyRequest]]:
@@ -137,15 +168,44 @@ def search_person(tenant_id: UUID, subject: Subject) -> tuple[list[Match], Query
         SubjectError: A request for `subject` would be refused.
     """
     directory = StoredDirectory(tenant_id)
-    person = subject.identify(get_hasher(tenant_id), directory)
+    person = identify_entered(subject, directory)
     directory.link([person], is_new=lambda _: True)
     subject.check(person, directory)
-    hashes = [value for kind, value in person.sources[ENTERED] if kind is IdentifierKind.ID or kind in SHAREABLE]
+    hashes = [value for kind, value in person.sources[ENTERED] if kind in DISTINCTIVE]
     knowing = PrivacyIdentifier.objects.filter(hash__in=hashes)
     linking = PrivacyLink.objects.filter(contact_id__in=person.links).exclude(state=LinkState.REJECTED)
     request_ids = knowing.values_list("request_id", flat=True).union(linking.values_list("request_id", flat=True))
     earlier = PrivacyRequest.objects.filter(tenant_id=tenant_id, id__in=list(request_ids)).order_by("-created_at")
     return list_matches(person, directory), earlier
+
+
+def complete_subject(subject: Subject, contact: Contact | None) -> Subject:
+    """Fill in what a user did not enter from a contact, so that other tenants can be searched for the same person.
+
+    A shared email address or phone number is left out.
+    """
+    if contact is None:
+        return subject
+    fields = get_fields(contact.tenant_id)
+    details = {role.value: contact.get_original(each) or "" for role, each in get_roles(fields).items()}
+    details["name"] = details.get(FieldRole.FULL_NAME, "")
+    parts: list[str] = []
+    if not subject.name:
+        parts += _NAME_PARTS
+    if not subject.street and details.get(FieldRole.STREET) and details.get(FieldRole.POSTAL_CODE):
+        parts += _ADDRESS_PARTS
+    filled: dict[str, Any] = {part: details.get(part, "") for part in parts}
+    hasher = get_hasher(contact.tenant_id)
+    directory = StoredDirectory(contact.tenant_id)
+    directory.load(map(Lookup, contact.email_hashes + contact.phone_hashes))
+
+    def list_unshared(field_type: FieldType, hash_all: Callable[[str], list[int]]) -> str:
+        values = (contact.get_normalized(each) for each in fields.values() if each.type == field_type)
+        return "; ".join(each for each in values if each and directory.shared.isdisjoint(hash_all(each)))
+
+    email = subject.email or list_unshared(FieldType.EMAIL, hasher.hash_emails)
+    phone = subject.phone or list_unshared(FieldType.PHONE, hasher.hash_phones)
+    return replace(subject, email=email, phone=phone, **filled)
 
 
 def find_matches(request: PrivacyRequest) -> list[Match]:
@@ -155,8 +215,23 @@ def find_matches(request: PrivacyRequest) -> list[Match]:
     return list_matches(person, directory)
 
 
+def find_similar(request: PrivacyRequest) -> list[Contact]:
+    """Return live contacts with the name or the address of a request that matches nobody, for a user to check."""
+    if request.lifted_at or not request.is_unmatched:
+        return []
+    known = list(request.identifiers.values_list("kind", "hash"))
+    names = [value for kind, value in known if kind == IdentifierKind.NAME]
+    addresses = [value for kind, value in known if kind == IdentifierKind.POSTAL]
+    contacts = Contact.objects.filter(tenant_id=request.tenant_id).exclude(id__in=request.links.values("contact_id"))
+    # No index serves these, but few requests match nobody.
+    namesakes = contacts.filter(full_name_hash__in=names)
+    residents = contacts.filter(Q(address_hash__in=addresses) | Q(building_hash__in=addresses))
+    return list(dict.fromkeys([*namesakes[: MAX_SIMILAR // 2], *residents[: MAX_SIMILAR // 2]]))
+
+
 def list_matches(person: Person, directory: StoredDirectory) -> list[Match]:
     emails = {value for kind, value in person.sources[ENTERED] if kind is IdentifierKind.EMAIL}
+    likely = person.list_likely_matches(directory)
     return [
         Match(
             contact,
@@ -164,6 +239,7 @@ def list_matches(person: Person, directory: StoredDirectory) -> list[Match]:
             person.compare(directory.records[contact.id], directory),
             has_known_id=contact.id_hash in person.get_hashes(IdentifierKind.ID),
             has_address=not (contact.deleted_at or emails.isdisjoint(contact.email_hashes)),
+            is_likely=contact.id in likely,
         )
         for contact in Contact.all_objects.filter(id__in=person.links).order_by("id")
     ]
@@ -182,8 +258,8 @@ def find_shared(request: PrivacyRequest, hashes: Iterable[int]) -> set[int]:
     The person's own contacts count as one name. A value that was entered is never shared.
     """
     entered = request.identifiers.filter(source=ENTERED).values_list("hash", flat=True)
-    contacts = Contact.all_objects.alias(lookup_hashes=LookupHashes()).exclude(id__in=request.ever_confirmed_ids)
-    names = Count(Coalesce("name_hash", "id"), distinct=True)
+    contacts = Contact.all_objects.alias(lookup_hashes=LOOKUP_HASHES).exclude(id__in=request.ever_confirmed_ids)
+    names = Count(Coalesce("full_name_hash", "name_hash", "id"), distinct=True)
     return {
         each
         for each in set(hashes) - set(entered)

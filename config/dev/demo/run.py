@@ -232,7 +232,7 @@ def make_postal_terms(file_name: str, *countries: str) -> dict[str, Any]:
             {"field": "postal_consent", "operator": "is", "values": ["yes"]},
             {"field": ":name_postal", "operator": "not_on_list", "values": [RETURNED_MAIL]},
         ],
-        "one_row_per": {"field": "postal-address"},
+        "one_row_per": {"field": "postal-household"},
     }
 
 

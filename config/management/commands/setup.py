@@ -9,6 +9,8 @@ from django.core.management import call_command
 from django.core.management.base import BaseCommand, CommandError
 
 from exports.conf import get_settings
+from exports.imports.rehashing import rehash_contacts
+from exports.support.credentials import SecretError
 
 
 class Command(BaseCommand):
@@ -36,6 +38,10 @@ class Command(BaseCommand):
         step_verbosity = max(0, verbosity - 1)
         call_command("provision_roles", reset_passwords=reset_passwords, verbosity=step_verbosity)
         call_command("migrate", interactive=False, verbosity=step_verbosity)
+        try:
+            rehash_contacts(self.stdout.write if verbosity else lambda _: None)
+        except SecretError as error:
+            raise CommandError(f"{error} Run setup with the secrets of the installation.") from None
         if verbosity:
             self.stdout.write("The database is up to date.")
         link = StringIO()

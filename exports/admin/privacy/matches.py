@@ -10,6 +10,7 @@ from django.utils.text import get_text_list
 
 from exports.contacts.fields import get_fields, get_summary_fields
 from exports.contacts.matching.rules import ENTERED
+from exports.imports.reading.aliases import ALIASES, simplify
 from exports.models import Contact, ContactField
 from exports.privacy.subjects import Match
 from exports.states import FieldRole, FieldType, IdentifierKind, LinkState
@@ -21,6 +22,15 @@ KIND_LABELS: Final = {
     IdentifierKind.POSTAL: "postal address",
     IdentifierKind.NAME: "name",
 }
+_ADDRESS_ROLES: Final = (
+    FieldRole.COMPANY,
+    FieldRole.STREET,
+    FieldRole.HOUSE_NUMBER,
+    FieldRole.ADDRESS_LINE_2,
+    FieldRole.POSTAL_CODE,
+    FieldRole.CITY,
+)
+_TELLING_TYPES: Final = frozenset({FieldType.EMAIL, FieldType.PHONE, FieldType.DATE, FieldType.COUNTRY})
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,6 +42,20 @@ class ContactRow:
     details: list[str]
     state: LinkState | None = None
     reasons: Sequence[str] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Question:
+    """An undecided match, for the template admin/exports/privacy/question.html.
+
+    Attributes:
+        known: The contact that is most certainly the person, if one still has its values.
+        values: The label of each field in which the two differ, and their values.
+    """
+
+    row: ContactRow
+    known: ContactRow | None
+    values: list[tuple[str, str, str]]
 
 
 class ContactNumbersField(forms.TypedMultipleChoiceField):
@@ -59,18 +83,46 @@ def describe_matches(tenant_id: UUID, matches: list[Match]) -> list[ContactRow]:
     return [replace(row, reasons=list(_explain(match, sources))) for row, match in zip(rows, matches, strict=True)]
 
 
+def ask_about(tenant_id: UUID, rows: Sequence[ContactRow]) -> list[Question]:
+    """Return a question for each undecided row of one request, which sets it beside the person's own contact."""
+    fields = [each for each in get_fields(tenant_id).values() if each.role or each.type in _TELLING_TYPES]
+    live = [each for each in rows if not each.contact.deleted_at]
+    certain = [each for state in (LinkState.CONFIRMED, LinkState.LINKED) for each in live if each.state is state]
+    questions = []
+    for row in rows:
+        if row.state and row.state.is_undecided:
+            known = next((each for each in certain if each is not row), None) if row in live else None
+            values = _list_differences(row.contact, known.contact, fields) if known else []
+            questions.append(Question(row, known, values))
+    return questions
+
+
 def preselect(matches: list[Match]) -> list[int]:
-    """Return the numbers of the contacts that are probably the person: the linked ones, or an only possible match."""
-    likely = {LinkState.CONFIRMED, LinkState.LINKED, *([LinkState.POSSIBLE] if len(matches) == 1 else [])}
-    return [each.contact.id for each in matches if each.state in likely]
+    """Return the numbers of the contacts that are probably the person. Different birthdays leave that to the user."""
+    likely = [each for each in matches if each.is_likely]
+    fields = _find_birthdays(get_fields(likely[0].contact.tenant_id)) if likely else []
+    if any(len({each.contact.get_normalized(field) for each in likely} - {None}) > 1 for field in fields):
+        likely = [each for each in likely if each.state is LinkState.CONFIRMED or IdentifierKind.ID in each.matched_by]
+    return [each.contact.id for each in likely]
+
+
+def _find_birthdays(fields: Mapping[str, ContactField]) -> list[ContactField]:
+    return [each for each in fields.values() if {simplify(each.key), simplify(each.label)} & set(ALIASES["birthday"])]
+
+
+def _list_differences(first: Contact, second: Contact, fields: Iterable[ContactField]) -> list[tuple[str, str, str]]:
+    values = ((field.label, first.get_original(field) or "", second.get_original(field) or "") for field in fields)
+    return [(label, one, other) for label, one, other in values if one != other]
 
 
 def _list_details(contact: Contact, fields: dict[str, ContactField]) -> list[str]:
     lines = (
-        get_summary_fields(fields, FieldRole.COMPANY, FieldRole.STREET, FieldRole.POSTAL_CODE, FieldRole.CITY),
+        get_summary_fields(fields, *_ADDRESS_ROLES),
         [field for field in fields.values() if field.type in {FieldType.EMAIL, FieldType.PHONE}],
     )
-    return [text for line in lines if (text := ", ".join(filter(None, map(contact.get_original, line))))]
+    texts = [", ".join(filter(None, map(contact.get_original, line))) for line in lines]
+    texts += [f"{each.label}: {day}" for each in _find_birthdays(fields) if (day := contact.get_original(each))]
+    return list(filter(None, texts))
 
 
 def _explain(match: Match, sources: Mapping[int, str]) -> Iterator[str]:
@@ -78,15 +130,20 @@ def _explain(match: Match, sources: Mapping[int, str]) -> Iterator[str]:
 
     Only hashes are compared, so this also works for a contact whose values a merge or an erasure has deleted.
     """
-    if match.state is LinkState.FORMER:
-        yield "Has the person's ID" if match.has_known_id else "Once had the email address that was entered"
     same, different = match.comparison
+    if match.state is LinkState.FORMER:
+        yield "Once had the email address that was entered"
+    elif match.has_known_id and match.state is LinkState.POSSIBLE and IdentifierKind.ID not in same:
+        yield "Has the person's ID"
     for source in dict.fromkeys(same.values()):
-        kinds = [kind for kind, each in same.items() if each == source]
-        yield f"Same {_list_kinds(kinds)} as {sources.get(source, 'an earlier record of the person')}"
+        origin = sources.get(source, "an earlier record of the person")
+        if kinds := [kind for kind, each in same.items() if each == source and kind is not IdentifierKind.NEAR]:
+            yield f"Same {_list_kinds(kinds)} as {origin}"
+        if same.get(IdentifierKind.NEAR) == source:
+            yield f"Similar to {'what was entered' if source == ENTERED else origin}"
     if different:
         yield f"Different {_list_kinds(different)}"
-    if match.state.is_undecided and IdentifierKind.NAME not in {*same, *different}:
+    if match.state.is_undecided and {IdentifierKind.NAME, IdentifierKind.ID}.isdisjoint([*same, *different]):
         yield "No name to compare"
 
 

@@ -1,30 +1,24 @@
 """Pages that list privacy requests, show a single request, and perform actions on a request."""
 
-from collections.abc import Iterator
 from functools import cached_property
+from operator import attrgetter
 from typing import Any, Final
 
 from django import forms
-from django.contrib import messages
 from django.core.exceptions import BadRequest, ValidationError
-from django.db import OperationalError
 from django.db.models import prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
-from django.template.defaultfilters import pluralize
-from django.urls import reverse
 
-from exports.access import TenantScope
 from exports.admin import navigation
-from exports.admin.access import audit, may, require_permission
+from exports.admin.access import audit, require_permission, selected_scope
 from exports.admin.lists import paginate
+from exports.admin.privacy.decisions import DecisionForm, audit_viewing, filter_undecided, view_matches
 from exports.admin.privacy.disclosures import download_disclosures, get_disclosure_context
-from exports.admin.privacy.matches import ContactNumbersField, describe_matches, preselect
+from exports.admin.privacy.matches import ContactNumbersField, ask_about, describe_contacts, describe_matches, preselect
 from exports.admin.privacy.search import BUSY
 from exports.admin.privacy.summary import summarize
 from exports.admin.views import (
-    REFRESH_HEADER,
-    AttentionItem,
     FormPage,
     Page,
     RecordType,
@@ -32,41 +26,21 @@ from exports.admin.views import (
 from exports.models import (
     Destination,
     DestinationContract,
-    PrivacyLink,
     PrivacyRequest,
     RequestKind,
 )
-from exports.models.audit import format_contact_numbers
 from exports.models.base import ClockTimestamp
 from exports.privacy import requests
 from exports.privacy.disclosures import find_confirmed_disclosures
 from exports.privacy.erasure import find_pending_removals
 from exports.privacy.notices import get_content
-from exports.privacy.subjects import Match, SubjectError, find_matches
+from exports.privacy.subjects import SubjectError, find_similar
 from exports.queries.keyset import Keyset
 from exports.states import LinkState
 
-MAX_ATTENTION_ITEMS: Final = 20
-REQUEST: Final = RecordType(PrivacyRequest.objects.all(), "tenant_id", navigation.PRIVACY, "privacy_request")
-
-
-def list_undecided_matches(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
-    """Yield a "Needs attention" item for each request with undecided matches, erasures first (rule 5)."""
-    if not may(request, "view_privacyrequest"):
-        return
-    undecided = PrivacyLink.objects.filter(state__in=[each for each in LinkState if each.is_undecided])
-    waiting = scope.narrow(PrivacyRequest.objects.filter(lifted_at=None, id__in=undecided.values("request_id")))
-    for each in waiting.prefetch_related("links").order_by("kind", "created_at")[:MAX_ATTENTION_ITEMS]:
-        count = sum(LinkState(link.state).is_undecided for link in each.links.all())
-        yield AttentionItem(
-            tone="amber",
-            label="Same person?",
-            subject=str(each),
-            summary=f"{count} contact{pluralize(count)} may be the person who made this request.",
-            since=each.created_at,
-            action="Review",
-            url=reverse("admin:privacy_request", args=[each.id]),
-        )
+REQUEST: Final = RecordType(
+    PrivacyRequest.objects.all(), "tenant_id", navigation.PRIVACY, "privacy_request", attrgetter("title")
+)
 
 
 class RequestListView(Page[Any]):
@@ -77,27 +51,12 @@ class RequestListView(Page[Any]):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         rows = REQUEST.filter_selected(self.request).select_related("tenant")
         page = paginate(self.request, rows.prefetch_related("notices", "links"), Keyset(("created_at", "id")))
-        return super().get_context_data(page=page, **kwargs)
+        has_undecided = filter_undecided(selected_scope(self.request)).exists()
+        return super().get_context_data(page=page, has_undecided=has_undecided, **kwargs)
 
 
-class RequestPage(Page[PrivacyRequest]):
+class RequestView(Page[PrivacyRequest]):
     parent = REQUEST
-
-    def list_matches(self) -> list[Match]:
-        """Return the request's contacts, and record in the audit log that the user saw their values."""
-        matches = find_matches(self.record)
-        numbers = [each.contact.id for each in matches if not each.contact.deleted_at]
-        if numbers and REFRESH_HEADER not in self.request.headers:
-            audit(self.request, "Viewed matches", self.record, format_contact_numbers(numbers))
-        return matches
-
-
-class DecisionForm(forms.Form):
-    contact = forms.IntegerField(min_value=1, max_value=2**63 - 1)
-    decision = forms.ChoiceField(choices=[("same", "Same person"), ("other", "Someone else")])
-
-
-class RequestView(RequestPage):
     permission = "view_privacyrequest"
     template_name = "admin/exports/privacy/request.html"
 
@@ -108,11 +67,14 @@ class RequestView(RequestPage):
         mentions = DestinationContract.objects.filter(id__in=shown.mentioned_in)
         notices = shown.notices.select_related("destination").order_by("destination__name", "created_at")
         removals = find_pending_removals(shown)
-        matches = describe_matches(shown.tenant_id, self.list_matches())
+        matches = describe_matches(shown.tenant_id, view_matches(self.request, shown))
+        similar = find_similar(shown)
+        audit_viewing(self.request, shown, [each.id for each in similar])
         return super().get_context_data(
             privacy_request=shown,
-            summary=summarize(shown, has_pending_removals=bool(removals)),
-            undecided=[each for each in matches if each.state and each.state.is_undecided and not shown.lifted_at],
+            summary=summarize(shown, has_pending_removals=bool(removals), has_similar=bool(similar)),
+            similar=describe_contacts(shown.tenant_id, similar),
+            undecided=[] if shown.lifted_at else ask_about(shown.tenant_id, matches),
             confirmed=[each for each in matches if each.state is LinkState.CONFIRMED],
             rejected=[each for each in matches if each.state is LinkState.REJECTED],
             has_failed_notices=any(each.status == "NeedsAttention" for each in notices),
@@ -132,21 +94,12 @@ class RequestView(RequestPage):
             return download_disclosures(shown.tenant_id, find_confirmed_disclosures(shown))
         require_permission(request, "change_privacyrequest")
         if "decision" in request.POST:
-            self._decide(DecisionForm(request.POST))
+            if not (form := DecisionForm(request.POST)).is_valid():
+                raise BadRequest("Invalid decision.")
+            form.apply(request, shown)
         else:
             shown.notices.filter(closed_at=None).exclude(problem="").update(problem="", due_at=ClockTimestamp())
         return redirect(request.path)
-
-    def _decide(self, form: DecisionForm) -> None:
-        if not form.is_valid():
-            raise BadRequest("Invalid decision.")
-        is_same_person = form.cleaned_data["decision"] == "same"
-        if is_same_person and self.record.kind == RequestKind.ERASURE:
-            require_permission(self.request, "add_privacyrequest")
-        try:
-            requests.decide_match(self.record, form.cleaned_data["contact"], self.actor, is_same_person=is_same_person)
-        except (SubjectError, requests.DecidedError, OperationalError) as error:
-            messages.error(self.request, BUSY if isinstance(error, OperationalError) else str(error))
 
 
 class ReasonForm(forms.Form):
@@ -157,12 +110,13 @@ class ReasonForm(forms.Form):
     )
 
 
-class ActionView(RequestPage, FormPage[PrivacyRequest]):
+class ActionView(FormPage[PrivacyRequest]):
     """The base class for pages on which a user confirms an action on a privacy request.
 
     The `effect` attribute is the text that describes what the action will do.
     """
 
+    parent = REQUEST
     permission = "change_privacyrequest"
     template_name = "admin/exports/privacy/action.html"
     form_class: type[forms.Form] = ReasonForm
@@ -199,7 +153,7 @@ class EraseView(ActionView):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Extend the context with the contacts that match now (rule 4)."""
-        matches = [each for each in self.list_matches() if each.state is not LinkState.REJECTED]
+        matches = [each for each in view_matches(self.request, self.record) if each.state is not LinkState.REJECTED]
         rows = describe_matches(self.record.tenant_id, matches)
         return super().get_context_data(matches=rows, checked=preselect(matches), **kwargs)
 

@@ -4,26 +4,40 @@ Every step uses POST. This keeps IDs and addresses out of URLs, access logs and 
 """
 
 import uuid
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
+from datetime import date
+from functools import cached_property
+from itertools import islice
 from typing import Any, Final
 
 from django import forms
+from django.contrib import messages
 from django.db import OperationalError
 from django.http import HttpResponse
-from django.shortcuts import redirect
+from django.shortcuts import get_object_or_404, redirect
+from django.utils import timezone
 
 from exports.admin import navigation
-from exports.admin.access import audit, require_permission
+from exports.admin.access import (
+    TENANT_FIELD,
+    audit,
+    available_tenants,
+    has_many_tenants,
+    require_permission,
+    selected_tenant,
+    tenant_scope,
+)
 from exports.admin.privacy.disclosures import download_disclosures, get_disclosure_context
 from exports.admin.privacy.matches import ContactNumbersField, describe_contacts, describe_matches, preselect
 from exports.admin.views import FormPage
 from exports.contacts.search import find_by_name, split_terms
-from exports.models import PrivacyRequest, RequestKind
+from exports.models import Contact, PrivacyRequest, RequestKind, Tenant
 from exports.models.audit import format_contact_numbers
+from exports.models.privacy import validate_receipt
 from exports.privacy.disclosures import find_disclosures
 from exports.privacy.requests import Decisions, RequestIdReusedError, record_request
-from exports.privacy.subjects import SharedValueError, Subject, SubjectError, search_person
-from exports.support.ids import validate_request_id
+from exports.privacy.subjects import Match, SharedValueError, Subject, SubjectError, complete_subject, search_person
+from exports.support.ids import derive_id, validate_request_id
 
 MAX_CANDIDATES: Final = 50
 BUSY = "The contacts are locked, probably by an import. Try again when it has finished."
@@ -32,9 +46,9 @@ BUSY = "The contacts are locked, probably by an import. Try again when it has fi
 class SearchForm(forms.Form):
     """What a letter or a call tells about a person. The fields are named like those of `Subject`."""
 
-    name = forms.CharField(label="Name", required=False, max_length=255, help_text="Given name first.")
+    name = forms.CharField(label="Name", required=False, max_length=255)
     postal_code = forms.CharField(label="Postal code", required=False, max_length=20)
-    street = forms.CharField(label="Street and number", required=False, max_length=255)
+    street = forms.CharField(label="Street, number and apartment", required=False, max_length=255)
     email = forms.CharField(label="Email address", required=False, max_length=320)
     phone = forms.CharField(label="Phone number", required=False, max_length=50)
     external_id = forms.CharField(label="Contact ID", required=False, max_length=255)
@@ -64,12 +78,21 @@ class ConfirmationForm(forms.Form):
 
     request_id = forms.UUIDField(widget=forms.HiddenInput, initial=uuid.uuid4, validators=[validate_request_id])
     contacts = ContactNumbersField()
+    tenants = forms.Field(required=False, widget=forms.MultipleHiddenInput)
+    """The IDs of the tenants, besides the selected one, in which to record the request."""
     kind = forms.ChoiceField(choices=RequestKind.choices, required=False)
     reference = forms.CharField(
         label="Reference",
         required=False,
         max_length=200,
         help_text="For example, a ticket number. It is kept after an erasure, so do not enter personal data.",
+    )
+    received_on = forms.DateField(
+        label="Received on",
+        required=False,
+        validators=[validate_receipt],
+        widget=forms.DateInput({"type": "date"}),
+        help_text="If not today. The request is due one month later.",
     )
     confirms_erasure = forms.BooleanField(label="I understand that an erasure cannot be undone", required=False)
 
@@ -83,78 +106,198 @@ class ConfirmationForm(forms.Form):
             self.add_error("confirms_erasure", "To erase this person, confirm that it cannot be undone.")
 
 
+@dataclass(frozen=True, slots=True)
+class Findings:
+    """What one tenant knows about the person. `problem` says why it could not be searched."""
+
+    tenant: Tenant
+    subject: Subject
+    matches: list[Match] = field(default_factory=list)
+    earlier: list[PrivacyRequest] = field(default_factory=list)
+    problem: SubjectError | None = None
+
+    @property
+    def numbers(self) -> list[int]:
+        return [each.contact.id for each in self.matches]
+
+
 class SearchView(FormPage[Any]):
+    """Searches all of the user's tenants, because a person's letter does not say which brand or table holds them."""
+
     parent = navigation.PRIVACY
     permission = "view_privacyrequest"
     template_name = "admin/exports/privacy/search.html"
     form_class = SearchForm
     title = "Find a person"
 
+    @cached_property
+    def home(self) -> Tenant | None:
+        """The tenant whose contact ID the form holds. A request is recorded there if it could be searched."""
+        if self.chosen:
+            return self.chosen.tenant
+        return selected_tenant(self.request) if has_many_tenants(self.request) else self.tenant
+
+    @cached_property
+    def chosen(self) -> Contact | None:
+        """The contact that the user has just picked from the candidates."""
+        number = self.request.POST.get("chosen", "")
+        contacts = tenant_scope(self.request).narrow(Contact.objects.all())
+        return get_object_or_404(contacts, id=number) if number.isdecimal() else None
+
+    def get_form_kwargs(self) -> dict[str, Any]:
+        kwargs = super().get_form_kwargs()
+        if self.chosen:
+            kwargs["data"] = kwargs["data"].dict() | {"external_id": self.chosen.external_id}
+        return kwargs
+
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add the selected tenant to the context. Raise TenantRequiredError if no tenant is selected."""
-        return super().get_context_data(tenant=self.tenant, **kwargs)
+        return super().get_context_data(home=self.home, tenant_field=TENANT_FIELD, **kwargs)
 
     def act(self, form: SearchForm) -> HttpResponse:
         subject = form.get_subject()
         if subject is None:
             return self.render(form=form, **self._list_candidates(form))
-        try:
-            matches, earlier = search_person(self.tenant.id, subject)
-        except SubjectError as error:
-            form.add_error(None, str(error))
-            return self.render(form=form, asks_about_shared=isinstance(error, SharedValueError), status=400)
+        if subject.external_id and not self.home:
+            raise forms.ValidationError("A contact ID belongs to one organization. Select that organization first.")
+        found = self._search(subject)
+        problems = [each.problem for each in found if each.problem]
+        shared = [each for each in problems if isinstance(each, SharedValueError)]
+        if shared or len(problems) == len(found):
+            form.add_error(None, str((shared or problems)[0]))
+            return self.render(form=form, asks_about_shared=bool(shared), status=400)
         confirmation = ConfirmationForm(self.request.POST if "request_id" in self.request.POST else None)
-        contact_ids = [each.contact.id for each in matches]
         if confirmation.is_valid():
             if not confirmation.cleaned_data["kind"]:
-                selected = [each for each in contact_ids if each in confirmation.cleaned_data["contacts"]]
-                self._audit("Downloaded disclosure records", selected)
-                return download_disclosures(self.tenant.id, find_disclosures(self.tenant.id, selected))
+                return self._download(found, confirmation.cleaned_data["contacts"])
             try:
-                return self._record(subject, **confirmation.cleaned_data)
+                return self._record(found, **confirmation.cleaned_data)
             except (SubjectError, RequestIdReusedError) as error:
                 confirmation.add_error(None, str(error))
             except OperationalError:
                 confirmation.add_error(None, BUSY)
-        self._audit("Viewed disclosure records", contact_ids)
-        candidates = {} if matches or not subject.name else self._list_candidates(form)
+        return self._show(form, subject, found, confirmation)
+
+    def _search(self, subject: Subject) -> list[Findings]:
+        """Search the home tenant first. Elsewhere its IDs mean nothing, so its contact's details take their place."""
+        found = [_search_tenant(self.home, subject)] if self.home else []
+        others = [each for each in available_tenants(self.request) if each != self.home]
+        if others and subject.external_id:
+            contacts = (each.contact for each in found[0].matches if each.contact.external_id == subject.external_id)
+            subject = complete_subject(replace(subject, external_id=""), next(contacts, None))
+        return found + [_search_tenant(each, subject) for each in others]
+
+    def _show(
+        self, form: SearchForm, subject: Subject, found: list[Findings], confirmation: ConfirmationForm
+    ) -> HttpResponse:
+        sections = []
+        for each in found:
+            if each.matches or each.tenant == self.home:
+                self._audit("Viewed disclosure records", each.tenant, each.numbers)
+            disclosures = get_disclosure_context(each.tenant.id, find_disclosures(each.tenant.id, each.numbers))
+            sections.append({"findings": each, "rows": describe_matches(each.tenant.id, each.matches), **disclosures})
+        if confirmation.is_bound:
+            checked, tenants = (confirmation.cleaned_data.get(name) or [] for name in ("contacts", "tenants"))
+        else:
+            checked = [number for each in found for number in preselect(each.matches)]
+            checked += [self.chosen.id] if self.chosen else []
+            tenants = [str(each.tenant.id) for each in found if each.matches]
+        has_matches = any(each.matches for each in found)
+        candidates = {} if has_matches or not subject.name else self._list_candidates(form)
         return self.render(
             status=400 if confirmation.errors else 200,
             form=form,
             confirmation=confirmation,
             asks_about_shared=subject.allow_shared,
-            matches=describe_matches(self.tenant.id, matches),
-            checked=confirmation.cleaned_data.get("contacts", []) if confirmation.is_bound else preselect(matches),
-            privacy_requests=earlier.select_related("tenant").prefetch_related("notices", "links"),
+            sections=sections,
+            has_matches=has_matches,
+            checked=checked,
+            checked_tenants=tenants,
+            privacy_requests=[request for each in found for request in each.earlier],
             **(candidates if candidates.get("candidates") else {}),
-            **get_disclosure_context(self.tenant.id, find_disclosures(self.tenant.id, contact_ids)),
         )
 
     def _list_candidates(self, form: SearchForm) -> dict[str, Any]:
         data = form.cleaned_data
-        found = find_by_name(self.tenant.id, data["name"], data["postal_code"], MAX_CANDIDATES + 1)
-        words = split_terms(data["name"])
-        is_partial = not found and len(words) > 1
-        if is_partial:  # a letter is often signed with a title or an initial, as in "Mrs M Thornton"
-            found = find_by_name(self.tenant.id, words[-1], data["postal_code"], MAX_CANDIDATES + 1)
-        self._audit("Searched for a person", [each.id for each in found[:MAX_CANDIDATES]])
+        found = self._find_by_name(data["name"], data["postal_code"])
+        # A letter is often signed with a title or an initial, as in "Mrs M Thornton" or "Thornton, M".
+        words = split_terms(data["name"].partition(",")[0])
+        is_partial = not found and len(split_terms(data["name"])) > 1 and bool(words)
+        if is_partial:
+            found = self._find_by_name(words[-1], data["postal_code"])
+        candidates = []
+        for tenant in available_tenants(self.request):
+            contacts = [each for each in found[:MAX_CANDIDATES] if each.tenant_id == tenant.id]
+            if contacts or tenant == self.home:
+                self._audit("Searched for a person", tenant, [each.id for each in contacts])
+                candidates += [(tenant, row) for row in describe_contacts(tenant.id, contacts)]
         return {
-            "candidates": describe_contacts(self.tenant.id, found[:MAX_CANDIDATES]),
+            "candidates": candidates,
             "is_partial": is_partial,
             "has_more": len(found) > MAX_CANDIDATES,
-            # The chosen contact supplies the name, which the person may have spelled differently.
+            # The chosen contact supplies the name, of which the user may have entered only a part.
             "kept": {name: data[name] for name in ("postal_code", "street", "email", "phone")},
         }
 
-    def _record(
-        self, subject: Subject, request_id: uuid.UUID, contacts: list[int], kind: str, reference: str
-    ) -> HttpResponse:
-        require_permission(self.request, "add_privacyrequest")
-        request = PrivacyRequest(
-            id=request_id, tenant=self.tenant, kind=kind, reference=reference, created_by=self.actor
+    def _find_by_name(self, name: str, postal_code: str) -> list[Contact]:
+        tenants = sorted(available_tenants(self.request), key=lambda each: each != self.home)
+        found = (
+            contact for each in tenants for contact in find_by_name(each.id, name, postal_code, MAX_CANDIDATES + 1)
         )
-        record_request(request, subject, Decisions(contacts))
+        return list(islice(found, MAX_CANDIDATES + 1))
+
+    def _download(self, found: list[Findings], contacts: list[int]) -> HttpResponse:
+        wanted = self.request.POST.get("download")
+        findings = next((each for each in found if str(each.tenant.id) == wanted), found[0])
+        selected = [each for each in findings.numbers if each in contacts]
+        self._audit("Downloaded disclosure records", findings.tenant, selected)
+        return download_disclosures(findings.tenant.id, find_disclosures(findings.tenant.id, selected))
+
+    def _record(
+        self,
+        found: list[Findings],
+        *,
+        request_id: uuid.UUID,
+        contacts: list[int],
+        tenants: list[str] | None,
+        received_on: date | None,
+        **values: str,
+    ) -> HttpResponse:
+        """Record one request in each chosen tenant. Submitting the form again records those that failed."""
+        require_permission(self.request, "add_privacyrequest")
+        if self.home and PrivacyRequest.objects.filter(id=request_id).exists():  # Only a replay is left to check.
+            found = found[:1]
+            contacts = [each for each in contacts if each in found[0].numbers]
+        searched = [each for each in found if not each.problem]
+        chosen = [each for each in searched if each.tenant == self.home or str(each.tenant.id) in (tenants or ())]
+        if not chosen:
+            raise SubjectError("Select the organizations in which to record the request.")
+        ids = {each.tenant.id: derive_id(request_id, str(each.tenant.id)) for each in found}
+        ids |= {self.home.id: request_id} if self.home else {}
+        if not set(contacts) <= {number for each in found for number in each.numbers}:
+            raise SubjectError("A selected contact does not match the person. Search again.")
+        if skipped := [each.tenant.name for each in found if each not in chosen and set(contacts) & set(each.numbers)]:
+            raise SubjectError(f"Contacts of {skipped[0]} are selected. Record the request there too, or clear them.")
+        # The home tenant comes last, because an erasure deletes the details by which the others were searched.
+        for each in reversed(chosen):
+            request = PrivacyRequest(id=ids[each.tenant.id], tenant=each.tenant, created_by=self.actor, **values)
+            request.received_on = received_on or timezone.localdate()
+            if each.tenant == self.home or not PrivacyRequest.objects.filter(id=request.id).exists():
+                record_request(request, each.subject, Decisions(set(contacts) & set(each.numbers)))
+        if len(chosen) > 1:
+            messages.success(
+                self.request, f"Recorded the request in: {', '.join(each.tenant.name for each in chosen)}."
+            )
         return redirect("admin:privacy_request", request.id)
 
-    def _audit(self, action: str, contact_ids: list[int]) -> None:
-        audit(self.request, action, self.tenant, detail=format_contact_numbers(contact_ids), tenant_id=self.tenant.id)
+    def _audit(self, action: str, tenant: Tenant, contact_ids: list[int]) -> None:
+        audit(self.request, action, tenant, detail=format_contact_numbers(contact_ids), tenant_id=tenant.id)
+
+
+def _search_tenant(tenant: Tenant, subject: Subject) -> Findings:
+    try:
+        matches, earlier = search_person(tenant.id, subject)
+    except SubjectError as error:
+        return Findings(tenant, subject, problem=error)
+    return Findings(
+        tenant, subject, matches, list(earlier.select_related("tenant").prefetch_related("notices", "links"))
+    )

@@ -10,7 +10,7 @@ import re
 import secrets
 import unicodedata
 from collections.abc import Iterable, Mapping, Sequence
-from functools import lru_cache
+from functools import lru_cache, partial
 from hashlib import blake2b
 from typing import Final, NamedTuple
 from uuid import UUID
@@ -19,8 +19,10 @@ import idna
 
 from exports.conf import get_settings
 from exports.contacts.fields import get_roles
+from exports.contacts.matching.addresses import Street, read_city, read_postal_code, read_street
+from exports.contacts.matching.names import Name, read_name
 from exports.contacts.normalization import fold
-from exports.contacts.phones import find_phones
+from exports.contacts.phones import find_phones, list_forms
 from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.models import ContactField, ContactStore
 from exports.states import FieldRole, FieldType, IdentifierKind
@@ -35,25 +37,55 @@ _ADDRESS: Final = re.compile(r"['.]*([^@]*[^@'])'*@([\w.-]*\w)")
 _QUOTES: Final = str.maketrans("\u2018\u2019\u201a\u2039\u203a`\u3002", "''''''.", '"\u201c\u201d\u201e\u00ab\u00bb')
 _NOT_ALPHANUMERIC: Final = re.compile(r"[\W_]+")
 _BETWEEN_DIGITS: Final = re.compile(r"(?<=\d)[\W_]+(?=\d)")
-# Unicode does not decompose these letters, although people write them without the stroke.
 _STROKED_LETTERS: Final = str.maketrans("øłđħ\u0131", "oldhi")
+_PURPOSES: Final = (*IdentifierKind, "full name", "family name", "address", "mailbox")
+
+
+class Details(NamedTuple):
+    """A name and a postal address as they were written, by field role. `country` is an ISO alpha-2 code."""
+
+    full_name: str = ""
+    given_name: str = ""
+    family_name: str = ""
+    street: str = ""
+    house_number: str = ""
+    address_line_2: str = ""
+    postal_code: str = ""
+    city: str = ""
+    country: str = ""
 
 
 class Identifiers(NamedTuple):
-    """The hashes of one contact's identifiers, named like the columns of `Contact`. The lists are sorted."""
+    """The hashes of one person's identifiers, named like the columns of `Contact`, which describes them."""
 
     id_hash: int
     email_hashes: list[int]
     phone_hashes: list[int]
     postal_hash: int | None
     name_hash: int | None
+    full_name_hash: int | None
+    family_name_hash: int | None
+    address_hash: int | None
+    building_hash: int | None
+    mailbox_hash: int | None
+    relatives_hash: int | None
+    near_hashes: list[int]
+
+
+def counterpart(value: int) -> int:
+    """Return the hash that pairs with `value`, for a match that needs two different sides. In SQL, it is `value # 1`.
+
+    For example, an address without a unit matches one with a unit, but two different units do not match each other.
+    """
+    return value ^ 1
 
 
 class Hasher:
     def __init__(self, key: bytes) -> None:
-        self._states = {kind: blake2b(key=key, person=kind.encode(), digest_size=8) for kind in IdentifierKind}
+        self._states = {each: blake2b(key=key, person=each.encode(), digest_size=8) for each in _PURPOSES}
+        self._hash_near_key = partial(self.hash, IdentifierKind.NEAR.value)
 
-    def hash(self, kind: IdentifierKind, canonical: str) -> int:
+    def hash(self, kind: str, canonical: str) -> int:
         """Hash a value that is already in its canonical form, such as an E.164 number."""
         state = self._states[kind].copy()
         state.update(canonical.encode())
@@ -69,16 +101,73 @@ class Hasher:
         """Return the hash of every phone number in `text`. A national number needs `country`, an ISO alpha-2 code."""
         return [self.hash(IdentifierKind.PHONE, number) for number in find_phones(text, country)]
 
-    def hash_postal(self, postal_code: str, street: str) -> int | None:
-        """Return the hash of a postal address, or None unless it has both parts."""
-        postal_code = squeeze(postal_code)
-        street = " ".join(map(squeeze, _BETWEEN_DIGITS.split(street)))  # 1/12 Mill St is not 11/2 Mill St
-        return self.hash(IdentifierKind.POSTAL, f"{postal_code} {street}") if postal_code and street else None
+    def identify(
+        self, details: Details, id_hash: int = 0, emails: Iterable[int] = (), phones: Iterable[int] = ()
+    ) -> Identifiers:
+        """Return all hashes of a person. Contacts, list entries and privacy requests are all read by this method."""
+        name = read_name(details.full_name, details.given_name, details.family_name)
+        street = read_street(details.street, details.house_number, details.address_line_2)
+        postal_code = read_postal_code(details.postal_code)
+        phone_hashes = sorted(set(phones))
+        address = building = mailbox = None
+        if street.name and postal_code:
+            house = f"{postal_code}|{street.name}|{street.number}"
+            address = self.hash("address", f"{house}|{street.unit}")
+            building = self.hash("address", f"{house}|") if street.unit else counterpart(address)
+            if street.is_one_house:
+                town = f"{read_city(details.city)}|{details.country}"
+                mailbox = self.hash("mailbox", f"{house}|{street.unit}|{street.rest}|{town}")
+        return Identifiers(
+            id_hash,
+            sorted(set(emails)),
+            phone_hashes,
+            *self._hash_as_written(details),
+            self.hash("full name", name.whole) if name.whole else None,
+            self.hash("family name", name.family) if name.family else None,
+            address,
+            building,
+            mailbox,
+            *self._hash_near(name, street, postal_code, phone_hashes),
+        )
 
-    def hash_name(self, name: str) -> int | None:
-        """Return the hash of a given name followed by a family name, or None if the name is empty."""
-        name = squeeze(name)
-        return self.hash(IdentifierKind.NAME, name) if name else None
+    def _hash_near(self, name: Name, street: Street, code: str, phones: list[int]) -> tuple[int | None, list[int]]:
+        """Return `relatives_hash` and `near_hashes`. Each way of leaving one part out is one hash."""
+        given, family, number, stem = name.given_stem, name.family_stem, street.number_stem, street.name_stem
+        if not family:
+            return None, []
+        home = f"{number}|{stem}|{code}" if number and stem and code else ""
+        relatives = self._hash_near_key(f"family|{family}|{home}") if home else None
+        if not given:  # The only name may be either one, and stands for anyone of that name at this address.
+            as_given = self._hash_near_key(f"given|{family}|{home}")
+            return relatives, [] if relatives is None else [as_given, relatives, counterpart(relatives)]
+        both = _pair(given, family)
+        in_street = f"|{stem}|{code}" if stem and code else ""
+        in_town = f"{number}||{code}" if number and code else ""
+        anywhere = f"{number}|{stem}|" if number and stem else ""
+        # The first MAX_INDEXED_NEAR_HASHES are indexed. The others are found through `relatives` or a phone number.
+        keys = [f"{both}|{place}" for place in (in_street, in_town, anywhere) if place]
+        for place in filter(None, (home, *phones)):
+            if len(given) > 1:
+                keys.append(f"given|{given}|{place}")
+            keys.append(f"initial|{given[0]}|{family}|{place}")
+        keys += [f"{both}|{phone}" for phone in phones]
+        for other in name.other_stems:
+            keys += [f"{_pair(other, family)}|{place}" for place in (in_street, *phones) if place]
+        return relatives, list(map(self._hash_near_key, keys))
+
+    def _hash_as_written(self, details: Details) -> tuple[int | None, int | None]:
+        """Return `postal_hash` and `name_hash`. These rules are those of release 1.0, and must never change."""
+        postal_code = _squeeze_as_written(details.postal_code)
+        street = " ".join(map(_squeeze_as_written, _BETWEEN_DIGITS.split(details.street)))
+        name = _squeeze_as_written(details.given_name) + _squeeze_as_written(details.family_name)
+        name = name or _squeeze_as_written(details.full_name)
+        return (
+            self.hash(IdentifierKind.POSTAL, f"{postal_code} {street}") if postal_code and street else None,
+            self.hash(IdentifierKind.NAME, name) if name else None,
+        )
+
+
+_DETAIL_ROLES: Final = tuple(FieldRole(name) for name in Details._fields if name != "country")
 
 
 class IdentifierReader:
@@ -89,8 +178,8 @@ class IdentifierReader:
         self._emails = [each.position - 1 for each in fields.values() if each.type == FieldType.EMAIL]
         self._phones = [each.position - 1 for each in fields.values() if each.type == FieldType.PHONE]
         roles = get_roles(fields)
-        parts = FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME, FieldRole.POSTAL_CODE, FieldRole.STREET
-        self._parts = [roles[role].position - 1 if role in roles else None for role in parts]
+        self._details = [roles[role].position - 1 if role in roles else None for role in _DETAIL_ROLES]
+        self._country = next((each.position - 1 for each in fields.values() if each.type == FieldType.COUNTRY), None)
 
     def read(
         self,
@@ -111,29 +200,25 @@ class IdentifierReader:
         """
         hasher = self._hasher
         emails = hasher.hash_emails(external_id) if "@" in external_id else []
-        phones = hasher.hash_phones(external_id) if external_id.startswith("+") else []
+        phones = find_phones(external_id) if external_id.startswith("+") else []
         for index in self._emails:
             if text := originals[index]:
                 emails += hasher.hash_emails(text)
         for index in self._phones:
             if number := normalized[index]:
-                phones.append(hasher.hash(IdentifierKind.PHONE, number))
+                phones.append(number)
             elif text := originals[index]:
-                phones += hasher.hash_phones(text, country)
+                phones += find_phones(text, country)
         for field_type, text in unstored:
             if field_type == FieldType.EMAIL:
                 emails += hasher.hash_emails(text)
             elif field_type == FieldType.PHONE:
-                phones += hasher.hash_phones(text, country)
-        parts = [None if index is None else originals[index] for index in self._parts]
-        given, family, postal_code, street = ["" if not text or text in SPREADSHEET_ERRORS else text for text in parts]
-        return Identifiers(
-            hasher.hash_id(external_id),
-            sorted(set(emails)),
-            sorted(set(phones)),
-            hasher.hash_postal(postal_code, street),
-            hasher.hash_name(given + family),
-        )
+                phones += find_phones(text, country)
+        cells = [None if index is None else originals[index] for index in self._details]
+        texts = ["" if not text or text in SPREADSHEET_ERRORS else text for text in cells]
+        own_country = "" if self._country is None else normalized[self._country] or ""
+        phone_hashes = [hasher.hash(IdentifierKind.PHONE, form) for each in phones for form in list_forms(each)]
+        return hasher.identify(Details._make([*texts, own_country]), hasher.hash_id(external_id), emails, phone_hashes)
 
 
 def find_emails(text: str) -> list[str]:
@@ -149,8 +234,13 @@ def find_emails(text: str) -> list[str]:
     return [f"{match[1]}@{_encode_domain(match[2])}" for match in matches if match]
 
 
-def squeeze(text: str) -> str:
-    """Remove case, accents, spaces and punctuation."""
+def _pair(first: str, second: str) -> str:
+    return f"{first}&{second}" if first < second else f"{second}&{first}"
+
+
+def _squeeze_as_written(text: str) -> str:
+    if text.isascii() and (text.isalnum() or not text):
+        return text.lower()
     text = fold(text)
     if not text.isascii():
         text = text.translate(_STROKED_LETTERS)

@@ -9,6 +9,7 @@ does not wait for an import. Instead, the request is marked as stale, and the im
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Set as AbstractSet
 from contextlib import contextmanager
 from itertools import islice
 from typing import Final, TypeVar
@@ -18,7 +19,7 @@ from django.db import transaction
 from django.db.models import Max
 
 from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_links, share_store, try_sharing_store, wait_for_lock
-from exports.contacts.matching.identifiers import Identifiers, get_store
+from exports.contacts.matching.identifiers import Identifiers, counterpart, get_store
 from exports.contacts.matching.rules import (
     ENTERED,
     MIN_SHARING_NAMES,
@@ -43,10 +44,7 @@ BATCH_SIZE: Final = 1_000
 _FIND_HOLDERS: Final = """
 SELECT * FROM exports_find_holders(%(hashes)b::bigint[], %(entered)b::boolean[], %(min_names)s)
 """
-_COLUMNS: Final = """
-id, former_email_hashes, first_revision, external_id IS NOT NULL,
-id_hash, email_hashes, phone_hashes, postal_hash, name_hash
-"""
+_COLUMNS: Final = f"id, former_email_hashes, first_revision, external_id IS NOT NULL, {', '.join(Identifiers._fields)}"
 # OFFSET 0 forces an index lookup per value, even while the statistics of a growing table are out of date.
 _FIND_RECORDS: Final = f"""
 SELECT c.* FROM unnest(%(numbers)b::bigint[]) number,
@@ -108,15 +106,31 @@ WHERE request_id = ANY (%(0)s::uuid[])
 """
 
 
-def list_identifiers(stored: Identifiers) -> set[Identifier]:
-    found = {(IdentifierKind.ID, stored.id_hash)}
-    found.update((IdentifierKind.EMAIL, each) for each in stored.email_hashes)
-    found.update((IdentifierKind.PHONE, each) for each in stored.phone_hashes)
-    if stored.postal_hash is not None:
-        found.add((IdentifierKind.POSTAL, stored.postal_hash))
-    if stored.name_hash is not None:
-        found.add((IdentifierKind.NAME, stored.name_hash))
-    return found
+def make_record(stored: Identifiers) -> Record:
+    """Return what a person's hashes match, and what a request learns from them."""
+    common = {(IdentifierKind.ID, stored.id_hash)}
+    common.update((IdentifierKind.EMAIL, each) for each in stored.email_hashes)
+    common.update((IdentifierKind.PHONE, each) for each in stored.phone_hashes)
+    common.update((IdentifierKind.NEAR, each) for each in stored.near_hashes)
+    held, taught = set(common), common
+    if stored.relatives_hash is not None:  # Relatives do not match each other.
+        held.add((IdentifierKind.NEAR, counterpart(stored.relatives_hash)))
+        taught.add((IdentifierKind.NEAR, stored.relatives_hash))
+    for kind, standardized, as_written in (
+        (IdentifierKind.NAME, stored.full_name_hash, stored.name_hash),
+        (IdentifierKind.POSTAL, stored.address_hash, stored.postal_hash),
+    ):
+        # The hashes of release 1.0 can take two people for one, so they match only if one side has nothing better.
+        if standardized is not None:
+            held.add((kind, standardized))
+            taught.add((kind, standardized))
+        if as_written is not None:
+            held.add((kind, as_written))
+            if standardized is None:
+                held.add((kind, counterpart(as_written)))
+            taught.add((kind, as_written if standardized is None else counterpart(as_written)))
+    name = stored.name_hash if stored.full_name_hash is None else stored.full_name_hash
+    return Record(stored.id_hash, held, taught, name)
 
 
 class StoredDirectory(Directory):
@@ -153,12 +167,14 @@ class StoredDirectory(Directory):
         if wanted or new_ids:
             for row in _query(_FIND_RECORDS, tenant_id=self.tenant_id, numbers=list(wanted), ids=new_ids):
                 number, former, first_revision, is_live, *hashes = row
-                stored = Identifiers(*hashes)
-                former_emails = {(IdentifierKind.EMAIL, each) for each in former}
-                self.numbers[stored.id_hash] = number
-                self.records[number] = Record(
-                    number, stored.id_hash, list_identifiers(stored), former_emails, first_revision, is_live
+                record = make_record(Identifiers(*hashes))._replace(
+                    number=number,
+                    former_emails={(IdentifierKind.EMAIL, each) for each in former},
+                    first_revision=first_revision,
+                    is_live=is_live,
                 )
+                self.numbers[record.id_hash] = number
+                self.records[number] = record
 
 
 def load_people(request_ids: Collection[UUID]) -> dict[UUID, Person]:
@@ -235,7 +251,7 @@ class Linker:
         self._touched: set[Identifier] = set()  # changed identifiers that some request knows
         self._created: set[int] = set()  # ID hashes, because a revived tombstone has an old number
         self._shared: set[int] = set()
-        self._skipped: dict[UUID, dict[int, set[Identifier]]] = defaultdict(dict)
+        self._skipped: dict[UUID, dict[int, AbstractSet[Identifier]]] = defaultdict(dict)
 
     def screen(self, changes: Sequence[tuple[Identifiers | None, Identifiers]]) -> set[int]:
         """Note a batch of changes before it is written, and return the ID hashes of the records to skip as erased.
@@ -248,7 +264,7 @@ class Linker:
         known = self._find_known(each for pair in changed for each in pair if each)
         hashes = {value for _, value in known}
         new = {
-            after.id_hash: list_identifiers(after)
+            after.id_hash: make_record(after)
             for before, after in changed
             if before is None and not hashes.isdisjoint(_list_hashes(after))
         }
@@ -256,7 +272,7 @@ class Linker:
         self._created |= new.keys() - erased
         if erased:  # They may be in every daily file, and need no further work.
             written = (each for before, after in changed if after.id_hash not in erased for each in (before, after))
-            known &= {each for stored in written if stored for each in list_identifiers(stored)}
+            known &= {each for stored in written if stored for each in make_record(stored).identifiers}
         self._touched |= known
         self._note_revivals([after.id_hash for before, after in changed if not before and after.id_hash not in erased])
         return erased
@@ -307,11 +323,11 @@ class Linker:
         parameters = {"hashes": hashes, "shared": list(directory.shared), "kinds": kinds, "entered": ENTERED}
         return {request_id for (request_id,) in _query(_FIND_REQUESTS, tenant_id=self._tenant_id, **parameters)}
 
-    def _find_erased(self, new: Mapping[int, set[Identifier]], known: set[Identifier]) -> set[int]:
+    def _find_erased(self, new: Mapping[int, Record], known: set[Identifier]) -> set[int]:
         """Return the new records that would be linked to an erasure, and note what the erasures learn from them."""
         holders: dict[Identifier, list[int]] = defaultdict(list)
-        for id_hash, identifiers in new.items():
-            for each in identifiers & known:
+        for id_hash, record in new.items():
+            for each in record.identifiers & known:
                 holders[each].append(id_hash)
         directory = StoredDirectory(self._tenant_id)
         directory.shared = self._shared
@@ -319,27 +335,30 @@ class Linker:
         directory.load((Lookup(value) for _, value in shareable), ids=new)
         for kind, value in shareable:
             stored = (directory.records[number] for number in directory.holders[Lookup(value)])
-            records = {each.id_hash: each.identifiers for each in stored if each.is_live}
-            if count_names(records | {each: new[each] for each in holders[kind, value]}) >= MIN_SHARING_NAMES:
+            live = (each for each in stored if each.is_live)
+            if count_names([*live, *(new[each] for each in holders[kind, value])]) >= MIN_SHARING_NAMES:
                 self._shared.add(value)
 
         erased = set()
-        for request_id, person in load_people(self._find_requests(holders, directory, [RequestKind.ERASURE])).items():
+        people = load_people(self._find_requests(holders, directory, [RequestKind.ERASURE]))
+        directory.load((), numbers=(number for each in people.values() for number in each.links))
+        for request_id, person in people.items():
             for id_hash, identifiers in self._skipped.get(request_id, {}).items():
                 person.learn(id_hash, identifiers)
             candidates = {id_hash for each in person.get_known(self._shared) for id_hash in holders.get(each, ())}
             for id_hash in sorted(candidates):
-                if person.would_link(new[id_hash], id_hash, directory):
+                if person.would_link(new[id_hash], directory):
                     erased.add(id_hash)
-                    if person.learn(id_hash, new[id_hash]):
-                        self._skipped[request_id][id_hash] = new[id_hash]
+                    if person.learn(id_hash, new[id_hash].taught):
+                        self._skipped[request_id][id_hash] = new[id_hash].taught
         return erased
 
 
 def _list_hashes(stored: Identifiers) -> list[int]:
     """Return the hashes through which a contact can match. A name matches nothing alone."""
-    postal = [] if stored.postal_hash is None else [stored.postal_hash]
-    return [stored.id_hash, *stored.email_hashes, *stored.phone_hashes, *postal]
+    relatives = None if stored.relatives_hash is None else counterpart(stored.relatives_hash)
+    optional = (each for each in (stored.postal_hash, stored.address_hash, relatives) if each is not None)
+    return [stored.id_hash, *stored.email_hashes, *stored.phone_hashes, *stored.near_hashes, *optional]
 
 
 def _split(items: Iterable[ItemT]) -> Iterator[list[ItemT]]:

@@ -1,12 +1,13 @@
 """The rules that decide which contacts belong to the person in a privacy request (invariants I15, I16).
 
 Leaving someone out is automatic, generous and reversible. Erasing someone, or naming them to a partner, needs a
-confirmed link. `docs/privacy.md` numbers the rules. This module does no I/O; `links` loads and saves its objects.
+confirmed link. `docs/matching.md` numbers the rules. This module does no I/O; `links` loads and saves its objects.
 """
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field
+from itertools import product
 from typing import Final, NamedTuple
 
 from exports.states import IdentifierKind, LinkState
@@ -18,6 +19,7 @@ MAX_AUTOMATIC_LINKS: Final = 20
 ENTERED: Final = 0
 """The source of the identifiers that a user entered. Any other source is the ID hash of a record."""
 SHAREABLE: Final = frozenset({IdentifierKind.EMAIL, IdentifierKind.PHONE})
+DISTINCTIVE: Final = SHAREABLE | {IdentifierKind.ID}
 
 Identifier = tuple[IdentifierKind, int]
 
@@ -30,18 +32,25 @@ class Lookup(NamedTuple):
 
 
 class Record(NamedTuple):
-    """A contact, live or deleted, as the rules see it."""
+    """A contact, live or deleted, as the rules see it. A record that is about to be created has the number 0.
 
-    number: int
+    Attributes:
+        identifiers: What the record is matched by.
+        taught: What a request learns from it. The two differ where a match needs two different sides.
+        name: The hash of its name.
+    """
+
     id_hash: int
     identifiers: AbstractSet[Identifier]
-    former_emails: AbstractSet[Identifier]
-    first_revision: int
-    is_live: bool
+    taught: AbstractSet[Identifier]
+    name: int | None
+    number: int = 0
+    former_emails: AbstractSet[Identifier] = frozenset()
+    first_revision: int = 0
+    is_live: bool = True
 
-    @property
-    def name(self) -> int | None:
-        return dict(self.identifiers).get(IdentifierKind.NAME)
+    def get(self, kind: IdentifierKind) -> set[Identifier]:
+        return {each for each in self.identifiers if each[0] is kind}
 
 
 class Link(NamedTuple):
@@ -79,9 +88,9 @@ def get_kinds(identifiers: Iterable[Identifier]) -> set[IdentifierKind]:
     return {kind for kind, _ in identifiers}
 
 
-def count_names(records: Mapping[int, AbstractSet[Identifier]]) -> int:
-    """Count the different names of records, which are given by ID hash. Each nameless record counts as a name."""
-    return len({dict(identifiers).get(IdentifierKind.NAME, id_hash) for id_hash, identifiers in records.items()})
+def count_names(records: Iterable[Record]) -> int:
+    """Count the different names of records. Each nameless record counts as a name."""
+    return len({each.id_hash if each.name is None else each.name for each in records})
 
 
 def is_linked(known: AbstractSet[Identifier], other: AbstractSet[Identifier], *, is_new: bool) -> bool:
@@ -89,7 +98,7 @@ def is_linked(known: AbstractSet[Identifier], other: AbstractSet[Identifier], *,
 
     `is_new` is true at the moment when the request is recorded or the record is created.
     """
-    common = get_kinds(known & other)
+    common = get_kinds(known & other) - {IdentifierKind.NEAR}
     are_named = IdentifierKind.NAME in get_kinds(known) & get_kinds(other)
     if IdentifierKind.ID in common:
         return len(common) > 1 or not are_named
@@ -113,7 +122,7 @@ class Person:
     def get_known(self, shared: AbstractSet[int], sources: Iterable[int] | None = None) -> set[Identifier]:
         """Return the identifiers that can match: those that were entered, and the learned ones that are not shared."""
         learned = (each for source in (self.sources if sources is None else sources) for each in self.sources[source])
-        return self.sources[ENTERED] | {each for each in learned if each[1] not in shared}
+        return self.sources[ENTERED] | {each for each in learned if each[1] not in shared or each[0] not in SHAREABLE}
 
     def get_hashes(self, kind: IdentifierKind) -> set[int]:
         return {value for identifiers in self.sources.values() for each, value in identifiers if each is kind}
@@ -122,9 +131,10 @@ class Person:
         for kind in SHAREABLE:
             for value in self.get_hashes(kind):
                 yield Lookup(value, (kind, value) in self.sources[ENTERED])
-        for name in self.get_hashes(IdentifierKind.NAME):
-            for postal in self.get_hashes(IdentifierKind.POSTAL):
-                yield Lookup(name ^ postal)
+        # However many people are similar, each of them is a possible match.
+        yield from (Lookup(value, is_entered=True) for value in self.get_hashes(IdentifierKind.NEAR))
+        for name, postal in product(self.get_hashes(IdentifierKind.NAME), self.get_hashes(IdentifierKind.POSTAL)):
+            yield Lookup(name ^ postal)
 
     def learn(self, source: int, identifiers: AbstractSet[Identifier]) -> bool:
         """Add a record's identifiers (rule 1), and return whether any of them is new for that record."""
@@ -145,36 +155,95 @@ class Person:
         linked = {
             each.number: each
             for each in candidates
-            if (IdentifierKind.ID, each.id_hash) in known and is_linked(known, each.identifiers, is_new=False)
+            if (IdentifierKind.ID, each.id_hash) in known and self._is_linked(each, known, is_new=False)
         }
-        if sum(self.learn(each.id_hash, each.identifiers) for each in linked.values()):
+        if sum(self.learn(each.id_hash, each.taught) for each in linked.values()):
             return True
         room = MAX_AUTOMATIC_LINKS - sum(not self._is(number, LinkState.CONFIRMED) for number in linked)
         others = (each for each in candidates if each.number not in linked)
-        found = [each for each in others if is_linked(known, each.identifiers, is_new=is_new(each))]
-        if sum(self.learn(each.id_hash, each.identifiers) for each in found[: max(room, 0)]):
+        found = [each for each in others if self._is_linked(each, known, is_new=is_new(each))]
+        if sum(self.learn(each.id_hash, each.taught) for each in found[: max(room, 0)]):
             return True
         for each in candidates:
             state = LinkState.LINKED if each.number in linked else self._classify_unlinked(each, known)
             self._set_state(each, state, directory.revision)
         return False
 
-    def would_link(self, identifiers: AbstractSet[Identifier], id_hash: int, directory: Directory) -> bool:
-        """Return whether a record that is about to be created would be linked (rule 8)."""
-        if self._is(directory.numbers[id_hash], LinkState.REJECTED):
+    def would_link(self, record: Record, directory: Directory) -> bool:
+        """Return whether a record that is about to be created is certainly the person (rule 8).
+
+        What a rejected namesake has too, such as the address of a father and his son, does not make that certain.
+        """
+        if self._is(directory.numbers[record.id_hash], LinkState.REJECTED):
             return False
         known = self.get_known(directory.shared)
+        for rejected in (directory.records[number] for number in self.links if self._is(number, LinkState.REJECTED)):
+            if names := known & rejected.get(IdentifierKind.NAME):
+                known -= rejected.identifiers - names
         unconfirmed = len(self.sources) - 1 - sum(link.was_confirmed for link in self.links.values())
-        may_link = (IdentifierKind.ID, id_hash) in known or unconfirmed < MAX_AUTOMATIC_LINKS
-        return may_link and is_linked(known, identifiers, is_new=True)
+        may_link = (IdentifierKind.ID, record.id_hash) in known or unconfirmed < MAX_AUTOMATIC_LINKS
+        return may_link and self._is_linked(record, known, is_new=True)
+
+    def list_exact_matches(self, directory: Directory) -> list[Record]:
+        """Return the listed contacts, except rejected ones and those that are merely similar."""
+        exact = {each for each in self.get_known(directory.shared) if each[0] is not IdentifierKind.NEAR}
+        listed = (directory.records[number] for number in self.links if not self._is(number, LinkState.REJECTED))
+        return [
+            each
+            for each in listed
+            if not self._is(each.number, LinkState.POSSIBLE) or self._classify_unlinked(each, exact)
+        ]
+
+    def find_only_match(self, directory: Directory) -> Record | None:
+        """Return the contact that can be confirmed without asking, if there is one (rule 4)."""
+        matches = self.list_exact_matches(directory)
+        if len(matches) != 1 or self.is_contradicted(matches[0], directory):
+            return None
+        is_phone_alone = get_kinds(self.sources[ENTERED]) == {IdentifierKind.PHONE}
+        return matches[0] if self._is(matches[0].number, LinkState.LINKED) or is_phone_alone else None
+
+    def list_likely_matches(self, directory: Directory) -> set[int]:
+        """Return the contacts to suggest: those confirmed, an only match, and those linked by ID or email address.
+
+        A father and his son share a name, an address and a landline, so these do not tell several matches apart.
+        """
+        likely = {number for number in self.links if self._is(number, LinkState.CONFIRMED)}
+        if only := self.find_only_match(directory):
+            likely.add(only.number)
+        linked = [directory.records[number] for number in self.links if self._is(number, LinkState.LINKED)]
+        sources = {ENTERED, *(directory.records[number].id_hash for number in likely)}
+        while True:
+            known = self.get_known(directory.shared, sources)
+            found = [
+                each
+                for each in linked
+                if each.number not in likely
+                and get_kinds(known & each.identifiers) & {IdentifierKind.ID, IdentifierKind.EMAIL}
+                and (len(sources) > 1 or not self.is_contradicted(each, directory))
+            ]
+            if not found:
+                return likely
+            likely.update(each.number for each in found)
+            sources.update(each.id_hash for each in found)
+
+    def is_contradicted(self, record: Record, directory: Directory) -> bool:
+        """Return whether an entered ID, email address or phone number points to another contact instead (rule 4)."""
+        missing = {each for each in self.sources[ENTERED] - record.identifiers if each[0] in DISTINCTIVE}
+        if IdentifierKind.ID in get_kinds(missing):
+            return True
+        others = (directory.records[number] for number in self.links if not self._is(number, LinkState.REJECTED))
+        return any(missing & each.identifiers for each in others)
 
     def confirm(self, record: Record) -> None:
-        """Record that a listed contact is the person (rule 4)."""
-        link = self.links[record.number]
-        has_returned = link.last_revision is not None and link.state is not LinkState.FORMER
+        """Record that a contact is the person (rule 4)."""
+        link = self.links.get(record.number, Link(LinkState.POSSIBLE, record.first_revision))
+        # If the ID has come back from someone else, the files in between contain that stranger.
+        has_returned = link.last_revision is not None and (
+            link.state is LinkState.LINKED or record.first_revision > link.last_revision + 1
+        )
         first_revision = record.first_revision if has_returned else link.first_revision
         self.links[record.number] = Link(LinkState.CONFIRMED, first_revision, was_confirmed=True)
-        self.learn(record.id_hash, record.identifiers)
+        self.learn(record.id_hash, record.taught)
 
     def reject(self, record: Record, directory: Directory) -> None:
         """Record that a listed contact is someone else, and forget what is known only through it (rule 6).
@@ -215,17 +284,19 @@ class Person:
             same = dict.fromkeys(get_kinds(common & self.sources[source]), source) | same
         known = self.get_known(frozenset(), others)
         different = (get_kinds(known) & get_kinds(record.identifiers)) - get_kinds(known & record.identifiers)
+        if IdentifierKind.NAME in same and not same.keys().isdisjoint({IdentifierKind.POSTAL, IdentifierKind.PHONE}):
+            same.pop(IdentifierKind.NEAR, None)
         return Comparison(
             {kind: same[kind] for kind in IdentifierKind if kind in same},
-            [kind for kind in IdentifierKind if kind in different and kind is not IdentifierKind.ID],
+            [kind for kind in IdentifierKind if kind in different - {IdentifierKind.ID, IdentifierKind.NEAR}],
         )
 
     def _reopen_rejections(self, directory: Directory, known: AbstractSet[Identifier]) -> None:
         """Judge a rejected contact again once it takes the person's name, as after a merge or a corrected import."""
         for number, link in self.links.items():
             if link.state is LinkState.REJECTED:
-                name = directory.records[number].name
-                if name != link.rejected_name and (IdentifierKind.NAME, name) in known:
+                names = directory.records[number].get(IdentifierKind.NAME)
+                if (IdentifierKind.NAME, link.rejected_name) not in names and names & known:
                     self.links[number] = link._replace(state=LinkState.FORMER, rejected_name=None)
 
     def _list_candidates(self, directory: Directory) -> list[Record]:
@@ -234,23 +305,32 @@ class Person:
         numbers |= self.links.keys()
         return [directory.records[number] for number in sorted(numbers) if not self._is(number, LinkState.REJECTED)]
 
+    def _is_linked(self, record: Record, known: AbstractSet[Identifier], *, is_new: bool) -> bool:
+        """Apply rule 2. An ID that nothing else that was entered supports may be another system's."""
+        entered = self.sources[ENTERED]
+        if (IdentifierKind.ID, record.id_hash) in entered and record.id_hash not in self.sources and len(entered) > 1:
+            held = record.identifiers | record.former_emails
+            if get_kinds(known & held) <= {IdentifierKind.ID, IdentifierKind.NEAR}:
+                return False
+        return is_linked(known, record.identifiers, is_new=is_new)
+
     def _classify_unlinked(self, record: Record, known: AbstractSet[Identifier]) -> LinkState | None:
         """Return the state of a contact that is not linked (rule 3), or None if it does not match."""
         entered = self.sources[ENTERED]
-        common = get_kinds(known & record.identifiers)
-        if IdentifierKind.EMAIL in common or IdentifierKind.PHONE in get_kinds(entered & record.identifiers):
+        if (
+            get_kinds(known & record.identifiers) & {IdentifierKind.ID, IdentifierKind.EMAIL, IdentifierKind.NEAR}
+            or IdentifierKind.PHONE in get_kinds(entered & record.identifiers)
+            or is_linked(known, record.identifiers, is_new=False)  # beyond MAX_AUTOMATIC_LINKS
+        ):
             return LinkState.POSSIBLE
-        if (IdentifierKind.ID, record.id_hash) in entered and record.id_hash not in self.sources:
-            return LinkState.POSSIBLE  # Either the ID or the name was entered wrongly.
-        if IdentifierKind.ID in common or entered & record.former_emails:
-            return LinkState.FORMER
-        return None
+        return LinkState.FORMER if entered & record.former_emails else None
 
     def _set_state(self, record: Record, state: LinkState | None, revision: int) -> None:
         link = self.links.get(record.number)
+        was_person = state is LinkState.FORMER or (state is LinkState.POSSIBLE and record.id_hash in self.sources)
         if state is None:
             self.links.pop(record.number, None)
-        elif link is None or (state is not LinkState.FORMER and not link.was_confirmed):
+        elif link is None or not (was_person or link.was_confirmed):
             self.links[record.number] = Link(state, record.first_revision)
         elif link.state not in {LinkState.CONFIRMED, LinkState.LINKED}:
             self.links[record.number] = link._replace(state=state)

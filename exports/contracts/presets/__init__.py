@@ -14,11 +14,13 @@ from exports.contracts.column_formats import ColumnFormat
 from exports.contracts.file_format import FileTerms
 from exports.contracts.selection import Column
 from exports.models import ContactField, ContactImport, ImportStatus, ImportTarget
-from exports.states import FieldType
+from exports.states import FieldRole, FieldType
 
 MAX_SEARCHED_IMPORTS: Final = 50
 
 _MOBILE: Final = re.compile(r"mobi|cell|celular|m[oó]vil|handy|portable|gsm", re.IGNORECASE)
+_OPTIONAL_ROLES: Final = (FieldRole.FULL_NAME, FieldRole.HOUSE_NUMBER, FieldRole.ADDRESS_LINE_2)
+"""A preset has columns for these only if the tenant has such fields, because other fields can hold the same text."""
 
 
 class Preset(ContractPart):
@@ -52,7 +54,8 @@ class Preset(ContractPart):
         phones = (each for each in fields.values() if each.type == FieldType.PHONE)
         if mobile := next((each for each in phones if _MOBILE.search(f"{each.key} {each.label}")), None):
             keys[FieldType.PHONE] = mobile.key
-        columns = [each.model_dump(mode="json") | {"field": keys.get(each.field, each.field)} for each in self.columns]
+        wanted = [each for each in self.columns if each.field in keys or each.field not in _OPTIONAL_ROLES]
+        columns = [each.model_dump(mode="json") | {"field": keys.get(each.field, each.field)} for each in wanted]
         if self.needs_country and (country := _find_default_country(fields[EXTERNAL_ID].tenant_id)):
             for column in columns:
                 if column["field"] == keys.get(FieldType.COUNTRY):

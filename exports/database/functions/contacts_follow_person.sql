@@ -8,15 +8,16 @@ CREATE OR REPLACE FUNCTION contacts_follow_person() RETURNS trigger LANGUAGE plp
 BEGIN
     NEW.former_email_hashes := ARRAY(
         SELECT unnest(OLD.former_email_hashes || OLD.email_hashes) EXCEPT SELECT unnest(NEW.email_hashes) ORDER BY 1);
-    -- A field's new role changes the hashes, but no value.
-    IF OLD.name_hash <> NEW.name_hash AND OLD.updated_at <> NEW.updated_at
-       AND (OLD.postal_hash = NEW.postal_hash) IS NOT TRUE THEN
+    -- A field's new role changes the hashes, but no value. A tombstone of release 1.0 has no standardized hashes.
+    IF coalesce(OLD.full_name_hash <> NEW.full_name_hash, OLD.name_hash <> NEW.name_hash)
+       AND OLD.updated_at <> NEW.updated_at
+       AND coalesce(OLD.address_hash = NEW.address_hash, OLD.postal_hash = NEW.postal_hash) IS NOT TRUE THEN
         IF NOT EXISTS (
             SELECT FROM unnest(OLD.email_hashes || OLD.phone_hashes) kept (hash)
             WHERE kept.hash = ANY (NEW.email_hashes || NEW.phone_hashes)
               AND (SELECT count(DISTINCT holder) < 10 FROM (
-                       SELECT coalesce(name_hash, id) AS holder FROM public.contacts
-                       WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash)) @> ARRAY[kept.hash]
+                       SELECT coalesce(full_name_hash, id) AS holder FROM public.contacts
+                       WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash) || (full_name_hash # address_hash) || relatives_hash || near_hashes[1:4]) @> ARRAY[kept.hash]
                          AND external_id IS NOT NULL AND kept.hash <> ALL (former_email_hashes) LIMIT 200) holders)
         ) THEN
             SELECT revision + 1 INTO STRICT NEW.first_revision FROM public.contact_stores WHERE tenant_id = NEW.tenant_id;

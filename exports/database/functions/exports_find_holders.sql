@@ -1,4 +1,4 @@
--- Purpose: Finds the contacts, live or deleted, that hold each hash. The indexed expression is `LookupHashes`. Hashes
+-- Purpose: Finds the contacts, live or deleted, that hold each hash. The indexed expression is `LOOKUP_HASHES`. Hashes
 -- are keyed by tenant.
 -- Locks: none.
 -- Role: the caller's.
@@ -10,9 +10,9 @@ LANGUAGE sql STABLE SET jit = off SET enable_seqscan = off AS $$
     SELECT given.hash, given.is_entered, holders.names >= min_names,
            coalesce(CASE WHEN given.is_entered OR holders.names < min_names THEN holders.numbers END, '{}')
     FROM unnest(hashes, entered) given (hash, is_entered),
-    LATERAL (SELECT count(DISTINCT coalesce(name_hash, id))
+    LATERAL (SELECT count(DISTINCT coalesce(full_name_hash, id))
                         FILTER (WHERE external_id IS NOT NULL AND given.hash <> ALL (former_email_hashes)) AS names,
                     array_agg(id) FILTER (WHERE given.is_entered OR given.hash <> ALL (former_email_hashes)) AS numbers
              FROM public.contacts
-             WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash)) @> ARRAY[given.hash]) holders
+             WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash) || (full_name_hash # address_hash) || relatives_hash || near_hashes[1:4]) @> ARRAY[given.hash]) holders
 $$;

@@ -14,6 +14,8 @@ _ALIASES: Final[dict[str, str]] = {
     " email_other e_mail_2_address e_mail_2_value e_mail_adresse correo correo_electronico courriel",
     "given_name": "given_name first_name forename fname vorname prenom",
     "family_name": "family_name last_name surname lname nachname nom apellido apellidos cognome",
+    "full_name": "full_name name contact_name customer_name display_name vollstandiger_name nom_complet"
+    " nombre_completo nome_completo volledige_naam naam",
     "phone": "phone phone_number telephone tel telefon telefono phone_1_value business_phone work_phone phone_work"
     " mobile mobile_phone mobile_number mobile_phone_number phone_mobile mobiltelefon phone_2_value home_phone"
     " phone_home cell_phone cell",
@@ -23,7 +25,12 @@ _ALIASES: Final[dict[str, str]] = {
     " work_country address_1_country home_country_region home_country land pays pais",
     "notes": "notes note comment comments remark remarks description notizen notiz",
     "street": "street street_address mailing_street address address_line_1 address_1 address_1_street"
-    " business_street home_street strasse",
+    " business_street home_street strasse street_1 street_name addr_1 straat rue calle indirizzo adresse adres",
+    "house_number": "house_number house_no house_nr house_num street_number street_no building_number hausnummer hausnr"
+    " haus_nr hnr huisnummer huisnr numero_de_rue numero_civico civico",
+    "address_line_2": "address_line_2 address_2 addr_2 street_2 street_address_2 mailing_street_2 address_1_street_2"
+    " business_street_2 home_street_2 supplemental_address_1 apartment apt flat suite apt_suite adresszusatz"
+    " complement_d_adresse toevoeging huisnummertoevoeging",
     "postal_code": "postal_code postcode zip zip_code mailing_postal_code mailing_zip mailing_zip_postal_code"
     " address_1_postal_code business_postal_code home_postal_code plz postleitzahl",
     "city": "city town mailing_city address_1_city business_city home_city ort stadt ville",
@@ -49,7 +56,7 @@ Pipedrive, Zoho, Mailchimp, Google Contacts, Outlook and Thunderbird.
 """
 KNOWN_HEADERS: Final = frozenset(name for names in ALIASES.values() for name in names)
 PERSONAL_HEADERS: Final = frozenset(
-    ["name", "fullname", *(name for key in ("given_name", "family_name", "email") for name in ALIASES[key])]
+    name for key in ("full_name", "given_name", "family_name", "email") for name in ALIASES[key]
 )
 """The headers of the columns that say who a row is about."""
 

@@ -19,7 +19,7 @@ from exports.feed_kinds import FeedKind
 from exports.files.contact_set import PART_SIZE, ContactSet
 from exports.files.counts import BuildCounts
 from exports.models import Contact
-from exports.models.contacts import LookupHashes
+from exports.models.contacts import LOOKUP_HASHES
 from exports.privacy.processing import COMMIT_MARGIN
 from exports.states import AUTOMATIC_HOLDS, TERMINAL, FieldRole, FieldType, Status
 from tests.support.database.guards import Sandbox
@@ -80,7 +80,7 @@ def test_constants_agree() -> None:
 @pytest.mark.parametrize("function", ["exports_find_holders", "contacts_follow_person"])
 def test_functions_look_contacts_up_by_the_indexed_expression(function: str) -> None:
     query = Contact.all_objects.all().query
-    indexed, _ = query.get_compiler(connection=connection).compile(LookupHashes().resolve_expression(query))
+    indexed, _ = query.get_compiler(connection=connection).compile(LOOKUP_HASHES.resolve_expression(query))
 
     assert indexed.replace('"contacts".', "").replace('"', "") + " @>" in SQL_FILES[function]
 

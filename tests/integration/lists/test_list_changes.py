@@ -108,7 +108,7 @@ def test_workbook_with_many_hidden_entries_waits(centre: CallCentre) -> None:
 @pytest.mark.exhaustive
 def test_preview_of_a_role_change_says_who_would_leave_a_list(centre: CallCentre) -> None:
     centre.add_list("Gone away", "name_postal", "name,street,postal_code\nBob Öst,Ring 2,10115\n")
-    record = request_role(get_fields(centre.tenant.id)["given_name"], None, "user:mia")
+    record = request_role(get_fields(centre.tenant.id)["street"], None, "user:mia")
     run_imports()
 
     page = text_of(sign_in_as("Contact managers", centre.tenant).get(f"/admin/imports/{record.id}/"))

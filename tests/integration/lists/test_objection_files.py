@@ -33,7 +33,10 @@ def test_each_row_records_a_request_once_and_partners_are_notified(centre: CallC
     result = centre.run_import("objection-files/", OBJECTIONS)
 
     assert (result["status"], result["added"], result["unchanged"]) == ("Completed", 3, 1)
-    assert result["problems"] == [{"line": 3, "message": "Ignored a value: the email address is not valid."}]
+    assert result["problems"] == [
+        {"line": 3, "message": "Ignored a value: the email address is not valid."},
+        {"line": 4, "message": "No contact was found."},
+    ]
     assert centre.receive(centre.create()) == ["ann"]
     assert len(collect_notices(centre.recipient)) == 2
 

@@ -55,7 +55,7 @@ def test_privacy_search_page_shows_disclosures_and_offers_a_download(
     assert [each.detail for each in AuditEntry.objects.filter(action__contains="disclosure")] == [
         f"Contact numbers: {number}"
     ] * 2
-    assert "No contact matches" in text_of(officer.post(SEARCH, {"email": "nobody@example.org"}))
+    assert "We found no contact" in text_of(officer.post(SEARCH, {"email": "nobody@example.org"}))
     assert "Enter a valid email address" in text_of(officer.post(SEARCH, {"email": "n/a"}))
 
 
@@ -85,10 +85,9 @@ def test_match_is_compared_with_a_contact_that_a_merge_deleted(recipient: Recipi
 
     page = text_of(officer.get(f"{LIST}{objection.id}/"))
 
-    assert (
-        f"Same email address as entered Same phone number as deleted contact {merged.id} (confirmed) Different name"
-        in page.partition("Ada Okafor")[2]
-    )
+    old = f"deleted contact {merged.id} (confirmed)"
+    reasons = f"Same email address as entered Same phone number as {old} Similar to {old} Different name"
+    assert reasons in page.partition("Ada Okafor")[2]
     assert "Marsh" not in page
 
 
@@ -139,7 +138,7 @@ def test_privacy_objection_can_be_converted_to_an_erasure_request(
     )
     officer.post(erasure)  # Retry now
     assert len(collect_notices(recipient)) == 1
-    assert "All values and identifiers were deleted" in text_of(officer.get(erasure))
+    assert "and deleted its values and identifiers." in text_of(officer.get(erasure))
     assert text_of(officer.get(LIST)).count("Completed") == 2
 
 

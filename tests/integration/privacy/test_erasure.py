@@ -34,7 +34,7 @@ from exports.models import (
     PrivacyRequest,
     Selection,
 )
-from exports.privacy.requests import dismiss_removal
+from exports.privacy.requests import decide_match, dismiss_removal
 from reconciliation.recovery import recover
 from tests.support.console.pages import signed_in, text_of
 from tests.support.database.sessions import session, wait_until_blocked_by
@@ -164,9 +164,11 @@ def test_erasure_forgets_the_persons_key_even_if_a_stranger_gets_their_id(
     recipient = RecipientFactory.create(account=partner, terms=DELTAS | {"send_empty": True})
     import_person(recipient)
     deliver(recipient, local_worker)
-    erase(recipient.tenant, email=PERSON["email"])
+    request = erase(recipient.tenant, email=PERSON["email"])
     collect_notices(recipient)
-    save_contacts(recipient.tenant.id, {PERSON["external_id"]: {"family_name": "Roe", "email": "sam@example.org"}})
+    stranger = {"family_name": "Roe", "email": "sam@example.org"}
+    (saved,) = save_contacts(recipient.tenant.id, {PERSON["external_id"]: stranger})
+    decide_match(request, saved.number or 0, "user:dora", is_same_person=False)
     process_requests()
 
     changes = recipient.file_path(deliver(recipient, local_worker)).read_text().splitlines()

@@ -3,11 +3,6 @@
 The CRM uploads full files and calls the REST API. The results are read from the partner's files and notices.
 """
 
-import csv
-import io
-from dataclasses import dataclass
-from typing import Any
-
 import pytest
 from django.db import transaction
 
@@ -16,95 +11,27 @@ from exports.contacts.fields import get_fields
 from exports.contacts.normalization import DEFAULT_OPTIONS
 from exports.contacts.store import Change, ContactWriter, changing_contacts, save_contacts
 from exports.imports.field_changes import rename_field
-from exports.imports.runner import import_file
-from exports.models import Contact, ContactImport, ImportMode, PrivacyRequest
+from exports.models import Contact, PrivacyRequest
 from exports.privacy.requests import record_objections
 from exports.privacy.subjects import Subject
-from tests.support.console.pages import signed_in, text_of
+from tests.support.console.pages import text_of
 from tests.support.contacts import import_text
+from tests.support.crm import PAGES, TERMS, Crm, list_stored
 from tests.support.factories import (
-    ApiTestClient,
-    ApiTestClientFactory,
     ContractFactory,
-    Recipient,
-    RecipientFactory,
-    TenantFactory,
-    UserFactory,
 )
-from tests.support.privacy import ALIASES, OFFICER, collect_notices, deliver
-from tests.support.roles import RoleClient, role, run_as
+from tests.support.privacy import ALIASES, deliver
+from tests.support.roles import run_as
 from tests.support.worker import LocalWorker
 
 pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.usefixtures("check_invariants")]
 
-HEADER = "id,given_name,family_name,email,email_other,phone,street,postal_code"
-TERMS = {
-    "columns": ["external_id", "email"],
-    "notices_to": "/privacy",
-    "max_invalid_percent": 100,
-    "check_size_change": False,
-}
-BYSTANDER = "B,Bo,Berg,bo@example.org"
 PAT = "Pat,Lee,p@example.org"
-PAGES = "/admin/privacy-requests/"
-
-
-@dataclass
-class Crm:
-    recipient: Recipient
-    worker: LocalWorker
-    client: ApiTestClient
-
-    def upload(self, *rows: str) -> ContactImport:
-        """Replace all contacts with `rows` and a bystander. Missing cells are empty."""
-        lines = [row + "," * (HEADER.count(",") - row.count(",")) for row in (BYSTANDER, *rows)]
-        file = io.BytesIO("\n".join([HEADER, *lines, ""]).encode())
-        with role("api"):
-            record = import_file(
-                self.recipient.tenant.id, file, mode=ImportMode.FULL, created_by=OFFICER, is_confirmed=True
-            )
-        assert record.status == "Completed", record.detail
-        return record
-
-    def post(self, path: str = "", status: int = 201, **body: Any) -> Any:
-        url = f"/api/v1/privacy-requests/{path}"
-        response = RoleClient().post(url, body, content_type="application/json", headers=self.client.headers)
-        assert response.status_code == status, response.json()
-        return response.json()
-
-    def object(self, **body: Any) -> Any:
-        return self.post(kind="Objection", **body)
-
-    def read(self, request: Any) -> Any:
-        return RoleClient().get(f"/api/v1/privacy-requests/{request['id']}/", headers=self.client.headers).json()
-
-    def decide(self, request: Any, external_id: str | None, *, is_same_person: bool, status: int = 200) -> Any:
-        (number,) = (each["number"] for each in self.read(request)["matches"] if each["external_id"] == external_id)
-        return self.post(f"{request['id']}/decisions/", status, contact=number, is_same_person=is_same_person)
-
-    def send(self) -> set[str]:
-        """Deliver a file, and return the IDs in it, besides the bystander's."""
-        lines = self.recipient.file_path(deliver(self.recipient, self.worker)).read_text().splitlines()
-        sent = {row["external_id"] for row in csv.DictReader(lines)}
-        assert "B" in sent
-        return sent - {"B"}
-
-    def named(self) -> list[dict[str, str]]:
-        """Return the rows that new notices name."""
-        return [row for notice in collect_notices(self.recipient) for row in notice["identifiers"]]
-
-    def sign_in(self) -> RoleClient:
-        return signed_in(UserFactory.create(tenants=[self.recipient.tenant], role="Privacy officers"))
 
 
 @pytest.fixture
 def crm(partner: PartnerAccount, local_worker: LocalWorker) -> Crm:
-    recipient = RecipientFactory.create(tenant=TenantFactory.create(), account=partner, terms=TERMS)
-    return Crm(recipient, local_worker, ApiTestClientFactory.create(tenants=[recipient.tenant], scopes=["privacy"]))
-
-
-def list_stored() -> set[str]:
-    return {str(each) for each in Contact.objects.exclude(external_id="B")}
+    return Crm.create(partner, local_worker)
 
 
 def test_objection_matches_any_spelling_and_a_second_address(crm: Crm) -> None:
@@ -183,7 +110,9 @@ def test_erasing_an_objector_after_a_merge_asks_again_and_erases_the_new_contact
     assert len(checked) == 2
     assert list_stored() == set()
     assert crm.read(objection)["status"] == "Completed"
-    assert "All values and identifiers were deleted." in text_of(officer.get(page))
+    assert "We found 2 contacts for this person, and deleted their values and identifiers." in text_of(
+        officer.get(page)
+    )
 
 
 def test_erasure_after_a_merge_notifies_the_partner_of_the_deleted_contact(crm: Crm) -> None:
@@ -265,12 +194,12 @@ def test_postal_notice_does_not_depend_on_field_keys(crm: Crm, partner: PartnerA
     assert crm.named() == [{"surname": "Lee", "street": "1 High St"}]
 
 
-def test_reused_id_releases_the_stranger_and_never_names_them(crm: Crm) -> None:
+def test_reused_id_leaves_the_stranger_out_until_a_decision_and_never_names_them(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     crm.send()
     request = crm.object(external_id="A")
     crm.upload("A,Sam,Roe,sam@example.org")
-    assert crm.send() == {"A"}
+    assert crm.send() == set()
     assert crm.named() == [{"external_id": "A", "email": "p@example.org"}]
 
     crm.decide(request, "A", is_same_person=False)
@@ -308,7 +237,9 @@ def test_erasure_waits_for_decisions_and_acts_on_them(crm: Crm) -> None:
     assert [each["external_id"] for each in crm.named()] == ["A"]
     assert (crm.send(), list_stored()) == (set(), {"D", "S"})
     assert "2 contacts may be the person" in text_of(officer.get("/admin/attention/"))
-    assert "were deleted, but 2 possible matches need your decision." in text_of(officer.get(page))
+    assert "and deleted its values and identifiers. 2 possible matches are left out until you decide." in text_of(
+        officer.get(page)
+    )
 
     for external_id, decision in (("D", "same"), ("S", "other")):
         assert crm.read(request)["status"] == "NeedsAttention"

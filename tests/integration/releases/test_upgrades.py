@@ -94,7 +94,7 @@ def check_upgrade(admin_url: str, account: PartnerAccount, dump: Path) -> None:
         history = fetch(HISTORY)
         assert set(ExportJob.objects.values_list("status", flat=True)) == set(Status)
 
-        manage(database, "setup", PUBLIC_URL="http://localhost")
+        manage(database, "setup", **dumps.SETTINGS)
 
         assert describe_schema() ^ new_installation == set()
         assert history - fetch(HISTORY) == set()

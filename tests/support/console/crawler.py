@@ -81,6 +81,7 @@ SITE_PAGES = (
     "rewind",
     "privacy_requests",
     "privacy_search",
+    "privacy_decisions",
     "login",
     "password_change",
     "jsi18n",

@@ -27,6 +27,8 @@ CHECKSUMS = RELEASES / "migrations.sha256"
 
 CREDENTIAL_KEY = base64.urlsafe_b64encode(b"not a secret".ljust(32)).decode()
 """The key that encrypts the credentials in every dump."""
+SETTINGS = {"PUBLIC_URL": "http://localhost", "CREDENTIAL_KEYS": CREDENTIAL_KEY}
+"""What `manage.py setup` needs to upgrade a dump."""
 
 _IN_DUMPS = PartnerAccount(
     "127.0.0.1", 2222, "ssh-ed25519 SAMPLE-HOST-KEY", "sample-account", "not a secret", "", Path()

@@ -1,9 +1,15 @@
 """Different spellings of an identifier have the same hash, and different identifiers do not."""
 
-import pytest
+from collections import defaultdict
+from collections.abc import Callable
+from itertools import chain
 
-from exports.contacts.matching.identifiers import Hasher, find_emails
-from exports.contacts.phones import find_phones
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from exports.contacts.matching.identifiers import Details, Hasher, find_emails
+from exports.contacts.phones import find_phones, list_forms
 
 HASHER = Hasher(b"key")
 
@@ -37,19 +43,126 @@ def test_every_phone_number_in_a_cell_is_found() -> None:
     assert find_phones("030 1234567 (office), +44 20 7946 0958", "DE") == ["+49301234567", "+442079460958"]
 
 
-def test_name_and_postal_address_ignore_case_accents_spaces_and_punctuation() -> None:
-    assert HASHER.hash_name("Łukasz  O'Néill") == HASHER.hash_name("lukasz oneill") != HASHER.hash_name("Luka O'Neill")
-    assert HASHER.hash_postal("SW1A 1AA", "Große Str. 4") == HASHER.hash_postal("sw1a1aa", "GROSSE STR 4")
-    assert HASHER.hash_postal("1234", "5 High St") != HASHER.hash_postal("12345", "High St")
-    assert HASHER.hash_postal("", "5 High St") is HASHER.hash_name(" - ") is None
+def test_phone_number_has_its_other_national_forms() -> None:
+    assert list_forms("+5511987654321") == ["+5511987654321", "+551187654321"]
+    assert list_forms("+551187654321") == ["+551187654321", "+5511987654321"]
+    assert list_forms("+5511923456789") == ["+5511923456789"]  # without the 9, it would be someone's landline
+    assert list_forms("+5491123456789") == ["+5491123456789", "+541123456789"]
+    assert find_phones("+52 1 55 1234 5678") == find_phones("55 1234 5678", "MX") == ["+525512345678"]
 
 
-def test_numbers_in_a_street_stay_apart() -> None:
-    streets = ("1/12 Mill St", "11/2 Mill St", "112 Mill St")
+def hash_address(lines: str, postal_code: str = "12345") -> int | None:
+    """Hash an address whose street, house number and second line are separated by `|`."""
+    street, number, second_line, *_ = *lines.split("|"), "", ""
+    details = Details(street=street, house_number=number, address_line_2=second_line, postal_code=postal_code)
+    return HASHER.identify(details).address_hash
 
-    assert len({HASHER.hash_postal("EH1 1AA", street) for street in streets}) == 3
-    assert HASHER.hash_postal("EH1 1AA", "1/12 Mill St") == HASHER.hash_postal("EH1 1AA", "1 - 12, Mill St.")
+
+SPELLINGS_OF_ADDRESSES = [
+    ["12 Mill Road", "12 MILL RD.", "Mill Rd|12", "12, Mill Road", "12 Mill Rd|12", "Mill Road|No. 12"],
+    ["12a Mill Road", "12 A Mill Rd", "Mill Rd|12 a"],
+    [
+        "Flat 4, 12 Mill Road",
+        "12 Mill Rd Apt 4",
+        "12 Mill Rd #4",
+        "12 Mill Rd||Apt. #4",
+        "12 Mill Rd||4",
+        "4/12 Mill Rd",
+        "Apt 4||12 Mill Road",
+        "Apt 4 12 Mill Rd",
+        "12 Mill Rd 4",
+        "12 Mill Rd\nSuite 4",
+    ],
+    ["12 Mill Rd Apt 5"],
+    ["12 Mill Rd, 4th Floor", "12 Mill Rd Fl 4", "Floor 4, 12 Mill Rd"],
+    ["1/12 Mill St", "1 - 12 Mill St.", "1/12, Mill St"],
+    ["11/2 Mill St"],
+    ["112 Mill St", "112 Mill Street"],
+    ["12 West 5th Avenue", "12 W 5 Ave", "W Fifth Av|12"],
+    ["12 E 5th Ave"],
+    ["12 Avenue St Jean", "12 av. Saint-Jean"],
+    ["12 Avenue St Paul"],
+    ["Rose Cottage, Mill Lane", "Mill Ln|Rose Cottage", "Rose Cottage||Mill Lane"],
+    ["Ivy Cottage, Mill Lane"],
+    ["P.O. Box 12", "PO Box 12", "Post Office Box 12"],
+    ["Hauptstraße 5a", "Hauptstr. 5 A", "Haupt-Str.5a", "Hauptstrasse|5 a", "Haupt Strasse Nr. 5a"],
+    ["Hauptstraße 5", "Hauptstr. 5||c/o Berg"],
+    ["Straße des 17. Juni 5", "Str. des 17. Juni|5"],
+    ["Calle Mayor, 5, 3º B", "C/ Mayor 5 3º B", "Calle Mayor|5|3º B", "Calle Mayor nº 5, 3ºB"],
+    ["12 bis rue de la Paix", "12bis, r. de la Paix", "Rue de la Paix|12 bis"],
+    ["Via Roma, 12", "V. Roma 12"],
+    ["Kerkstraat 12-2", "Kerkstr. 12/2", "Kerkstraat|12|2", "Kerkstraat|12-2"],
+    ["ул. Ленина, д. 5, кв. 12", "Улица Ленина 5||кв 12"],
+    ["गांधी मार्ग १२", "गांधी मार्ग 12"],
+    ["गंधी मार्ग 12"],
+]
+SPELLINGS_OF_POSTAL_CODES = [
+    ["06457", "06457-7792", "064577792", "6457", "6457-7792", "6457.0"],
+    ["10115", "D-10115", "10115 Berlin"],
+    ["SW1A 1AA", "sw1a1aa"],
+    ["SW1A 1AB"],
+    ["100-0001", "〒100-0001"],
+    ["100-0002"],
+    ["01310-100", "01310100"],
+    ["01310-200"],
+    ["1425", "C1425DKA"],
+]
+SPELLINGS_OF_NAMES = [
+    ["Ann Adler", "ANN|Adler", "Adler, Ann", "Mrs Ann Adler", "Dr. med. Ann|Adler", "Adler, Prof. Ann, PhD"],
+    ["Łukasz  O'Néill", "lukasz oneill", "Lukasz|O\u2019Neill"],
+    ["Jan van der Berg", "Jan|van der Berg", "Van der Berg, Jan"],
+    ["John Smith"],
+    ["John Smith Jr.", "Smith, John, Jr", "John|Smith Junior"],
+    ["Mr A Adler"],
+    ["Mrs A Adler", "Mrs. A.|Adler"],
+    ["राम शर्मा"],
+    ["रमा शर्मा"],
+    ["山田 太郎", "太郎|山田", "山田太郎"],
+    ["はしもと"],
+    ["ばしもと"],
+    ["Фёдор Зайцев", "Федор Зайцев"],
+    ["Федор Заицев"],
+    ["مُحَمَّد علي", "محمد علي"],
+]
+
+
+def hash_name(name: str) -> int | None:
+    given, separator, family = name.partition("|")
+    return HASHER.identify(Details("", given, family) if separator else Details(name)).full_name_hash
+
+
+@pytest.mark.parametrize(
+    ("groups", "hash_text"),
+    [
+        (SPELLINGS_OF_ADDRESSES, hash_address),
+        (SPELLINGS_OF_POSTAL_CODES, lambda code: hash_address("1 High St", code)),
+        (SPELLINGS_OF_NAMES, hash_name),
+    ],
+    ids=["addresses", "postal codes", "names"],
+)
+def test_only_spellings_of_one_thing_have_one_hash(groups: list[list[str]], hash_text: Callable[[str], int]) -> None:
+    found = defaultdict(list)
+    for text in chain(*groups):
+        found[hash_text(text)].append(text)
+
+    assert None not in found
+    assert list(found.values()) == groups
+
+
+@given(st.lists(st.text("ab n12#/-,.\n&٣éराßº") | st.sampled_from(["Apt", "5 Rd", "Mr", "van", "jr"]), min_size=9))
+@settings(derandomize=True, max_examples=300, deadline=None)
+def test_any_text_can_be_hashed(texts: list[str]) -> None:
+    hashes = HASHER.identify(Details._make(texts[:9]))
+
+    assert (hashes.address_hash is None) == (hashes.building_hash is None)
+
+
+def test_hashes_of_release_1_0_never_change() -> None:
+    """Lists, tombstones and requests of that release have nothing else. The numbers were computed with its code."""
+    hashes = HASHER.identify(Details("", "Mrs Łucja", "राम", "1/12 Große Str.", postal_code="06457-7792"))
+
+    assert (hashes.name_hash, hashes.postal_hash) == (-497625206568948334, -8468538723334476604)
 
 
 def test_hash_depends_on_the_key_and_the_kind() -> None:
-    assert len({HASHER.hash_id("ann"), HASHER.hash_name("ann"), Hasher(b"other").hash_id("ann")}) == 3
+    assert len({HASHER.hash_id("ann"), hash_name("ann"), Hasher(b"other").hash_id("ann")}) == 3

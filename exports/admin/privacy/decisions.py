@@ -1,0 +1,144 @@
+"""The page on which a user decides the possible matches of many privacy requests at once."""
+
+from collections.abc import Iterator
+from datetime import timedelta
+from typing import Any, Final
+from uuid import UUID
+
+from django import forms
+from django.contrib import messages
+from django.core.exceptions import BadRequest
+from django.db import OperationalError
+from django.db.models import Q, QuerySet
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, redirect
+from django.template.defaultfilters import pluralize
+from django.urls import reverse
+from django.utils import timezone
+
+from exports.access import TenantScope, actor_name
+from exports.admin import navigation
+from exports.admin.access import audit, may, require_permission, selected_scope, tenant_scope
+from exports.admin.lists import paginate
+from exports.admin.privacy.matches import ask_about, describe_matches
+from exports.admin.privacy.search import BUSY
+from exports.admin.views import REFRESH_HEADER, AttentionItem, Page
+from exports.models import PrivacyLink, PrivacyNotice, PrivacyRequest, RequestKind
+from exports.models.audit import format_contact_numbers
+from exports.privacy.requests import DecidedError, decide_match
+from exports.privacy.subjects import Match, SubjectError, find_matches
+from exports.queries.exports import as_uuid
+from exports.queries.keyset import Keyset
+from exports.states import LinkState
+from exports.support.dates import format_day
+
+MAX_ATTENTION_ITEMS: Final = 20
+MAX_SEPARATE_ITEMS: Final = 3
+"""More requests with undecided matches than this need attention as one item."""
+_SHORTEST_MONTH: Final = timedelta(days=28)
+
+
+def filter_undecided(scope: TenantScope) -> QuerySet[PrivacyRequest]:
+    undecided = PrivacyLink.objects.filter(state__in=[each for each in LinkState if each.is_undecided])
+    return scope.narrow(PrivacyRequest.objects.filter(lifted_at=None, id__in=undecided.values("request_id")))
+
+
+def list_waiting_requests(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
+    """Yield "Needs attention" items for overdue requests, and for undecided matches (rule 5)."""
+    if not may(request, "view_privacyrequest"):
+        return
+    undecided = filter_undecided(scope)
+    overdue = _find_overdue(scope)
+    for each in overdue:
+        summary = f"It was due on {format_day(each.due_on)}, and is not finished."
+        url = reverse("admin:privacy_request", args=[each.id])
+        yield AttentionItem("red", "Overdue", each.title, summary, each.created_at, "Review", url)
+    waiting = list(
+        undecided.exclude(id__in=[each.id for each in overdue]).order_by("created_at")[: MAX_SEPARATE_ITEMS + 1]
+    )
+    if len(waiting) > MAX_SEPARATE_ITEMS:
+        subject = f"{undecided.count():,} privacy requests"
+        summary = "Some contacts may be the people who made them."
+        url = reverse("admin:privacy_decisions")
+        yield AttentionItem("amber", "Same person?", subject, summary, waiting[0].created_at, "Review", url)
+        return
+    for each in waiting:
+        count = sum(LinkState(link.state).is_undecided for link in each.links.all())
+        summary = f"{count} contact{pluralize(count)} may be the person who made this request."
+        url = reverse("admin:privacy_request", args=[each.id])
+        yield AttentionItem("amber", "Same person?", each.title, summary, each.created_at, "Review", url)
+
+
+def _find_overdue(scope: TenantScope) -> list[PrivacyRequest]:
+    unsent = PrivacyNotice.objects.filter(closed_at=None).values("request_id")
+    unprocessed = PrivacyRequest.objects.filter(process_at__isnull=False).values("id")
+    unfinished = filter_undecided(scope).values("id").union(unsent, unprocessed)
+    is_old = Q(received_on__lt=timezone.localdate() - _SHORTEST_MONTH)
+    old = scope.narrow(PrivacyRequest.objects.filter(is_old, id__in=unfinished)).order_by("received_on")
+    return [each for each in old.prefetch_related("links", "notices")[:MAX_ATTENTION_ITEMS] if each.is_overdue]
+
+
+def view_matches(request: HttpRequest, shown: PrivacyRequest) -> list[Match]:
+    """Return a request's contacts, and record in the audit log that the user saw their values."""
+    matches = find_matches(shown)
+    audit_viewing(request, shown, [each.contact.id for each in matches if not each.contact.deleted_at])
+    return matches
+
+
+def audit_viewing(request: HttpRequest, shown: PrivacyRequest, numbers: list[int]) -> None:
+    if numbers and REFRESH_HEADER not in request.headers:
+        audit(request, "Viewed matches", shown, format_contact_numbers(numbers))
+
+
+class DecisionForm(forms.Form):
+    contact = forms.IntegerField(min_value=1, max_value=2**63 - 1)
+    decision = forms.ChoiceField(choices=[("same", "Same person"), ("other", "Someone else")])
+
+    def apply(self, request: HttpRequest, shown: PrivacyRequest) -> bool:
+        """Record a valid decision, or show the user why that failed. Return whether it was recorded."""
+        is_same_person = self.cleaned_data["decision"] == "same"
+        require_permission(request, "change_privacyrequest")
+        if is_same_person and shown.kind == RequestKind.ERASURE:
+            require_permission(request, "add_privacyrequest")
+        try:
+            decide_match(shown, self.cleaned_data["contact"], actor_name(request.user), is_same_person=is_same_person)
+        except (SubjectError, DecidedError, OperationalError) as error:
+            messages.error(request, f"{shown.title}: {BUSY if isinstance(error, OperationalError) else error}")
+            return False
+        return True
+
+
+class DecisionsView(Page[Any]):
+    """Each answer is posted as `decision:REQUEST:CONTACT`."""
+
+    parent = navigation.PRIVACY
+    permission = "view_privacyrequest"
+    template_name = "admin/exports/privacy/decisions.html"
+    title = "Possible matches"
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        waiting = filter_undecided(selected_scope(self.request)).select_related("tenant")
+        page = paginate(self.request, waiting, Keyset(("created_at", "id")))
+        groups = [
+            (each, ask_about(each.tenant_id, describe_matches(each.tenant_id, view_matches(self.request, each))))
+            for each in page.rows
+        ]
+        return super().get_context_data(page=page, groups=groups, **kwargs)
+
+    def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
+        require_permission(request, "change_privacyrequest")
+        visible = tenant_scope(request).narrow(PrivacyRequest.objects.all())
+        answers = [(get_object_or_404(visible, id=id_), form) for id_, form in _read_answers(request)]
+        if count := sum(form.apply(request, shown) for shown, form in answers):
+            messages.success(request, f"Saved {count} decision{pluralize(count)}.")
+        return redirect(request.get_full_path())
+
+
+def _read_answers(request: HttpRequest) -> Iterator[tuple[UUID, DecisionForm]]:
+    for name, decision in request.POST.items():
+        if name.startswith("decision:") and decision:
+            request_id, _, number = name.removeprefix("decision:").partition(":")
+            form = DecisionForm({"contact": number, "decision": decision})
+            if (id_ := as_uuid(request_id)) is None or not form.is_valid():
+                raise BadRequest("Invalid decision.")
+            yield id_, form

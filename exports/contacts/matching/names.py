@@ -1,0 +1,135 @@
+"""Reads a person's name, whichever columns it is spread over."""
+
+import re
+from functools import cache, lru_cache
+from itertools import dropwhile
+from typing import Final, NamedTuple
+
+from nicknames import NickNamer
+
+from exports.contacts.matching.text import LETTER, get_stem, index_spellings, load_words, standardize
+
+STEM_LENGTH: Final = 3
+MAX_OTHER_STEMS: Final = 20
+
+_WORDS: Final = load_words("names")
+_TITLES: Final = frozenset(_WORDS["titles"])
+_CONJUNCTIONS: Final = frozenset(_WORDS["conjunctions"])
+_TITLE_ENDINGS: Final = _TITLES | frozenset(_WORDS["title_endings"])
+_PARTICLES: Final = frozenset(_WORDS["particles"])
+_GENERATIONS: Final = index_spellings(_WORDS["generations"])
+_SUFFIXES: Final = frozenset(_WORDS["endings"]) | _GENERATIONS.keys()
+
+_WORD: Final = re.compile(rf"[0-9{LETTER}]+")
+_FAMILY_FIRST: Final = re.compile(r"[\u3040-\u30ff\u3400-\u9fff\uac00-\ud7af]+")  # Chinese, Japanese and Korean
+
+
+class Name(NamedTuple):
+    """A standardized name. Each part is empty if it is unknown.
+
+    Attributes:
+        whole: Equal for two spellings only if their difference cannot change the meaning.
+        family: The family name, which the members of a household share.
+        given_stem: The start of the first given name, or its initial.
+        family_stem: The start of the family name, without particles such as "van".
+        other_stems: The starts of further given names, and of the names that a nickname can stand for, if they have
+            another initial.
+    """
+
+    whole: str = ""
+    family: str = ""
+    given_stem: str = ""
+    family_stem: str = ""
+    other_stems: tuple[str, ...] = ()
+
+
+def read_name(full_name: str = "", given_name: str = "", family_name: str = "") -> Name:
+    """Return the parts of a name such as `Dr Ann Adler`, `Adler, Ann`, or `Ann` and `Adler`.
+
+    Beside only one of the two parts, `full_name` is the whole name or else the other part, as in "Vorname, Name".
+    """
+    given, family = _split(given_name), _split(family_name)
+    if not (given and family):
+        full = _split(full_name)
+        if not full or set(given + family) <= set(full):
+            return _read_full_name(full_name if full else given_name if given else family_name)
+        given, family = given or full, family or full
+    return _assemble(given, family)
+
+
+def _read_full_name(text: str) -> Name:
+    before, _, after = text.partition(",")
+    family, given = _split(before), _split(after)
+    if family and not _SUFFIXES.issuperset(given):
+        given, suffixes = _cut_suffixes(given)
+        titles, family = _cut_titles(family, keep=1)
+        return _assemble(titles + given, family + suffixes)
+    words, suffixes = _cut_suffixes(family + given)
+    if not words:
+        return Name()
+    if _FAMILY_FIRST.fullmatch(words[0]):
+        return _assemble(words[1:], words[:1])
+    start = len(words) - 1
+    while start and words[start - 1] in _PARTICLES:
+        start -= 1
+    return _assemble(words[:start], words[start:] + suffixes)
+
+
+def _assemble(given: tuple[str, ...], family: tuple[str, ...]) -> Name:
+    start, given_stem, other_stems = _read_given_name(given)
+    family_name, generation, family_stem = _read_family_name(family)
+    if not family_name.isascii() and _FAMILY_FIRST.fullmatch(family_name):
+        # Such a name is often written without a space, so the stems must not depend on where it is divided.
+        whole = family_name + start
+        return Name(whole, family_name, whole, whole)
+    return Name(start + family_name + generation, family_name, given_stem, family_stem, other_stems)
+
+
+@lru_cache(maxsize=16_384)
+def _read_given_name(words: tuple[str, ...]) -> tuple[str, str, tuple[str, ...]]:
+    """Return the start of `Name.whole`, and the stems."""
+    titles, given = _cut_titles(words, keep=0)
+    if not given or not _CONJUNCTIONS.isdisjoint(titles):  # "Mr and Mrs John Adler" is either of them.
+        return "".join(words), "", ()
+    names = [each for each in given if len(each) > 1 and each not in _CONJUNCTIONS | _TITLES]
+    names += [full for each in names for full in _get_nicknames().canonicals_of(each)]
+    stem = get_stem(given[0], STEM_LENGTH)
+    others = {get_stem(each, STEM_LENGTH) for each in names if each[0] != stem[0]}
+    # With only an initial, the title is all that tells Mr A Adler from Mrs A Adler.
+    return "".join(words if len(given[0]) == 1 else given), stem, tuple(sorted(others)[:MAX_OTHER_STEMS])
+
+
+@lru_cache(maxsize=16_384)
+def _read_family_name(words: tuple[str, ...]) -> tuple[str, str, str]:
+    """Return the family name, a generation such as "jr", and the stem."""
+    words, suffixes = _cut_suffixes(words)
+    distinctive = "".join(dropwhile(_PARTICLES.__contains__, words)) or "".join(words)
+    return "".join(words), "".join(_GENERATIONS.get(each, "") for each in suffixes), get_stem(distinctive, STEM_LENGTH)
+
+
+@lru_cache(maxsize=16_384)
+def _split(text: str) -> tuple[str, ...]:
+    return tuple(_WORD.findall(standardize(text).replace("-", "").replace("&", " and ").replace("+", " and ")))
+
+
+def _cut_titles(words: tuple[str, ...], keep: int) -> tuple[tuple[str, ...], tuple[str, ...]]:
+    """Return the titles at the start of `words`, as in "Mr and Mrs", and the rest, which has at least `keep` words."""
+    count = 0
+    for word, following in zip(words[: len(words) - keep], (*words[1:], ""), strict=False):
+        is_between_titles = count and word in _CONJUNCTIONS and following in _TITLES
+        if not (word in (_TITLE_ENDINGS if count else _TITLES) or is_between_titles):
+            break
+        count += 1
+    return words[:count], words[count:]
+
+
+def _cut_suffixes(words: tuple[str, ...]) -> tuple[tuple[str, ...], tuple[str, ...]]:
+    end = len(words)
+    while end > 1 and words[end - 1] in _SUFFIXES:
+        end -= 1
+    return words[:end], words[end:]
+
+
+@cache
+def _get_nicknames() -> NickNamer:
+    return NickNamer()

@@ -1,0 +1,54 @@
+"""Gives the contacts of a database from release 1.0 the hashes of standardized names and addresses.
+
+This is not a migration, because it needs the tenants' secret keys and the current matching rules.
+"""
+
+from collections.abc import Callable
+from uuid import UUID
+
+from django.db.models import F
+
+from exports.contacts.fields import EXTERNAL_ID, get_fields
+from exports.contacts.normalization import DEFAULT_OPTIONS
+from exports.contacts.store import BATCH_SIZE, Change, ContactWriter, changing_contacts
+from exports.imports.mapping import suggest_role
+from exports.models import Contact, ContactStore
+from exports.states import FieldRole, FieldType
+
+_NEW_ROLES = (FieldRole.FULL_NAME, FieldRole.HOUSE_NUMBER, FieldRole.ADDRESS_LINE_2)
+
+
+def rehash_contacts(report: Callable[[str], object]) -> None:
+    """Hash the contacts of each tenant that needs it, in one transaction per tenant, and update its privacy requests.
+
+    No value changes. It takes about as long as a first import, and can be repeated after an interruption.
+    """
+    for store in ContactStore.objects.filter(hashed_revision=None).select_related("tenant"):
+        report(f"Hashing the contacts of {store.tenant} again. This takes a few minutes for each million.")
+        with changing_contacts(store.tenant_id) as linker:
+            _assign_new_roles(store.tenant_id, report)
+            writer = ContactWriter(store.tenant_id, DEFAULT_OPTIONS, linker)
+            contacts = Contact.objects.filter(tenant_id=store.tenant_id).order_by("external_id")
+            after = ""
+            while ids := list(
+                contacts.filter(external_id__gt=after).values_list("external_id", flat=True)[:BATCH_SIZE]
+            ):
+                writer.save([Change(str(each), {}) for each in ids])
+                after = str(ids[-1])
+            ContactStore.objects.filter(tenant_id=store.tenant_id).update(hashed_revision=F("revision"))
+
+
+def _assign_new_roles(tenant_id: UUID, report: Callable[[str], object]) -> None:
+    """Give the roles that an import would suggest today to the fields that were created before they existed."""
+    fields = get_fields(tenant_id)
+    for field in fields.values():
+        # A house number was often taken for a number. Only its original text is read.
+        could_be_text = field.type in {FieldType.TEXT, FieldType.NUMBER} and field.key != EXTERNAL_ID
+        if (
+            could_be_text
+            and not field.role
+            and (role := suggest_role(field.label, FieldType.TEXT, fields)) in _NEW_ROLES
+        ):
+            field.role = str(role)
+            field.save(update_fields=["role"])
+            report(f"The field {field.label} now has the role {FieldRole(field.role).label}.")

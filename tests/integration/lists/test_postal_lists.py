@@ -1,0 +1,59 @@
+"""Lists of postal addresses leave out generously, and select exactly."""
+
+import pytest
+
+from tests.support.constants import ALIASES
+from tests.support.contacts import import_text
+from tests.support.lists import CallCentre, not_on, on
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+CONTACTS = """\
+id,First name,Last name,Street,House number,Address 2,Postcode,Country
+house,Robert,Stone,Mill Road,12,,06457-7792,DE
+spouse,Sue,Stone,Mill Road,12,,06457,DE
+next-door,Ned,Nash,Mill Road,14,,06457,DE
+flat-1,Fay,Fox,Oak Avenue,3,Flat 1,02134,DE
+flat-2,Gus,Gray,Oak Avenue,3,Flat 2,02134,DE
+no-flat,Hal,Hart,Oak Avenue,3,,02134,DE
+no-given,,Ito,Elm Street,7,,60601,DE
+"""
+EVERYONE = {line.partition(",")[0] for line in CONTACTS.splitlines()[1:]}
+
+
+@pytest.mark.representative("Apt", "Bob")
+@pytest.mark.parametrize(
+    ("kind", "content", "same", "near"),
+    [
+        ("postal", "address,zip\n12 Mill Rd,06457", "house spouse", ""),
+        ("postal", "address,zip\n3 Oak Ave Apt 1,2134", "flat-1", "no-flat"),
+        ("postal", "street,house number,zip\nOak Ave,3,02134", "no-flat", "flat-1 flat-2"),
+        ("name_postal", 'name,address,zip\n"Stone, Mr Robert",12 Mill Rd,06457', "house", ""),
+        ("name_postal", "name,address,zip\nBob Stone,12 Mill Rd,06457\nKen Ito,7 Elm St,60601", "", "house no-given"),
+        ("name_postal", "name,address,zip\nThe Stone Family,12 Mill Rd,06457", "", "house spouse"),
+        ("name_postal", "name,address,zip\nGus Gray,3 Oak Ave,", "", "flat-2"),
+    ],
+)
+def test_list_selects_the_same_address_and_leaves_out_near_ones_too(
+    centre: CallCentre, kind: str, content: str, same: str, near: str
+) -> None:
+    centre.change_contract(check_size_change=False)
+    import_text(centre.tenant, CONTACTS, "--add-fields", "--confirm")
+    path = centre.add_list("Returns", kind, content)
+
+    assert EVERYONE - set(centre.receive_where(not_on("Returns", kind))) == {*same.split(), *near.split()}
+    is_cy = {"field": "external_id", "operator": "is", "values": ["cy"]}  # so that the file is never empty
+    assert centre.receive_where({"any_of": [on("Returns", kind), is_cy]}) == ["cy", *same.split()]
+    assert centre.call("get", path).json()["size"] == content.count("\n")
+
+
+def test_replacement_removes_the_near_matches_of_a_removed_entry(centre: CallCentre) -> None:
+    centre.change_contract(check_size_change=False)
+    kept = "".join(f"Kept Person,{number} Far Way,99999\n" for number in range(1, 20))
+    path = centre.add_list("Returns", "name_postal", f"name,street,postal_code\n{kept}C Lang,Kai 3,20457\n")
+    assert centre.receive_where(not_on("Returns", "name_postal")) == ["ann", "bob"]
+
+    result = centre.run_import(f"{path}imports/?mode=full", f"name,street,postal_code\n{kept}")
+
+    assert (result["unchanged"], result["deleted"]) == (19, 1)
+    assert centre.receive_where(not_on("Returns", "name_postal")) == ["ann", "bob", "cy"]

@@ -1,0 +1,240 @@
+"""A person who is spelled differently is left out, but is never erased or named on that evidence (I15, I16)."""
+
+from datetime import date, timedelta
+from typing import Any
+from uuid import uuid4
+
+import pytest
+from django.utils import timezone
+
+from config.dev.partner import PartnerAccount
+from exports.contacts.store import save_contacts
+from exports.models import Contact, PrivacyRequest
+from tests.support.console.pages import signed_in, text_of
+from tests.support.contacts import import_text
+from tests.support.crm import PAGES, Crm, list_stored
+from tests.support.factories import TenantFactory, UserFactory
+from tests.support.privacy import ALIASES, deliver
+from tests.support.worker import LocalWorker
+
+pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.usefixtures("check_invariants")]
+
+ANN = "Ann,Adler,,,,12 Mill Road,06457-7792"
+LETTER = {"name": "Ann Adler", "street": "12 Mill Road", "postal_code": "06457"}
+
+
+@pytest.fixture
+def crm(partner: PartnerAccount, local_worker: LocalWorker) -> Crm:
+    return Crm.create(partner, local_worker)
+
+
+def list_states(request: Any) -> dict[str, str]:
+    return {each["external_id"]: each["state"] for each in request["matches"]}
+
+
+def get_number(external_id: str) -> int:
+    return Contact.objects.get(external_id=external_id).id
+
+
+def test_file_of_objections_leaves_out_other_spellings_and_lists_its_doubts(crm: Crm) -> None:
+    people = {
+        # The contact, and how its objection is written.
+        "Ann,Adler,,,,12 Mill Road,06457-7792": '"Adler, Ann",12 Mill Rd,06457',
+        "Cleo,Cole,,,,3 Oak Avenue,02134": "Mrs C Cole,3 Oak Ave,2134",
+        "Jörg,Köhler,,,,Hauptstraße 5,10115": "Joerg Koehler,Hauptstr. 5,10115",
+        "Robert,Stone,,,,7 Elm Street,60601": "Bob Stone,7 Elm St,60601",
+        "Liz,Trent,,,,8 Bay Lane,30301": "Elizabeth Trent,8 Bay Ln,30301",
+        "Mia,Wolf,,,,9 Pine Drive Apt 4,94105": "Wolf Mia,9 Pine Dr,94105",
+        "Noor,Young,,,,21 King Street,10001": "Noor Young,12 King Street,10001",
+        "Olga,Zeller,,,,4 Park Road,20001": "Olga Miller,4 Park Road,20001",
+        "Pia,Voss,,,,6 Lake Road,73301": "Pia Voss,6 Lake Road,",
+        "Ida & Tom,Quinn,,,,2 Dock Road,85001": "Tom Quinn,2 Dock Road,85001",
+        "Uma,Rao,,,,5 Hill Road,98101": "Ms Rao,5 Hill Road,98101",
+    }
+    others = {"spouse": "Mark,Adler,,,,12 Mill Road,06457", "namesake": "Ann,Adler,,,,40 Sea View,99501"}
+    crm.upload(*(f"{number},{row}" for number, row in [*enumerate(people), *others.items()]))
+    crm.send()
+    rows = ["Name,Street,ZIP", *people.values(), "No One,1 Void Way,11111"]
+
+    output = import_text(crm.recipient.tenant, "\n".join(rows), "--confirm", command="import_objections")
+
+    assert crm.send() == set(others)
+    assert crm.named() == [{"external_id": "0"}]
+    assert "we found no contact: 1." in output
+    assert "possible match to decide under Privacy requests: 10." in output
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        "id,Name,Street,House number,Address2,Postcode\nA,Dr Ann Adler,Mill Road,12,Flat 4,AB1 2CD\n",
+        "id,Vorname,Name,Straße,Hausnummer,PLZ\nA,Ann,Adler,Mill Rd,4/12,AB12CD\n",
+    ],
+    ids=["full name", "German"],
+)
+def test_letter_finds_a_contact_whose_name_and_address_are_in_other_columns(crm: Crm, content: str) -> None:
+    crm.upload("N,Ann,Berg,,,,14 Mill Road,AB1 2CD")
+    import_text(crm.recipient.tenant, content, "--add-fields", "--confirm")
+
+    request = crm.object(name="Ann Adler", street="Apt 4, 12 Mill Rd", postal_code="ab12cd")
+
+    assert list_states(request) == {"A": "Confirmed"}
+    assert crm.send() == {"N"}
+
+
+def test_duplicate_in_another_spelling_is_left_out_but_not_named_or_learned_from(crm: Crm) -> None:
+    crm.upload(f"A,{ANN}", "D,Annie,Adler,annie@example.org,,,12 Mill Rd,06457", "E,Eve,Eck,annie@example.org")
+    crm.send()
+
+    request = crm.object(external_id="A")
+
+    assert list_states(request) == {"A": "Confirmed", "D": "Possible"}
+    assert (crm.send(), crm.named()) == ({"E"}, [{"external_id": "A"}])
+
+
+def test_later_contact_with_a_near_name_and_the_same_phone_is_left_out(crm: Crm) -> None:
+    crm.upload("A,Robert,Stone,,,+5511987654321")
+    crm.object(external_id="A")
+
+    crm.upload("Z,Bob,Stone,,,+55 11 8765 4321", "S,Sue,Stone,,,+5511987654321")
+
+    assert crm.send() == {"S"}
+
+
+def test_objector_who_keeps_only_her_id_stays_left_out(crm: Crm) -> None:
+    crm.upload(f"A,{ANN}")
+    request = crm.object(external_id="A")
+
+    crm.upload("A,Anne-Marie,Berg,,,,Rose Cottage,06457")
+
+    assert (crm.send(), crm.read(request)["status"]) == (set(), "NeedsAttention")
+
+
+def test_erasure_neither_erases_nor_skips_a_relative_in_another_script(crm: Crm) -> None:
+    relative = "R,रमा,शर्मा,,,,12 गांधी मार्ग,110001"
+    crm.upload(relative)
+
+    crm.post(kind="Erasure", name="राम शर्मा", street="१२ गांधी मार्ग", postal_code="110001")
+
+    assert list_stored() == {"R"}
+    assert crm.upload(relative.replace("R", "S"), "X,राम,शर्मा,,,,12 गांधी मार्ग,110001").skipped == 1
+    assert list_stored() == {"S"}
+
+
+@pytest.mark.representative
+@pytest.mark.parametrize("email", ["p@example.org", "unknown@example.org"])
+def test_id_of_another_system_names_no_stranger(crm: Crm, email: str) -> None:
+    crm.upload("17,Sam,Roe,sam@example.org", "A,Pat,Lee,p@example.org", "D,Sam,Roe,sam@example.org")
+    crm.send()
+
+    import_text(crm.recipient.tenant, f"CONTACT ID;EMAIL\n17;{email}\n", command="import_objections")
+
+    assert crm.named() == []
+    assert crm.send() == ({"D"} if email.startswith("p") else {"A", "D"})
+    crm.post(status=409, kind="Erasure", external_id="17", email=email)
+
+
+def test_id_without_its_zeros_is_a_possible_match(crm: Crm) -> None:
+    crm.upload("00017,Sam,Roe")
+    assert list_states(crm.object(external_id="17")) == {"00017": "Possible"}
+
+
+def test_father_is_not_preselected_and_his_new_record_is_imported(crm: Crm) -> None:
+    father, son = "John,Smith,,,,1 High St,12345", "John,Smith,jr@example.org,,,1 High St,12345"
+    crm.upload(f"F,{father}", f"S,{son}")
+    save_contacts(crm.recipient.tenant.id, {"F": {"birthday": "1950-03-01"}, "S": {"birthday": "1980-07-09"}})
+    officer = crm.sign_in()
+
+    page = officer.post(f"{PAGES}search/", {"name": "John Smith", "email": "jr@example.org"})
+    assert page.context["checked"] == [get_number("S")]
+    assert "Birthday: 1950-03-01" in text_of(page)
+    objection = crm.object(external_id="S")
+    assert "Birthday 1950-03-01 1980-07-09" in text_of(officer.get(f"{PAGES}{objection['id']}/"))
+
+    crm.decide(objection, "F", is_same_person=False)
+    crm.post(kind="Erasure", external_id="S", rejected_contacts=[get_number("F")])
+    assert crm.upload(f"F2,{father}", f"S2,{son}").skipped == 1
+    assert list_stored() == {"F2"}
+
+
+def test_notice_names_the_person_beside_a_shared_landline(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    crm = Crm.create(partner, local_worker, columns=["given_name", "family_name", "phone", "city"])
+    crm.upload("A,Ann,Adler,,,+49301234567", "M,Mark,Adler,,,+49301234567")
+    deliver(crm.recipient, crm.worker)
+
+    crm.object(external_id="A")
+
+    assert crm.named() == [{"given_name": "Ann", "family_name": "Adler", "phone": "+49301234567"}]
+
+
+def test_request_without_a_match_says_so_and_offers_a_namesake(crm: Crm) -> None:
+    crm.upload("A,Ann,Adler,,,,40 Sea View,99501", "S,Sam,Roe")
+    request = crm.object(**LETTER)
+    officer = crm.sign_in()
+    page = f"{PAGES}{request['id']}/"
+
+    assert (request["is_unmatched"], [each["external_id"] for each in request["similar"]]) == (True, ["A"])
+    assert "We found no contact with these details. Check the similar ones below." in text_of(officer.get(page))
+    assert "No contact found" in text_of(officer.get(PAGES))
+    crm.post(f"{request['id']}/decisions/", 400, contact=get_number("S"), is_same_person=True)
+
+    officer.post(page, {"contact": get_number("A"), "decision": "same"})
+
+    assert "We found 1 contact for this person, and left it out." in text_of(officer.get(page))
+    assert (crm.send(), crm.read(request)["is_unmatched"]) == ({"S"}, False)
+
+
+def test_matches_of_many_requests_are_decided_on_one_page(crm: Crm) -> None:
+    crm.upload(*(f"{number},Ann,Adler,,,,{number} Mill Road,{number}0000" for number in range(1, 5)))
+    crm.send()
+    letters = [{"name": "A Adler", "street": f"{n} Mill Rd", "postal_code": f"{n}0000"} for n in range(1, 5)]
+    answers = {
+        f"decision:{crm.object(**letter)['id']}:{get_number(letter['street'][0])}": answer
+        for letter, answer in zip(letters, ["same", "other", "other", ""], strict=True)
+    }
+    officer = crm.sign_in()
+    assert "4 privacy requests" in text_of(officer.get("/admin/attention/"))
+    page = officer.get(f"{PAGES}matches/")
+    assert all(name in page.content.decode() for name in answers)
+    stranger = signed_in(UserFactory.create(tenants=[TenantFactory.create()], role="Privacy officers"))
+    assert stranger.post(f"{PAGES}matches/", answers).status_code == 404
+
+    officer.post(f"{PAGES}matches/", answers)
+
+    assert (crm.send(), crm.named()) == ({"2", "3"}, [{"external_id": "1"}])
+
+
+def test_unfinished_request_needs_attention_a_month_after_it_was_received(crm: Crm) -> None:
+    crm.upload(f"A,{ANN}")
+    today = timezone.localdate()
+    crm.post(status=400, kind="Objection", received_on=str(today + timedelta(days=9)), **LETTER)
+    for reference, days in (("T-1", 40), ("T-2", 20)):
+        crm.object(**LETTER | {"name": "A Adler"}, reference=reference, received_on=str(today - timedelta(days=days)))
+
+    attention = text_of(crm.sign_in().get("/admin/attention/"))
+
+    assert "Overdue Objection: T-1" in attention
+    assert "Same person? Objection: T-2" in attention
+    assert PrivacyRequest(received_on=date(2027, 1, 31)).due_on == date(2027, 2, 28)
+    assert PrivacyRequest(received_on=date(2027, 12, 5)).due_on == date(2028, 1, 5)
+
+
+def test_erasure_is_recorded_in_each_of_the_officers_tenants_that_holds_the_person() -> None:
+    brand, vehicles, foreign = TenantFactory.create_batch(3)
+    ann = {"given_name": "Ann", "family_name": "Adler", "email": "ann@example.org"}
+    save_contacts(brand.id, {"7": ann})
+    save_contacts(vehicles.id, {"VIN1": ann, "7": {"given_name": "Sam", "family_name": "Roe"}})
+    save_contacts(foreign.id, {"F": ann})
+    officer = signed_in(UserFactory.create(tenants=[brand, vehicles], role="Privacy officers"))
+    assert officer.post(f"{PAGES}search/", {"external_id": "7"}).status_code == 400
+    assert officer.post(f"{PAGES}search/", {"chosen": Contact.objects.get(tenant=foreign).id}).status_code == 404
+
+    found = officer.post(f"{PAGES}search/", {"chosen": Contact.objects.get(tenant=brand).id})
+    assert "No name to compare" not in text_of(found)
+    form = {"_tenant": brand.id, "external_id": "7", "request_id": uuid4(), "kind": "Erasure", "confirms_erasure": "on"}
+    form |= {"contacts": found.context["checked"], "tenants": found.context["checked_tenants"]}
+    for _ in range(2):  # a double click
+        assert officer.post(f"{PAGES}search/", form).status_code == 302
+
+    assert set(Contact.objects.values_list("tenant", "external_id")) == {(vehicles.id, "7"), (foreign.id, "F")}
+    assert sorted(PrivacyRequest.objects.values_list("tenant", flat=True)) == sorted([brand.id, vehicles.id])

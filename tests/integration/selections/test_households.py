@@ -1,0 +1,68 @@
+"""One row per household or address merges only what is certainly the same: two letters harm less than none."""
+
+import pytest
+
+from exports.contacts.fields import get_fields
+from exports.contracts.presets import load_presets
+from exports.files.review import review_file
+from exports.files.source import ContactQuery
+from exports.models import AuthorizedFile
+from tests.support.constants import ALIASES
+from tests.support.contacts import import_text
+from tests.support.contracts import make_contract
+from tests.support.selections import GermanPartner
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+VILLAGES = """\
+id,Name,Straße,Hausnummer,Adresszusatz,PLZ,Ort,Land,Spende
+a1,Ann Adler,Dorfstraße,1,,01234,Oberau,DE,
+a2,"Adler, Max",Dorfstr.,1,,1234,Oberau,DE,-5
+a3,Eva Adler,Dorfstr. 1,,,01234,Oberau,DE,
+lodger,Tim Berg,Dorfstraße,1,,01234,Oberau,DE,
+next-door,Ida Adler,Dorfstraße,2,,01234,Oberau,DE,
+other-village,Uwe Adler,Dorfstraße,1,,01234,Unterau,DE,
+flat-1,Kim Lee,Parkweg,9,Whg. 1,01234,Oberau,DE,
+flat-2,Sam Lee,Parkweg,9,Whg. 2,01234,Oberau,DE,
+no-number-1,Jo Roe,Waldweg,,,01234,Oberau,DE,
+no-number-2,Al Roe,Waldweg,,,01234,Oberau,DE,
+"""
+
+
+def load(shop: GermanPartner, content: str) -> set[str]:
+    import_text(shop.tenant, content, "--full", "--add-fields", "--confirm")
+    return {line.partition(",")[0] for line in content.splitlines()[1:]}
+
+
+@pytest.mark.parametrize(("rule", "merged"), [("postal-household", "a1 a3"), ("postal-address", "a1 a3 lodger")])
+def test_only_the_same_home_is_merged_and_an_empty_value_loses(
+    german_partner: GermanPartner, rule: str, merged: str
+) -> None:
+    everyone = load(german_partner, VILLAGES)
+    job = german_partner.create(selection={"one_row_per": {"field": rule, "prefer": "spende"}})
+
+    assert everyone - set(german_partner.receive(job)) == set(merged.split())
+
+    contract = make_contract(one_row_per={"field": rule, "prefer": "spende"})
+    review = review_file(ContactQuery.load(german_partner.tenant.id, contract), job.destination_id)
+    assert [(contact.external_id, size) for contact, size in review.largest_groups] == [("a2", 1 + len(merged.split()))]
+
+
+def test_key_keeps_its_case_and_a_placeholder_merges_nobody(german_partner: GermanPartner) -> None:
+    rows = ["k1,Roe,001Ab1AA", "k2,Roe,001Ab1Aa", "k3,Roe,001Ab1AA", *(f"p{n},Family {n},0" for n in range(10))]
+    everyone = load(german_partner, "id,family_name,household,country\n" + "".join(f"{row},DE\n" for row in rows))
+    job = german_partner.create(selection={"one_row_per": {"field": "household"}})
+
+    assert everyone - set(german_partner.receive(job)) == {"k3"}
+    assert AuthorizedFile.objects.get().counts["placeholder_keys"] == 10
+
+
+def test_postal_preset_has_every_part_of_the_name_and_address(german_partner: GermanPartner) -> None:
+    def list_fields() -> set[str]:
+        terms = load_presets()["postal-mailing"].get_terms(get_fields(german_partner.tenant.id))
+        return {column["field"] for column in terms["columns"]}
+
+    before = list_fields()
+    load(german_partner, VILLAGES)
+
+    assert list_fields() - before == {"name", "hausnummer", "adresszusatz"}
