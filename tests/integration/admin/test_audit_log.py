@@ -10,6 +10,7 @@ from django.contrib.auth.models import Group
 from django.utils import timezone
 
 from exports.access import GROUPS
+from exports.actions import team
 from exports.models import AuditEntry, Destination, Hold, Tenant
 from exports.queries.audit_log import Category
 from exports.states import Status
@@ -158,6 +159,8 @@ def test_auditor_sees_who_has_access_but_changes_nothing(tenant: Tenant) -> None
     client = ApiTestClientFactory.create(tenants=[tenant]).client
 
     assert all(name.startswith("view_") for name in GROUPS["Export auditors"])
+    team.invite(UserFactory.create(is_superuser=True), "eve@example.org", team.Access([], [tenant], is_owner=False))
+    assert "<td>eve@example.org</td>" in auditor.get("/admin/team/").content.decode()
     assert auditor.get("/admin/contacts/").status_code == 403
     for url in (f"/admin/team/{member.id}/", f"/admin/exports/client/{client.id}/change/"):
         assert auditor.get(url).status_code == 200

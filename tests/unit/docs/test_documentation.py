@@ -99,3 +99,11 @@ def test_architecture_page_lists_every_compat_module() -> None:
 
     assert modules
     assert modules <= set(find_inline_code(DOCS / "architecture.md"))
+
+
+def test_guides_use_the_words_of_the_console() -> None:
+    navigation = (PROJECT / "mkdocs.yml").read_text()
+    guides = re.findall(r"\S+\.md", navigation[navigation.index("Tutorial:") : navigation.index("Deployment:")])
+    prose = {name: re.sub(r"```.*?```|`[^`]*`", "", (DOCS / name).read_text(), flags=re.DOTALL) for name in guides}
+
+    assert {name: found for name, text in prose.items() if (found := re.findall(r"(?i)\btenants?\b", text))} == {}
