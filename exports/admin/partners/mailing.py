@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from typing import Any, Final
 
 from exports.admin.rows import Row
-from exports.contacts.conditions import POSTAL_ADDRESS
+from exports.contacts.conditions import HOUSEHOLD
 from exports.contacts.fields import EXTERNAL_ID, get_roles
 from exports.files.conditions import Fields
 from exports.imports.reading.aliases import simplify
@@ -27,7 +27,7 @@ def has_addresses(fields: Fields) -> bool:
 
 
 def suggest_mailing(fields: Fields) -> dict[str, Any]:
-    """Return the terms for one letter to each complete address. Fields that no contact fills are not sent."""
+    """Return the terms for one letter to each household with an address. Fields that no contact fills are not sent."""
     roles = get_roles(fields)
     countries = [each for each in fields.values() if each.type == FieldType.COUNTRY]
     wanted = [fields[EXTERNAL_ID], *(roles[role] for role in FieldRole if role in roles), *countries[:1]]
@@ -37,7 +37,7 @@ def suggest_mailing(fields: Fields) -> dict[str, Any]:
     return {
         "filters": [*_suggest_opt_outs(fields), *has_address],
         "columns": [{"field": each.key, "header": each.label} for each in used],
-        "one_row_per": {"field": POSTAL_ADDRESS},
+        "one_row_per": {"field": HOUSEHOLD},
     }
 
 

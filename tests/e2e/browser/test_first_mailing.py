@@ -34,10 +34,10 @@ def make_customers() -> list[Customer]:
     """Return a dealer management system's customer file. Its flags are mostly empty, and households repeat."""
     choose = random.Random(1).choice  # noqa: S311 - test data
     towns = [("Springfield", "MA", "01103"), ("Dayton", "OH", "45402"), ("Plano", "TX", "75074")]
-    homes = [(f"{100 + number} Maple Ave", choose(["", "", "Apt 2"]), *choose(towns)) for number in range(400)]
+    buildings = [(f"{100 + number} Maple Ave", *choose(towns)) for number in range(100)]
     customers = []
     for number in range(600):
-        street, unit, city, state, code = choose(homes)
+        street, city, state, code = choose(buildings)
         day = f"{choose(range(1, 13)):02}/{choose(range(1, 29)):02}"
         customers.append(
             {
@@ -46,7 +46,7 @@ def make_customers() -> list[Customer]:
                 "MiddleInitial": choose(["", "A", "J"]),
                 "LastName": choose(["Garcia", "O'Neil", "Nguyen", "Smith"]),
                 "Address1": choose([street] * 19 + [""]),
-                "Address2": unit,
+                "Address2": choose(["", "Apt 2", "Apt 3"]),
                 "City": city,
                 "State": state,
                 "Zip": code,
@@ -85,9 +85,8 @@ def import_customers(page: Page, customers: list[Customer]) -> None:
         {"name": "customers.csv", "mimeType": "text/csv", "buffer": file.getvalue().encode()}
     )
     press(page, "Continue")
-    for label, value in (("ID column", "CustNo"), ("Default country", "US")):
-        if page.get_by_label(label).input_value() != value:
-            page.get_by_label(label).select_option(value)
+    if page.get_by_label("Default country").input_value() != "US":
+        page.get_by_label("Default country").select_option("US")
     press(page, "Preview")
     press(page, "Confirm import")
     page.get_by_role("link", name="View contacts").wait_for()
@@ -122,10 +121,10 @@ def test_first_household_mailing_takes_at_most_45_actions(
 ) -> None:
     port = find_free_port()
     customers = make_customers()
-    households: dict[str, Customer] = {}
+    households: dict[tuple[str, ...], Customer] = {}
     for each in customers:
         if each["Address1"] and each["BlockMail"] != "Y":
-            households.setdefault(each["Address1"], each)
+            households.setdefault((each["Address1"], each["Address2"], each["LastName"]), each)
     with (
         run_openssh(tmp_path / "sshd") as partner,
         make_run(directory, port, tmp_path / "run.log") as service,
@@ -147,9 +146,9 @@ def test_first_household_mailing_takes_at_most_45_actions(
         assert manage({"RUN_DIR": str(directory)}, "audit_exports") == "violations: 0\n"
 
     record_property("actions", actions.counts)
-    columns = {"ID": "CustNo", "Family name": "LastName", "Street": "Address1", "Region": "State", "Postal code": "Zip"}
-    received = [[row[header] for header in columns] for row in csv.DictReader(io.StringIO(content.decode()))]
+    columns = ("CustNo", "FirstName", "LastName", "Address1", "Address2", "Zip", "City", "State")
+    _header, *received = csv.reader(io.StringIO(content.decode()))
     assert len(customers[0]) == 30
-    assert received == sorted([each[name] for name in columns.values()] for each in households.values())
+    assert received == sorted([each[name] for name in columns] for each in households.values())
     assert sum(actions.counts.values()) <= MAX_ACTIONS, actions.counts
     assert (tab.errors, tab.violations) == ([], [])

@@ -115,7 +115,7 @@ def test_suggested_mailing_honors_postal_opt_outs_only(user: RoleClient, tenant:
         ("postal_consent", "is", False),
         *((key, "not_empty", False) for key in ("street", "postal_code")),
     ]
-    assert terms["one_row_per"]["field"] == "postal-address"
+    assert terms["one_row_per"]["field"] == "postal-household"
 
 
 @pytest.mark.usefixtures("approved_destination")
