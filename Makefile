@@ -39,7 +39,11 @@ help:
 	@sh requirements/install.sh base demo
 	@touch $@
 
-.venv/.has-test: .venv/.has-demo requirements/test.txt
+.venv/.has-moto: .venv/.has-demo requirements/moto.txt
+	@sh requirements/install.sh moto
+	@touch $@
+
+.venv/.has-test: .venv/.has-moto requirements/test.txt
 	@sh requirements/install.sh test
 	@touch $@
 
@@ -60,7 +64,7 @@ backup: .venv/.has-demo
 restore: .venv/.has-demo
 	@exec $(PYTHON) manage.py restore "$${FROM:?name the archive, as in: make restore FROM=backups/NAME.zip}"
 
-demo: .venv/.has-demo
+demo: .venv/.has-moto
 	@exec $(PYTHON) manage.py demo "$$DEMO_DIR" $(if $(filter-out 0,$(ONCE)),--once)
 
 test: .venv/.has-test

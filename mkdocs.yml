@@ -29,6 +29,7 @@ nav:
       - reading-files.md
       - partners.md
       - mailings.md
+      - buckets.md
       - downloads.md
       - names-and-deltas.md
       - unattended.md

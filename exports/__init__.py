@@ -1,3 +1,3 @@
-"""Exports CRM contacts to partners over SFTP, with cancellation and crash recovery."""
+"""Exports CRM contacts to partners, with cancellation and crash recovery."""
 
 __version__ = "1.0.0"

@@ -77,7 +77,7 @@ class ExportSettings:
     recover_every_seconds: PositiveFloat = 10.0
     """Interval between recovery runs."""
     resolve_after_seconds: PositiveFloat = 900.0
-    """How long the recovery job keeps trying to reach the SFTP server after an export's lease expires.
+    """How long the recovery job keeps trying to reach the partner's server after an export's lease expires.
 
     If the server is still unreachable, the export's outcome is recorded as unknown.
     """
@@ -118,9 +118,11 @@ class ExportSettings:
     sync_allowed_networks: tuple[IPv4Network | IPv6Network, ...] = ()
     """Private networks, as CIDR blocks, that database syncs may connect to."""
     outbound_proxy: str = field(default="", repr=False)
-    """Proxy for SFTP and webhooks: `socks5://[user:password@]host:port` or `http://…`. Host names are resolved by
-    this application, not by the proxy.
+    """Proxy for partners' servers and webhooks: `socks5://[user:password@]host:port` or `http://…`. Host names are
+    resolved by this application, not by the proxy.
     """
+    aws_role_arn: str = ""
+    """The ARN of the AWS role that the workers run as. Setting it lets contracts name a partner's role to assume."""
 
     # Console and API
     public_url: Annotated[str, Field(alias="PUBLIC_URL")] = ""

@@ -367,6 +367,7 @@ class TransportKind(StrEnum):
     """How files reach a partner. Each value is the name of a package in `exports.transports`."""
 
     SFTP = "sftp"
+    S3 = "s3"
     DOWNLOAD = "download"
 
 
@@ -376,9 +377,11 @@ class Proof(StrEnum):
     CONTENT = "content"
     SIZE = "size"
     RESPONSE = "response"
+    CONFIRMATION = "confirmation"
     TAKEN = "taken"
     REPLACEMENT = "replacement"
     NOT_PUBLISHED = "not_published"
+    NOT_SENT = "not_sent"
     REFUSED = "refused"
     ACKNOWLEDGMENT = "acknowledgment"
     STATEMENT = "statement"

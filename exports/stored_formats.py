@@ -55,7 +55,7 @@ CONTRACT: Final = Format("contract", (_add_choices,))
 DRAFT: Final = Format("draft", (_add_choices,))
 """Some of a contract's terms, in the flat shape that forms use. The values may be invalid."""
 SELECTION: Final = Format("selection", (_add_choices,))
-EVIDENCE: Final = Format("delivery evidence")
+EVIDENCE: Final = Format("delivery evidence", (_add_choices,))
 """Database functions also read the keys `kind`, `accepted` and `reason`, so those must keep their meaning."""
 IMPORT_SETTINGS: Final = Format("import")
 

@@ -4,7 +4,7 @@
 set -eu
 cd "$(dirname "$0")"
 
-for name in base demo test; do
+for name in base demo moto test; do
     ../.venv/bin/python -m uv pip compile "$name.in" --output-file "$name.txt" --quiet \
         --universal --python-version 3.11 --generate-hashes --no-header --no-annotate "$@"
 done

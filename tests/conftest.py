@@ -16,6 +16,7 @@ pytest_plugins = [
     "tests.support.plugins.representatives",
     "tests.support.interleavings.fixtures",
     "tests.support.browser.live_server",
+    "tests.support.s3.fixtures",
 ]
 
 # Hypothesis's deadlines would fail tests merely because the machine is busy.

@@ -30,6 +30,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2 # .ci/run installs MinIO with it.
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - run: .ci/run
         env:
           BASE_PYTHON: /usr/local/bin/python3

@@ -121,7 +121,7 @@ def _build_checklist(request: HttpRequest, partners: list[Destination], contacts
         ),
         SetupStep(
             "Add a partner",
-            "Choose SFTP or download, and the contacts and columns that it receives.",
+            "Choose how it gets its files, and the contacts and columns that it receives.",
             link("add_destination", "exports_destination_new"),
             is_done=bool(partners),
         ),

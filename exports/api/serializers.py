@@ -297,7 +297,9 @@ class DestinationSerializer(serializers.ModelSerializer[Destination]):
     archived_at = serializers.DateTimeField(
         allow_null=True, help_text="When the partnership ended. An archived partner stays disabled."
     )
-    kind = serializers.CharField(help_text="`sftp`, or `download`: only users in the console export to such a partner.")
+    kind = serializers.CharField(
+        help_text="`sftp`, `s3`, or `download`: only users in the console export to such a partner."
+    )
     accepts_selection = serializers.SerializerMethodField(help_text="False for deltas and reusable file names.")
     per_export_columns = serializers.SerializerMethodField(help_text="The keys that `column_values` must have.")
 

@@ -3,7 +3,7 @@
 Code outside a transport's package sees only the base class, so the type checker keeps it from reading other terms.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from importlib import import_module
 from typing import TYPE_CHECKING, Annotated, ClassVar
@@ -18,6 +18,7 @@ from exports.states import Proof, TransportKind
 
 if TYPE_CHECKING:
     from exports.contracts.contract import Contract
+    from exports.delivery.evidence import Evidence
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,6 +31,8 @@ class ProofTerms:
     """Unrelated exports can publish under the same name, so files must arrive in order."""
     overwrites: bool = False
     """Each file may overwrite the previous file of the same name."""
+    forbids_overwriting: bool = False
+    """Not even a replacement with an overwrite agreement can overwrite a file."""
     control_files: tuple[ControlFile, ...] = ()
     uses_temporary_files: bool = False
     """A failed delivery may leave contacts behind at the partner."""
@@ -43,6 +46,18 @@ class ProofTerms:
     """How long the partner may take to acknowledge or reject a file, or None if it does neither."""
     may_reject: bool = False
     acknowledgment_completes: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ServerFacts:
+    """The server in a receipt. The console shows `facts`, which has the lines under each label."""
+
+    host: str
+    port: int
+    user: str
+    folder: str
+    host_keys: Sequence[str] = ()
+    facts: Mapping[str, Sequence[str]]
 
 
 class ConnectionTerms(Terms):
@@ -93,8 +108,12 @@ class ConnectionTerms(Terms):
         return ""
 
     @property
-    def server(self) -> dict[str, str | int] | None:
-        """The `host`, `port`, `user` and `folder` that receipts and messages name, or None if there is no server."""
+    def upload_target(self) -> str:
+        """Completes "We uploaded a file to" in a message to the partner."""
+        return ""
+
+    def describe_server(self, evidence: Sequence["Evidence"]) -> ServerFacts | None:  # noqa: ARG002
+        """Return what the receipt of a delivery with this evidence says, or None if there is no server."""
         return None
 
     @property

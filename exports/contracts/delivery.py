@@ -75,5 +75,5 @@ class DeliveryTerms(Terms):
         "", title="Address for privacy notices"
     )
     """Where to report objections and erasures (GDPR, Article 19): an email address, an https:// webhook URL or, if
-    the partner has an SFTP server, a folder such as /privacy.
+    the partner has a server or bucket, a folder such as /privacy.
     """

@@ -58,6 +58,7 @@ class NotPublishedReason(StrEnum):
     SHUTDOWN = "shutdown"
     NOT_OWNER = "not_owner"
     FILE_LOST = "file_lost"
+    UPLOAD_ABORTED = "upload_aborted"
     CONTACT_SUPPRESSED = "contact_suppressed"
     CONTACT_DELETED = "contact_deleted"
     LIST_CHANGED = "list_changed"
@@ -105,7 +106,7 @@ class FileToPublish(EvidenceRecord):
     """Delivery evidence about one file, recorded just before the file is published.
 
     Attributes:
-        temporary: The file's temporary name, or an empty string if the file is written directly.
+        temporary: The file's temporary name, or an empty string if it has none.
         before: The result of checking whether the final name was already in use.
     """
 
@@ -127,6 +128,20 @@ class PublishedFile(EvidenceRecord):
     response: ServerResponse
     after: StatResult
     temporary: StatResult = StatResult(found=Found.NO_RESPONSE)
+
+
+class Upload(EvidenceRecord):
+    """An upload that the server keeps under an ID of its own until it is completed or aborted."""
+
+    key: str
+    upload_id: str
+
+
+class UploadStarted(EvidenceRecord):
+    """The uploads of an attempt, recorded before they get any data, so that another process can abort them."""
+
+    kind: Literal["upload_started"] = "upload_started"
+    uploads: tuple[Upload, ...]
 
 
 class AboutToPublish(EvidenceRecord):
@@ -306,7 +321,8 @@ class Unreadable(EvidenceRecord):
 
 
 Evidence = (
-    AboutToPublish
+    UploadStarted
+    | AboutToPublish
     | Published
     | NotPublished
     | Interrupted

@@ -23,9 +23,11 @@ from exports.delivery.evidence import (
     Published,
     PublishedFile,
     Reply,
+    ServerResponse,
     StatResult,
     Unreadable,
 )
+from exports.states import Proof
 
 MAX_CHECK_DELAY_SECONDS: Final = 3_600.0
 """The maximum delay between publishing a file and checking for it on the partner's server.
@@ -226,10 +228,17 @@ def _discount_after_fence(case: Case) -> Iterator[Evidence]:
     for record in case.evidence:
         is_fenced = is_fenced or isinstance(record, Fenced)
         if is_fenced and isinstance(record, Published):
-            files = tuple(file.model_copy(update=discounted) for file in record.files)
+            files = tuple(_discount_response(case, file).model_copy(update=discounted) for file in record.files)
             yield record.model_copy(update={"files": files})
         elif not (is_fenced and is_reusable and isinstance(record, LaterCheck)):
             yield record
+
+
+def _discount_response(case: Case, file: PublishedFile) -> PublishedFile:
+    """Discount a confirmation, which a server may also give for an aborted upload once a later one has its name."""
+    if Proof.CONFIRMATION in case.terms.proofs and file.response.reply is Reply.ACCEPTED:
+        return file.model_copy(update={"response": ServerResponse(reply=Reply.NO_RESPONSE)})
+    return file
 
 
 def _read_reply(results: list[PublishedFile], *, requests: int) -> Reply:

@@ -148,6 +148,18 @@ RULES: Final = (
         lambda facts: facts.after is After.OURS_BY_CONTENT and facts.before is not Before.UNKNOWN,
     ),
     _completed(
+        "confirmed",
+        Proof.CONFIRMATION,
+        "The server confirmed that it has stored the file.",
+        lambda facts: facts.reply is Reply.ACCEPTED and facts.before is not Before.OTHER_FILE,
+    ),
+    _not_delivered(
+        "never sent",
+        Proof.NOT_SENT,
+        "The attempt ended before it asked the server to publish the file.",
+        lambda facts: facts.reply is Reply.NOT_SENT,
+    ),
+    _completed(
         "same size",
         Proof.SIZE,
         "The file is in the partner's folder with the right size.",

@@ -9,13 +9,14 @@ from typing import assert_never
 
 from django.template.defaultfilters import filesizeformat
 
+from exports.contracts.connection import ProofTerms
 from exports.delivery import evidence
 from exports.delivery.facts import ExpectedFile, is_same_file
 from exports.delivery.proof_rules import Conclusion
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.history import History, load_history
-from exports.states import RETURNED, EventKind, FailureReason, Status
+from exports.states import RETURNED, EventKind, FailureReason, Proof, Status
 from exports.support.printable import make_printable
 
 
@@ -42,6 +43,10 @@ def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 
     match record:
         case evidence.AboutToPublish(for_download=True):
             return "No privacy request excluded a contact when the file was stored."
+        case evidence.UploadStarted():
+            return "Opened an upload, which the partner's listings do not show."
+        case evidence.AboutToPublish(files=(file,), directly=False) if not file.temporary:
+            return f"Uploaded all of {file.final}, and began to publish it."
         case evidence.AboutToPublish(files=files, directly=directly):
             names = ", ".join(file.final for file in files)
             return f"Started writing {names}." if directly else f"Uploaded {names} under a temporary name."
@@ -50,7 +55,7 @@ def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 
         case evidence.NotPublished(text=text):
             return f"The file was not published{_quote(text)}."
         case evidence.CleanedUp():
-            return "No temporary file with contact data remains on the partner's server."
+            return "No incomplete upload with contact data remains on the partner's server."
         case evidence.HistoryLost():
             return "The database was rewound during this delivery. Later records may have been lost."
         case evidence.Interrupted(text=text):
@@ -200,6 +205,8 @@ def _find_cause(history: History) -> str:
             case evidence.NotPublished(text=text) | evidence.Interrupted(text=text) if text:
                 return f"{text.rstrip('.')}."
             case evidence.Published(files=(data, *_others)) if data.response.reply is evidence.Reply.NO_RESPONSE:
+                if data.response.code:
+                    return f"The partner's server did not confirm the file. {data.response.text}"
                 return f"The partner's server did not respond when the file was published{_quote(data.response.text)}."
             case evidence.Published(collected_as=str()):
                 return "The partner collected the file before it was renamed."
@@ -256,7 +263,10 @@ class EvidenceSide(StrEnum):
     INCONCLUSIVE = "inconclusive"
 
 
-def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) -> EvidenceSide:
+def classify_evidence(
+    record: evidence.Evidence, expected: ExpectedFile | None, terms: ProofTerms | None
+) -> EvidenceSide:
+    """Return which way a record points. `terms` are those of the attempt's contract, if it can be read."""
     match record:
         case evidence.Published(files=(data, *_others)):
             if data.response.reply is evidence.Reply.ACCEPTED:
@@ -264,10 +274,10 @@ def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) 
             return (
                 EvidenceSide.AGAINST
                 if data.response.reply is evidence.Reply.REFUSED
-                else _classify_stat(data.after, expected)
+                else _classify_stat(data.after, expected, terms)
             )
         case evidence.LaterCheck(files=stats) if expected is not None and expected.name in stats:
-            return _classify_stat(stats[expected.name], expected)
+            return _classify_stat(stats[expected.name], expected, terms)
         case (
             evidence.Acknowledged(binding=evidence.Binding.ATTEMPT, accepted=arrived)
             | evidence.PartnerStatement(received=arrived)
@@ -281,10 +291,11 @@ def classify_evidence(record: evidence.Evidence, expected: ExpectedFile | None) 
             return EvidenceSide.INCONCLUSIVE
 
 
-def _classify_stat(stat: evidence.StatResult, expected: ExpectedFile | None) -> EvidenceSide:
+def _classify_stat(stat: evidence.StatResult, expected: ExpectedFile | None, terms: ProofTerms | None) -> EvidenceSide:
     if stat.found is evidence.Found.ABSENT:
         return EvidenceSide.AGAINST
-    if stat.found is not evidence.Found.PRESENT or (stat.size, stat.sha256) == (None, None):
+    has_size = stat.size is not None and (terms is None or Proof.SIZE in terms.proofs)
+    if stat.found is not evidence.Found.PRESENT or not (has_size or stat.sha256):
         return EvidenceSide.INCONCLUSIVE
     return EvidenceSide.FOR if expected and is_same_file(stat, expected, size_identifies=True) else EvidenceSide.AGAINST
 
@@ -297,7 +308,7 @@ def contradicts(job: ExportJob, event: ExportAttemptEvent, record: evidence.Evid
     It is not a contradiction if a delivered file later disappears, because partners remove files after
     downloading them.
     """
-    side = classify_evidence(record, read_expected_file(job))
+    side = classify_evidence(record, read_expected_file(job), None)
     if event.attempt_id != job.attempt_id:
         return side is EvidenceSide.FOR
     if job.status == Status.COMPLETED:

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Any, Final
 from django.utils import timezone
 from rest_framework import serializers
 
+from exports.contracts.connection import ServerFacts
 from exports.contracts.versions import find_contract
-from exports.delivery.evidence import AboutToPublish
 from exports.models import ExportAttemptEvent
 from exports.queries.evidence_text import (
     describe_contradiction,
@@ -59,7 +59,11 @@ class ReceiptServerSerializer(_Serializer):
     folder = serializers.CharField()
     host_keys = serializers.ListField(
         child=serializers.CharField(),
-        help_text="The host keys that the server presented during publishing. Empty if publishing never began.",
+        help_text="The host keys that the server presented during publishing over SFTP. Otherwise empty.",
+    )
+    facts = serializers.DictField(
+        child=serializers.ListField(child=serializers.CharField()),
+        help_text="What the console shows about the server: the lines under each label.",
     )
 
 
@@ -174,13 +178,9 @@ def build_receipt(history: History, format_outcome: EventFormatter = format_deta
     return dict(ReceiptSerializer(source).data)
 
 
-def _describe_server(history: History) -> dict[str, Any] | None:
+def _describe_server(history: History) -> ServerFacts | None:
     contract = find_contract(history.contract_version.id) if history.contract_version else None
-    if contract is None or contract.connection.server is None:
-        return None
-    records = history.evidence.values()
-    host_keys = [record.host_key for record in records if isinstance(record, AboutToPublish) and record.host_key]
-    return {**contract.connection.server, "host_keys": list(dict.fromkeys(host_keys))}
+    return contract.connection.describe_server(list(history.evidence.values())) if contract else None
 
 
 def _list_decisions(history: History, format_outcome: EventFormatter) -> list[dict[str, Any]]:

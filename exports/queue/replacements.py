@@ -17,6 +17,10 @@ OVERWRITES_CONTROL_FILES: Final = (
     "A file that has control files cannot be overwritten. Ask the partner to remove the files, "
     "and replace the export without an overwrite agreement."
 )
+CANNOT_OVERWRITE: Final = (
+    "We may not read the partner's files, so none can be overwritten. Ask the partner to remove the file, "
+    "and replace the export without an overwrite agreement."
+)
 UNREADABLE: Final = "The contract under which this file was first sent is damaged. Start a new export."
 
 
@@ -30,6 +34,8 @@ def find_replacement_conflict(job: ExportJob, contract: Contract, *, overwrites:
         return SEQUENTIAL
     if overwrites and contract.proof.control_files:
         return OVERWRITES_CONTROL_FILES
+    if overwrites and contract.proof.forbids_overwriting:
+        return CANNOT_OVERWRITE
     authorized = ExportJob.objects.authorized_for_key(job.original_id)
     claims = ExportAttemptEvent.objects.filter(
         kind=EventKind.CLAIMED, job_id__in=authorized.values("id"), attempt_id__in=authorized.values("attempt_id")

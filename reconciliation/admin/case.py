@@ -26,7 +26,7 @@ from exports.delivery.facts import Case
 from exports.delivery.proof_rules import UNPROVEN, Conclusion, Evaluator, Verdict, evaluate
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries import delivery_case
-from exports.queries.delivery_case import read_expected_file
+from exports.queries.delivery_case import load_contracts, read_expected_file
 from exports.queries.evidence_text import EvidenceSide, classify_evidence, describe_evidence, format_actor
 from exports.states import EventKind, FailureReason, Status
 from reconciliation.actions import (
@@ -128,8 +128,11 @@ def _read_evidence(job: ExportJob) -> tuple[tuple[EvidenceSide, str, datetime], 
     attempt_events = {"job_id": job.id, "attempt_id": job.attempt_id, "kind": EventKind.DELIVERY_EVIDENCE}
     latest = ExportAttemptEvent.objects.filter(**attempt_events).order_by("-id")[:MAX_EVIDENCE_SHOWN]
     records = [(decode(event.detail), event.recorded_at) for event in reversed(latest)]
+    contract = load_contracts([job])[job.id] if records else None
+    terms = contract.proof if contract else None
     return tuple(
-        (classify_evidence(record, read_expected_file(job)), describe_evidence(record), at) for record, at in records
+        (classify_evidence(record, read_expected_file(job), terms), describe_evidence(record), at)
+        for record, at in records
     )
 
 

@@ -2,6 +2,7 @@
 
 MAILING_HOUSE = "Postkontor mailing house"
 AD_PLATFORM = "Adline audiences"
+ANALYTICS = "Seeblick analytics"
 NEWSLETTER = "Mailwerk newsletters"
 CATALOGUE = "Druckhaus catalogues"
 FORMER_PARTNER = "Brieftaube (disabled)"

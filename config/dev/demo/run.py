@@ -17,9 +17,11 @@ from urllib.parse import urlencode, urljoin
 
 from pysequoia import Tsk
 
+from config.dev.bucket_server import BucketAccount, start_moto
 from config.dev.demo.history import add_history
 from config.dev.demo.partners import (
     AD_PLATFORM,
+    ANALYTICS,
     CATALOGUE,
     FORMER_PARTNER,
     LOYALTY_COLUMNS,
@@ -38,6 +40,7 @@ from config.embedded.directory import CONSOLE_PORTS, LOOPBACK, is_ready, listen_
 from config.embedded.processes import DevstackError, ShutdownRequestedError, sleep_or_stop, wait_until, write_private
 from config.processes import PROCESSES, build_environment
 
+BUCKET = "seeblick-inbox"
 RETURNED_MAIL = "Returned mail"
 TENANTS = {"nordwind": "Nordwind", "sonnenhof": "Sonnenhof"}
 USERS = {
@@ -85,6 +88,7 @@ class Sample:
 SAMPLES = (
     Sample("contacts to a mailing house, password authentication", "nordwind", MAILING_HOUSE, "Completed"),
     Sample("another tenant: encrypted delta, key authentication", "sonnenhof", AD_PLATFORM, "Completed"),
+    Sample("to an S3 bucket", "sonnenhof", ANALYTICS, "Completed"),
     Sample("started by a schedule, every day at this time", "nordwind", MAILING_HOUSE, "Completed", is_scheduled=True),
     Sample("to a disabled partner", "nordwind", FORMER_PARTNER, "Rejected"),
     Sample("cancelled while it waits for a contract", "sonnenhof", NEW_PARTNER, "Canceled"),
@@ -101,19 +105,24 @@ def run_demo(directory: Path, report: Callable[[str], None], *, once: bool) -> b
     """
     with Stack(directory, report=report) as stack, MailServer() as mail_server, WebhookReceiver() as receiver:
         environment = stack.prepare() | {"MAIL_URL": mail_server.url}
-        plan = make_plan(stack) | {"subscriptions": [{"tenant": "nordwind", "to": to} for to in ("omar", receiver.url)]}
+        bucket = start_moto(stack.directory)
+        bucket.connect().create_bucket(Bucket=BUCKET)
+        plan = make_plan(stack, bucket) | {
+            "subscriptions": [{"tenant": "nordwind", "to": to} for to in ("omar", receiver.url)]
+        }
         seeded = seed(stack, environment, plan)
         receiver.secret = seeded["secrets"][receiver.url]
         address = start_processes(stack, environment | {"DJANGO_SETTINGS_MODULE": "config.settings.demo"})
         people = [(each["username"], each["password"], each["group"] or "superuser") for each in plan["people"]]
         report(f"\nConsole   {address}/admin/\nPartner   {stack.directory.path / 'partner'}")
+        report(f"Bucket    {bucket.endpoint}/{BUCKET}")
         report("\n" + format_table(("user", "password", "role"), *people) + "\n")
 
         def create_export(partner: str) -> str:
             body = {"destination_id": seeded["destinations"][partner]}
             return str(call_api(address, seeded["tokens"][f"crm-{HISTORY_PARTNERS[partner]}"], "", body)["id"])
 
-        results = [run_sample(stack, sample, address, seeded) for sample in SAMPLES]
+        results = [run_sample(stack, sample, address, seeded, bucket) for sample in SAMPLES]
         passwords = {name: password for name, password, _role in people}
         results.append(run_download(stack, address, passwords["doris"], seeded["tokens"]["crm-nordwind"]))
         report("\n" + format_table(("export", "status", "at the partner", "seconds", ""), *results))
@@ -148,7 +157,7 @@ def wait_for_notifications(mail_server: MailServer, receiver: WebhookReceiver, r
     return arrived
 
 
-def make_plan(stack: Stack) -> dict[str, Any]:
+def make_plan(stack: Stack, bucket: BucketAccount) -> dict[str, Any]:
     def make_destination(tenant: str, name: str, stat_delay_seconds: float = 0, **more: Any) -> dict[str, Any]:
         account = stack.partner.add_account(name.split(maxsplit=1)[0].lower(), stat_delay_seconds)
         return {
@@ -192,6 +201,16 @@ def make_plan(stack: Stack) -> dict[str, Any]:
                 "is_agreed": True,
                 "columns": [],
                 "contract": make_postal_terms("letters.csv", "DE") | {"console_cancellation_seconds": 0},
+            },
+            {
+                "tenant": "sonnenhof",
+                "name": ANALYTICS,
+                "kind": "s3",
+                "credential": {"access_key_id": bucket.access_key_id, "secret_access_key": bucket.secret_access_key},
+                "is_enabled": True,
+                "is_agreed": True,
+                "columns": ["external_id", "postal_code", "country"],
+                "contract": {"endpoint": bucket.endpoint, "bucket": BUCKET, "prefix": "sonnenhof"},
             },
             make_destination("sonnenhof", NEWSLETTER, contract=make_newsletter_terms()),
             make_destination("nordwind", SLOW_PARTNER, stat_delay_seconds=20),
@@ -285,7 +304,9 @@ def start_processes(stack: Stack, environment: Mapping[str, str]) -> str:
     return address
 
 
-def run_sample(stack: Stack, sample: Sample, address: str, seeded: Mapping[str, Any]) -> Sequence[str]:
+def run_sample(
+    stack: Stack, sample: Sample, address: str, seeded: Mapping[str, Any], bucket: BucketAccount
+) -> Sequence[str]:
     """Run one sample export until it reaches its expected or a final status, and return a row for the results table.
 
     The export is started through the API or by a schedule.
@@ -308,10 +329,22 @@ def run_sample(stack: Stack, sample: Sample, address: str, seeded: Mapping[str, 
         stack.processes.raise_if_exited()
         sleep_or_stop(_POLL_SECONDS)
         row = call(f"{row['id']}/")
-    problem = find_problem(sample, row, stack.directory.path / "partner" / sample.destination.split()[0].lower())
+    directory = stack.directory.path / "partner" / sample.destination.split()[0].lower()
+    if sample.destination == ANALYTICS:
+        copy_bucket(bucket, directory)
+    problem = find_problem(sample, row, directory)
     left = f"{row['expected_file_bytes']:,} bytes as recorded" if row["status"] in _SENT_STATUSES else "nothing"
     verdict = "NOT AS INTENDED" if problem else "as intended"
     return sample.title, row["status"], problem or left, f"{time.monotonic() - started_at:.1f}", verdict
+
+
+def copy_bucket(bucket: BucketAccount, directory: Path) -> None:
+    """Download the bucket's objects, as its partner would."""
+    directory.mkdir(exist_ok=True)
+    client = bucket.connect()
+    for each in client.list_objects_v2(Bucket=BUCKET).get("Contents", ()):
+        content = client.get_object(Bucket=BUCKET, Key=each["Key"])["Body"].read()
+        (directory / Path(each["Key"]).name).write_bytes(content)
 
 
 def run_download(stack: Stack, address: str, password: str, token: str) -> Sequence[str]:

@@ -44,7 +44,8 @@ from exports.models import (
 from exports.models.base import ClockTimestamp
 from exports.notifications.subscribe import issue_secret, subscribe
 from exports.states import TERMINAL, Approval, FieldType, ListKind, TransportKind
-from exports.support.credentials import Secret
+from exports.support.credentials import Credential, Secret
+from exports.transports.remote.transport import get_remote_class
 
 _ACTOR = "user:demo"
 _REASON = "Set up for the demo."
@@ -216,8 +217,10 @@ def _propose(destination: Destination, contract: Contract, latest_number: int, *
     assert result is ApprovalResult.RECORDED, result  # noqa: S101
 
 
-def _choose_secret(spec: Mapping[str, Any]) -> Secret:
-    """Return a credential with the password, the private key or both, depending on `spec["method"]`."""
+def _choose_secret(spec: Mapping[str, Any]) -> Credential:
+    """Return `spec["credential"]`, or else the password, the private key or both, depending on `spec["method"]`."""
+    if "credential" in spec:
+        return get_remote_class(spec["kind"]).credential_class(**spec["credential"])
     return Secret(
         password="" if spec["method"] == "key" else spec["password"],
         private_key="" if spec["method"] == "password" else spec["private_key"],
@@ -228,6 +231,8 @@ def make_contract(spec: Mapping[str, Any], credential_id: UUID | None) -> Contra
     shared = {"columns": spec["columns"] or SAMPLE_COLUMNS, "max_running": 2} | spec.get("contract", {})
     if spec.get("kind") == TransportKind.DOWNLOAD:
         return Contract.from_flat({"kind": TransportKind.DOWNLOAD} | shared)
+    if "credential" in spec:
+        return Contract.from_flat({"kind": spec["kind"], "credential_id": credential_id} | shared)
     server = {
         "host": spec["host"],
         "port": spec["port"],

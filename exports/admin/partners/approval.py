@@ -34,6 +34,7 @@ from exports.admin.forms import ActionForm, long_text, radio_choice
 from exports.admin.match_counts import may_count
 from exports.admin.partners.base import PartnerFormPage, destination_url, find_public_key, version_url
 from exports.admin.partners.effect import describe_effect, list_idle_exclusions
+from exports.admin.partners.forms import get_connection_form
 from exports.admin.views import Breadcrumbs, Notice, RecordType
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract, list_problems
@@ -212,6 +213,7 @@ class VersionView(PartnerFormPage):
                 self.destination, before, contract, fields, show_counts=may_count(self.request, contract, before)
             )
             context["idle_exclusions"] = list_idle_exclusions(self.request, contract, fields)
+            context["handouts"] = get_connection_form(self.destination.kind).list_handouts(contract, self.destination)
             context["suggestions"] = list_changes(contract, self.report.suggest_changes(contract.connection), fields)
             if before is None or before.connection.credential != contract.connection.credential:
                 context["public_key"] = find_public_key(contract.connection.credential)

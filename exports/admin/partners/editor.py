@@ -78,8 +78,8 @@ class EditorPage(PartnerPage):
                 self.get_query(Contract.from_flat(terms)).validate()
             except SelectionError as error:
                 problems.append((steps["columns"], str(error)))
-        if "credential_id" in steps and not terms.get("credential_id"):
-            problems.append((steps["credential_id"], "Enter a password or a private key."))
+        if "credential_id" in steps and (missing := get_connection_form(terms["kind"]).find_missing_credential(terms)):
+            problems.append((steps["credential_id"], missing))
         return problems
 
     def get_query(self, contract: ContentTerms) -> ContactQuery:
@@ -273,6 +273,7 @@ class ReviewStep(EditorPage, PartnerFormPage):
             "earlier": self.versions.active,
             "redirects_credential": self.versions.redirects_credential(contract.model_dump(mode="json")),
             "public_key": find_public_key(contract.connection.credential),
+            "handouts": get_connection_form(self.destination.kind).list_handouts(contract, self.destination),
         }
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:

@@ -4,7 +4,7 @@ Their fields, labels, help texts and validation come from the Pydantic models in
 """
 
 import json
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import astuple, dataclass
 from enum import StrEnum
 from importlib import import_module
@@ -22,7 +22,7 @@ from exports.admin.views import Route
 from exports.contracts.base import Terms
 from exports.contracts.checks import list_time_zones
 from exports.contracts.connection import get_terms_class
-from exports.contracts.contract import get_term
+from exports.contracts.contract import Contract, get_term
 from exports.contracts.delivery import DeliveryTerms
 from exports.contracts.drafts import Draft, find_inapplicable, find_problems, get_defaults, list_conditions
 from exports.contracts.file_format import FileTerms, match_extension
@@ -30,6 +30,7 @@ from exports.contracts.pgp import find_usable_keys
 from exports.contracts.presets import load_presets
 from exports.contracts.selection import SelectionTerms, add_default_marker
 from exports.files.conditions import Fields
+from exports.models import Destination
 from exports.states import TransportKind
 
 if TYPE_CHECKING:
@@ -181,6 +182,16 @@ class ConnectionForm(StepForm):
     @classmethod
     def get_groups(cls, kind: str) -> dict[type[Terms], str]:
         return {get_terms_class(kind).list_groups()[0]: "Connection test, time limits and contact"}
+
+    @classmethod
+    def find_missing_credential(cls, terms: Mapping[str, Any]) -> str:
+        """Return what to enter if a draft's terms lack a credential that they need, or else an empty string."""
+        raise NotImplementedError
+
+    @classmethod
+    def list_handouts(cls, contract: Contract, destination: Destination) -> dict[str, str]:  # noqa: ARG003
+        """Return the texts, by title, that a user copies for the partner to set up its side."""
+        return {}
 
     @classmethod
     def begin(cls, request: HttpRequest, draft: Draft) -> None:

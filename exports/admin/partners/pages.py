@@ -99,6 +99,8 @@ class PartnerView(PartnerPage):
             context["test"] = ConnectionTest.objects.filter(contract=versions.active).order_by("-requested_at").first()
             context["pgp_expiry"] = None if is_archived else find_expiry(contract.pgp_keys)
             context["public_key"] = find_public_key(contract.connection.credential)
+            if not is_archived:
+                context["handouts"] = get_connection_form(destination.kind).list_handouts(contract, destination)
         elif versions.active:
             context["unreadable"] = evaluate_contract(versions.active.id)
         return context

@@ -33,7 +33,7 @@ def _get_badge(disclosure: Disclosure) -> tuple[str, str]:
         return "Possibly downloaded", "amber"
     if disclosure.export.destination.is_download and disclosure.export.status == Status.COMPLETED:
         return "Downloaded", "green"
-    return ("Temporary file left behind", "amber") if disclosure.is_left_behind else BADGES[disclosure.export.status]
+    return ("Incomplete upload left behind", "amber") if disclosure.is_left_behind else BADGES[disclosure.export.status]
 
 
 def get_disclosure_context(tenant_id: UUID, disclosures: Sequence[Disclosure]) -> dict[str, Any]:

@@ -5,7 +5,7 @@ from contextlib import closing
 from functools import partial
 
 from exports.delivery.control_files import are_control_files_missing
-from exports.delivery.evidence import AboutToPublish, Evidence, Found, LaterCheck, Published, encode
+from exports.delivery.evidence import Evidence, Found, LaterCheck, Published, encode
 from exports.errors import PartnerUnavailableError
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_case
@@ -35,7 +35,7 @@ def check_files(transport: ServerTransport[Session], jobs: Sequence[ExportJob], 
             _append(job, LaterCheck(files=files), observed_by)
 
 
-def _record_intent(job: ExportJob, record: AboutToPublish, observed_by: str) -> bool:
+def _record_intent(job: ExportJob, record: Evidence, observed_by: str) -> bool:
     """Record the intent to publish a file, and return whether publishing is still allowed.
 
     The record is saved first. The function then checks that no later export has fenced this attempt.

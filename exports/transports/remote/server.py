@@ -9,7 +9,7 @@ from uuid import UUID
 from exports.contracts.connection import ConnectionTerms
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract, load_versions
-from exports.delivery.evidence import AboutToPublish, PublishedFile
+from exports.delivery.evidence import Evidence, PublishedFile
 from exports.delivery.facts import Case
 from exports.support.credentials import Credential
 from exports.transports.base import Transport
@@ -55,6 +55,9 @@ class ServerTransport(Transport, Generic[Session]):
 
     @abstractmethod
     def publish_missing_files(
-        self, session: Session, case: Case, attempt_id: UUID, record_intent: Callable[[AboutToPublish], bool]
+        self, session: Session, case: Case, attempt_id: UUID, record: Callable[[Evidence], bool]
     ) -> Iterator[PublishedFile]:
-        """Publish the control files that the partner lacks, each only if `record_intent` returns True."""
+        """Publish the control files that the partner lacks.
+
+        `record` stores evidence, and returns whether the attempt may still publish. Each file needs its intent first.
+        """

@@ -1,6 +1,6 @@
 """The contract terms of the SFTP transport: the server, how files are published, and what proves a delivery."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from enum import StrEnum
 from typing import Annotated, Final, Literal
@@ -9,8 +9,9 @@ from pydantic import AfterValidator, BeforeValidator, Field
 
 from exports.contracts import checks
 from exports.contracts.base import Applies, Folder, Line, ShownAs, Terms
-from exports.contracts.connection import ProofTerms
+from exports.contracts.connection import ProofTerms, ServerFacts
 from exports.contracts.contract import Contract
+from exports.delivery.evidence import AboutToPublish, Evidence
 from exports.states import Proof, TransportKind
 from exports.transports.remote.terms import AccountTerms, FolderTerms, RemoteTerms
 from exports.transports.sftp.host_keys import check_host_key, describe_host_key, split_host_keys
@@ -85,8 +86,20 @@ class ServerTerms(AccountTerms):
         return f"{self.user}@{self.host}:{self.port} {self.folder}"
 
     @property
-    def server(self) -> dict[str, str | int]:
-        return self.model_dump(include={"host", "port", "user", "folder"})
+    def upload_target(self) -> str:
+        return f"{self.folder} on your SFTP server"
+
+    def describe_server(self, evidence: Sequence[Evidence]) -> ServerFacts:
+        intents = [record for record in evidence if isinstance(record, AboutToPublish)]
+        keys = list(dict.fromkeys(intent.host_key for intent in intents if intent.host_key))
+        facts = {
+            "Server": [f"{self.user}@{self.host}:{self.port}"],
+            "Folder": [self.folder],
+            "Host key presented": keys or ["Not recorded"],
+        }
+        return ServerFacts(
+            host=self.host, port=self.port, user=self.user, folder=self.folder, host_keys=keys, facts=facts
+        )
 
     @property
     def delivery_folder(self) -> str:

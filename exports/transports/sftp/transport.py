@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from uuid import UUID
 
 from exports.contracts.connection import ConnectionTerms
-from exports.delivery.evidence import AboutToPublish, PublishedFile
+from exports.delivery.evidence import Evidence, PublishedFile
 from exports.delivery.facts import Case
 from exports.errors import BuildStoppedError
 from exports.files.spool import ExportFile
@@ -75,9 +75,9 @@ class SftpTransport(RemoteTransport[SftpSession]):
             remove_orphaned_files(session, self._terms, self.destination)
 
     def publish_missing_files(
-        self, session: SftpSession, case: Case, attempt_id: UUID, record_intent: Callable[[AboutToPublish], bool]
+        self, session: SftpSession, case: Case, attempt_id: UUID, record: Callable[[Evidence], bool]
     ) -> Iterator[PublishedFile]:
-        return deliver_missing_files(session, self._terms, case, attempt_id, record_intent)
+        return deliver_missing_files(session, self._terms, case, attempt_id, record)
 
     def scan(self, predicted: Sequence[str]) -> tuple[set[str], str]:
         if self._terms.existence_check is ExistenceCheck.NOT_ALLOWED:

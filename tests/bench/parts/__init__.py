@@ -13,6 +13,7 @@ DEFAULT = (
     "delta",
     "packing",
     "upload",
+    "bucket",
 )
 """The benchmark parts that run by default.
 

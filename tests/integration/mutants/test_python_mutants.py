@@ -33,7 +33,22 @@ _SLOW = "resilience/test_neighbours.py::test_partner_with_its_share_of_slow_expo
 _DOWNLOADS = "downloads/test_downloading.py"
 _DOWNLOAD_RACES = "downloads/test_races.py"
 _DOWNLOAD_REJECTIONS = "downloads/test_rejections.py"
+_BUCKET_FAULTS = "s3/test_faults.py"
+_BUCKET_ACCESS = "s3/test_access.py"
 GUARDS = [
+    ("transports.s3.abandoned_uploads", "if each.intents]", "if False]", _BUCKET_FAULTS),
+    ("transports.s3.abandoned_uploads", "if _may_be_completing(evidence)", "if False", _BUCKET_FAULTS),
+    ("transports.s3.abandoned_uploads", "partial(record_fence, attempt, earlier.job)", "bool", _BUCKET_FAULTS),
+    ("transports.s3.publishing", "if not is_announced:", "if True:", _BUCKET_FAULTS),
+    ("transports.s3.sdk", "if responses:  # botocore", "if False:  # botocore", _BUCKET_FAULTS),
+    (
+        "transports.s3.bucket",
+        'result.get(name) in (None, "")',
+        "name not in result and result.update({name: 0})",
+        _BUCKET_FAULTS,
+    ),
+    ("transports.s3.terms", "{Proof.CONTENT, ", "{Proof.CONTENT, Proof.SIZE, ", "s3/test_features.py"),
+    ("transports.s3.bucket", " and self._key.access_key_id and self._key.secret_access_key", "", _BUCKET_ACCESS),
     ("actions.team", "check_actors_finally()", "pass", _LOST_ACCESS),
     ("actions.team", "not user.has_perm(permission)", "False", _LOST_ACCESS),
     ("actors", "set(connections.all())", "[connections['default']]", _LOST_ACCESS),

@@ -2,6 +2,7 @@
 
 import hashlib
 import pkgutil
+import signal
 from collections import Counter
 from pathlib import Path
 
@@ -11,21 +12,28 @@ from django.utils import timezone
 
 from exports import transports
 from exports.contacts.store import save_contacts
-from exports.contracts.connection import ConnectionTerms, get_terms_class
+from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import Contract, flatten, list_groups
 from exports.delivery.evidence import AboutToPublish
 from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
-from exports.models import Destination, ExportJob
+from exports.models import Contact, Destination, ExportJob
+from exports.models.base import ClockTimestamp
+from exports.privacy.disclosures import find_confirmed_disclosures
 from exports.queries.delivery_case import load_case
-from exports.states import FailureReason, Status, TransportKind
+from exports.states import FailureReason, HoldCause, Status, TransportKind
 from exports.transports.base import get_transport
+from exports.transports.remote import clean_up
+from exports.transports.remote.terms import RemoteTerms
+from reconciliation.polling import poll_destination
 from tests.support.console.pages import sign_in_as
+from tests.support.factories import HoldFactory
+from tests.support.faults.child_processes import run_in_child
 from tests.support.privacy import suppress
 from tests.support.queries import get_terms, get_transitions, reload
 from tests.support.recovery import recover
 from tests.support.roles import run_as
 from tests.support.transitions import cancel, expire_lease
-from tests.support.transports import COUNTERPARTS, Counterpart
+from tests.support.transports import COUNTERPARTS, MINIO, Counterpart
 from tests.support.worker import LocalWorker, armed, paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
@@ -34,7 +42,7 @@ TERMS = {"columns": ["external_id"], "filters": [{"field": "notes", "values": ["
 FILE = b"external_id\nann\nbob\n"
 
 
-@pytest.fixture(params=list(TransportKind))
+@pytest.fixture(params=[*TransportKind, pytest.param(MINIO, marks=pytest.mark.exhaustive)])
 def counterpart(request: pytest.FixtureRequest, spool: Path, check_invariants: None) -> Counterpart:  # noqa: ARG001
     created = COUNTERPARTS[request.param](request, TERMS)
     save_contacts(created.destination.tenant_id, {"ann": {"notes": "chosen"}, "bob": {"notes": "chosen"}})
@@ -54,8 +62,8 @@ def test_every_transport_package_is_registered() -> None:
 
 def test_no_two_terms_share_a_name() -> None:
     """Forms, drafts and labels find a term by its name alone."""
-    own = [get_terms_class(kind).model_fields.keys() - ConnectionTerms.model_fields.keys() for kind in TransportKind]
-    names = Counter(name for each in (Contract.model_fields, ConnectionTerms.model_fields, *own) for name in each)
+    own = [get_terms_class(kind).model_fields.keys() - RemoteTerms.model_fields.keys() for kind in TransportKind]
+    names = Counter(name for each in (Contract.model_fields, RemoteTerms.model_fields, *own) for name in each)
 
     assert [name for name, count in names.items() if count > 1] == []
 
@@ -116,7 +124,7 @@ def test_recorded_evidence_proves_the_delivery(job: ExportJob, local_worker: Loc
 
     case = load_case(reload(job))
     assert case is not None
-    assert isinstance(case.evidence[0], AboutToPublish)
+    assert any(isinstance(record, AboutToPublish) for record in case.evidence)
     assert evaluate(case, Evaluator.USER).conclusion is Conclusion.COMPLETED
 
 
@@ -165,9 +173,56 @@ def test_background_work_changes_nothing_at_the_partner(
 
     assert run_as("acknowledger", transport.test_connection, lambda _: None).problem == ""
     assert run_as("acknowledger", transport.poll, None, timezone.now()) == []
-    names, problem = run_as("acknowledger", transport.scan, [])
-    assert names <= {job.expected_file_name}
-    assert bool(problem) == (transport.contract.connection.server is None), "without a server, no scan is complete"
+    run_as("acknowledger", transport.scan, [])
     assert run_as("api", transport.find_overlap, has_access=True) is None
     run_as("worker", transport.check_files, [job], "a test")
     assert counterpart.receive() == [FILE]
+
+
+def test_poll_ends_an_outage(counterpart: Counterpart, job: ExportJob, local_worker: LocalWorker) -> None:
+    destination = counterpart.destination
+    HoldFactory.create(
+        tenant=destination.tenant, destination=destination, cause=HoldCause.UNREACHABLE, retry_at=ClockTimestamp()
+    )
+    local_worker.run(job)
+    assert reload(job).status == Status.QUEUED
+
+    run_as("acknowledger", poll_destination, destination.id)
+
+    assert counterpart.receive() == []
+    local_worker.run(job)
+    assert counterpart.receive() == [FILE]
+
+
+def test_scan_finds_the_file_or_says_that_it_cannot(
+    counterpart: Counterpart, job: ExportJob, local_worker: LocalWorker
+) -> None:
+    local_worker.run(job)
+    contract = get_terms(counterpart.destination)
+
+    names, problem = run_as("acknowledger", get_transport(contract, counterpart.destination).scan, [])
+
+    if isinstance(contract.connection, RemoteTerms):
+        assert (names, problem) == ({reload(job).expected_file_name}, "")
+    else:
+        assert problem
+
+
+def test_crash_leaves_no_contact_data_behind_after_a_poll(
+    counterpart: Counterpart, job: ExportJob, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    destination = counterpart.destination
+    with run_in_child("deliver", job.id, f"{counterpart.before_publishing}=kill") as child:
+        assert child.wait() == -signal.SIGKILL
+    expire_lease(job)
+    assert recover().not_delivered == 1
+    has_server = isinstance(get_terms(destination).connection, RemoteTerms)
+    assert [len(each) for each in counterpart.receive()] == [len(FILE)] * has_server
+    monkeypatch.setattr(clean_up, "GRACE_SECONDS", -get_terms(destination).connection.deadline_seconds)
+
+    run_as("acknowledger", poll_destination, destination.id)
+
+    assert counterpart.receive() == []
+    request = suppress(destination.tenant, external_id="ann")
+    ann = Contact.objects.get(tenant=destination.tenant, external_id="ann")
+    assert not any(each.may_have_arrived for each in find_confirmed_disclosures(request, [ann.id]))

@@ -32,7 +32,7 @@ from exports.models import (
     Schedule,
     Tenant,
 )
-from exports.states import Approval, BaselineChoice
+from exports.states import Approval, BaselineChoice, TransportKind
 from exports.support.credentials import Secret, encrypt
 from tests.support.constants import ACTOR, CLOSED_PORT, COLUMNS, CONTACT_COUNT, UNUSED_HOST_KEY
 from tests.support.factories.accounts import TenantFactory, unique_name
@@ -131,6 +131,9 @@ class ContractFactory(DjangoModelFactory[DestinationContract]):
         secret = values.pop("secret")
         if destination.is_download:
             defaults = {"kind": destination.kind, "columns": COLUMNS}
+        elif destination.kind == TransportKind.S3:
+            stored = secret and DestinationSecretFactory.create(destination=destination, secret=secret)
+            defaults = {"columns": COLUMNS, "credential_id": stored and stored.id}
         elif secret is None:
             defaults["credential_id"] = uuid.uuid4()
         else:

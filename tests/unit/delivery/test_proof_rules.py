@@ -46,6 +46,7 @@ CONTRACT = Contract.from_flat(
     {"host": "partner.example", "user": "acme", "columns": ("email",), "host_keys": (HOST_KEY,), "folder": "/in"}
 )
 SFTP = CONTRACT.proof
+S3 = Contract.from_flat({"kind": "s3", "bucket": "inbox", "bucket_owner": "1" * 12, "columns": ("email",)}).proof
 FILE = ExpectedFile("contacts-k1.csv", 10, "aa" * 32)
 MARKER = ExpectedFile("contacts-k1.csv.ready", 0, "bb" * 32)
 NOW = datetime(2026, 1, 1, tzinfo=UTC)
@@ -87,6 +88,27 @@ def expect(facts: Facts) -> Conclusion:
     return Conclusion.COMPLETED if any(proofs) else Conclusion.OUTCOME_UNKNOWN
 
 
+def expect_in_bucket(facts: Facts) -> Conclusion:
+    is_confirmed = facts.reply is Reply.ACCEPTED and facts.before in (Before.FREE, Before.UNKNOWN)
+    has_our_hash = facts.after is After.OURS_BY_CONTENT and facts.before in (Before.FREE, Before.OTHER_FILE)
+    if facts.found_by_replacement or (facts.announced and (is_confirmed or has_our_hash)):
+        return Conclusion.COMPLETED
+    may_be_sent = facts.announced and facts.reply is not Reply.NOT_SENT
+    return Conclusion.OUTCOME_UNKNOWN if may_be_sent else Conclusion.NOT_DELIVERED
+
+
+def test_bucket_accepts_only_its_own_proofs() -> None:
+    assert [each for each in EVERY_COMBINATION if apply_rules(each, S3).conclusion is not expect_in_bucket(each)] == []
+
+
+def test_terms_that_declare_no_proof_complete_nothing() -> None:
+    verdicts = {
+        apply_rules(each, ProofTerms()).conclusion for each in EVERY_COMBINATION if not each.found_by_replacement
+    }
+
+    assert Conclusion.COMPLETED not in verdicts
+
+
 def test_proof_rules_always_agree_with_the_reference_implementation() -> None:
     assert [each for each in EVERY_COMBINATION if apply_rules(each, SFTP).conclusion is not expect(each)] == []
 
@@ -95,7 +117,11 @@ def test_proof_rules_always_agree_with_the_reference_implementation() -> None:
 def test_every_proof_rule_is_necessary(rule: proof_rules.Rule, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(proof_rules, "RULES", tuple(each for each in proof_rules.RULES if each is not rule))
 
-    assert any(apply_rules(each, SFTP).conclusion is not expect(each) for each in EVERY_COMBINATION)
+    assert any(
+        apply_rules(each, terms).conclusion is not expected(each)
+        for terms, expected in ((SFTP, expect), (S3, expect_in_bucket))
+        for each in EVERY_COMBINATION
+    )
 
 
 def plan(before: StatResult = ABSENT, *, directly: bool = False) -> AboutToPublish:

@@ -51,4 +51,4 @@ def make_published(reply: seen.Reply, after: seen.StatResult | None = None) -> s
 def test_evidence_is_classified_as_supporting_contradicting_or_inconclusive(
     record: seen.Evidence, side: EvidenceSide
 ) -> None:
-    assert classify_evidence(record, EXPECTED) is side
+    assert classify_evidence(record, EXPECTED, None) is side

@@ -1,5 +1,6 @@
 """The first step of the contract editor for an SFTP partner."""
 
+from collections.abc import Mapping
 from typing import Any, Final
 
 from django import forms
@@ -121,6 +122,10 @@ class SftpForm(ConnectionForm):
         if secret.private_key or secret.passphrase or secret.certificate:
             check_private_key(secret)
         return secret if any(parts.values()) else None
+
+    @classmethod
+    def find_missing_credential(cls, terms: Mapping[str, Any]) -> str:
+        return "" if terms.get("credential_id") else "Enter a password or a private key."
 
     @classmethod
     def begin(cls, request: HttpRequest, draft: Draft) -> None:

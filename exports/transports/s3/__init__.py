@@ -1,0 +1,5 @@
+"""The transport for Amazon S3 and compatible servers.
+
+An open multipart upload is hidden from listings, and CompleteMultipartUpload ("Complete") publishes it. botocore is
+imported only when a bucket is used.
+"""

@@ -1,0 +1,87 @@
+"""The first step of the contract editor for a partner with a bucket."""
+
+import json
+from collections.abc import Mapping
+from typing import Any, Final
+
+from django import forms
+from django.http import HttpRequest, QueryDict
+
+from exports.access import actor_name
+from exports.actions.change_contract import store_credential
+from exports.admin.partners.forms import ConnectionForm
+from exports.conf import get_settings
+from exports.contracts.contract import Contract
+from exports.models import Destination
+from exports.transports.s3.credentials import ROLES_DISABLED, AccessKey
+from exports.transports.s3.policies import make_bucket_policy, make_lifecycle_rule, make_trust_policy
+from exports.transports.s3.terms import get_terms
+
+_INVALID_KEY: Final = {"invalid": "Remove spaces and accented characters."}
+
+
+class S3Form(ConnectionForm):
+    """The secret access key is never rendered, even after a validation error."""
+
+    template = "admin/exports/transports/s3/step_connection.html"
+    choice = "S3: files are sent to the partner's bucket"
+    bucket_terms = ("bucket", "prefix", "region", "endpoint", "bucket_owner")
+    main_terms = (*bucket_terms, "role_arn", "is_write_only", "kms_key")
+    custom_terms = ("credential_id",)
+
+    access_key_id = forms.RegexField(
+        r"^[!-~]+$", label="Access key ID", required=False, max_length=256, strip=True, error_messages=_INVALID_KEY
+    )
+    secret_access_key = forms.RegexField(
+        r"^[!-~]+$",
+        required=False,
+        max_length=256,
+        strip=True,
+        error_messages=_INVALID_KEY,
+        widget=forms.PasswordInput({"autocomplete": "new-password"}),
+    )
+
+    def __init__(self, data: QueryDict | None, **kwargs: Any) -> None:
+        super().__init__(data, **kwargs)
+        self.key: AccessKey | None = None
+        self.own_role_arn = get_settings().aws_role_arn
+
+    @property
+    def main_inputs(self) -> list[forms.BoundField]:
+        return [self[name] for name in self.bucket_terms]
+
+    @classmethod
+    def find_missing_credential(cls, terms: Mapping[str, Any]) -> str:
+        return "" if terms.get("credential_id") or terms.get("role_arn") else "Enter an access key."
+
+    @classmethod
+    def list_handouts(cls, contract: Contract, destination: Destination) -> dict[str, str]:
+        documents = {"Bucket policy": make_bucket_policy(contract), "Lifecycle rule": make_lifecycle_rule(contract)}
+        if get_terms(contract).role_arn:
+            documents["Trust policy"] = make_trust_policy(get_settings().aws_role_arn, destination.tenant_id)
+        return {f"{title} for the partner": json.dumps(each, indent=2) for title, each in documents.items()}
+
+    def clean(self) -> None:
+        uses_role = bool(self.cleaned_data.get("role_arn")) and "role_arn" not in self.inapplicable
+        if uses_role:
+            self.terms["credential_id"] = None
+        super().clean()
+        parts = {name: self.cleaned_data.get(name, "") for name in ("access_key_id", "secret_access_key")}
+        if uses_role and not self.own_role_arn:
+            self.add_error("role_arn", ROLES_DISABLED)
+        elif uses_role and any(parts.values()):
+            self.add_error("role_arn", "Use either a role or an access key.")
+        elif all(parts.values()):
+            self.key = AccessKey(**parts)
+        elif any(parts.values()) or not (uses_role or self.terms.get("credential_id")):
+            for name in [name for name, value in parts.items() if not value and name not in self.errors]:
+                self.add_error(name, "Enter both parts of the access key.")
+
+    def save(self, request: HttpRequest) -> bool:
+        if self.key:
+            stored = store_credential(self.draft.destination, self.key, actor_name(request.user))
+            self.terms["credential_id"] = str(stored.id)
+        return super().save(request)
+
+
+FORM: Final = S3Form

@@ -1,0 +1,317 @@
+"""The steps that an export attempt takes on a bucket.
+
+Before authorization, it fences earlier attempts, checks the names, and records an empty upload for each file. After it,
+it sends the parts, checks the names again, and completes each upload once, in order.
+"""
+
+from __future__ import annotations
+
+import io
+import threading
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+from http import HTTPStatus
+from typing import TYPE_CHECKING, BinaryIO, Final, TypeVar
+
+from exports.delivery.control_files import render_control_file
+from exports.delivery.evidence import (
+    REFUSED_INTENTS,
+    AboutToPublish,
+    CleanedUp,
+    Evidence,
+    FileToPublish,
+    Found,
+    FoundByReplacement,
+    Interrupted,
+    NotPublished,
+    NotPublishedReason,
+    Published,
+    PublishedFile,
+    Reply,
+    ServerResponse,
+    StatResult,
+    UploadStarted,
+    encode,
+)
+from exports.delivery.facts import ExpectedFile
+from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate, evaluate_file, find_obstacle
+from exports.errors import BuildInterruptedError, BuildStoppedError
+from exports.files.spool import ExportFile
+from exports.queries.delivery_case import add_earlier_files, build_case
+from exports.states import HoldCause, PublishingResult
+from exports.support.failpoints import failpoint
+from exports.support.network import before_remote_wait
+from exports.transports.remote.readiness import end_obstructed
+from exports.transports.remote.responses import find_earlier_acknowledgment
+from exports.transports.remote.retries import (
+    BACKOFF_SECONDS,
+    GRACE_SECONDS,
+    MAX_DISCONNECTED_SECONDS,
+    DeliveryAbortedError,
+    RetryableError,
+)
+from exports.transports.remote.reused_names import find_existing_responses
+from exports.transports.s3.abandoned_uploads import OpenBucket, fence
+from exports.transports.s3.errors import NoResponseError, NotSentError, RefusedError, RequestError
+from exports.transports.s3.publishing import OpenUpload
+from exports.transports.s3.session import S3Session
+
+if TYPE_CHECKING:
+    from exports.worker.attempt import Attempt
+
+MAX_PREPARE_SECONDS: Final = 10.0
+"""For how long a server's passing faults are retried before authorization. After that, the partner is held."""
+MAX_SETTLE_SECONDS: Final = 5.0
+"""For how long a file is looked for after its Complete got no response. The server may still be working on it."""
+CHECK_INTERVAL_SECONDS: Final = 0.5
+MAX_CLEAN_UP_SECONDS: Final = 5.0
+
+_NOT_OBSERVED: Final = StatResult(found=Found.NO_RESPONSE)
+
+T = TypeVar("T")
+
+
+class S3Delivery:
+    def __init__(self, attempt: Attempt, file: ExportFile, open_bucket: OpenBucket) -> None:
+        job = attempt.job
+        data = ExpectedFile(attempt.final_name, file.bytes, file.sha256.hex(), file.rows)
+        self._case = attempt.read(lambda: add_earlier_files(job, build_case(job, attempt.contract.proof, data)))
+        self._attempt: Final = attempt
+        self._file: Final = file
+        self._open_bucket: Final = open_bucket
+        self._bucket: Final = open_bucket(attempt.contract)
+        self._uploads: Final[list[OpenUpload]] = []
+        self._shutdown: Final = threading.Event()
+        self._is_publishing = False
+        self._is_held = False
+        self._deadline = 0.0
+        self._last_evidence: Published | None = None
+
+    def prepare(self) -> bool:
+        attempt = self._attempt
+        unregister = attempt.stop.on_set(self._bucket.channel.interrupt)
+        try:
+            harmless_at = self._try_briefly(partial(fence, attempt, self._open_bucket))
+            self._wait_unless_stopped(harmless_at - time.monotonic())
+            if (reason := self._find_obstacle(self._try_briefly(self._check_names))) is not None:
+                self._record(NotPublished(reason=reason))
+                end_obstructed(attempt, evaluate(self._case, Evaluator.ATTEMPT))
+                return False
+            self._try_briefly(self._create_uploads)
+        finally:
+            unregister()
+        started = UploadStarted(uploads=tuple(each.upload for each in self._uploads))
+        if not attempt.writes.append(encode(started)):
+            raise BuildInterruptedError("The uploads could not be recorded.")
+        self._case = self._case.with_evidence(started)
+        return True
+
+    def run(self) -> None:
+        seconds = self._bucket.terms.deadline_seconds
+        self._deadline = time.monotonic() + seconds
+        self._bucket.channel.set_deadline(seconds + GRACE_SECONDS)
+        try:
+            self._deliver()
+        except DeliveryAbortedError as error:
+            is_announced = any(isinstance(each, AboutToPublish) for each in self._case.evidence)
+            reason, text = error.reason, error.text
+            self._record(
+                Interrupted(step=reason, text=text) if is_announced else NotPublished(reason=reason, text=text)
+            )
+        verdict = evaluate(self._case, Evaluator.ATTEMPT)
+        self._attempt.finish(self._file, verdict, self._last_evidence)
+        if self._is_held and verdict.conclusion is Conclusion.COMPLETED:
+            self._attempt.end_hold()
+
+    def request_shutdown(self) -> None:
+        """End the delivery early. A Complete in progress may finish, because its response is the proof."""
+        self._shutdown.set()
+        if not self._is_publishing:
+            self._bucket.channel.interrupt()
+
+    def close(self) -> None:
+        """Abort the uploads if no Complete was sent. Otherwise they are left to the poll."""
+        if any(each.was_sent for each in self._uploads):
+            return
+        self._bucket.channel.set_deadline(MAX_CLEAN_UP_SECONDS)
+        with suppress(RequestError):
+            for each in self._uploads:
+                failpoint("delivery.before_remove")
+                self._bucket.abort(each.upload)
+            is_recorded = any(isinstance(each, UploadStarted) for each in self._case.evidence)
+            if is_recorded and not any(each.has_unanswered_part for each in self._uploads):
+                self._attempt.append(CleanedUp())
+
+    # Before authorization
+
+    def _try_briefly(self, step: Callable[[], T]) -> T:
+        ends_at = time.monotonic() + MAX_PREPARE_SECONDS
+        tries = 0
+        while True:
+            self._bucket.channel.set_deadline(self._bucket.terms.deadline_seconds)
+            self._wait_unless_stopped(0)
+            try:
+                return step()
+            except RequestError as error:
+                pause = _get_pause(tries)
+                if not self._attempt.stop.is_set and (
+                    not isinstance(error, NoResponseError) or time.monotonic() + pause >= ends_at
+                ):
+                    raise
+            self._wait_unless_stopped(pause)
+            tries += 1
+
+    def _wait_unless_stopped(self, seconds: float) -> None:
+        before_remote_wait.get()()
+        if self._attempt.stop.wait(max(0.0, seconds)):
+            raise BuildStoppedError
+
+    def _check_names(self) -> dict[str, StatResult]:
+        """Return what is under each final name, after looking for an acknowledgment of the original."""
+        session = S3Session(self._bucket)
+        observed = {file.name: session.find(file.name) for file in self._case.files}
+        if not self._case.original_acknowledged and (
+            record := find_earlier_acknowledgment(session, self._bucket.terms, self._case)
+        ):
+            self._attempt.append_to_original(record)
+            self._case = replace(self._case, original_acknowledged=True)
+        if session.is_broken:
+            raise NoResponseError("The server did not say whether the original was acknowledged.")
+        return observed
+
+    def _find_obstacle(self, observed: dict[str, StatResult]) -> NotPublishedReason | None:
+        reason = find_obstacle(self._case, observed)
+        if reason is NotPublishedReason.ORIGINAL_DELIVERED:
+            self._attempt.append_to_original(FoundByReplacement(files=observed))
+        return reason
+
+    def _create_uploads(self) -> None:
+        terms, files = self._bucket.terms, self._case.files
+        contents = (render_control_file(control.content, files[0]) for control in terms.control_files)
+        sources: list[Callable[[], BinaryIO]] = [self._file.open, *(partial(io.BytesIO, each) for each in contents)]
+        for file, source in list(zip(files, sources, strict=True))[len(self._uploads) :]:
+            upload = self._bucket.create_upload(terms.get_key(file.name), file.sha256)
+            self._uploads.append(OpenUpload(self._bucket, upload, file, source))
+
+    # After authorization
+
+    def _deliver(self) -> None:
+        failpoint("delivery.before_write")
+        self._retry("write", self._send_parts)
+        failpoint("delivery.after_close")
+        for upload in self._uploads:
+            response = self._retry("publish", partial(self._publish, upload))
+            failpoint("delivery.after_publish")
+            result = PublishedFile(final=upload.expected.name, response=response, after=self._observe(upload, response))
+            self._is_publishing = False
+            record = Published(files=(result,))
+            self._case = self._case.with_evidence(record)
+            is_proved = evaluate_file(self._case, upload.expected).conclusion is Conclusion.COMPLETED
+            if not is_proved and response.code in (HTTPStatus.FORBIDDEN, HTTPStatus.NOT_IMPLEMENTED):
+                # Every further export would end with an unknown outcome.
+                message = f"The server refuses to publish files. {response.text} Run the connection test."
+                self._attempt.hold(HoldCause.PAUSED, message)
+            if not is_proved or upload is self._uploads[-1]:
+                self._last_evidence = record
+                return
+            self._attempt.append(record)
+
+    def _send_parts(self) -> None:
+        try:
+            self._uploads[0].send_parts(self._attempt.progress_tracker.uploaded)
+            for control in self._uploads[1:]:
+                control.send_parts()
+        except OSError as error:
+            raise DeliveryAbortedError(
+                NotPublishedReason.FILE_LOST, f"The built file cannot be read: {error}"
+            ) from None
+        except RefusedError as error:
+            if error.code != "NoSuchUpload":
+                raise
+            raise DeliveryAbortedError(NotPublishedReason.UPLOAD_ABORTED, "Someone else aborted the upload.") from None
+
+    def _publish(self, upload: OpenUpload) -> ServerResponse:
+        name = upload.expected.name
+        session = S3Session(self._bucket)
+        is_data = upload is self._uploads[0]
+        observed = self._check_names() if is_data else {name: session.find(name)}
+        responses = {}
+        if is_data:
+            if (reason := self._find_obstacle(observed)) is not None:
+                raise DeliveryAbortedError(reason)
+            is_reusable = self._case.terms.has_reusable_name
+            responses = find_existing_responses(session, self._bucket.terms, name, has_reusable_name=is_reusable)
+        planned = FileToPublish(temporary="", final=name, before=observed[name])
+        intent = AboutToPublish(files=(planned,), existing_responses=responses)
+        overwrites = self._case.may_overwrite and observed[name].found is Found.PRESENT
+        return upload.complete(partial(self._record_intent, intent, sends_contacts=is_data), overwrites=overwrites)
+
+    def _record_intent(self, intent: AboutToPublish, *, sends_contacts: bool) -> None:
+        self._is_publishing = True
+        result = self._attempt.record_intent(intent, sends_contacts=sends_contacts)
+        if result is not PublishingResult.RECORDED:
+            raise DeliveryAbortedError(REFUSED_INTENTS[result].reason, REFUSED_INTENTS[result].text)
+        self._case = self._case.with_evidence(intent)
+        failpoint("delivery.after_intent")
+
+    def _observe(self, upload: OpenUpload, response: ServerResponse) -> StatResult:
+        """Return what is under a file's name after its Complete. The effort depends on what the response proves."""
+        session = S3Session(self._bucket)
+        name = upload.expected.name
+        if response.reply is Reply.NOT_SENT:
+            return _NOT_OBSERVED
+        if response.reply is Reply.ACCEPTED and not self._case.may_overwrite:
+            return session.inspect(name)
+        self._is_publishing = False
+        is_settled = response.reply is Reply.ACCEPTED or response.code is not None or self._bucket.terms.is_write_only
+        ends_at = time.monotonic() + (0 if is_settled else MAX_SETTLE_SECONDS)
+        try:
+            while True:
+                found = self._retry("stat", partial(session.find, name))
+                if found.sha256 == upload.expected.sha256 or time.monotonic() >= ends_at:
+                    return found
+                self._wait(CHECK_INTERVAL_SECONDS, response.text)
+        except DeliveryAbortedError:
+            return _NOT_OBSERVED
+
+    def _retry(self, name: str, step: Callable[[], T]) -> T:
+        """Repeat a step until it succeeds. Raise DeliveryAbortedError at the deadline, or on shutdown."""
+        connected_at = time.monotonic()
+        tries = 0
+        while True:
+            try:
+                return step()
+            except (RequestError, RetryableError) as error:
+                text = str(error)
+                if self._shutdown.is_set():
+                    raise DeliveryAbortedError(NotPublishedReason.SHUTDOWN, "The worker was shut down.") from None
+                self._attempt.append(Interrupted(step=name, text=text))
+                if not isinstance(error, NotSentError):
+                    connected_at = time.monotonic()
+                elif time.monotonic() - connected_at >= MAX_DISCONNECTED_SECONDS:
+                    raise DeliveryAbortedError(NotPublishedReason.NO_CONNECTION, text) from None
+                else:
+                    self._attempt.hold_unreachable(error)
+                if isinstance(error, RefusedError):
+                    self._attempt.hold(HoldCause.REFUSED, text)
+                    self._is_held = True
+            self._wait(_get_pause(tries), text)
+            tries += 1
+
+    def _wait(self, seconds: float, text: str) -> None:
+        before_remote_wait.get()()
+        if self._shutdown.wait(max(0.0, min(seconds, self._deadline - time.monotonic()))):
+            raise DeliveryAbortedError(NotPublishedReason.SHUTDOWN, text)
+        if time.monotonic() >= self._deadline:
+            raise DeliveryAbortedError(NotPublishedReason.DEADLINE, text)
+
+    def _record(self, record: Evidence) -> None:
+        self._case = self._case.with_evidence(record)
+        self._attempt.append(record)
+
+
+def _get_pause(tries: int) -> float:
+    return BACKOFF_SECONDS[min(tries, len(BACKOFF_SECONDS) - 1)]

@@ -1,0 +1,61 @@
+"""The JSON documents with which a partner sets up its bucket. They allow only what the contract needs."""
+
+import math
+from typing import Any, Final
+from uuid import UUID
+
+from exports.contracts.contract import Contract
+from exports.transports.s3.connection_test import TEST_FILE_PREFIX
+from exports.transports.s3.terms import get_terms
+
+_VERSION: Final = "2012-10-17"
+_PARTITIONS: Final = {"cn-": "aws-cn", "us-gov-": "aws-us-gov"}
+_SECONDS_PER_DAY: Final = 86_400
+
+
+def make_bucket_policy(contract: Contract) -> dict[str, Any]:
+    terms = get_terms(contract)
+    partition = next((name for start, name in _PARTITIONS.items() if terms.region.startswith(start)), "aws")
+    bucket = f"arn:{partition}:s3:::{terms.bucket}"
+    delivered = [terms.get_key("*")]
+    tested = [terms.get_key(f"{TEST_FILE_PREFIX}*", terms.test_folder)] if terms.test_writes_files else []
+    notices = [terms.get_key("*", contract.notices_to)] if contract.notices_to.startswith("/") else []
+    responses = [terms.get_key("*", response.folder) for response in terms.list_responses(contract.file_name)]
+    readable = [] if terms.is_write_only else list(dict.fromkeys(delivered + tested + responses))
+    allow = {"Effect": "Allow", "Principal": {"AWS": [terms.role_arn or "ARN-OF-THE-ACCESS-KEY'S-USER"]}}
+    statements: list[dict[str, Any]] = [
+        allow | {"Action": actions, "Resource": [f"{bucket}/{key}" for key in dict.fromkeys(keys)]}
+        for actions, keys in (
+            (["s3:PutObject", "s3:AbortMultipartUpload"], delivered + tested + notices),
+            (["s3:GetObject"], readable),
+            (["s3:DeleteObject"], tested),
+        )
+        if keys
+    ]
+    if readable:
+        listing = {"Action": ["s3:ListBucket"], "Resource": [bucket]}
+        statements.append(allow | listing | {"Condition": {"StringLike": {"s3:prefix": readable}}})
+    return {"Version": _VERSION, "Statement": statements}
+
+
+def make_trust_policy(own_role_arn: str, tenant_id: UUID) -> dict[str, Any]:
+    statement = {
+        "Effect": "Allow",
+        "Principal": {"AWS": own_role_arn},
+        "Action": "sts:AssumeRole",
+        "Condition": {"StringEquals": {"sts:ExternalId": str(tenant_id)}},
+    }
+    return {"Version": _VERSION, "Statement": [statement]}
+
+
+def make_lifecycle_rule(contract: Contract) -> dict[str, Any]:
+    """Return the rule that removes the uploads whose IDs we have lost, for example in a database rewind."""
+    terms = get_terms(contract)
+    days = math.ceil(terms.deadline_seconds / _SECONDS_PER_DAY) + 1
+    rule = {
+        "ID": "abort-incomplete-uploads",
+        "Status": "Enabled",
+        "Filter": {"Prefix": terms.get_key("")},
+        "AbortIncompleteMultipartUpload": {"DaysAfterInitiation": days},
+    }
+    return {"Rules": [rule]}

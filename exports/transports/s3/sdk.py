@@ -1,0 +1,121 @@
+"""Makes calls with botocore, which signs and parses. `Channel` sends, and one call is never more than one request."""
+
+import io
+import threading
+from collections.abc import Callable, Mapping
+from contextvars import ContextVar
+from functools import cache
+from http import HTTPStatus
+from typing import Any, Final
+
+import botocore.session
+from botocore.awsrequest import AWSPreparedRequest, AWSResponse
+from botocore.config import Config
+from botocore.exceptions import BotoCoreError, ClientError
+from urllib3 import HTTPResponse
+
+from exports.support.printable import make_printable
+from exports.transports.s3.channel import Channel, Request, Response
+from exports.transports.s3.errors import NoResponseError, NotSentError, RefusedError, RequestError
+
+_PASSING_FAULTS: Final = frozenset({"408", "429", "RequestTimeout", "BadDigest", "IncompleteBody", "Throttling"})
+_REMEDIES: Final = {
+    "AccessDenied": "Ask the partner to check our permissions and, on Amazon S3, the bucket owner's account ID.",
+    "AuthorizationHeaderMalformed": "Check the region.",
+    "InvalidAccessKeyId": "Enter a valid access key.",
+    "NoSuchBucket": "Check the bucket's name.",
+    "RequestTimeTooSkewed": "Check the clock of this installation.",
+    "SignatureDoesNotMatch": "Enter the secret access key again.",
+}
+
+_get_session: Final = cache(botocore.session.get_session)
+_session_lock: Final = threading.Lock()  # Clients are thread-safe, but creating one is not.
+_sender: Final[ContextVar[Callable[[AWSPreparedRequest], AWSResponse]]] = ContextVar("sender")
+
+
+class Service:
+    """A client of one AWS service. Without `keys`, it signs with the installation's own credentials.
+
+    `keys` has an access key ID, a secret access key and, if they are temporary, a session token.
+    """
+
+    def __init__(self, name: str, channel: Channel, region: str, endpoint: str, keys: tuple[str, ...]) -> None:
+        self._channel: Final = channel
+        config = Config(
+            retries={"total_max_attempts": 1},
+            defaults_mode="legacy",  # Other modes ask the instance metadata service.
+            ignore_configured_endpoint_urls=True,  # Only the contract says where files go.
+            # Many compatible servers reject the newer checksums. Content-MD5 is signed, and protects the content.
+            request_checksum_calculation="when_required",
+            response_checksum_validation="when_required",
+            s3={"addressing_style": "path" if endpoint else "auto", "payload_signing_enabled": False},
+        )
+        credentials = dict(zip(("aws_access_key_id", "aws_secret_access_key", "aws_session_token"), keys, strict=False))
+        try:
+            with _session_lock:
+                self._client = _get_session().create_client(
+                    name, region_name=region, endpoint_url=endpoint or None, config=config, **credentials
+                )
+        except (BotoCoreError, ValueError) as error:
+            raise NotSentError(f"No request can be made: {make_printable(str(error))}.") from error
+        self._client.meta.events.register("before-send", lambda request, **_: _sender.get()(request))
+
+    def call(
+        self, operation: str, params: Mapping[str, Any], before_sending: Callable[[], None] = lambda: None
+    ) -> dict[str, Any]:
+        """Return the parsed response, or raise RequestError. An empty 200 counts as a success, so check the result."""
+        responses: list[Response] = []
+
+        def send(request: AWSPreparedRequest) -> AWSResponse:
+            if responses:  # botocore follows a redirect even with retries off, which would repeat a Complete.
+                raise _explain_redirect(responses[0])
+            response = self._channel.send(_convert(request), before_sending)
+            responses.append(response)
+            raw = HTTPResponse(io.BytesIO(response.body), preload_content=False)
+            return AWSResponse(request.url, response.status, response.headers, raw)
+
+        token = _sender.set(send)
+        try:
+            result: dict[str, Any] = getattr(self._client, operation)(**params)
+        except RequestError:
+            raise
+        except ClientError as error:
+            raise _explain(error.response.get("Error", {}), responses[0]) from error
+        except Exception as error:
+            if responses:  # The parsers raise many unrelated types.
+                raise NoResponseError("The server's response is not an S3 response. Check the endpoint.") from error
+            if isinstance(error, BotoCoreError):
+                raise NotSentError(f"No request can be made: {make_printable(str(error))}.") from error
+            raise
+        finally:
+            _sender.reset(token)
+        return result
+
+
+def _convert(request: AWSPreparedRequest) -> Request:
+    body = request.body.read() if hasattr(request.body, "read") else request.body or b""
+    headers = {name: _to_bytes(value) for name, value in request.headers.items()}
+    return Request(request.method, request.url, headers, _to_bytes(body))
+
+
+def _to_bytes(value: str | bytes) -> bytes:
+    return value.encode() if isinstance(value, str) else value
+
+
+def _explain(details: Mapping[str, Any], response: Response) -> RequestError:
+    status = HTTPStatus.INTERNAL_SERVER_ERROR if response.status < HTTPStatus.MULTIPLE_CHOICES else response.status
+    if status < HTTPStatus.BAD_REQUEST:
+        return _explain_redirect(response)
+    code = make_printable(details.get("Code") or str(response.status), 60)
+    text = make_printable(details.get("Message") or "", 120).rstrip(".")
+    message = f"The server responded “{f'{code}: {text}' if text else code}”. {_REMEDIES.get(code, '')}".rstrip()
+    is_server_fault = status >= HTTPStatus.INTERNAL_SERVER_ERROR and status != HTTPStatus.NOT_IMPLEMENTED
+    if is_server_fault or not _PASSING_FAULTS.isdisjoint({code, str(status)}):
+        return NoResponseError(message)
+    return RefusedError(message, status, code)
+
+
+def _explain_redirect(response: Response) -> RefusedError:
+    region = make_printable(response.headers.get("x-amz-bucket-region", ""), 60)
+    remedy = f"Set the region to {region}." if region else "Check the region and the endpoint."
+    return RefusedError(f"The server says that the bucket is elsewhere ({response.status}). {remedy}", response.status)

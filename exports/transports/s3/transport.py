@@ -1,0 +1,138 @@
+"""The S3 implementation of `exports.transports.base.Transport`."""
+
+from __future__ import annotations
+
+import io
+from collections.abc import Callable, Iterator, Sequence
+from functools import partial
+from http import HTTPStatus
+from typing import TYPE_CHECKING, Final
+from uuid import UUID
+
+from exports.contracts.connection import ConnectionTerms
+from exports.contracts.contract import Contract
+from exports.delivery.control_files import render_control_file
+from exports.delivery.evidence import AboutToPublish, Evidence, FileToPublish, Found, PublishedFile, UploadStarted
+from exports.delivery.facts import Case
+from exports.delivery.proof_rules import find_missing_files
+from exports.errors import PartnerUnavailableError
+from exports.files.spool import ExportFile
+from exports.support.credentials import Credential, SecretError
+from exports.transports.remote.credentials import read_credential
+from exports.transports.remote.transport import RemoteTransport
+from exports.transports.s3 import abandoned_uploads
+from exports.transports.s3.bucket import Bucket
+from exports.transports.s3.connection_test import MAX_RESPONSE_SECONDS, ConnectionTest, S3Report
+from exports.transports.s3.credentials import AccessKey
+from exports.transports.s3.delivery import S3Delivery
+from exports.transports.s3.errors import NotSentError, RefusedError, RequestError
+from exports.transports.s3.publishing import OpenUpload
+from exports.transports.s3.session import S3Session
+from exports.transports.s3.terms import S3Terms, get_terms
+
+if TYPE_CHECKING:
+    from exports.worker.attempt import Attempt
+
+MAX_NOTICE_SECONDS: Final = 60.0
+
+
+class S3Transport(RemoteTransport[S3Session]):
+    report_class = S3Report
+    credential_class = AccessKey
+
+    @property
+    def _terms(self) -> S3Terms:
+        return get_terms(self.contract)
+
+    @classmethod
+    def open_folder(cls, terms: ConnectionTerms, credential: Credential | None, tenant_id: UUID) -> S3Session:
+        assert isinstance(terms, S3Terms)  # noqa: S101 - a caller's bug
+        return S3Session(Bucket(terms, credential if isinstance(credential, AccessKey) else None, tenant_id))
+
+    def open_session(self) -> S3Session:
+        session = S3Session(_open_bucket(self._terms, self.destination.tenant_id))
+        # There is no sign-in, so one harmless call shows that the credential has access.
+        if self._terms.is_write_only:
+            session.bucket.check_uploads()
+        else:
+            session.find("access-check", with_hash=False)
+        return session
+
+    def start(self, attempt: Attempt, file: ExportFile) -> S3Delivery:
+        return S3Delivery(attempt, file, partial(self._find_bucket, _open_bucket(self._terms, attempt.job.tenant_id)))
+
+    def test_connection(self, save: Callable[[S3Report], None]) -> S3Report:
+        timeout = {"timeout_seconds": min(self._terms.timeout_seconds, MAX_RESPONSE_SECONDS)}
+        try:
+            bucket = _open_bucket(self._terms.model_copy(update=timeout), self.destination.tenant_id)
+        except PartnerUnavailableError as error:
+            return S3Report(problem=str(error))
+        return ConnectionTest(bucket, save).run()
+
+    def accepts_files(self, session: S3Session) -> bool:
+        try:
+            session.bucket.check_uploads()
+        except RequestError:
+            return False
+        return True
+
+    def clean_up(self, session: S3Session) -> None:
+        abandoned_uploads.clean_up(self.destination, partial(self._find_bucket, session.bucket))
+
+    def publish_missing_files(
+        self,
+        session: S3Session,
+        case: Case,
+        attempt_id: UUID,  # noqa: ARG002
+        record: Callable[[Evidence], bool],
+    ) -> Iterator[PublishedFile]:
+        def announce(intent: AboutToPublish) -> None:
+            if not record(intent):
+                raise NotSentError("A later export has started, so the control file was not published.")
+
+        missing = find_missing_files(case)
+        for file, control in zip(case.files[1:], self._terms.control_files, strict=True):
+            if file not in missing or (before := session.find(file.name)).found is Found.PRESENT:
+                continue
+            started = session.bucket.create_upload(self._terms.get_key(file.name), file.sha256)
+            record(UploadStarted(uploads=(started,)))
+            content = render_control_file(control.content, case.files[0])
+            upload = OpenUpload(session.bucket, started, file, partial(io.BytesIO, content))
+            upload.send_parts()
+            intent = AboutToPublish(files=(FileToPublish(temporary="", final=file.name, before=before),))
+            response = upload.complete(partial(announce, intent))
+            yield PublishedFile(final=file.name, response=response, after=session.inspect(file.name))
+
+    def scan(self, predicted: Sequence[str]) -> tuple[set[str], str]:
+        if self._terms.is_write_only:
+            return set(), "The bucket is write-only. Ask the partner which files it has received."
+        return super().scan(predicted)
+
+    def put_notice(self, name: str, body: bytes) -> None:
+        bucket = _open_bucket(self._terms, self.destination.tenant_id)
+        bucket.channel.set_deadline(MAX_NOTICE_SECONDS)
+        if self._terms.kms_key:
+            bucket.check_uploads(self.contract.notices_to)  # A put would confirm the encryption too late.
+        try:
+            bucket.put(self._terms.get_key(name, self.contract.notices_to), body)
+        except RefusedError as error:
+            if error.status != HTTPStatus.PRECONDITION_FAILED:  # An earlier try has published the notice.
+                raise
+
+    def _find_bucket(self, own: Bucket, contract: Contract) -> Bucket:
+        """Return the bucket that a version of the contract names: `own`, or else a former one."""
+        if contract.connection.account == own.terms.account:
+            return own
+        former = _open_bucket(get_terms(self.for_account_of(contract).contract), self.destination.tenant_id)
+        former.channel.set_deadline(former.terms.timeout_seconds)
+        return former
+
+
+def _open_bucket(terms: S3Terms, tenant_id: UUID) -> Bucket:
+    try:
+        return Bucket(terms, None if terms.role_arn else read_credential(AccessKey, terms), tenant_id)
+    except SecretError as error:
+        raise NotSentError(str(error)) from error
+
+
+TRANSPORT: Final = S3Transport

@@ -1,0 +1,12 @@
+"""Shortens the pauses of a delivery to a bucket."""
+
+import pytest
+
+from exports.transports.s3 import delivery
+
+
+@pytest.fixture(autouse=True)
+def _short_waits(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(delivery, "BACKOFF_SECONDS", (0.0, 0.02))
+    monkeypatch.setattr(delivery, "MAX_SETTLE_SECONDS", 0.0)
+    monkeypatch.setattr(delivery, "MAX_PREPARE_SECONDS", 3.0)
