@@ -8,6 +8,7 @@ import re
 import unicodedata
 from collections import defaultdict
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
@@ -125,6 +126,9 @@ def normalize_country(text: str) -> str | None:
 
 def normalize_date(text: str, order: DateOrder = DateOrder.YMD) -> str | None:
     """Return a date as YYYY-MM-DD, without any time of day. A two-digit year is invalid: its century is unknown."""
+    if len(text) == len("2027-01-31") and text[4] == text[7] == "-":  # the usual case, several times as fast
+        with suppress(ValueError):
+            return date.fromisoformat(text).isoformat()
     # Formatting libraries put a narrow no-break space before "PM", and direction marks between the parts.
     text = " ".join((text if text.isascii() else text.translate(_DIRECTION_MARKS)).split())
     if match := _YEAR_FIRST.fullmatch(text):
@@ -141,6 +145,8 @@ def normalize_date(text: str, order: DateOrder = DateOrder.YMD) -> str | None:
 
 def normalize_number(text: str, decimal_separator: str = ".") -> str | None:
     """Return a number as a plain decimal without grouping or redundant zeros, such as -1234.5."""
+    if text.isascii() and text.isdecimal() and len(text) <= MAX_NUMBER_LENGTH:
+        return str(int(text))
     text = " ".join((text if text.isascii() else text.translate(_NUMBER_SIGNS)).split())
     if len(text) > MAX_NUMBER_LENGTH or (not decimal_separator and _AMBIGUOUS_NUMBER.fullmatch(text)):
         return None
