@@ -334,7 +334,7 @@ class Pipeline:
                 continue
             self._imported.add(saved.number)
             report.counts[saved.outcome] += 1
-            indexes = self._indexes | self._report_reread_phones(saved)
+            indexes = self._indexes | self._report_reread_phones(saved) if self._unmapped_phones else self._indexes
             if saved.outcome is Outcome.ADDED:
                 report.record_replaced(line)
                 added_ids.append(external_id)

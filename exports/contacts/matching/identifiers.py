@@ -28,6 +28,8 @@ from exports.models import ContactField, ContactStore
 from exports.states import FieldRole, FieldType, IdentifierKind
 from exports.support.credentials import Secret, decrypt, encrypt
 
+MAX_LENGTH: Final = 200
+"""The number of characters of a name or an address line that are read. The readers cache their arguments."""
 MAX_SCANNED_LENGTH: Final = 2_000
 """The number of characters of a cell that are searched for email addresses and phone numbers."""
 
@@ -105,6 +107,9 @@ class Hasher:
         self, details: Details, id_hash: int = 0, emails: Iterable[int] = (), phones: Iterable[int] = ()
     ) -> Identifiers:
         """Return all hashes of a person. Contacts, list entries and privacy requests are all read by this method."""
+        as_written = self._hash_as_written(details)
+        if len("".join(details)) > MAX_LENGTH:
+            details = Details._make(each[:MAX_LENGTH] for each in details)
         name = read_name(details.full_name, details.given_name, details.family_name)
         street = read_street(details.street, details.house_number, details.address_line_2)
         postal_code = read_postal_code(details.postal_code)
@@ -121,7 +126,7 @@ class Hasher:
             id_hash,
             sorted(set(emails)),
             phone_hashes,
-            *self._hash_as_written(details),
+            *as_written,
             self.hash("full name", name.whole) if name.whole else None,
             self.hash("family name", name.family) if name.family else None,
             address,
@@ -159,8 +164,7 @@ class Hasher:
         """Return `postal_hash` and `name_hash`. These rules are those of release 1.0, and must never change."""
         postal_code = _squeeze_as_written(details.postal_code)
         street = " ".join(map(_squeeze_as_written, _BETWEEN_DIGITS.split(details.street)))
-        name = _squeeze_as_written(details.given_name) + _squeeze_as_written(details.family_name)
-        name = name or _squeeze_as_written(details.full_name)
+        name = _squeeze_as_written(details.given_name + details.family_name or details.full_name)
         return (
             self.hash(IdentifierKind.POSTAL, f"{postal_code} {street}") if postal_code and street else None,
             self.hash(IdentifierKind.NAME, name) if name else None,

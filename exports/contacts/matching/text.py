@@ -8,9 +8,6 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any, Final
 
-MAX_LENGTH: Final = 200
-"""The number of characters of a name or an address line that are read."""
-
 LETTER: Final = r"a-z\x80-\U0010ffff"
 """The character range of a letter in standardized text. Unlike `\\w`, it includes the vowel signs of Indic scripts."""
 
@@ -30,7 +27,6 @@ def standardize(text: str) -> str:
 
     Marks that tell words apart stay, so राम is not रमा.
     """
-    text = text[:MAX_LENGTH]
     if not text.isascii():
         decomposed = unicodedata.normalize("NFKD", text.replace("\u00b4", "'")).casefold()
         text = "".join(map(_simplify, unicodedata.normalize("NFC", _DECORATION.sub("", decomposed))))

@@ -4,11 +4,12 @@ from collections.abc import Callable
 
 import pytest
 
+from exports.contacts.store import save_contacts
 from exports.models import Contact, Destination, PrivacyRequest, Tenant
 from exports.privacy.subjects import find_suppressing_requests
 from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES
-from tests.support.factories import ContactFactory, ExportedContactsFactory, ExportFactory, UserFactory
+from tests.support.factories import ContactFactory, ExportedContactsFactory, ExportFactory, TenantFactory, UserFactory
 from tests.support.privacy import process_requests
 
 pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
@@ -56,7 +57,7 @@ def test_person_is_found_by_name_and_a_spouse_is_released(open_tab: Callable[...
     page.get_by_role("heading", name="Record a request").wait_for()
     officer.check_accessibility("privacy-matches")
     page.get_by_role("button", name="Record objection").click()
-    page.get_by_text("left out of every export, but 1 possible match needs your decision.").wait_for()
+    page.get_by_text("and left it out. 1 possible match is left out until you decide.").wait_for()
     officer.check_accessibility("privacy-undecided")
     page.get_by_role("row").filter(has_text="Sam Lee").get_by_role("button", name="Someone else").click()
     page.get_by_role("heading", name="Is this the same person?").wait_for(state="detached")
@@ -79,3 +80,30 @@ def test_person_can_be_erased_right_after_a_download(open_tab: Callable[..., Bro
 
     page.get_by_role("heading", name="Record a request").wait_for(state="detached")
     assert PrivacyRequest.objects.get().kind == "Erasure"
+
+
+def test_possible_matches_of_two_organizations_are_decided_together(open_tab: Callable[..., BrowserTab]) -> None:
+    shop, club = TenantFactory.create(name="Shop"), TenantFactory.create(name="Club")
+    home = {"family_name": "Stone", "street": "7 Elm Street", "postal_code": "60601", "city": "Chicago"}
+    save_contacts(shop.id, {"S-1": {"given_name": "Robert", "birthday": "1950-03-01", **home}})
+    save_contacts(shop.id, {"S-2": {"given_name": "Rob", "birthday": "1980-07-09", **home, "street": "7 Elm St"}})
+    save_contacts(club.id, {"C-1": {"given_name": "Bob", **home}})
+    officer = open_tab(UserFactory.create(tenants=[shop, club], role="Privacy officers"))
+
+    page = officer.open("/admin/privacy-requests/search/")
+    page.get_by_label("Name").fill("Mr Robert Stone")
+    page.get_by_label("Street").fill("7 Elm St.")
+    page.get_by_label("Postal code").fill("60601-1234")
+    page.keyboard.press("Enter")
+    page.get_by_label("Reference").fill("Letter 17")
+    officer.check_accessibility("privacy-organizations")
+    page.get_by_role("button", name="Record objection").click()
+    page.get_by_text("Recorded the request in: Club, Shop.").wait_for()
+    officer.open("/admin/privacy-requests/").get_by_role("link", name="Decide possible matches").click()
+    page.get_by_role("row").filter(has_text="ID C-1").get_by_label("Same person").check()
+    page.get_by_role("row").filter(has_text="ID S-2").get_by_label("Someone else").check()
+    officer.check_accessibility("privacy-decisions")
+    page.get_by_role("button", name="Save decisions").click()
+    page.get_by_text("No match waits for a decision.").wait_for()
+
+    assert {str(each) for each in Contact.objects.all() if find_suppressing_requests(each)} == {"S-1", "C-1"}
