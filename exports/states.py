@@ -6,7 +6,9 @@ SQL statements. Tests verify that all three agree.
 
 from __future__ import annotations
 
+from dataclasses import dataclass
 from enum import StrEnum
+from importlib import import_module
 from uuid import UUID, uuid5
 
 
@@ -363,12 +365,29 @@ class Approval(StrEnum):
     DECLINED = "Declined"
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Traits:
+    """What is true of a transport under every contract."""
+
+    has_server: bool
+    """There is a credential, and a connection to test."""
+    needs_user: bool
+    """A user starts each export, and waits for its file. It cannot be scheduled, or moved to or from the partner."""
+    stores_files: bool
+    """`Completed` means that we hold the file until it is fetched. Such an export is never replaced or corrected."""
+
+
 class TransportKind(StrEnum):
     """How files reach a partner. Each value is the name of a package in `exports.transports`."""
 
     SFTP = "sftp"
     S3 = "s3"
     DOWNLOAD = "download"
+
+    @property
+    def traits(self) -> Traits:
+        traits: Traits = import_module(f"exports.transports.{self}").TRAITS
+        return traits
 
 
 class Proof(StrEnum):

@@ -122,7 +122,7 @@ def correct_outcome(decision: Decision) -> DecisionResult:
         return DecisionResult.ALREADY_DECIDED
     if job.delivery_authorized_at is None:
         return DecisionResult.NOT_AUTHORIZED
-    if job.destination.is_download:
+    if job.destination.traits.stores_files:
         return DecisionResult.IS_DOWNLOAD
     if decision.status is Status.COMPLETED:
         verdict = evaluate_for_user(job)

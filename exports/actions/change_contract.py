@@ -82,7 +82,7 @@ def propose_contract(
             created_by=proposed_by,
             **columns,
         )
-        if not (destination.is_download or versions.redirects_credential(terms)):
+        if destination.traits.has_server and not versions.redirects_credential(terms):
             ConnectionTest.objects.create(contract=version, requested_by=proposed_by)
         return version
 
@@ -221,7 +221,7 @@ def _load_change(versions: Versions) -> tuple[Contract | None, Contract | None]:
 def is_tested(version: DestinationContract) -> bool:
     """Return whether a contract version has passed a connection test, or has no connection to test."""
     tests = ConnectionTest.objects.filter(contract=version, finished_at__isnull=False)
-    return version.destination.is_download or tests.filter(report__problem="").exists()
+    return not version.destination.traits.has_server or tests.filter(report__problem="").exists()
 
 
 def has_overwrite_risk(version: DestinationContract) -> bool:

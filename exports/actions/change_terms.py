@@ -103,7 +103,7 @@ def _change(edit: TermsEdit) -> TermsResult:
     destination = Destination.objects.filter(id=edit.destination_id, tenant_id=edit.tenant_id).first()
     # This needs no lock: a partner's kind never changes, so neither does an export's.
     job = ExportJob.objects.select_related("destination").filter(id=edit.job_id, tenant_id=edit.tenant_id).first()
-    if job and destination and (job.destination.is_download or destination.is_download):
+    if job and destination and (job.destination.traits.needs_user or destination.traits.needs_user):
         return NotChanged(job, DOWNLOADS_STAY)
     version = ExportJob.objects.change_terms(
         tenant_id=edit.tenant_id,

@@ -133,9 +133,9 @@ def create_export(
         ColumnValuesError: The values do not match the contract's columns. Nothing was written.
         CreationRefusedError: A download was requested outside the console, or with a start time. Nothing was written.
     """
-    if destination.is_download and not from_console:
+    if destination.traits.needs_user and not from_console:
         raise CreationRefusedError
-    if destination.is_download and not_before:
+    if destination.traits.needs_user and not_before:
         raise CreationRefusedError(NO_START_TIME)
     request = _Request(
         job_id=job_id or uuid.uuid4(),

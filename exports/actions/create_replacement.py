@@ -190,7 +190,7 @@ def find_refusal(job: ExportJob, *, overwrites: bool = False) -> str:
     """Return why the partner or its active contract does not allow this export to be replaced, or an empty string."""
     if job.destination.archived_at:
         return "The partner is archived, so nothing can be sent to it."
-    if job.destination.is_download:
+    if job.destination.traits.stores_files:
         return "A download cannot be replaced. Start a new export."
     contract = find_contract(job.destination.active_contract_id)
     if contract is None:

@@ -151,7 +151,7 @@ def _describe_lost_delivery(history: History) -> str:
 
 
 def _describe_completed(history: History) -> StatusText:
-    if not history.job.destination.is_download:
+    if not history.job.destination.traits.stores_files:
         return _add_contradiction(StatusText(BADGES[Status.COMPLETED], "Delivered.", describe_proof(history)), history)
     if (file := history.stored_file) is None:  # It was reconciled after a rewind.
         return StatusText(DOWNLOADED, "Downloaded.", describe_proof(history))

@@ -107,7 +107,7 @@ class Versions:
         server or account. A download has no connection to test.
         """
         is_current = version in (self.active, self.proposed)
-        return is_current and not (version.destination.is_download or self.redirects_credential(version.terms))
+        return is_current and version.destination.traits.has_server and not self.redirects_credential(version.terms)
 
     def _is_undecided(self, version: DestinationContract) -> bool:
         return version != self.active and get_decision(version) is None

@@ -6,7 +6,7 @@ from django.db import models
 
 from exports.models.base import ClockTimestamp, VersionedJSONField
 from exports.models.tenants import Tenant
-from exports.states import Approval, TransportKind
+from exports.states import Approval, Traits, TransportKind
 from exports.stored_formats import CONTRACT, DRAFT
 
 
@@ -52,9 +52,8 @@ class Destination(models.Model):
         return self.name
 
     @property
-    def is_download(self) -> bool:
-        """Whether a user carries each file to the partner. There is no server, and only users start exports."""
-        return self.kind == TransportKind.DOWNLOAD
+    def traits(self) -> Traits:
+        return TransportKind(self.kind).traits
 
 
 class DestinationSecret(models.Model):

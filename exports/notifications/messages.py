@@ -44,7 +44,7 @@ def summarize_events(events: Sequence[FeedEvent], names: Mapping[UUID | None, st
 def _summarize(kind: FeedKind, partner: str, events: Sequence[FeedEvent]) -> Summary:
     first = events[0]
     title, explanation = kind.label, kind.explanation
-    if kind is FeedKind.COMPLETED and first.destination and first.destination.is_download:
+    if kind is FeedKind.COMPLETED and first.destination and first.destination.traits.stores_files:
         title, explanation = "Ready to download", "The user who started an export can download its file for one hour."
     subject, page, failure = partner or make_printable(first.detail or ""), PAGES[kind.subject], ""
     if kind.subject == "export":

@@ -231,7 +231,7 @@ def prefetch_attempts(histories: Iterable[History]) -> None:
 
 
 def _load_stored_files(jobs: Iterable[ExportJob]) -> dict[UUID, StoredFile]:
-    ids = [job.id for job in jobs if job.status == Status.COMPLETED and job.destination.is_download]
+    ids = [job.id for job in jobs if job.status == Status.COMPLETED and job.destination.traits.stores_files]
     return StoredFile.objects.defer("ciphertext").prefetch_related("downloads").in_bulk(ids)
 
 

@@ -19,7 +19,6 @@ from exports.contracts.versions import read_contract
 from exports.errors import NewerDataError, SelectionError
 from exports.files.selections import check_selection
 from exports.queue.replacements import find_replacement_conflict
-from exports.states import TransportKind
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -152,7 +151,7 @@ def decide(job: ExportJob, selection: Selection | None) -> Decision:
 
 def _find_conflict(job: ExportJob, selection: Selection | None, contract: Contract) -> str:
     """Return the reason why the export cannot be sent safely under `contract`, or an empty string."""
-    if contract.connection.kind == TransportKind.DOWNLOAD and not _has_recipient(job):
+    if contract.connection.kind.traits.needs_user and not _has_recipient(job):
         return NO_RECIPIENT
     if conflict := contract.find_value_conflict(job.column_values):
         return conflict

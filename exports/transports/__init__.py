@@ -1,6 +1,7 @@
 """The ways in which a file reaches a partner: one package for each `TransportKind`, behind the interface in `base`.
 
-No other code imports such a package. Three of its modules are loaded by name:
+`remote` has what the transports with a server share. No other code imports a transport's package, which defines
+`TRAITS`. Three of its modules are loaded by name:
 
 - `terms` defines `TERMS`, a subclass of `exports.contracts.connection.ConnectionTerms`.
 - `transport` defines `TRANSPORT`, a subclass of `exports.transports.base.Transport`.

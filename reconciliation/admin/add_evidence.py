@@ -193,4 +193,4 @@ def _find_attempts(job: ExportJob) -> list[tuple[str, str]]:
 
 def _is_settled(job: ExportJob) -> bool:
     """Return whether evidence is pointless. Only a database rewind can make a download's outcome unknown."""
-    return job.destination.is_download and job.status != Status.OUTCOME_UNKNOWN
+    return job.destination.traits.stores_files and job.status != Status.OUTCOME_UNKNOWN

@@ -77,7 +77,7 @@ class CorrectView(CaseAction):
         return (
             Status(job.status) in OPPOSITE
             and job.delivery_authorized_at is not None
-            and not job.destination.is_download
+            and not job.destination.traits.stores_files
         )
 
     @classmethod
@@ -109,7 +109,7 @@ class CorrectView(CaseAction):
         """Repeat the checks of `correct_outcome()`."""
         case = self.case
         job = case.job
-        if job.destination.is_download:
+        if job.destination.traits.stores_files:
             return Notice("grey", "The record of a download cannot be corrected.", ("Start a new export instead.",))
         if case.corrected is not None:
             notes = (describe_earlier_decision(case.corrected), "A record can be corrected only once.")

@@ -116,7 +116,9 @@ def start_scenario(request: HttpRequest, name: str) -> HttpResponse:
     if scenario.status is Status.FAILED:
         change_columns(partner, [*partners.LOYALTY_COLUMNS, partners.MISSING_FIELD])
     not_before = timezone.now() + timedelta(minutes=10) if scenario.status is Status.QUEUED else None
-    created = create_export(partner, actor_name(request.user), not_before=not_before, from_console=partner.is_download)
+    created = create_export(
+        partner, actor_name(request.user), not_before=not_before, from_console=partner.traits.needs_user
+    )
     is_ready = isinstance(created, Created) and _wait_for_status(created.job, scenario.status)
     if scenario.status is Status.FAILED:
         change_columns(partner, partners.LOYALTY_COLUMNS)

@@ -83,7 +83,7 @@ def seed(plan: Mapping[str, Any]) -> dict[str, Any]:
 
 def seed_schedule(destination_id: str) -> str:
     """Create a daily schedule that is due now. Return the ID that the first scheduled export will have."""
-    if Destination.objects.get(id=destination_id).is_download:
+    if Destination.objects.get(id=destination_id).traits.needs_user:
         raise CommandError("A partner that takes downloads cannot have a schedule.")
     now = timezone.now()
     times = {"cron_line": f"{now.minute} {now.hour} * * *", "time_zone": "UTC", "next_run_at": now}
@@ -192,7 +192,9 @@ def seed_destination(spec: Mapping[str, Any], tenant: Tenant) -> str:
 def store_contract(destination: Destination, spec: Mapping[str, Any], latest_number: int) -> None:
     """Store a demo partner's credential and propose a contract version. Approve the version if `spec["is_agreed"]`."""
     # The proposal's connection test runs later, once a worker has started.
-    credential_id = None if destination.is_download else store_credential(destination, _choose_secret(spec), _ACTOR).id
+    credential_id = None
+    if destination.traits.has_server:
+        credential_id = store_credential(destination, _choose_secret(spec), _ACTOR).id
     _propose(destination, make_contract(spec, credential_id), latest_number, approve=spec["is_agreed"])
 
 

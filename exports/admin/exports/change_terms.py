@@ -163,7 +163,7 @@ class TermsView(ExportAction):
 
 def _find_partners(job: ExportJob) -> QuerySet[Destination]:
     enabled = Destination.objects.filter(tenant_id=job.tenant_id, is_enabled=True)
-    return enabled.exclude(kind=TransportKind.DOWNLOAD).order_by("name")
+    return enabled.exclude(kind__in=[kind for kind in TransportKind if kind.traits.needs_user]).order_by("name")
 
 
 def _has_column_values(job: ExportJob) -> bool:
@@ -174,7 +174,7 @@ def _find_obstacle(job: ExportJob, *, has_choice: bool) -> str:
     """Return the reason why the export's partner cannot be changed, or an empty string."""
     if job.replaces_job_id is not None:
         return "A replacement always goes to the same partner as its original."
-    if job.destination.is_download:
+    if job.destination.traits.needs_user:
         return DOWNLOADS_STAY
     if _has_column_values(job):
         return "This export has values for its partner's columns. Cancel it, and start a new export."

@@ -116,7 +116,7 @@ class ReplaceView(ExportAction):
 
     @staticmethod
     def is_offered(job: ExportJob) -> bool:
-        if not may_be_replaced(job) or job.destination.is_download:
+        if not may_be_replaced(job) or job.destination.traits.stores_files:
             return False
         contract = find_contract(job.destination.active_contract_id)
         return contract is None or not contract.is_sequential

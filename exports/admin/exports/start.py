@@ -65,13 +65,13 @@ class StartForm(SelectionForm):
 
     def clean_destination(self) -> Destination:
         partner: Destination = self.cleaned_data["destination"]
-        if partner.is_download and not self.may_download:
+        if partner.traits.needs_user and not self.may_download:
             raise forms.ValidationError("This partner takes downloads. Starting one requires the role Downloaders.")
         return partner
 
     def clean_not_before(self) -> datetime | None:
         not_before: datetime | None = self.cleaned_data["not_before"]
-        if not_before and self.partner and self.partner.is_download:
+        if not_before and self.partner and self.partner.traits.needs_user:
             raise forms.ValidationError(creation.NO_START_TIME)
         if not_before and not_before < timezone.now() - MAX_START_TIME_AGE:
             raise forms.ValidationError("This time is in the past.")

@@ -163,7 +163,7 @@ def _describe_transition(event: ExportAttemptEvent, history: History) -> Entry:
 
 def _describe_delivery(history: History) -> str:
     job = history.job
-    verb = "Stored" if job.destination.is_download else "Delivered"
+    verb = "Stored" if job.destination.traits.stores_files else "Delivered"
     delivered = f"{verb} {job.expected_file_name} ({format_size(job.expected_file_bytes)})"
     found = [
         file.after
@@ -201,7 +201,7 @@ def build_stages(history: History, state: StatusText) -> list[Stage]:
     if job.delivery_authorized_at is not None:
         passed.append(Stage("Prepared", _measure(times.get(EventKind.CLAIMED), job.delivery_authorized_at), "green"))
     if job.status in {Status.COMPLETED, Status.OUTCOME_UNKNOWN}:
-        label = "Stored" if job.destination.is_download else "Sent"
+        label = "Stored" if job.destination.traits.stores_files else "Sent"
         passed.append(Stage(label, _measure(job.delivery_authorized_at, times.get(EventKind.FINISHED)), "green"))
 
     current = Stage(state.badge.label, clock_tag(history.since, job.created_at), state.badge.tone)
@@ -210,7 +210,7 @@ def build_stages(history: History, state: StatusText) -> list[Stage]:
     elif state.badge.tone == "blue" and state.summary:
         current = replace(current, note=state.summary)
     note = "Not reached" if job.status in TERMINAL else ""
-    labels = ("Prepare", "Store", "Download") if job.destination.is_download else ("Prepare", "Send", "Confirm")
+    labels = ("Prepare", "Store", "Download") if job.destination.traits.stores_files else ("Prepare", "Send", "Confirm")
     remaining = [Stage(label, note) for label in labels]
     return [*passed, current, *remaining[len(passed) :]]
 

@@ -208,7 +208,7 @@ class VersionView(PartnerFormPage):
         if self.is_proposed and not self.is_testing:
             context["has_overwrite_risk"] = has_overwrite_risk(version)
             is_unverified = self.report.refuses_taken_names is None and not contract.proof.overwrites
-            context["may_have_overwrite_risk"] = self.is_ready and is_unverified and not self.destination.is_download
+            context["may_have_overwrite_risk"] = self.is_ready and is_unverified and self.destination.traits.has_server
             context["effect"] = describe_effect(
                 self.destination, before, contract, fields, show_counts=may_count(self.request, contract, before)
             )

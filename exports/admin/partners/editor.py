@@ -93,8 +93,7 @@ class EditorPage(PartnerPage):
         earlier = names[: names.index(self.step)]
         return super().get_context_data(
             draft=self.draft,
-            steps=STEPS
-            | ({"contract": "Download", "contract_review": "Approve"} if self.destination.is_download else {}),
+            steps=STEPS | get_connection_form(self.destination.kind).step_titles,
             previous_step=earlier[-1] if earlier else None,
             completed_steps=set(earlier) - {step for step, _ in self.problems},
             **kwargs,

@@ -169,6 +169,8 @@ class ConnectionForm(StepForm):
     template: ClassVar[str]
     choice: ClassVar[str]
     """The transport's label on the page that adds a partner."""
+    step_titles: ClassVar[dict[str, str]] = {}
+    """Replaces titles of the editor's steps."""
     first_terms: ClassVar[tuple[str, ...]] = ()
     """The terms that are entered when the partner is added."""
     pages: ClassVar[tuple[Route, ...]] = ()

@@ -109,7 +109,7 @@ class PartnerView(PartnerPage):
         destination = self.destination
         query = {"destination": str(destination.id)}
         if destination.is_enabled:
-            if may(self.request, "add_schedule") and not destination.is_download:
+            if may(self.request, "add_schedule") and not destination.traits.needs_user:
                 yield "Add a schedule", reverse("admin:exports_schedule_add", query=query)
             if may(self.request, "add_exportjob") and contract and contract.only_changes:
                 yield "Resend all contacts", destination_url(destination, "resend")

@@ -31,7 +31,7 @@ def _get_badge(disclosure: Disclosure) -> tuple[str, str]:
         return "Not downloaded", "grey"
     if disclosure.is_download_presumed:
         return "Possibly downloaded", "amber"
-    if disclosure.export.destination.is_download and disclosure.export.status == Status.COMPLETED:
+    if disclosure.export.destination.traits.stores_files and disclosure.export.status == Status.COMPLETED:
         return "Downloaded", "green"
     return ("Incomplete upload left behind", "amber") if disclosure.is_left_behind else BADGES[disclosure.export.status]
 

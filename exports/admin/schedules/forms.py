@@ -60,7 +60,7 @@ class ScheduleForm(SelectionForm):
 
     def clean_destination(self) -> Destination:
         partner: Destination = self.cleaned_data["destination"]
-        if partner.is_download:
+        if partner.traits.needs_user:
             raise forms.ValidationError("This partner takes downloads, which a person must start.")
         return partner
 

@@ -125,9 +125,9 @@ GUARDS = [
     ("transports.download.console.page", "reauthenticate_on = ALWAYS", "reauthenticate_on = ()", _DOWNLOADS),
     ("privacy.erasure", ".delete_content(DeletionCause.ERASURE)", "", _DOWNLOADS),
     ("privacy.processing", ".delete_content(DeletionCause.EXPIRY)", "", _DOWNLOADS),
-    ("actions.create_export", "destination.is_download and not from_console", "False", _DOWNLOAD_REJECTIONS),
-    ("actions.change_terms", "job.destination.is_download or ", "", _DOWNLOAD_REJECTIONS),
-    ("actions.change_terms", " or destination.is_download", "", _DOWNLOAD_REJECTIONS),
+    ("actions.create_export", "destination.traits.needs_user and not from_console", "False", _DOWNLOAD_REJECTIONS),
+    ("actions.change_terms", "job.destination.traits.needs_user or ", "", _DOWNLOAD_REJECTIONS),
+    ("actions.change_terms", " or destination.traits.needs_user", "", _DOWNLOAD_REJECTIONS),
     ("admin.exports.start", "not self.may_download", "False", _DOWNLOAD_REJECTIONS),
     ("queue.policy", "not _has_recipient(job)", "False", _DOWNLOAD_REJECTIONS),
 ]

@@ -5,6 +5,8 @@ from functools import partial
 
 from playwright.sync_api import Page
 
+from config.dev.bucket_server import BucketAccount
+
 
 def set_up_partner(
     page: Page,
@@ -47,6 +49,27 @@ def set_up_partner(
     finish("connection")
 
     select_contacts(page, columns, conditions)
+    finish("selection")
+    finish("file")
+    finish("review", "Submit and test the connection")
+
+
+def set_up_bucket_partner(page: Page, account: BucketAccount, *, bucket: str, columns: Sequence[str]) -> None:
+    """Like `set_up_partner()`, for a partner that is named after its bucket."""
+    finish = partial(finish_step, page, lambda _: None)
+    page.get_by_role("navigation", name="Console").get_by_role("link", name="Partners").click()
+    page.get_by_role("link", name="Add a partner").click()
+    page.get_by_label("Name").fill(bucket)
+    page.get_by_label("S3:").check()
+    finish("add")
+
+    page.get_by_label("Bucket", exact=True).fill(bucket)
+    page.get_by_label("Endpoint").fill(account.endpoint)
+    page.get_by_label("Access key ID").fill(account.access_key_id)
+    page.get_by_label("Secret access key").fill(account.secret_access_key)
+    finish("connection")
+
+    select_contacts(page, columns, ())
     finish("selection")
     finish("file")
     finish("review", "Submit and test the connection")

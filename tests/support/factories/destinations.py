@@ -129,7 +129,7 @@ class ContractFactory(DjangoModelFactory[DestinationContract]):
         destination = values["destination"]
         defaults = _get_default_terms(values.pop("account"))
         secret = values.pop("secret")
-        if destination.is_download:
+        if not destination.traits.has_server:
             defaults = {"kind": destination.kind, "columns": COLUMNS}
         elif destination.kind == TransportKind.S3:
             stored = secret and DestinationSecretFactory.create(destination=destination, secret=secret)

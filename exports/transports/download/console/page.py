@@ -45,7 +45,7 @@ class DownloadView(ExportAction):
 
     @staticmethod
     def is_offered(job: ExportJob) -> bool:
-        if job.status != Status.COMPLETED or not job.destination.is_download or job.destination.archived_at:
+        if job.status != Status.COMPLETED or not job.destination.traits.stores_files or job.destination.archived_at:
             return False
         file = StoredFile.objects.filter(job_id=job.id).first()
         return file is not None and file.ended_by is None
