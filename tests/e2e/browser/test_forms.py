@@ -124,6 +124,7 @@ def test_editor_and_new_export_are_usable_on_a_phone(open_tab: Callable[..., Bro
     box = page.locator("#columns-0").get_by_text("Header in the file").bounding_box()
     assert box is not None
     assert box["width"] > 50
+    assert page.evaluate("document.documentElement.scrollWidth") == 390
 
     tab.open("/admin/exports/exportjob/start/")
     assert page.locator(".file-rows tbody tr").count() == 25
