@@ -5,6 +5,7 @@ from enum import StrEnum
 from pathlib import Path
 
 import pytest
+from django.apps import apps
 from django.core.management import get_commands, load_command_class
 
 from config.embedded.processes import PROJECT
@@ -107,3 +108,14 @@ def test_guides_use_the_words_of_the_console() -> None:
     prose = {name: re.sub(r"```.*?```|`[^`]*`", "", (DOCS / name).read_text(), flags=re.DOTALL) for name in guides}
 
     assert {name: found for name, text in prose.items() if (found := re.findall(r"(?i)\btenants?\b", text))} == {}
+
+
+def test_feature_table_lists_every_table_and_only_existing_tests() -> None:
+    text = (DOCS / "architecture.md").read_text()
+    features = text.partition("## Features")[2].partition("\n## ")[0]
+    rows = [line.split("|") for line in features.splitlines() if line.startswith("|")]
+    tests = {name for row in rows for name in re.findall(r"`(\w+)`", row[5])}
+    tables = {model._meta.db_table for model in apps.get_app_config("exports").get_models()}
+
+    assert {table for table in tables if f"`{table}`" not in text} == set()
+    assert {name for name in tests if not (PROJECT / "tests/integration" / name).is_dir()} == set()
