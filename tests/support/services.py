@@ -8,6 +8,7 @@ import signal
 import sys
 from pathlib import Path
 
+from config.processes import PROCESSES
 from tests.support.processes import TIMINGS, WEB_COMMAND, Process, worker_environment
 
 _CELERY = ("-m", "celery", "-A", "config", "--quiet")
@@ -44,6 +45,13 @@ class Services:
         for name, process in processes.items():
             process.wait_for(_SERVICES[name][2])
         return processes[names[0]]
+
+    def start_shipped(self, *names: str, bind: str, **variables: str) -> None:
+        """Start processes with the commands that an installation uses. The last one must be `web`, which is awaited."""
+        for name in names:
+            shipped = PROCESSES[name]
+            process = self._spawn(shipped.roles[0], ("-m", *shipped.get_arguments(bind)), variables)
+        process.wait_for(_SERVICES["web"][2])
 
     def manage(self, role: str, *arguments: str, **variables: str) -> tuple[int, str]:
         """Run a management command with extra environment variables, and return its exit status and output."""

@@ -152,7 +152,7 @@ class Year:
                 self.as_of = self.installation.now
             content = as_csv(self.imported)
         response = requests.post(
-            f"{self.installation.url}/api/v1/imports/",
+            f"http://{self.installation.address}/api/v1/imports/",
             params={"mode": "full", "as_of": self.as_of.isoformat()},
             data=content,
             headers={"Authorization": f"Token {self.token}", "Content-Type": "text/csv"},

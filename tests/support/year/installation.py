@@ -40,12 +40,10 @@ class Installation:
         self._faketime |= dict.fromkeys(
             ("FAKETIME_NO_CACHE", "FAKETIME_DONT_FAKE_MONOTONIC", "FAKETIME_DISABLE_SHM"), "1"
         )
-        port = find_free_port()
-        self.url = f"http://127.0.0.1:{port}"
+        self.address = f"127.0.0.1:{find_free_port()}"
         self._variables = self._faketime | {
             "PYTHONPATH": str(Path(__file__).parents[1] / "machines/clock"),
             "MAIL_URL": mail_url,
-            "GUNICORN_CMD_ARGS": f"--bind 127.0.0.1:{port} --workers 1",
         }
         self._services = Services(stack.broker.url(), spool)
         self.set_clock(datetime.now(UTC))
@@ -58,7 +56,8 @@ class Installation:
         draft.replace(self._clock)
 
     def start(self) -> None:
-        self._services.start("worker", "partners", "bulk", "dispatcher", "web", **self._variables)
+        names = ("worker", "maintenance", "dispatcher", "partners", "bulk", "imports", "web")
+        self._services.start_shipped(*names, bind=self.address, **self._variables)
 
     def kill(self) -> None:
         self._services.stop()
