@@ -74,15 +74,16 @@ def _check_steps(
 
 
 def _read_earlier_steps(destination_id: UUID, last: str) -> Iterator[dict[object, MeasuredStep]]:
-    def read(file: str) -> dict[object, MeasuredStep]:
-        counts, contract_id, selection_id = _FILE.validate_json(file)
-        contract = find_contract(contract_id)
-        selection = Selection.objects.get(id=selection_id) if selection_id else None
-        return _measure(counts, contract, selection) if contract else {}
+    def measure(texts: list[str]) -> Iterator[dict[object, MeasuredStep]]:
+        files = [_FILE.validate_json(text) for text in texts]
+        selections = Selection.objects.defer("numbers").in_bulk([id_ for _, _, id_ in files if id_])
+        for counts, contract_id, selection_id in files:
+            if contract := find_contract(contract_id):
+                yield _measure(counts, contract, selections.get(selection_id))
 
-    yield read(last)
-    for (file,) in execute(PREVIOUS_FILES.format(limit=MAX_EARLIER_FILES), {"destination_id": destination_id}):
-        yield read(file)
+    yield from measure([last])
+    rows = execute(PREVIOUS_FILES.format(limit=MAX_EARLIER_FILES), {"destination_id": destination_id})
+    yield from measure([text for (text,) in rows])
 
 
 def _measure(counts: BuildCounts, contract: ContentTerms, selection: Selection | None) -> dict[object, MeasuredStep]:

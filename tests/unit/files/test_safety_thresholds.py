@@ -1,12 +1,14 @@
 """Tests for the thresholds at which safety checks put an export on hold."""
 
+import random
 from datetime import UTC, datetime, timedelta
+from itertools import pairwise
 from typing import Any
 
 import pytest
 
 from exports.files.counts import BuildCounts
-from exports.files.safety import Check, run_checks
+from exports.files.safety import Check, MeasuredStep, check_step, run_checks
 from tests.support.contracts import make_contract
 
 NOW = datetime(2027, 1, 31, tzinfo=UTC)
@@ -41,3 +43,16 @@ def test_safety_checks_fail_only_if_a_threshold_is_crossed(
     findings = run_checks(make_contract(**terms), built, rows=0, previous_size=100, now=NOW)
 
     assert [finding.check for finding in findings] == expected
+
+
+def test_step_after_a_date_window_is_rarely_held_by_chance_but_is_when_it_breaks() -> None:
+    """Each week, another 150 people reach a step that leaves out a tenth of them."""
+    generator = random.Random(1)  # noqa: S311 - sample data
+
+    def measure(share: float) -> MeasuredStep:
+        return MeasuredStep("rule", None, "Opt-out", sum(generator.random() < share for _ in range(150)), 150)
+
+    weeks = [measure(0.1) for _ in range(20 * 52)]
+
+    assert sum(any(check_step(now, before)) for before, now in pairwise(weeks)) <= 4, "once in five years"
+    assert all(any(check_step(measure(0), before)) for before in weeks if before.excluded >= 10)
