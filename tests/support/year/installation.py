@@ -37,6 +37,7 @@ class Installation:
             skip_or_fail("faketime is not installed")
         self._stack, self._spool, self._clock = stack, spool, clock
         self._faketime = {"LD_PRELOAD": str(libraries[0]), "FAKETIME_TIMESTAMP_FILE": str(clock)}
+        self._faketime["FAKETIME_FORCE_MONOTONIC_FIX"] = "0"  # It distorts the timed waits of threads.
         self._faketime |= dict.fromkeys(
             ("FAKETIME_NO_CACHE", "FAKETIME_DONT_FAKE_MONOTONIC", "FAKETIME_DISABLE_SHM"), "1"
         )
