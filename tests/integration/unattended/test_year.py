@@ -47,7 +47,7 @@ INCIDENTS: dict[str, tuple[range, set[str]]] = {
     "partners down": (range(28, 30), {"Partner cannot be reached", SKIPPED}),
     "downtime": (range(37, 39), {"Scheduled export missed"}),
     "stalled replica": (range(41, 50), {"Source stalled"}),
-    "old file": (range(54, 58), {HELD}),
+    "old file": (range(54, 58), {HELD, SKIPPED}),
 }
 """The days of each incident in the cycle, which starts on a Monday, and the headlines that it must cause."""
 
