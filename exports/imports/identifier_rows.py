@@ -13,7 +13,7 @@ from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.matching.identifiers import Details, find_emails
 from exports.contacts.normalization import DateOrder, normalize_country, normalize_date
 from exports.contacts.phones import find_phones
-from exports.contacts.spreadsheets import ROUNDED_ID, IdSpellings, is_rounded, may_be_wrapped, unwrap
+from exports.contacts.spreadsheets import ROUNDED_ID, is_rounded, may_be_wrapped, unwrap
 from exports.contacts.values import describe_unreadable, is_readable
 from exports.imports.importer import Importer
 from exports.imports.reading.aliases import ALIASES, KNOWN_HEADERS, count_known_headers, simplify
@@ -140,7 +140,6 @@ class IdentifierImporter(Importer):
         default_country = settings.default_country or ""
         phones = [name for name, part in settings.columns.items() if part == "phone"]
         split_phones = find_split_phones(table, phones, settings.columns)
-        spellings = IdSpellings(self.record.tenant_id)
         for read in table.read(settings, report):
             table.note_null_marker(read.records)
             rows = [
@@ -155,7 +154,7 @@ class IdentifierImporter(Importer):
             batch = list(zip(read.lines, map(Row, *columns, map(codes.__getitem__, countries)), strict=True))
             if not is_readable("".join(chain(*columns))):
                 batch = [(line, row) for line, row in batch if _accept_text(line, row, report)]
-            batch = _respell_ids(_keep_literal(batch, report), spellings, report)
+            batch = _keep_literal(batch, report)
             if mapped.count("phone") > 1:
                 self._check_each_phone(batch, report)
             if CHANGE in mapped:
@@ -344,15 +343,6 @@ def _keep_literal(batch: list[tuple[int, Row]], report: Report) -> list[tuple[in
                 report.reject(line, reason)
                 del rows[line]
     return list(rows.items())
-
-
-def _respell_ids(batch: list[tuple[int, Row]], spellings: IdSpellings, report: Report) -> list[tuple[int, Row]]:
-    stored = spellings.respell(row.external_id for _, row in batch if row.external_id)
-    for index, (line, row) in enumerate(batch if stored else ()):
-        if row.external_id in stored:
-            batch[index] = line, row._replace(external_id=stored[row.external_id])
-            report.remark(line, "The ID was matched to a contact that has it in another notation, such as with zeros.")
-    return batch
 
 
 def _accept_text(line: int, row: Row, report: Report) -> bool:

@@ -8,6 +8,7 @@ from exports.contacts.fields import ContactDataError, MappingError
 from exports.contacts.lists import NewEntries
 from exports.contacts.matching.identifiers import Hasher, Identifiers, counterpart, get_hasher, remove_invisible
 from exports.contacts.normalization import normalize_id
+from exports.contacts.spreadsheets import IdSpellings
 from exports.files.list_conditions import count_on_list
 from exports.imports.identifier_rows import IdentifierImporter, Row, describe_invalid_phone
 from exports.imports.importer import Importer
@@ -132,8 +133,9 @@ class ListFileImporter(IdentifierImporter, ListImporter):
         if set(PARTS[kind]) - _OPTIONAL_PARTS - found:
             raise MappingError(_MISSING_COLUMNS[kind])
         self._hasher = hasher = get_hasher(self.record.tenant_id)
+        spellings = IdSpellings(self.record.tenant_id)
         for batch in self.read_rows(table, report):
-            for line, row in batch:
+            for line, row in _respell_ids(batch, spellings, report):
                 hashes, variants = _hash_row(row, kind, hasher)
                 if hashes:
                     entries.add(hashes, variants)
@@ -148,6 +150,15 @@ class ListFileImporter(IdentifierImporter, ListImporter):
             report.reject(line, "a postal address cannot be deleted by itself; replace the list instead")
         else:
             self._entries.remove(_hash_row(row, kind, self._hasher)[0])
+
+
+def _respell_ids(batch: list[tuple[int, Row]], spellings: IdSpellings, report: Report) -> list[tuple[int, Row]]:
+    stored = spellings.respell(row.external_id for _, row in batch if row.external_id)
+    for index, (line, row) in enumerate(batch if stored else ()):
+        if row.external_id in stored:
+            batch[index] = line, row._replace(external_id=stored[row.external_id])
+            report.remark(line, "The ID was matched to a contact that has it in another notation, such as with zeros.")
+    return batch
 
 
 def _hash_row(row: Row, kind: ListKind, hasher: Hasher) -> _Hashes:

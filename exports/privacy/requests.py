@@ -19,6 +19,7 @@ from exports.contacts.matching.links import (
     save_people,
 )
 from exports.contacts.matching.rules import ENTERED, Identifier, Person, get_kinds
+from exports.contacts.spreadsheets import IdSpellings
 from exports.errors import ExportError
 from exports.models import AuditEntry, Destination, PrivacyRequest, RequestKind
 from exports.models.base import ClockTimestamp
@@ -113,9 +114,11 @@ def record_objections(
     with adding_requests(tenant_id) as directory:
         recorded = set(PrivacyRequest.objects.filter(id__in=request_ids).values_list("id", flat=True))
         new = {request.id: (request, subject) for request, subject in objections if request.id not in recorded}
+        respelled = IdSpellings(tenant_id).respell(each.external_id for _, each in new.values() if each.external_id)
         for request, subject in new.values():
+            other_ids = [respelled[subject.external_id]] if subject.external_id in respelled else []
             try:
-                people[request.id] = subject.identify(hasher, directory)
+                people[request.id] = subject.identify(hasher, directory, other_ids)
             except SubjectError as error:
                 errors[request.id] = error
         _link(directory, people.values())

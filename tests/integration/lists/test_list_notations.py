@@ -6,7 +6,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from exports.contacts.store import save_contacts
-from exports.models import ContactImport, PrivacyRequest
+from exports.models import ContactImport, PrivacyLink, PrivacyRequest
 from tests.support.console.pages import fields_of, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import run_imports
@@ -61,6 +61,14 @@ def test_id_is_respelled_only_if_no_contact_has_it(centre: CallCentre) -> None:
     centre.add_list("Staff", "id", "external_id\n7\n8\n9\n")
 
     assert centre.receive_where(on("Staff", "id")) == ["'9", "7"]
+
+
+def test_objection_whose_id_lost_its_zeros_confirms_nobody(centre: CallCentre) -> None:
+    save_contacts(centre.tenant.id, CALLED)
+
+    centre.run_import("objection-files/", "external_id\n123\n")
+
+    assert list(PrivacyLink.objects.values_list("contact__external_id", "state")) == [("00123", "Possible")]
 
 
 def test_guessed_column_does_not_hide_the_failure_of_the_named_one(centre: CallCentre) -> None:
