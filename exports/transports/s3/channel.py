@@ -107,7 +107,8 @@ class Channel:
         headers |= {name.lower(): value for name, value in request.headers.items() if name.lower() != "expect"}
         target = f"{parts.path or '/'}?{parts.query}".removesuffix("?")
         protocol = h11.Connection(h11.CLIENT)
-        head = protocol.send(h11.Request(method=request.method, target=target, headers=list(headers.items())))
+        fields = [(name.encode(), value) for name, value in headers.items()]
+        head = protocol.send(h11.Request(method=request.method, target=target, headers=fields))
         body = memoryview(request.body)
         with suppress(ConnectionError, ssl.SSLEOFError):  # A server may refuse, and close, before it has read it all.
             stream.sendall(head)

@@ -12,7 +12,15 @@ from uuid import UUID
 from exports.contracts.connection import ConnectionTerms
 from exports.contracts.contract import Contract
 from exports.delivery.control_files import render_control_file
-from exports.delivery.evidence import AboutToPublish, Evidence, FileToPublish, Found, PublishedFile, UploadStarted
+from exports.delivery.evidence import (
+    AboutToPublish,
+    Evidence,
+    FileToPublish,
+    Found,
+    PublishedFile,
+    Reply,
+    UploadStarted,
+)
 from exports.delivery.facts import Case
 from exports.delivery.proof_rules import find_missing_files
 from exports.errors import PartnerUnavailableError
@@ -101,7 +109,10 @@ class S3Transport(RemoteTransport[S3Session]):
             upload.send_parts()
             intent = AboutToPublish(files=(FileToPublish(temporary="", final=file.name, before=before),))
             response = upload.complete(partial(announce, intent))
-            yield PublishedFile(final=file.name, response=response, after=session.inspect(file.name))
+            after = session.inspect(file.name)
+            yield PublishedFile(final=file.name, response=response, after=after)
+            if response.reply is not Reply.ACCEPTED and after.sha256 != file.sha256:
+                return  # A control file may promise that the ones before it are there.
 
     def scan(self, predicted: Sequence[str]) -> tuple[set[str], str]:
         if self._terms.is_write_only:

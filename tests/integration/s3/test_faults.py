@@ -4,6 +4,7 @@ import random
 import signal
 import threading
 from collections import Counter
+from collections.abc import Callable
 
 import pytest
 
@@ -16,6 +17,7 @@ from exports.queries.evidence_text import failure_detail
 from exports.queue.replacements import CANNOT_OVERWRITE, find_replacement_conflict
 from exports.states import FailureReason, HoldCause, Status
 from exports.transports.remote import clean_up
+from exports.worker.process import Drain
 from tests.support import decisions, transitions
 from tests.support.faults.child_processes import run_in_child
 from tests.support.privacy import suppress
@@ -258,6 +260,35 @@ def test_upload_that_someone_aborted_is_not_restarted(make_bucket_partner: MakeP
     job = partner.run()
 
     assert (job.failure_reason, partner.gateway.count("create")) == (FailureReason.NOT_DELIVERED, 1)
+
+
+def test_refused_part_holds_the_partner_until_it_is_accepted(make_bucket_partner: MakePartner) -> None:
+    partner = make_bucket_partner(has_gateway=True)
+    partner.gateway.inject("part", lambda _: make_error(403, "AccessDenied"))
+
+    assert (partner.run().status, list(partner.read_files().values())) == (Status.COMPLETED, [FILE])
+    assert Hold.objects.get(cause=HoldCause.REFUSED).ended_at is not None
+
+
+@pytest.mark.parametrize(("operation", "status"), [("part", Status.FAILED), ("complete", Status.COMPLETED)])
+def test_shutdown_interrupts_a_part_but_not_a_complete(
+    make_bucket_partner: MakePartner, monkeypatch: pytest.MonkeyPatch, operation: str, status: Status
+) -> None:
+    partner = make_bucket_partner(has_gateway=True, is_write_only=True)
+    shutdowns: list[Callable[[], None]] = []
+
+    def on_drain_timeout(_drain: Drain, callback: Callable[[], None]) -> Callable[[], None]:
+        shutdowns.append(callback)
+        return lambda: None
+
+    def shut_down(call: Call) -> Answer:
+        shutdowns[-1]()
+        return call.forward()
+
+    monkeypatch.setattr(Drain, "on_drain_timeout", on_drain_timeout)
+    partner.gateway.inject(operation, shut_down)
+
+    assert (partner.run().status, len(partner.read_files())) == (status, int(status is Status.COMPLETED))
 
 
 def test_refusal_to_publish_pauses_the_partner(make_bucket_partner: MakePartner) -> None:
