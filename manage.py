@@ -42,6 +42,8 @@ CHECKED_COMMANDS = {
     "import_contacts",
     "import_list",
     "import_objections",
+    "export_partner",
+    "apply_partner",
     "setup_link",
     "createsuperuser",
     "changepassword",

@@ -28,6 +28,7 @@ nav:
       - contacts.md
       - reading-files.md
       - partners.md
+      - partner-files.md
       - mailings.md
       - buckets.md
       - downloads.md

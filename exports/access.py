@@ -157,10 +157,11 @@ SCOPE_PERMISSIONS: dict[ClientScope, str] = {
     ClientScope.IMPORT: "exports.add_contactimport",
     ClientScope.READ_CONTACTS: "exports.view_contact",
     ClientScope.WRITE_CONTACTS: "exports.add_contactimport",
+    ClientScope.PARTNERS: "exports.add_destinationcontract",
 }
 """The permission that a user must have to grant each API scope.
 
-Only the scopes that give access to personal data are listed.
+Only the scopes that give access to personal data or decide who receives it are listed.
 """
 
 

@@ -8,13 +8,14 @@ can be active.
 
 import logging
 from enum import Enum, auto
-from typing import Final
+from typing import Any, Final
 
 from django.db import transaction
 from django.db.models import F
 
 from exports.access import find_possible_aliases
 from exports.actions.change_destination import lock_unarchived
+from exports.actions.proposed_schedules import apply_proposed
 from exports.conf import get_settings
 from exports.contracts.columns import derive_columns
 from exports.contracts.contract import Contract
@@ -62,29 +63,45 @@ def propose_contract(
     Returns:
         The new version, or None if another version was proposed in the meantime.
     """
-    columns = derive_columns(contract)
-    terms = columns["terms"]
+    terms = derive_columns(contract)["terms"]
     with transaction.atomic(durable=True):
-        credentials = DestinationSecret.objects.filter(destination=destination)
-        credential = contract.connection.credential
-        assert contract.connection.kind == destination.kind  # noqa: S101 - an internal invariant
-        assert credential is None or credentials.filter(id=credential).exists()  # noqa: S101 - an internal invariant
         versions = _lock_versions(destination)
         latest = versions.latest
         if latest and latest == versions.base and (latest.created_by, latest.terms) == (proposed_by, terms):
             return latest
         if expected_version != (latest.version if latest else 0):
             return None
-        version = DestinationContract.objects.create(
-            destination=destination,
-            version=expected_version + 1,
-            reason=reason,
-            created_by=proposed_by,
-            **columns,
-        )
-        if destination.traits.has_server and not versions.redirects_credential(terms):
-            ConnectionTest.objects.create(contract=version, requested_by=proposed_by)
-        return version
+        return add_version(destination, versions, contract, reason=reason, proposed_by=proposed_by)
+
+
+def add_version(
+    destination: Destination,
+    versions: Versions,
+    contract: Contract,
+    *,
+    reason: str,
+    proposed_by: str,
+    schedules: list[dict[str, Any]] | None = None,
+) -> DestinationContract:
+    """Propose the next version. The caller has loaded `versions` under the partner's lock, which it still holds.
+
+    Without `schedules`, the version keeps those of the proposal that it builds on.
+    """
+    credentials = DestinationSecret.objects.filter(destination=destination)
+    credential = contract.connection.credential
+    assert contract.connection.kind == destination.kind  # noqa: S101 - an internal invariant
+    assert credential is None or credentials.filter(id=credential).exists()  # noqa: S101 - an internal invariant
+    version = DestinationContract.objects.create(
+        destination=destination,
+        version=versions.latest_number + 1,
+        reason=reason,
+        created_by=proposed_by,
+        schedules=versions.proposed.schedules if schedules is None and versions.proposed else schedules,
+        **derive_columns(contract),
+    )
+    if destination.traits.has_server and not versions.redirects_credential(version.terms):
+        ConnectionTest.objects.create(contract=version, requested_by=proposed_by)
+    return version
 
 
 def request_connection_test(version: DestinationContract, requested_by: str) -> bool:
@@ -182,6 +199,7 @@ def decide_contract(
             reason=f"{reason}\n{OVERWRITE_RISK_ACCEPTED}" if is_risky else reason,
         )
         if is_approval:
+            apply_proposed(version, decided_by)  # First: a scheduled run locks its schedule before the baseline.
             _carry_over_baseline(versions, baseline)
             _activate(recorded, is_first=versions.active is None)
             if is_test_deferred:

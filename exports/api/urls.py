@@ -10,6 +10,7 @@ from exports.api.exports import ExportViewSet
 from exports.api.feed import FeedViewSet
 from exports.api.imports import ImportViewSet, ObjectionFileViewSet
 from exports.api.lists import ListViewSet
+from exports.api.partner_files import PartnerFileViewSet
 from exports.api.privacy import PrivacyRequestViewSet
 from exports.api.schema import SchemaView
 
@@ -25,6 +26,8 @@ cancellation_requests = exports({"get": "list_cancellation_requests", "post": "c
 # The views parse IDs, so that a malformed ID gets the same response as an unknown one.
 urlpatterns = [
     path("destinations/", DestinationViewSet.as_view({"get": "list"}), name="destinations"),
+    path("partner-files/", PartnerFileViewSet.as_view({"post": "apply"}), name="partner-files"),
+    path("partner-files/<str:destination_id>/", PartnerFileViewSet.as_view({"get": "retrieve"}), name="partner-file"),
     path("exports/", exports({"get": "list", "post": "create"}), name="exports"),
     path("exports/<str:job_id>/", exports({"get": "retrieve"}), name="export"),
     path("exports/<str:job_id>/events/", exports({"get": "list_events"}), name="events"),

@@ -121,6 +121,14 @@ class ConnectionTerms(Terms):
         """The ID of the `DestinationSecret`. A transport that needs one keeps it in a term named `credential_id`."""
         return None
 
+    @property
+    def needs_credential(self) -> bool:
+        return "credential_id" in type(self).model_fields
+
+    @property
+    def lacks_credential(self) -> bool:
+        return self.needs_credential and self.credential is None
+
     def get_proof_terms(self, file_name: str) -> ProofTerms:  # noqa: ARG002
         """Return what these terms mean for files whose names follow the pattern `file_name`."""
         return ProofTerms()

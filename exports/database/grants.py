@@ -122,7 +122,9 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         # The history refers to a client by name, so the name is immutable.
         "api_clients": insert("name scopes is_active") | update("scopes is_active"),
         "api_client_tenants": insert("client_id tenant_id") | {"DELETE": ALL},
-        "api_tokens": insert("digest prefix client_id approver_id request_id created_at expires_at used_at")
+        "api_tokens": insert(
+            "digest prefix client_id approver_id issued_by_id request_id created_at expires_at used_at"
+        )
         | {"UPDATE": "used_at", "DELETE": ALL},
         # A destination's tenant and kind are immutable, because its exports depend on them.
         "destinations": insert(
@@ -135,7 +137,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
             "id destination_id version terms reason created_by created_at account location place credential_id"
             " is_sequential has_reusable_name has_numbered_name is_encrypted cell_fields key_field key_format"
             " sends_removals response_hours may_reject acknowledgment_completes keep_days"
-            " cancellation_seconds console_cancellation_seconds"
+            " schedules cancellation_seconds console_cancellation_seconds"
         ),
         "contract_decisions": insert(
             "contract_id decision proposed_by decided_by is_self_approved baseline reason decided_at"
@@ -337,7 +339,7 @@ GRANTS[Role.AUDITOR] = {
     "database_syncs": {"SELECT": "id tenant_id name engine host port tls_mode mode next_run_at"},
     "contact_stores": {"SELECT": "tenant_id revision hashed_revision imported_at"},
     "django_session": {"SELECT": "expire_date"},
-    "api_tokens": {"SELECT": "prefix client_id approver_id created_at expires_at used_at"},
+    "api_tokens": {"SELECT": "prefix client_id approver_id issued_by_id created_at expires_at used_at"},
     "mfa_authenticator": {"SELECT": "id user_id type created_at last_used_at"},
     "usersessions_usersession": {"SELECT": "id user_id created_at last_seen_at ip user_agent"},
     "socialaccount_socialapp": {"SELECT": "id provider provider_id name"},

@@ -88,6 +88,8 @@ class DestinationContract(models.Model):
     destination = models.ForeignKey(Destination, on_delete=models.PROTECT, related_name="contracts")
     version = models.PositiveIntegerField()
     terms = VersionedJSONField(CONTRACT)
+    schedules = models.JSONField(null=True)
+    """The schedules that approval gives the partner, or None to leave them. See `proposed_schedules.py`."""
     reason = models.TextField()
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())

@@ -99,6 +99,7 @@ class ClientScope(models.TextChoices):
     IMPORT = "import", "Import contacts"
     READ_CONTACTS = "read_contacts", "Read single contacts"
     WRITE_CONTACTS = "write_contacts", "Add, replace and delete single contacts"
+    PARTNERS = "partners", "Read partner files, and propose partners from them"
 
 
 class Client(models.Model):
@@ -135,6 +136,8 @@ class ClientToken(models.Model):
 
     This user is recorded as the approver of every replacement that is requested with the token.
     """
+    issued_by = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.PROTECT, related_name="+", null=True)
+    """Counts as the author of contracts that are proposed with this token. None for a token from release 1.0."""
     request_id = models.UUIDField(unique=True)
     """The idempotency key of the request that issued the token."""
     created_at = models.DateTimeField(db_default=ClockTimestamp())
@@ -164,12 +167,17 @@ class ClientToken(models.Model):
 
     @classmethod
     def issue(
-        cls, client: Client, lifetime: timedelta, request_id: uuid.UUID, approver: User | None = None
+        cls,
+        client: Client,
+        lifetime: timedelta,
+        request_id: uuid.UUID,
+        approver: User | None = None,
+        issued_by: User | None = None,
     ) -> str | None:
         """Issue and return a new token. Return None if a token was already issued for `request_id`."""
         token = secrets.token_hex(32)
         values = {"digest": cls.digest_of(token), "prefix": token[:8], "client": client, "approver": approver}
         _, is_new = cls.objects.get_or_create(
-            request_id=request_id, defaults={**values, "expires_at": timezone.now() + lifetime}
+            request_id=request_id, defaults={**values, "issued_by": issued_by, "expires_at": timezone.now() + lifetime}
         )
         return token if is_new else None

@@ -27,13 +27,15 @@ from exports.actions.change_contract import (
     propose_contract,
     request_connection_test,
 )
+from exports.actions.partner_files import NEEDS_CREDENTIAL
+from exports.actions.proposed_schedules import list_changed, list_portable, read_proposed
 from exports.admin import navigation
 from exports.admin.access import require_permission
 from exports.admin.contract_text import list_changes
 from exports.admin.forms import ActionForm, long_text, radio_choice
 from exports.admin.match_counts import may_count
 from exports.admin.partners.base import PartnerFormPage, destination_url, find_public_key, version_url
-from exports.admin.partners.effect import describe_effect, list_idle_exclusions
+from exports.admin.partners.effect import describe_effect, list_idle_exclusions, list_schedule_changes
 from exports.admin.partners.forms import get_connection_form
 from exports.admin.views import Breadcrumbs, Notice, RecordType
 from exports.contracts.connection_report import ConnectionReport
@@ -205,12 +207,19 @@ class VersionView(PartnerFormPage):
         context["name_for_selections"] = contract.name_for_selections
         context["may_arrive_out_of_order"] = contract.is_sequential and not contract.proof.can_fence
         context["changes"] = list_changes(before, contract.shown_terms, fields)
+        if (schedules := read_proposed(version)) is not None and self.is_proposed:
+            context["changes"] += list_schedule_changes(list_changed(list_portable(self.destination), schedules))
         if self.is_proposed and not self.is_testing:
             context["has_overwrite_risk"] = has_overwrite_risk(version)
             is_unverified = self.report.refuses_taken_names is None and not contract.proof.overwrites
             context["may_have_overwrite_risk"] = self.is_ready and is_unverified and self.destination.traits.has_server
             context["effect"] = describe_effect(
-                self.destination, before, contract, fields, show_counts=may_count(self.request, contract, before)
+                self.destination,
+                before,
+                contract,
+                fields,
+                show_counts=may_count(self.request, contract, before),
+                schedules=schedules,
             )
             context["idle_exclusions"] = list_idle_exclusions(self.request, contract, fields)
             context["handouts"] = get_connection_form(self.destination.kind).list_handouts(contract, self.destination)
@@ -298,6 +307,8 @@ class VersionView(PartnerFormPage):
             is_late = self.test.started_at is None and timezone.now() - self.test.requested_at > MAX_TEST_START_DELAY
             notes = ("The test has not started. Check the Health page for a stopped process.",) if is_late else ()
             return Notice("blue", "The connection is being tested.", notes)
+        if not self.is_ready and (contract := find_contract(self.version.id)) and contract.connection.lacks_credential:
+            return Notice("amber", NEEDS_CREDENTIAL)
         if not self.is_ready:
             return Notice("amber", "The connection test must pass before this version can be approved.")
         if self.overlap:

@@ -3,7 +3,7 @@
 The description is shown to the author and the approver of the change.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from uuid import UUID
 
 from django.db import OperationalError
@@ -13,21 +13,28 @@ from django.template.defaultfilters import pluralize
 from exports.admin.access import may
 from exports.admin.contract_text import describe_format, get_field_label
 from exports.admin.match_counts import WITHHELD
+from exports.admin.selections import describe_selection
 from exports.contacts.conditions import Entry
 from exports.contracts.contract import Contract
 from exports.errors import SelectionError
 from exports.files.conditions import Fields
 from exports.files.exclusions import describe_idle_exclusions
 from exports.files.source import ContactQuery
-from exports.models import Destination
+from exports.models import Destination, Schedule
 
 
 def describe_effect(
-    destination: Destination, before: Contract | None, after: Contract, fields: Fields, *, show_counts: bool
+    destination: Destination,
+    before: Contract | None,
+    after: Contract,
+    fields: Fields,
+    *,
+    show_counts: bool,
+    schedules: Iterable[Schedule] | None = None,
 ) -> str:
     """Summarize how a contract change would affect the exported data, based on the current contacts.
 
-    For example: "4 → 59 contacts (55 new). Adds Street, Birthday".
+    For example: "4 → 59 contacts (55 new). Adds Street, Birthday". `schedules` are those that the version proposes.
     """
     try:
         counts = _describe_selection(destination.tenant_id, before, after, fields) if show_counts else WITHHELD
@@ -49,7 +56,7 @@ def describe_effect(
             parts.append(f"{label}: {', '.join(sorted(old[label]))} → {', '.join(sorted(formats))}")
     if after.omit_removals:
         parts.append("The partner is not told about removals")
-    values = destination.schedules.values_list("column_values", flat=True)
+    values = [each.column_values for each in (destination.schedules.all() if schedules is None else schedules)]
     if outdated := sum(bool(after.find_value_conflict(each)) for each in values):
         parts.append(f"{outdated} schedule{pluralize(outdated)} must be edited to match the entered columns")
     return ". ".join(parts)
@@ -61,6 +68,28 @@ def list_idle_exclusions(request: HttpRequest, contract: Contract, fields: Field
         return list(describe_idle_exclusions(contract.filters, fields)) if may(request, "view_contact") else []
     except (SelectionError, OperationalError):  # `describe_effect()` says that the contacts cannot be read
         return []
+
+
+def list_schedule_changes(pairs: Iterable[tuple[Schedule | None, Schedule]]) -> list[tuple[str, list[str], list[str]]]:
+    """Return (label, old lines, new lines) for each pair of schedules, as `list_changes()` does for terms."""
+    return [
+        (
+            f"Schedule “{new.name}”" if new.name else "Schedule",
+            _describe_schedule(old) if old else ["None"],
+            _describe_schedule(new),
+        )
+        for old, new in pairs
+    ]
+
+
+def _describe_schedule(schedule: Schedule) -> list[str]:
+    return [
+        f"{'Enabled' if schedule.next_run_at else 'Disabled'}: {schedule}",
+        *(describe_selection(schedule.selection) if schedule.selection else ["All contacts in the contract"]),
+        *(f"{header}: {value}" for header, value in schedule.column_values.items()),
+        f"Starts up to {schedule.window_hours} hours late",
+        f"{'Waits' if schedule.waits else 'Skips a run'} if the previous export is unfinished",
+    ]
 
 
 def _describe_selection(tenant_id: UUID, before: Contract | None, after: Contract, fields: Fields) -> str:

@@ -22,6 +22,7 @@ from exports.admin.partners.approval import VersionView
 from exports.admin.partners.archive import ArchiveView, DeletionRequestView, may_hold_data
 from exports.admin.partners.base import PartnerPage, destination_url, find_public_key
 from exports.admin.partners.editor import ConnectionStep, DiscardDraftView, FileStep, ReviewStep, SelectionStep
+from exports.admin.partners.files import ApplyFileView, CopyPartnerView, DownloadFileView
 from exports.admin.partners.forms import get_connection_form
 from exports.admin.partners.resend import ResendView
 from exports.admin.partners.settings import AddPartnerView, SettingsView
@@ -115,6 +116,11 @@ class PartnerView(PartnerPage):
                 yield "Resend all contacts", destination_url(destination, "resend")
             if may(self.request, "add_hold") and all(hold.cause != HoldCause.PAUSED for hold in holds):
                 yield "Pause", reverse("admin:exports_hold_pause", query=query)
+        if contract or self.versions.proposed:
+            if DownloadFileView.is_allowed(self.request):
+                yield "Download as a file", destination_url(destination, "file")
+            if CopyPartnerView.is_allowed(self.request):
+                yield "Copy partner", destination_url(destination, "copy")
         if may(self.request, "change_destination"):
             yield "Settings", destination_url(destination, "settings")
             if not destination.archived_at:
@@ -160,6 +166,7 @@ class DestinationAdmin(ConsoleAdmin):
     def get_urls(self) -> list[URLPattern]:
         routes: tuple[Route, ...] = (
             ("add-partner/", AddPartnerView, "new"),
+            ("apply-file/", ApplyFileView, "apply"),
             ("<uuid:pk>/change/", PartnerView, "change"),
             *(
                 (f"<uuid:pk>/{route}", view, name)
@@ -167,6 +174,8 @@ class DestinationAdmin(ConsoleAdmin):
                 for route, view, name in get_connection_form(kind).pages
             ),
             ("<uuid:pk>/settings/", SettingsView, "settings"),
+            ("<uuid:pk>/file/", DownloadFileView, "file"),
+            ("<uuid:pk>/copy/", CopyPartnerView, "copy"),
             ("<uuid:pk>/count/", CountView, "count"),
             ("<uuid:pk>/archive/", ArchiveView, "archive"),
             ("<uuid:pk>/deletion-request/", DeletionRequestView, "deletion_request"),
@@ -188,8 +197,12 @@ class DestinationAdmin(ConsoleAdmin):
         )
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        may_add = may(request, "add_destination")
-        return [("Add a partner", reverse("admin:exports_destination_new"))] if may_add else []
+        links = (("Apply a file", ApplyFileView, "apply"), ("Add a partner", AddPartnerView, "new"))
+        return [
+            (label, reverse(f"admin:{self.url_prefix}{name}"))
+            for label, page, name in links
+            if page.is_allowed(request)
+        ]
 
     @admin.display(description="state")
     def state(self, destination: Any) -> str:

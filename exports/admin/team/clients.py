@@ -204,7 +204,9 @@ class IssueTokenView(FormPage[Client]):
             # Check again under the lock: a concurrent edit that adds access revokes only the tokens that exist.
             if not may_change(self.request, Client.objects.select_for_update().get(id=self.record.id)):
                 raise PermissionDenied
-            token = ClientToken.issue(self.record, timedelta(days=days), form.cleaned_data["request_id"], approver)
+            token = ClientToken.issue(
+                self.record, timedelta(days=days), form.cleaned_data["request_id"], approver, current_user(self.request)
+            )
             if token is None:
                 return self._render_duplicate()
             binding = f" Replaces exports as {approver}." if approver else ""

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 ADMINISTRATORS = "Export administrators"
-PARTNER_PAGES = ("settings", "archive", "deletion_request", "host_key", *STEPS, "contract_discard")
+PARTNER_PAGES = ("settings", "copy", "archive", "deletion_request", "host_key", *STEPS, "contract_discard")
 INVALID_DATA = {"confirmed": "yes"}
 """Deliberately incomplete form data, so that even an authorized POST request changes nothing."""
 
@@ -74,6 +74,7 @@ def test_every_partner_url_is_covered_by_an_access_test() -> None:
     covered = {*create_records(TenantFactory.create()), *((table, "new") for table in NEW)} - {("client", "issue")}
     covered.add(("destination", "resend"))  # for operators; test_sequential_partners.py checks its permissions
     covered.add(("destination", "count"))  # for everyone; see test_partners.py
+    covered |= {("destination", "file"), ("destination", "apply")}  # see test_partner_files.py
 
     tables = ("destination", "destinationcontract", "tenant", "contact")
     assert covered == {(table, name) for table in tables for name in list_custom_urls(table)}

@@ -111,6 +111,7 @@ def test_unknown_body_field_is_rejected_by_every_operation(document: Any, destin
     headers = ApiTestClientFactory.create(tenants=[tenant], scopes=ClientScope.values).headers
     ids = {
         "exports": ExportFactory.create(destination=destination).id,
+        "partner-files": destination.id,
         "imports": ImportFactory.create(tenant=tenant).id,
         "objection-files": ImportFactory.create(tenant=tenant, target="objections").id,
         "lists": ListFactory.create(tenant=tenant).id,

@@ -60,7 +60,9 @@ RECORD_PAGES = {
         "contract_review",
         "contract_discard",
         "archive",
+        "copy",
         "count",
+        "file",
         "deletion_request",
         "resend",
         "host_key",
@@ -90,6 +92,7 @@ MODEL_PAGES = (
     "exportjob_download",
     "exportjob_start",
     "destination_new",
+    "destination_apply",
     "hold_freeze",
     "cancellationrequest_changelist",
 )

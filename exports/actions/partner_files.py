@@ -1,0 +1,189 @@
+"""Exports a partner as a file, and applies such a file as a proposal. The caller checks permissions and the tenant."""
+
+import difflib
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Final
+
+from django.db import transaction
+
+from exports.actions.change_contract import add_version, store_credential
+from exports.actions.change_destination import lock_unarchived
+from exports.actions.partner_format import PartnerFile, PartnerFileError, format_file
+from exports.actions.proposed_schedules import is_portable, list_changed, list_portable, read_proposed, store_proposed
+from exports.contacts.fields import get_fields
+from exports.contracts.contract import Contract
+from exports.contracts.pgp import find_usable_keys
+from exports.contracts.versions import Versions, load_versions, read_contract
+from exports.errors import ArchivedError, SelectionError
+from exports.files.selections import check_selection
+from exports.files.source import ContactQuery
+from exports.models import AuditEntry, Destination, DestinationContract, Schedule, Tenant
+from exports.support.credentials import Secret
+
+DEFAULT_REASON: Final = "Applied from a file."
+NEEDS_CREDENTIAL: Final = "No password or key is stored. Edit the contract and enter one, so that it can be approved."
+CREDENTIAL_KEPT: Final = "The stored password or key was kept. To replace it, edit the contract in the console."
+SCHEDULES_OMITTED: Final = "Schedules that list contacts by ID, or that an erasure has changed, are not in this file."
+
+
+@dataclass(frozen=True)
+class Proposal:
+    """What applying a file did, or would do.
+
+    Attributes:
+        before: The proposed or else the active contract, with which the file was compared.
+        schedules: The (old, new) pairs of the schedules that change.
+        difference: The changes as a unified diff of the partner's file.
+        based_on: The number of the latest version before the file was applied, or 0.
+        version: The version that has the file's terms. None after a check.
+    """
+
+    destination: Destination
+    is_new: bool
+    is_changed: bool
+    before: Contract | None
+    after: Contract
+    schedules: list[tuple[Schedule | None, Schedule]]
+    difference: str
+    notes: list[str]
+    based_on: int
+    version: DestinationContract | None
+
+
+def export_partner(destination: Destination) -> str:
+    """Return the file of the contract in force, or of the first proposal. Raise PartnerFileError without either."""
+    versions = load_versions(destination)
+    version = versions.active or versions.proposed
+    if version is None or (contract := read_contract(version.id)) is None:
+        raise PartnerFileError("This partner has no contract yet, or it is damaged.")
+    schedules = _list_schedules(destination, None if versions.active else version)
+    state = "in force" if versions.active else "not approved"
+    comments = [f"Version {version.version} of the contract, {state}. The password or key is not in this file."]
+    if destination.schedules.count() > len(list_portable(destination)):
+        comments.append(SCHEDULES_OMITTED)
+    text = format_file(destination.name, contract, schedules, get_fields(destination.tenant_id))
+    return "".join(f"# {comment}\n" for comment in comments) + text
+
+
+def apply_partner_file(
+    tenant: Tenant,
+    file: PartnerFile,
+    *,
+    author: str,
+    reason: str = DEFAULT_REASON,
+    secret: Secret | None = None,
+    expected_version: int | None = None,
+    is_check: bool = False,
+) -> Proposal:
+    """Add the partner that a file names unless it exists, and propose whatever the file changes, in one transaction.
+
+    Applying the same file again changes nothing.
+
+    Args:
+        secret: Stored only if the partner has no credential for the file's server. A stored one cannot be compared.
+        expected_version: The `based_on` of an earlier check, whose difference the user has seen.
+        is_check: Whether to roll everything back.
+
+    Raises:
+        PartnerFileError: The file does not fit the tenant or the partner.
+    """
+    kind = file.contract.connection.kind
+    schedules = None if file.schedules is None else [each.build(tenant.id) for each in file.schedules]
+    if problems := [*_find_problems(tenant, file), *_find_schedule_problems(file, schedules or [])]:
+        raise PartnerFileError(*problems)
+    with transaction.atomic(durable=True):
+        destination, is_new = Destination.objects.get_or_create(tenant=tenant, name=file.name, defaults={"kind": kind})
+        try:
+            destination = lock_unarchived(destination)
+        except ArchivedError:
+            raise PartnerFileError("name: An archived partner has this name. Choose another.") from None
+        if destination.kind != kind:
+            raise PartnerFileError(
+                f"kind: This partner's is {destination.kind}, and cannot change. Choose another name."
+            )
+        if schedules and destination.traits.needs_user:
+            raise PartnerFileError("schedules: This partner takes downloads, which a person must start.")
+
+        versions = load_versions(destination)
+        before = read_contract(versions.base.id) if versions.base else None
+        after, notes = _add_credential(destination, versions, file.contract, secret, author)
+        current = _list_schedules(destination, versions.proposed)
+        changed = [] if schedules is None else list_changed(current, schedules)
+        is_changed = bool(changed) or before is None or before.model_dump() != after.model_dump()
+        version = versions.base
+        if is_changed:
+            if expected_version not in {None, versions.latest_number}:
+                raise PartnerFileError("The partner has changed since the file was checked. Check it again.")
+            if is_new:
+                AuditEntry.objects.record(author, "Added partner", destination, reason)
+            stored = store_proposed(schedules) if schedules is not None and changed else None
+            version = add_version(destination, versions, after, reason=reason, proposed_by=author, schedules=stored)
+
+        fields = get_fields(tenant.id)
+        old_text = format_file(file.name, before, current, fields) if before else ""
+        kept = [each for each in current if all(each is not old for old, _ in changed)]
+        new_text = format_file(file.name, after, [*kept, *(new for _, new in changed)], fields)
+        lines = difflib.unified_diff(old_text.splitlines(), new_text.splitlines(), "before", "after", lineterm="")
+        transaction.set_rollback(is_check)
+    return Proposal(
+        destination=destination,
+        is_new=is_new,
+        is_changed=is_changed,
+        before=before,
+        after=after,
+        schedules=changed,
+        difference="\n".join(lines),
+        notes=notes,
+        based_on=versions.latest_number,
+        version=None if is_check else version,
+    )
+
+
+def _list_schedules(destination: Destination, proposal: DestinationContract | None) -> list[Schedule]:
+    proposed = read_proposed(proposal)
+    return list_portable(destination) if proposed is None else list(filter(is_portable, proposed))
+
+
+def _find_problems(tenant: Tenant, file: PartnerFile) -> Iterator[str]:
+    fields = get_fields(tenant.id)
+    for key, field_type in file.fields.items():
+        if key not in fields:
+            yield f"fields.{key}: There is no such contact field. Import or add it first."
+        elif fields[key].type != field_type:
+            yield f"fields.{key}: The file expects the type {field_type}, but the field has {fields[key].type}."
+    if file.contract.pgp_keys and not find_usable_keys(file.contract.pgp_keys):
+        yield "contract.pgp_keys: The key has expired. Ask the partner for a new one."
+    try:
+        ContactQuery(tenant.id, file.contract, fields).validate()
+    except SelectionError as error:
+        yield f"contract: {error}"
+
+
+def _find_schedule_problems(file: PartnerFile, schedules: list[Schedule]) -> Iterator[str]:
+    for index, schedule in enumerate(schedules):
+        if schedule.next_run_at is None:
+            continue  # A disabled schedule may predate the contract, and is checked when someone enables it.
+        if conflict := file.contract.find_value_conflict(schedule.column_values):
+            yield f"schedules.{index}.column_values: {conflict}"
+        try:
+            if schedule.selection:
+                check_selection(schedule.selection, file.contract)
+        except SelectionError as error:
+            yield f"schedules.{index}: {error}"
+
+
+def _add_credential(
+    destination: Destination, versions: Versions, contract: Contract, secret: Secret | None, author: str
+) -> tuple[Contract, list[str]]:
+    """Return the contract with the partner's credential, and notes for the user."""
+    if not contract.connection.needs_credential:
+        return contract, ["This partner needs no password or key, so none was stored."] if secret else []
+    credential_id = versions.base.credential_id if versions.base else None
+    kept = Contract.from_flat(contract.flat_terms | {"credential_id": credential_id})
+    if secret is None:
+        return kept, [] if credential_id else [NEEDS_CREDENTIAL]
+    if credential_id and not versions.redirects_credential(kept.model_dump(mode="json")):
+        return kept, [CREDENTIAL_KEPT]
+    stored = store_credential(destination, secret, author)
+    return Contract.from_flat(contract.flat_terms | {"credential_id": stored.id}), []

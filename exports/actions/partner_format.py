@@ -1,0 +1,145 @@
+"""The partner file: a partner's contract and schedules as TOML, without its credential. See docs/partner-files.md."""
+
+import tomllib
+from collections.abc import Iterable
+from datetime import UTC, datetime
+from typing import Annotated, Any, Final, Self
+from uuid import UUID, uuid4
+
+import tomli_w
+from cronsim import CronSimError
+from pydantic import AfterValidator, BaseModel, Field, ValidationError, field_validator
+
+from exports.actions.proposed_schedules import build_schedule
+from exports.contacts.conditions import Conditions, OneRowPer, list_field_keys
+from exports.contracts.base import ContractPart, Line
+from exports.contracts.checks import check_time_zone
+from exports.contracts.contract import Contract, list_problems
+from exports.contracts.selection import COLUMN_VALUE
+from exports.errors import ExportError, NewerDataError
+from exports.files.conditions import Fields
+from exports.files.selections import build_selection, get_conditions, get_rule
+from exports.models import Schedule
+from exports.models.schedules import due_times
+from exports.states import FieldType
+from exports.stored_formats import CONTRACT, VERSION_KEY
+
+MAX_FILE_BYTES: Final = 200_000
+MAX_DOTS_PER_LINE: Final = 500
+"""The memory that tomllib needs for a dotted key grows with the square of its length."""
+MAX_SCHEDULES: Final = 100
+
+
+class PartnerFileError(ExportError):
+    """A partner file cannot be written or applied. Nothing was changed."""
+
+    def __init__(self, *problems: str) -> None:
+        """Each problem is a sentence, which may start with the path of a key."""
+        super().__init__("\n".join(problems))
+        self.problems = list(problems)
+
+
+class ScheduleTerms(ContractPart):
+    name: Line = ""
+    cron: Line
+    time_zone: Annotated[str, AfterValidator(check_time_zone)]
+    enabled: bool = True
+    window_hours: int = Field(12, ge=1, le=168)
+    waits: bool = False
+    column_values: dict[str, Annotated[str, Field(pattern=COLUMN_VALUE)]] = {}
+    conditions: Conditions = ()
+    one_row_per: OneRowPer | None = None
+
+    @field_validator("cron")
+    @classmethod
+    def check_cron(cls, line: str) -> str:
+        try:
+            next(due_times(line, "UTC", datetime.now(UTC)))
+        except (CronSimError, StopIteration):
+            raise ValueError(
+                "This never runs. Enter minute, hour, day of the month, month and day of the week."
+            ) from None
+        return " ".join(line.split())
+
+    @classmethod
+    def of(cls, schedule: Schedule) -> "ScheduleTerms":
+        return cls.model_construct(
+            **{
+                name: getattr(schedule, name)
+                for name in ("name", "time_zone", "window_hours", "waits", "column_values")
+            },
+            cron=schedule.cron_line,
+            enabled=schedule.next_run_at is not None,
+            conditions=get_conditions(schedule.selection) if schedule.selection else (),
+            one_row_per=get_rule(schedule.selection) if schedule.selection else None,
+        )
+
+    def build(self, tenant_id: UUID) -> Schedule:
+        """Return an unsaved schedule, with an unsaved selection."""
+        values = self.model_dump(exclude={"cron", "conditions", "one_row_per"})
+        if self.conditions or self.one_row_per:
+            values["selection"] = build_selection(tenant_id, uuid4(), self.conditions, None, self.one_row_per).selection
+        return build_schedule(cron_line=self.cron, **values)
+
+
+class PartnerFile(ContractPart):
+    name: Line = Field(min_length=1)
+    fields: dict[str, FieldType] = {}
+    """The type of each contact field that is used. With another type, the same terms would give another file."""
+    contract: Contract
+    schedules: tuple[ScheduleTerms, ...] | None = Field(None, max_length=MAX_SCHEDULES)
+    """None leaves the partner's schedules as they are."""
+
+    @classmethod
+    def parse(cls, text: str, *, name: str = "") -> Self:
+        """Validate a file by the rules for new contracts, or raise PartnerFileError. `name` replaces the file's own."""
+        if len(text.encode()) > MAX_FILE_BYTES or any(line.count(".") > MAX_DOTS_PER_LINE for line in text.split("\n")):
+            raise PartnerFileError("This is too large for a partner file, or a line of it is too long.")
+        try:
+            document = tomllib.loads(text.removeprefix("\ufeff"))
+        except (ValueError, RecursionError) as error:
+            raise PartnerFileError(f"This is not a valid TOML file: {error}.") from None
+        try:
+            if isinstance(contract := document.get("contract"), dict) and VERSION_KEY in contract:
+                document["contract"] = CONTRACT.upgrade(contract)
+            file = cls.model_validate(document | ({"name": name} if name else {}))
+        except NewerDataError:
+            raise PartnerFileError("A newer release wrote this file. Upgrade this installation first.") from None
+        except ValidationError as error:
+            problems = list_problems(error).items()
+            raise PartnerFileError(*(f"{path}: {each}" for path, messages in problems for each in messages)) from None
+        if file.contract.connection.credential:
+            raise PartnerFileError("credential_id: Remove this key. A file cannot choose a stored credential.")
+        return file
+
+
+def format_file(name: str, contract: Contract, schedules: Iterable[Schedule], fields: Fields) -> str:
+    """Return a partner's file. The same partner always gives the same text."""
+    terms = sorted(map(ScheduleTerms.of, schedules), key=lambda each: (each.name, each.cron, each.model_dump_json()))
+    keys = {key for column in contract.columns for key in column.field_keys}
+    for conditions, rule in [
+        (contract.filters, contract.one_row_per),
+        *((each.conditions, each.one_row_per) for each in terms),
+    ]:
+        keys |= list_field_keys(conditions) | ({rule.field, rule.prefer} if rule else set())
+    order = ["kind", *(name for name in contract.shown_terms if name != "credential_id")]  # as in the editor
+    own, connection = (
+        {key: part[key] for key in order if key in part} for part in map(_dump, (contract, contract.connection))
+    )
+    document = {
+        "name": name,
+        "fields": {key: str(fields[key].type) for key in sorted(keys & fields.keys())},
+        "contract": CONTRACT.stamp({}) | own | {"connection": connection},
+        "schedules": [{key: value for key, value in _dump(each).items() if value not in ([], {})} for each in terms],
+    }
+    return tomli_w.dumps(document, multiline_strings=True)
+
+
+def _dump(part: BaseModel) -> dict[str, Any]:
+    """Spell out every term, so that a later change of a default cannot change the file's meaning.
+
+    Columns and conditions would be unreadable that way, and are brief.
+    """
+    brief = part.model_dump(mode="json", exclude_defaults=True, exclude_none=True)
+    nested = {name: value for name, value in brief.items() if isinstance(value, list | dict)}
+    return part.model_dump(mode="json", exclude_none=True) | nested

@@ -1,0 +1,68 @@
+"""The `apply_partner` management command."""
+
+from argparse import ArgumentParser
+from contextlib import suppress
+from dataclasses import asdict
+from pathlib import Path
+from typing import Any
+
+from django.contrib.auth.models import User
+from django.core.management.base import BaseCommand, CommandError
+
+from exports.access import actor_name
+from exports.actions.partner_files import DEFAULT_REASON, apply_partner_file
+from exports.actions.partner_format import PartnerFile
+from exports.errors import ExportError
+from exports.models import Tenant
+from exports.support.credentials import Secret, SecretError
+
+
+class Command(BaseCommand):
+    """Propose the contract and schedules in a partner file, and print the difference. A person still approves them."""
+
+    help = __doc__ or ""
+    requires_system_checks = ()
+
+    def add_arguments(self, parser: ArgumentParser) -> None:
+        parser.add_argument("file", type=Path)
+        parser.add_argument("--tenant", required=True, metavar="SLUG")
+        parser.add_argument(
+            "--author", required=True, metavar="USERNAME", help="you; the approver must be someone else"
+        )
+        parser.add_argument("--name", default="", help="the partner's name, instead of the one in the file")
+        parser.add_argument("--reason", default=DEFAULT_REASON, help="shown to the approver")
+        parser.add_argument("--credential", type=Path, metavar="FILE", help='JSON, such as {"password": "…"}')
+        parser.add_argument("--check", action="store_true", help="print the difference without changing anything")
+
+    def handle(self, *_: Any, file: Path, credential: Path | None, check: bool, **options: Any) -> None:
+        tenant = Tenant.objects.filter(slug=options["tenant"]).first()
+        author = User.objects.filter(username=options["author"], is_active=True).first()
+        if tenant is None or author is None:
+            raise CommandError("--tenant must be a tenant's slug, and --author an active user's name.")
+        try:
+            proposal = apply_partner_file(
+                tenant,
+                PartnerFile.parse(file.read_text(encoding="utf-8"), name=options["name"]),
+                author=actor_name(author),
+                reason=options["reason"],
+                secret=_read_secret(credential) if credential else None,
+                is_check=check,
+            )
+        except (ExportError, OSError, UnicodeDecodeError) as error:
+            raise CommandError(f"Nothing was changed.\n{error}") from error
+        if not proposal.is_changed:
+            outcome = "No differences."
+        elif proposal.version:
+            outcome = (
+                f"Proposed version {proposal.version.version} for {proposal.destination}. Approve it in the console."
+            )
+        else:
+            outcome = "This was a check. Nothing was changed."
+        self.stdout.write("\n".join(filter(None, (proposal.difference, outcome, *proposal.notes))))
+
+
+def _read_secret(path: Path) -> Secret:
+    with suppress(SecretError):
+        if (secret := Secret.from_text(path.read_text(encoding="utf-8"))) != Secret():
+            return secret
+    raise SecretError(f"{path} must be a JSON object with any of: {', '.join(asdict(Secret()))}.")
