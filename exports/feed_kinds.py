@@ -12,6 +12,7 @@ PAGES: Final = {
     "destination": "exports/destination/{destination_id}/change/",
     "contract": "exports/destination/{destination_id}/change/",
     "database": "rewind/",
+    "backup": "health/",
     "notice": "privacy-requests/",
     "import": "imports/",
     "schedule": "exports/schedule/",
@@ -121,6 +122,12 @@ class FeedKind(StrEnum):
         PROBLEM,
         "Privacy notice not sent",
         "{detail} A privacy officer can see why on the request's page.",
+    )
+    BACKUP_OVERDUE = (
+        "backup.Overdue",
+        PROBLEM,
+        "Backup overdue",
+        "{detail} Ask whoever runs this installation to check the daily backup.",
     )
     KEY_EXPIRING = (
         "contract.KeyExpiring",

@@ -21,7 +21,7 @@ from exports.access import TenantScope
 from exports.actions.bulk_action import BULK_ACTIONS
 from exports.actions.change_contract import CONNECTION_TESTS
 from exports.actions.run_schedules import SCHEDULES
-from exports.conf import BACKUP_EVERY_SECONDS, QUEUES, RETENTION_EVERY_SECONDS, get_settings
+from exports.conf import QUEUES, RETENTION_EVERY_SECONDS
 from exports.errors import INTERNAL_ERROR
 from exports.imports.background import INTERRUPTED, QUEUED, SYNCS, describe_wait
 from exports.models import (
@@ -48,19 +48,17 @@ from exports.queries.attention import (
     find_stuck_uploads,
     find_waiting,
 )
+from exports.queries.backups import find_overdue_backup
 from exports.queries.exports import visible_exports
 from exports.queries.rewinds import find_open_rewind
 from exports.queue.broker import is_broker_ready
 from exports.queue.heartbeats import BEAT, MAX_PROCESS_AGE_SECONDS, ComponentStatus, read_heartbeats
 from exports.queue.jobs import find_export_problem
-from exports.sql import execute
 from exports.states import TERMINAL, HoldCause, Status
 
 MAX_STALLS: Final = 25
 MAX_RETENTION_AGE_SECONDS: Final = RETENTION_EVERY_SECONDS + 3600.0
 """A run may take an hour."""
-MAX_BACKUP_AGE: Final = timedelta(seconds=BACKUP_EVERY_SECONDS, hours=3)
-"""Allows for a slow backup, and for one retry."""
 MAX_POLL_AGE: Final = timedelta(hours=25)
 """A partner that is polled at all is polled daily."""
 
@@ -360,19 +358,10 @@ def _find_notifications(scope: TenantScope) -> Iterator[Stall]:
         yield Stall(Work.NOTIFICATIONS, event, "Event feed", event.due)
 
 
-def find_last_backup() -> datetime | None:
-    """Return when the data of the last archive that `manage.py backup` completed was read."""
-    return BackgroundJob.objects.filter(name="backup").values_list("succeeded_at", flat=True).first()
-
-
 def _find_backups(_scope: TenantScope) -> Iterator[Stall]:
-    if not get_settings().daily_backups:
-        return
-    # The first backup is due from the installation or its last upgrade.
-    since = find_last_backup() or execute("SELECT max(applied) FROM django_migrations", prepare=False)[0][0]
-    if since < timezone.now() - MAX_BACKUP_AGE:
+    if since := find_overdue_backup():
         reason = "No backup has succeeded for more than a day. Run `manage.py backup --daily` to see why."
-        yield Stall(Work.BACKUPS, None, "Daily backup", since + MAX_BACKUP_AGE, Cause.MISSED, reason)
+        yield Stall(Work.BACKUPS, None, "Daily backup", since, Cause.MISSED, reason)
 
 
 def _find_jobs(scope: TenantScope, down: set[str]) -> Iterator[Stall]:

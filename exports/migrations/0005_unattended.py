@@ -15,6 +15,7 @@ class Migration(migrations.Migration):
         migrations.RunSQL("""
             UPDATE subscriptions
             SET kinds = kinds || '["database.Rewound", "import.Stalled", "notice.Unsent", "contract.KeyExpiring"]'
+                || '["backup.Overdue"]'
             WHERE channel <> 'webhook' AND kinds ? 'export.Guard'"""),
         migrations.AddField(
             model_name="contactimport",

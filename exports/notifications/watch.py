@@ -12,6 +12,7 @@ from exports.feed_kinds import FeedKind
 from exports.models import Destination, FeedEvent, PrivacyNotice, Tenant
 from exports.notifications.feed import report_late_exports
 from exports.queries.attention import STALLED_SOURCES, describe_stalled_source
+from exports.queries.backups import find_overdue_backup
 from exports.queries.rewinds import find_open_rewind
 from exports.support.dates import format_day, format_utc
 
@@ -22,7 +23,7 @@ NOTICE_GRACE: Final = timedelta(hours=2)
 def run() -> None:
     """Report each problem once. It is reported again if it outlasts its event, which retention deletes."""
     report_late_exports()
-    for find in (_find_stalled_sources, _find_rewind, _find_expiring_keys, _find_unsent_notices):
+    for find in (_find_stalled_sources, _find_rewind, _find_overdue_backup, _find_expiring_keys, _find_unsent_notices):
         for event in find():
             same = {name: getattr(event, name) for name in ("tenant_id", "destination_id", "kind", "detail")}
             if not FeedEvent.objects.filter(**same).exists():
@@ -40,6 +41,13 @@ def _find_rewind() -> Iterator[FeedEvent]:
         detail = f"Detected {format_utc(rewind.detected_at)}"
         for tenant in Tenant.objects.filter(is_active=True):
             yield FeedEvent(tenant=tenant, kind=FeedKind.REWOUND, detail=detail)
+
+
+def _find_overdue_backup() -> Iterator[FeedEvent]:
+    if since := find_overdue_backup():
+        detail = f"Overdue since {format_utc(since)}."
+        for tenant in Tenant.objects.filter(is_active=True):
+            yield FeedEvent(tenant=tenant, kind=FeedKind.BACKUP_OVERDUE, detail=detail)
 
 
 def _find_expiring_keys() -> Iterator[FeedEvent]:

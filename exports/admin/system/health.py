@@ -13,6 +13,7 @@ from exports.admin.access import may, per_request, selected_scope
 from exports.admin.navigation import Entry
 from exports.admin.system.records import CANCELLATION_REQUESTS, DELIVERY_KEYS
 from exports.admin.views import AttentionItem, Page
+from exports.queries.backups import find_last_backup, find_overdue_backup
 from exports.queue.heartbeats import ComponentStatus, read_heartbeats
 
 RAW_RECORDS: Final = (
@@ -93,7 +94,7 @@ class HealthView(Page[Any]):
                 read_heartbeats()[1], key=lambda each: (not each.is_alive, each.kind, each.host, each.pid)
             ),
             records=[entry for entry in RAW_RECORDS if may(self.request, entry.permission)],
-            last_backup=health.find_last_backup(),
-            is_backup_overdue=any(each.work is health.Work.BACKUPS for each in get_stalls(self.request)),
+            last_backup=find_last_backup(),
+            is_backup_overdue=bool(find_overdue_backup()),
             **kwargs,
         )

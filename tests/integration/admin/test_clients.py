@@ -197,7 +197,9 @@ def test_client_page_shows_token_usage_and_expiry(ada: RoleClient, tenant: Tenan
 
 
 @pytest.mark.representative("read_contacts")
-@pytest.mark.parametrize("scope", sorted(set(ClientScope.values) - {"create", "view", "cancel", "terms", "replace", "partners"}))
+@pytest.mark.parametrize(
+    "scope", sorted(set(ClientScope.values) - {"create", "view", "cancel", "terms", "replace", "partners"})
+)
 def test_user_without_contact_access_cannot_grant_it_to_api_clients(
     ada: RoleClient, tenant: Tenant, scope: str
 ) -> None:

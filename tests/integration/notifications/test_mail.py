@@ -28,6 +28,7 @@ from tests.support import privacy
 from tests.support.console.pages import sign_in_as, submit_form, text_of
 from tests.support.contacts import import_text
 from tests.support.factories import (
+    BackgroundJobFactory,
     ExportFactory,
     FeedEventFactory,
     RecipientFactory,
@@ -292,3 +293,16 @@ def test_rewind_expiring_key_and_unsent_notice_are_each_mailed_once(
     assert "Valid until 4 May 2031." in mail.get_content()
     assert f"Privacy notice not sent: {recipient.destination.name}" in mail.get_content()
     assert FeedEvent.objects.filter(job_id=None).exclude(kind=FeedKind.PROPOSED).count() == 3
+
+
+def test_overdue_backup_is_mailed_once(configured_server: MailServer, settings: Any) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, daily_backups=7)
+    TenantFactory.create()
+    UserFactory.create(is_superuser=True, email="owner@example.org")
+    BackgroundJobFactory.create(name="backup", seconds_ago=28 * 3600)
+
+    for work in (watch.run, watch.run, sending.run):
+        run_as("worker", work)
+
+    (mail,) = configured_server.mails
+    assert mail["Subject"].startswith("Backup overdue")
