@@ -2,7 +2,7 @@
 
 import difflib
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from typing import Final
 
 from django.db import transaction
@@ -19,7 +19,8 @@ from exports.errors import ArchivedError, SelectionError
 from exports.files.selections import check_selection
 from exports.files.source import ContactQuery
 from exports.models import AuditEntry, Destination, DestinationContract, Schedule, Tenant
-from exports.support.credentials import Secret
+from exports.support.credentials import Credential
+from exports.transports.base import get_transport_class
 
 DEFAULT_REASON: Final = "Applied from a file."
 NEEDS_CREDENTIAL: Final = "No password or key is stored. Edit the contract and enter one, so that it can be approved."
@@ -72,7 +73,7 @@ def apply_partner_file(
     *,
     author: str,
     reason: str = DEFAULT_REASON,
-    secret: Secret | None = None,
+    credential: object = None,
     expected_version: int | None = None,
     is_check: bool = False,
 ) -> Proposal:
@@ -81,7 +82,8 @@ def apply_partner_file(
     Applying the same file again changes nothing.
 
     Args:
-        secret: Stored only if the partner has no credential for the file's server. A stored one cannot be compared.
+        credential: The parts of the transport's credential, by name. It is stored only if the partner has none for the
+            file's server, because a stored one cannot be read and compared.
         expected_version: The `based_on` of an earlier check, whose difference the user has seen.
         is_check: Whether to roll everything back.
 
@@ -89,6 +91,7 @@ def apply_partner_file(
         PartnerFileError: The file does not fit the tenant or the partner.
     """
     kind = file.contract.connection.kind
+    secret = None if credential is None else _parse_credential(kind, credential)
     schedules = None if file.schedules is None else [each.build(tenant.id) for each in file.schedules]
     if problems := [*_find_problems(tenant, file), *_find_schedule_problems(file, schedules or [])]:
         raise PartnerFileError(*problems)
@@ -173,8 +176,19 @@ def _find_schedule_problems(file: PartnerFile, schedules: list[Schedule]) -> Ite
             yield f"schedules.{index}: {error}"
 
 
+def _parse_credential(kind: str, parts: object) -> Credential:
+    credential_class = get_transport_class(kind).credential_class
+    names = asdict(credential_class())
+    is_known = isinstance(parts, dict) and all(name in names and isinstance(parts[name], str) for name in parts)
+    if isinstance(parts, dict) and is_known and any(parts.values()):
+        return credential_class(**parts)
+    raise PartnerFileError(
+        f"credential: This kind of partner takes a JSON object with: {', '.join(names) or 'nothing'}."
+    )
+
+
 def _add_credential(
-    destination: Destination, versions: Versions, contract: Contract, secret: Secret | None, author: str
+    destination: Destination, versions: Versions, contract: Contract, secret: Credential | None, author: str
 ) -> tuple[Contract, list[str]]:
     """Return the contract with the partner's credential, and notes for the user."""
     if not contract.connection.needs_credential:

@@ -1,6 +1,5 @@
 """The API endpoints that read and apply partner files."""
 
-from dataclasses import asdict
 from typing import Any, ClassVar, Final, cast
 from uuid import UUID
 
@@ -20,17 +19,9 @@ from exports.api.errors import error_response
 from exports.api.strict import StrictSerializer, TenantQuery
 from exports.models import ClientScope, ClientToken, Destination
 from exports.queries.exports import as_uuid
-from exports.support.credentials import Secret
+from exports.support.credentials import SecretError
 
 MAX_SECRET_LENGTH: Final = 15_000
-
-
-class CredentialBody(StrictSerializer):
-    """Stored only if the partner has no credential for the file's server."""
-
-    def get_fields(self) -> dict[str, Any]:
-        options: dict[str, Any] = {"required": False, "trim_whitespace": False, "max_length": MAX_SECRET_LENGTH}
-        return {name: serializers.CharField(**options) for name in asdict(Secret())}
 
 
 class PartnerFileSerializer(StrictSerializer):
@@ -40,7 +31,11 @@ class PartnerFileSerializer(StrictSerializer):
 class ApplyPartnerBody(PartnerFileSerializer):
     name = serializers.CharField(required=False, help_text="The partner's name, instead of the one in the file.")
     reason = serializers.CharField(default=DEFAULT_REASON, max_length=2_000, help_text="Shown to the approver.")
-    credential = CredentialBody(required=False)
+    credential = serializers.DictField(
+        child=serializers.CharField(trim_whitespace=False, max_length=MAX_SECRET_LENGTH),
+        required=False,
+        help_text="Such as `password`, or `access_key_id` and `secret_access_key`. Stored unless the partner has one.",
+    )
     check = serializers.BooleanField(default=False, help_text="Return the difference without changing anything.")
 
 
@@ -97,11 +92,13 @@ class PartnerFileViewSet(ClientViewSet):
                 PartnerFile.parse(body["file"], name=body.get("name", "")),
                 author=actor_name(issuer),
                 reason=f"{body['reason']}\nSent by the API client {self.client.name}, with a token from {issuer}.",
-                secret=Secret(**body["credential"]) if body.get("credential") else None,
+                credential=body.get("credential"),
                 is_check=body["check"],
             )
         except PartnerFileError as error:
             raise serializers.ValidationError({"file": error.problems}) from None
+        except SecretError as error:
+            raise serializers.ValidationError({"credential": [str(error)]}) from None
         return Response(
             ProposalSerializer(proposal).data, status=201 if proposal.is_changed and proposal.version else 200
         )

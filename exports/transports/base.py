@@ -14,6 +14,7 @@ from exports.files.spool import ExportFile
 from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.states import TransportKind
+from exports.support.credentials import Credential
 
 if TYPE_CHECKING:
     from exports.worker.attempt import Attempt
@@ -64,6 +65,7 @@ class Transport(ABC):
     """
 
     report_class: ClassVar[type[ConnectionReport]]
+    credential_class: ClassVar[type[Credential]] = Credential
 
     def __init__(self, contract: Contract, destination: Destination) -> None:
         self.contract = contract

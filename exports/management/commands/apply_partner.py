@@ -1,8 +1,7 @@
 """The `apply_partner` management command."""
 
+import json
 from argparse import ArgumentParser
-from contextlib import suppress
-from dataclasses import asdict
 from pathlib import Path
 from typing import Any
 
@@ -14,7 +13,6 @@ from exports.actions.partner_files import DEFAULT_REASON, apply_partner_file
 from exports.actions.partner_format import PartnerFile
 from exports.errors import ExportError
 from exports.models import Tenant
-from exports.support.credentials import Secret, SecretError
 
 
 class Command(BaseCommand):
@@ -45,10 +43,10 @@ class Command(BaseCommand):
                 PartnerFile.parse(file.read_text(encoding="utf-8"), name=options["name"]),
                 author=actor_name(author),
                 reason=options["reason"],
-                secret=_read_secret(credential) if credential else None,
+                credential=json.loads(credential.read_bytes()) if credential else None,
                 is_check=check,
             )
-        except (ExportError, OSError, UnicodeDecodeError) as error:
+        except (ExportError, OSError, UnicodeDecodeError, json.JSONDecodeError) as error:
             raise CommandError(f"Nothing was changed.\n{error}") from error
         if not proposal.is_changed:
             outcome = "No differences."
@@ -59,10 +57,3 @@ class Command(BaseCommand):
         else:
             outcome = "This was a check. Nothing was changed."
         self.stdout.write("\n".join(filter(None, (proposal.difference, outcome, *proposal.notes))))
-
-
-def _read_secret(path: Path) -> Secret:
-    with suppress(SecretError):
-        if (secret := Secret.from_text(path.read_text(encoding="utf-8"))) != Secret():
-            return secret
-    raise SecretError(f"{path} must be a JSON object with any of: {', '.join(asdict(Secret()))}.")

@@ -91,6 +91,10 @@ class BucketTerms(AccountTerms):
     """Clear this if the server ignores or rejects If-None-Match. It can then overwrite a file."""
 
     @property
+    def needs_credential(self) -> bool:
+        return not self.role_arn
+
+    @property
     def delivery_folder(self) -> str:
         return f"/{self.prefix}"
 

@@ -20,6 +20,7 @@ from schemathesis.specs.openapi import checks
 
 from exports.api.imports import MEDIA_TYPES
 from exports.models import ClientScope
+from tests.support.docs.pages import get_example
 from tests.support.factories import (
     ApiTestClient,
     ApiTestClientFactory,
@@ -110,6 +111,7 @@ def known_ids(destination: Destination, tenant: Tenant) -> dict[str, list[str]]:
         "DELETE contacts": [str(ContactFactory.create(tenant=tenant))],
         "DELETE lists": [str(ListFactory.create(tenant=tenant).id)],
         "job_id": [str(job.id) for job in jobs],
+        "destination_id": [str(destination.id)],
         "destination": [str(each.id) for each in destinations],
     }
 
@@ -186,7 +188,12 @@ def _use_existing_ids(case: Any, known_ids: dict[str, list[str]], data: st.DataO
     if case.query and data.draw(usually):
         case.query = {name: case.query[name] for name in case.query.keys() - HARD_TO_GUESS}
     if isinstance(case.body, dict) and data.draw(usually):
-        (_make_list_body_valid if "/lists/" in case.path else _make_body_valid)(case, known_ids, data)
+        makers = {"lists": _make_list_body_valid, "partner-files": _make_file_body_valid}
+        makers.get(case.path.split("/")[3], _make_body_valid)(case, known_ids, data)
+
+
+def _make_file_body_valid(case: Any, _known_ids: dict[str, list[str]], _data: st.DataObject) -> None:
+    case.body = {"file": get_example("partner-files.md", "[contract]", "toml"), "check": case.body.get("check", True)}
 
 
 def _make_list_body_valid(case: Any, known_ids: dict[str, list[str]], _data: st.DataObject) -> None:

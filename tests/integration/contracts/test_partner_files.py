@@ -11,12 +11,14 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import connections
 
 from exports.actions.change_contract import ApprovalResult
+from exports.conf import get_settings
 from exports.contracts.contract import list_groups
 from exports.contracts.versions import read_contract
 from exports.files.selections import build_selection, save_selection
 from exports.models import AuditEntry, Destination, DestinationContract, DestinationSecret, Schedule, Selection, Tenant
 from exports.states import TransportKind
-from exports.support.credentials import new_key
+from exports.support.credentials import decrypt_as, new_key
+from exports.transports.s3.credentials import AccessKey
 from tests.support.console.pages import fields_of, sign_in_as, signed_in, submit_form, text_of
 from tests.support.contracts import approve, decline, finish_test, propose
 from tests.support.docs.pages import get_example
@@ -262,11 +264,13 @@ def test_console_refuses_changes_that_the_user_has_not_seen(ann: User, api: Api)
     assert get_latest().created_by == "user:cid"
 
 
-@pytest.mark.usefixtures("spool")
-@pytest.mark.parametrize("kind", TransportKind)
-def test_copy_has_every_term_except_the_credential(request: pytest.FixtureRequest, kind: TransportKind) -> None:
+@pytest.fixture(params=list(TransportKind))
+def original(request: pytest.FixtureRequest) -> Destination:
     terms = {"columns": ["email", {"header": "NO", "format": "constant", "value": '0"7\\'}], "delimiter": "\t"}
-    original = COUNTERPARTS[kind](request, terms).destination
+    return COUNTERPARTS[request.param](request, terms).destination
+
+
+def test_copy_has_every_term_except_the_credential(original: Destination) -> None:
     web_client = sign_in_as("Export administrators", original.tenant)
     url = f"{PARTNERS}{original.id}/copy/"
 
@@ -284,3 +288,16 @@ def test_copy_has_every_term_except_the_credential(request: pytest.FixtureReques
 def test_no_term_needs_a_null_which_toml_lacks(kind: TransportKind) -> None:
     terms = {name: info for group in list_groups(kind) for name, info in group.list_terms().items()}
     assert [name for name, info in terms.items() if type(None) in get_args(info.annotation) and info.default] == []
+
+
+def test_each_transport_takes_its_own_credential_and_a_role_needs_none(api: Api) -> None:
+    bucket = FILE.partition("kind =")[0] + 'kind = "s3"\nbucket = "acme-inbox"\nbucket_owner = "123456789012"\n'
+    key = {"access_key_id": "AKIAEXAMPLE", "secret_access_key": "the-secret"}
+
+    assert "access_key_id, secret_access_key" in str(api.apply(bucket, credential=PASSWORD).json())
+    assert api.apply(bucket, credential=key).status_code == 201
+    stored = bytes(DestinationSecret.objects.get().ciphertext)
+    assert decrypt_as(AccessKey, stored, get_settings().credential_keys) == AccessKey(**key)
+
+    with_role = api.apply(bucket + 'role_arn = "arn:aws:iam::123456789012:role/inbox"\n')
+    assert (with_role.status_code, with_role.json()["notes"], get_latest().credential_id) == (201, [], None)

@@ -139,7 +139,7 @@ class ClientFactory(DjangoModelFactory[Client]):
 
 def issue_token(client: Client, lifetime: timedelta = timedelta(days=1), approver: User | None = None) -> str:
     """Issue a token for an API client, and return the plaintext."""
-    token = ClientToken.issue(client, lifetime, uuid4(), approver)
+    token = ClientToken.issue(client, lifetime, uuid4(), approver, issued_by=approver)
     assert token is not None
     return token
 
