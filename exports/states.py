@@ -272,6 +272,9 @@ class FieldRole(StrEnum):
         return self.replace("_", " ").capitalize()
 
 
+NAME_ROLES = (FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME, FieldRole.FULL_NAME)
+
+
 class IdentifierKind(StrEnum):
     """A kind of value by which a person is recognized. A name only tells people apart, and matches nothing alone."""
 

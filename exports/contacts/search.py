@@ -15,7 +15,7 @@ from exports.contacts.normalization import fold
 from exports.models import Contact, ContactField, ContactStore
 from exports.models.contacts import LOOKUP_HASHES
 from exports.sql import execute
-from exports.states import FieldRole, FieldType
+from exports.states import NAME_ROLES, FieldRole, FieldType
 
 MAX_TERM_LENGTH: Final = 100
 MAX_SEARCH_TERMS: Final = 8
@@ -25,9 +25,7 @@ MIN_PREFIX_LENGTH: Final = 3
 Shorter terms match only whole words, because a short prefix would read much of the index.
 """
 
-_SEARCHABLE_ROLES: Final = frozenset(
-    {FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME, FieldRole.FULL_NAME, FieldRole.COMPANY}
-)
+_SEARCHABLE_ROLES: Final = frozenset({*NAME_ROLES, FieldRole.COMPANY})
 # Without the lookbehind, a long run of words and punctuation would take quadratic time.
 _WORD: Final = re.compile(r"(?<!\S)\S+@\S+|\w+")
 _PHONE: Final = re.compile(r"(\+|00)([\d ()/.-]+)")

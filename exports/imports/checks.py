@@ -26,7 +26,7 @@ from exports.files.selections import get_conditions
 from exports.imports.report import ColumnReport, Report, Risk
 from exports.models import Contact, ContactField, Destination, Schedule
 from exports.sql import execute
-from exports.states import FieldRole, FieldType, Operator
+from exports.states import NAME_ROLES, FieldRole, FieldType, Operator
 
 MIN_AFFECTED: Final = 5
 """Fewer contacts than this are never many, unless the change affects all that it could."""
@@ -42,7 +42,6 @@ MAX_EMPTIED_PERCENT: Final = 40
 MAX_FLIPPED_PERCENT: Final = 20
 """Also the limit for emptying a field that a condition uses."""
 
-_NAME_ROLES: Final = (FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME)
 _COUNT: Final = sql.SQL("""
 SELECT count(*) FROM (SELECT FROM contacts contact
                       WHERE tenant_id = {tenant} AND external_id IS NOT NULL AND {predicate} LIMIT {limit}) matching""")
@@ -313,7 +312,7 @@ def _split_excluded_tags(condition: Condition) -> list[Condition]:
 
 
 def _is_name_or_email(contact_field: ContactField) -> bool:
-    return contact_field.type == FieldType.EMAIL or contact_field.role in _NAME_ROLES
+    return contact_field.type == FieldType.EMAIL or contact_field.role in NAME_ROLES
 
 
 def _is_replaced(old: str | None, new: str | None) -> bool:

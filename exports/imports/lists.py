@@ -6,7 +6,14 @@ from typing import IO, Final
 
 from exports.contacts.fields import ContactDataError, MappingError
 from exports.contacts.lists import NewEntries
-from exports.contacts.matching.identifiers import Hasher, Identifiers, counterpart, get_hasher, remove_invisible
+from exports.contacts.matching.identifiers import (
+    ADDRESS_PARTS,
+    Hasher,
+    Identifiers,
+    counterpart,
+    get_hasher,
+    remove_invisible,
+)
 from exports.contacts.normalization import normalize_id
 from exports.contacts.spreadsheets import IdSpellings
 from exports.files.list_conditions import count_on_list
@@ -37,14 +44,13 @@ MAX_COUNTED_ADDITIONS: Final = 2_000_000
 """The planner has no statistics on uncommitted entries, so a count could load all of them into memory."""
 BATCH_SIZE: Final = 5_000
 
-_ADDRESS: Final = ("street", "house_number", "address_line_2", "postal_code")
 _OPTIONAL_PARTS: Final = frozenset({"name", "house_number", "address_line_2", "country"})
 PARTS: Final = {
     ListKind.ID: ("external_id",),
     ListKind.EMAIL: ("email",),
     ListKind.PHONE: ("phone", "country"),
-    ListKind.POSTAL: _ADDRESS,
-    ListKind.NAME_POSTAL: ("name", "given_name", "family_name", *_ADDRESS),
+    ListKind.POSTAL: ADDRESS_PARTS,
+    ListKind.NAME_POSTAL: ("name", "given_name", "family_name", *ADDRESS_PARTS),
 }
 _MISSING_COLUMNS: Final = {
     ListKind.ID: "No ID column was found. Map it, or name it external_id.",

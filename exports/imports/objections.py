@@ -8,7 +8,7 @@ from uuid import UUID
 
 from exports.contacts.fields import MappingError
 from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_links, wait_for_lock
-from exports.contacts.matching.identifiers import Hasher, find_emails, get_hasher
+from exports.contacts.matching.identifiers import ADDRESS_PARTS, Hasher, find_emails, get_hasher
 from exports.imports.identifier_rows import IDENTIFYING_PARTS, IdentifierImporter, Row, describe_invalid_phone
 from exports.imports.lifecycle import supersede_imports
 from exports.imports.reading.tables import Table
@@ -156,7 +156,7 @@ def _read_subject(line: int, row: Row, report: Report, hasher: Hasher) -> Subjec
         report.remark(line, "Ignored a value: the email address is not valid.")
     if row.phone and not phones:
         report.remark(line, f"Ignored a value: {describe_invalid_phone(row)}.")
-    address = {part: getattr(row, part) for part in ("street", "house_number", "address_line_2", "postal_code")}
+    address = {part: getattr(row, part) for part in ADDRESS_PARTS}
     without_address = Subject(
         row.external_id, " ".join(emails), "; ".join(phones), row.name, row.given_name, row.family_name
     )

@@ -15,7 +15,7 @@ from django.dispatch import receiver
 
 from exports.models.base import ClockTimestamp
 from exports.models.tenants import Tenant
-from exports.states import FieldRole, FieldType
+from exports.states import NAME_ROLES, FieldRole, FieldType
 
 DEFAULT_FIELDS: Final = (
     ("email", "Email", FieldType.EMAIL, ""),
@@ -223,7 +223,7 @@ class Contact(models.Model):
 
     def get_name(self, fields: Iterable[ContactField]) -> str:
         parts = {field.role: self.get_original(field) for field in fields}
-        given, family, full = map(parts.get, (FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME, FieldRole.FULL_NAME))
+        given, family, full = map(parts.get, NAME_ROLES)
         if full and not (given and family):
             return " ".join(each for each in (given, full, family) if each is full or (each and each not in full))
         return " ".join(filter(None, (given, family)))

@@ -15,12 +15,11 @@ from exports.models import ContactField, PrivacyRequest
 from exports.privacy.disclosures import Disclosure
 from exports.privacy.subjects import find_shared
 from exports.sql import execute
-from exports.states import FieldRole, FieldType
+from exports.states import NAME_ROLES, FieldRole, FieldType
 
 Identifiers = dict[str, str]
 """The values that identify a person in one exported row, keyed by column header."""
 
-_NAME_ROLES: Final = frozenset({FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME, FieldRole.FULL_NAME})
 _CELLS: Final = sql.SQL("""
 SELECT DISTINCT {cells}
 FROM unnest({contact_ids}::bigint[], {revisions}::bigint[]) sent (contact_id, revision),
@@ -80,7 +79,7 @@ def _read_identifiers(request: PrivacyRequest, contract_id: UUID, rows: list[tup
             key for key, value in zip(keys, values, strict=True) if _is_personal(fields[key], value, hasher, request)
         }
         direct = {key for key in personal if not is_postal[key]}
-        names = {key for key in personal if fields[key].role in _NAME_ROLES}
+        names = {key for key in personal if fields[key].role in NAME_ROLES}
         roles = {fields[key].role for key in personal}
         # With less than a family name and a street, an address could be someone else's.
         if direct or (FieldRole.STREET in roles and roles & {FieldRole.FAMILY_NAME, FieldRole.FULL_NAME}):

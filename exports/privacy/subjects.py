@@ -13,7 +13,7 @@ from django.db.models import Count, Q, QuerySet
 from django.db.models.functions import Coalesce
 
 from exports.contacts.fields import get_fields, get_roles
-from exports.contacts.matching.identifiers import Details, Hasher, get_hasher, remove_invisible
+from exports.contacts.matching.identifiers import ADDRESS_PARTS, Details, Hasher, get_hasher, remove_invisible
 from exports.contacts.matching.links import StoredDirectory, load_people, make_record
 from exports.contacts.matching.rules import (
     DISTINCTIVE,
@@ -41,7 +41,6 @@ Near matches do not count, because the user could not avoid them.
 MAX_SIMILAR: Final = 10
 
 _NAME_PARTS: Final = ("name", "given_name", "family_name")
-_ADDRESS_PARTS: Final = ("street", "house_number", "address_line_2", "postal_code")
 
 
 class SubjectError(ExportError):
@@ -193,7 +192,7 @@ def complete_subject(subject: Subject, contact: Contact | None) -> Subject:
     if not subject.name:
         parts += _NAME_PARTS
     if not subject.street and details.get(FieldRole.STREET) and details.get(FieldRole.POSTAL_CODE):
-        parts += _ADDRESS_PARTS
+        parts += ADDRESS_PARTS
     filled: dict[str, Any] = {part: details.get(part, "") for part in parts}
     hasher = get_hasher(contact.tenant_id)
     directory = StoredDirectory(contact.tenant_id)

@@ -35,7 +35,7 @@ from exports.queries.exported_contacts import list_contact_numbers
 from exports.queries.history import MAX_HISTORY_ROWS, History
 from exports.queries.holds import ActiveHold
 from exports.queries.receipts import NO_RECEIPT, build_receipt
-from exports.states import FailureReason, FieldRole, FieldType, HoldCause, Status
+from exports.states import NAME_ROLES, FailureReason, FieldType, HoldCause, Status
 
 MAX_DUMP_LENGTH = 65_536
 """The maximum number of JSON characters shown per database table in the "Technical details" section."""
@@ -226,9 +226,7 @@ class ContactsView(Page[ExportJob]):
         numbers = list_contact_numbers(job, start=int(cursor), limit=PAGE_SIZE + 1)
         next_cursor = str(numbers.pop()) if len(numbers) > PAGE_SIZE else None
         contacts = Contact.objects.filter(tenant_id=job.tenant_id).in_bulk(numbers)
-        shown = get_summary_fields(
-            get_fields(job.tenant_id), FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME, FieldType.EMAIL
-        )
+        shown = get_summary_fields(get_fields(job.tenant_id), *NAME_ROLES, FieldType.EMAIL)
         rows = [(contact, _get_values(contact, shown) if contact else []) for contact in map(contacts.get, numbers)]
         audit(self.request, "Viewed the contacts of an export", job)
         return super().get_context_data(fields=shown, page=keyset.Page(rows, next_cursor, None), **kwargs)

@@ -164,6 +164,8 @@ def parse_header_row(line: str, fields: Fields) -> dict[str, Any]:
 
 
 def _guess_content(header: str, roles: Mapping[FieldRole, str]) -> Row:
+    if header in _FULL_NAME_HEADERS and FieldRole.FULL_NAME in roles:
+        return {"field": roles[FieldRole.FULL_NAME]}
     if header in _FULL_NAME_HEADERS and roles.keys() >= {FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME}:
         return {"field": roles[FieldRole.GIVEN_NAME], "joined_with": [roles[FieldRole.FAMILY_NAME]]}
     return {"format": ColumnFormat.PER_EXPORT} if header in _CAMPAIGN_HEADERS else {}

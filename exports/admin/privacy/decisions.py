@@ -97,7 +97,6 @@ class DecisionForm(forms.Form):
     def apply(self, request: HttpRequest, shown: PrivacyRequest) -> bool:
         """Record a valid decision, or show the user why that failed. Return whether it was recorded."""
         is_same_person = self.cleaned_data["decision"] == "same"
-        require_permission(request, "change_privacyrequest")
         if is_same_person and shown.kind == RequestKind.ERASURE:
             require_permission(request, "add_privacyrequest")
         try:

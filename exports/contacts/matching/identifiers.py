@@ -42,6 +42,9 @@ _BETWEEN_DIGITS: Final = re.compile(r"(?<=\d)[\W_]+(?=\d)")
 _STROKED_LETTERS: Final = str.maketrans("øłđħ\u0131", "oldhi")
 _PURPOSES: Final = (*IdentifierKind, "full name", "family name", "address", "mailbox")
 
+ADDRESS_PARTS: Final = ("street", "house_number", "address_line_2", "postal_code")
+"""The parts of `Details` that a list or a privacy request can give for an address."""
+
 
 class Details(NamedTuple):
     """A name and a postal address as they were written, by field role. `country` is an ISO alpha-2 code."""
