@@ -26,6 +26,7 @@ nav:
   - How-to guides:
       - operating.md
       - contacts.md
+      - fetching-files.md
       - reading-files.md
       - partners.md
       - partner-files.md

@@ -81,7 +81,7 @@ PROCESSES = {
         secrets=("BROKER_URL", "CREDENTIAL_KEYS"),
     ),
     "imports": ProcessType(
-        "Runs contact imports and database syncs, which can take minutes.",
+        "Runs imports and syncs, which can take minutes.",
         _celery_worker("imports", threads=IMPORT_THREADS),
         roles=("api",),
         secrets=("BROKER_URL", "CREDENTIAL_KEYS"),

@@ -148,7 +148,7 @@ ROLE_SUMMARIES = {
     APPROVERS: "replace failed and unknown exports",
     "Reconciliation staff": "reconcile and correct outcomes",
     "Privacy officers": "see contacts, and record objections and erasures",
-    "Contact managers": "see and import contacts, and manage fields, lists and database syncs",
+    "Contact managers": "see and import contacts, and manage fields, lists and syncs",
     "Export administrators": "manage partners, schedules, API clients and the team",
 }
 

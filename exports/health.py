@@ -77,7 +77,7 @@ OUTAGES: Final = {
         "The partners process is not running. Connections are not tested, and acknowledgments are not collected.",
     ),
     "bulk": ("Bulk queue", "No bulk worker is running. Schedules and bulk actions do not run."),
-    "imports": ("Import queue", "No import worker is running. Uploads and database syncs are not imported."),
+    "imports": ("Import queue", "No import worker is running. Uploads and syncs are not imported."),
     "spool": ("Disk space", "A worker cannot write files, so it starts no exports."),
     "retention": ("Retention", "Expired data has not been deleted in the last day."),
 }

@@ -182,3 +182,10 @@ class DateRangeForm(forms.Form):
         if end := self.cleaned_data["end"]:
             condition &= Q(**{f"{column}__lte": datetime.combine(end, time.max, zone)})
         return condition
+
+
+class SecretTextarea(forms.Textarea):
+    """A text area that never renders its value."""
+
+    def format_value(self, value: object) -> None:
+        """Return None, so that the secret never appears in the widget's HTML."""

@@ -30,6 +30,7 @@ from exports.admin.exports.changelist import ExportJobAdmin
 from exports.admin.exports.dismiss import DismissView
 from exports.admin.exports.replace import ReplaceView
 from exports.admin.exports.start import RunAgainView, SendNowView
+from exports.admin.file_syncs import FILE_SYNC_ROUTES
 from exports.admin.lists import ConsoleAdmin
 from exports.admin.navigation import build_sidebar
 from exports.admin.notifications.pages import SubscriptionAdmin
@@ -92,6 +93,7 @@ ROUTES: Final = (
     ("exports/delivery/", DeliveryKeyListView, "exports_delivery_changelist"),
     *PRIVACY_ROUTES,
     *CONTACT_ROUTES,
+    *FILE_SYNC_ROUTES,
     *TEAM_ROUTES,
 )
 """The pages that belong to no `ModelAdmin`."""

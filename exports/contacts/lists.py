@@ -111,6 +111,8 @@ def _require_unused(target: IdentifierList) -> None:
         raise ContactDataError(f"The list is used by contracts with: {partners}. Change them first.")
     if find_schedules(target):
         raise ContactDataError("The list is used by a schedule. Change its conditions first.")
+    if sync := target.syncs.first():
+        raise ContactDataError(f"The list is filled by the sync “{sync}”. Delete that first, under Imports.")
     unfinished = ExportJob.objects.filter(tenant_id=target.tenant_id, status__in=UNFINISHED)
     requests = CreationRequest.objects.filter(job_id__in=unfinished.values("id"), selection__isnull=False)
     selections = Selection.objects.filter(id__in=requests.values("selection_id")).defer("numbers")

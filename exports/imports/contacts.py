@@ -29,7 +29,7 @@ from exports.states import FieldType
 class ContactImporter(Importer):
     def open(self, file: IO[bytes] | None) -> AbstractContextManager[Table]:
         if file is None:
-            raise ContactDataError("The database sync has been deleted.")
+            raise ContactDataError("The sync has been deleted.")
         return open_table(file, self.settings, on_wait=self.check_stop)
 
     def needs_mapping(self) -> bool:

@@ -24,6 +24,7 @@ from exports.models import (
     ImportMode,
     ImportSource,
     ImportStatus,
+    ImportTarget,
 )
 from exports.models.base import ClockTimestamp
 from exports.models.imports import PAUSED_STATUSES, ContactImportQuerySet
@@ -82,11 +83,10 @@ def start_sync(sync: DatabaseSync, created_by: str, *, needs_review: bool = Fals
 
 def start_scheduled_sync(sync: DatabaseSync) -> None:
     """Queue a sync's due run. It fails if an earlier run still waits for a user, so that exports are held meanwhile."""
-    created_by = f"schedule:{sync.id}"
     with transaction.atomic():
-        record = start_sync(sync, created_by)
+        record = start_sync(sync, sync.actor)
         if record.status in PAUSED_STATUSES and not sync.imports.filter(holds_exports=True).exists():
-            missed = sync.imports.filter(id=_create_run(sync, created_by, needs_review=False).id)
+            missed = sync.imports.filter(id=_create_run(sync, sync.actor, needs_review=False).id)
             missed.finish(ImportStatus.FAILED, detail=f"{record} of this sync must be reviewed first.")
 
 
@@ -95,12 +95,24 @@ def _create_run(sync: DatabaseSync, created_by: str, *, needs_review: bool) -> C
         tenant_id=sync.tenant_id,
         source=ImportSource.SYNC,
         sync=sync,
+        target=sync.target,
+        target_list_id=sync.target_list_id,
         name=sync.name,
         mode=sync.mode,
-        settings=ImportSettings(is_query_result=True, encoding="utf-8", delimiter=",").as_json(),
+        settings=_get_settings(sync).as_json(),
         needs_review=needs_review,
         created_by=created_by,
     )
+
+
+def _get_settings(sync: DatabaseSync) -> ImportSettings:
+    if not sync.fetches_files:
+        return ImportSettings(is_query_result=True, encoding="utf-8", delimiter=",")
+    reviewed = sync.imports.filter(status=ImportStatus.COMPLETED, needs_review=True).order_by("-created_at").first()
+    if reviewed is None or sync.target == ImportTarget.CONTACTS:  # An import of contacts finds its earlier mapping.
+        return ImportSettings()
+    earlier = ImportSettings.model_validate(reviewed.settings)
+    return ImportSettings(columns=earlier.columns, default_country=earlier.default_country)
 
 
 def request_preview(record: ContactImport, settings: ImportSettings) -> bool:
@@ -129,10 +141,13 @@ def confirm_import(record: ContactImport, preview_digest: str, confirmed_by: str
 def cancel_import(record: ContactImport, canceled_by: str) -> bool:
     """Cancel an import, or return False if it has already finished.
 
-    A cancelled import changes no contacts, even if it was running.
+    A cancelled import changes no contacts, even if it was running. A sync skips the file of an unattended run that is
+    cancelled while it waits for confirmation.
     """
     imports = ContactImport.objects.filter(id=record.id)
-    return imports.finish(ImportStatus.CANCELED, detail=f"Cancelled by {canceled_by.removeprefix('user:')}.")
+    is_skipped = bool(record.file_version) and record.status == ImportStatus.WAITING and not record.needs_review
+    detail = f"Cancelled by {canceled_by.removeprefix('user:')}."
+    return imports.finish(ImportStatus.CANCELED, detail=detail, is_dismissed=is_skipped)
 
 
 def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:
@@ -145,6 +160,9 @@ def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:
     with transaction.atomic():
         if is_dismissed := bool(problem.update(is_dismissed=True)):
             AuditEntry.objects.record(dismissed_by, "Dismissed import", record)
+            if record.file_version:  # Each run has tried the file again.
+                same = {name: getattr(record, name) for name in ("sync_id", "file_name", "file_version")}
+                ContactImport.objects.filter(status=ImportStatus.FAILED, **same).update(is_dismissed=True)
     return is_dismissed
 
 
@@ -176,6 +194,9 @@ def _find_covered(record: ContactImport) -> ContactImportQuerySet:
     earlier = ContactImport.objects.filter(tenant_id=record.tenant_id, created_at__lt=record.created_at)
     if record.mode == ImportMode.MERGE and not record.sync_id:
         earlier = earlier.filter(request_digest=record.request_digest).exclude(request_digest="")
+    if record.mode == ImportMode.MERGE and record.file_name:
+        earlier = earlier.filter(file_name__in=("", record.file_name), file_version__in=("", record.file_version))
+        return earlier.filter(source=record.source, sync=record.sync)
     if record.target_list_id:
         return earlier.filter(target_list=record.target_list_id)
     return earlier.filter(target=record.target, source=record.source, sync=record.sync)

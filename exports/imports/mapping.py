@@ -292,7 +292,7 @@ def _make_key(name: str) -> str:
 def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
     """Return the completed imports from the same source as `record`, newest first.
 
-    Each database sync is a separate source. All of a tenant's file imports count as one source.
+    Each sync is a separate source. All of a tenant's other imports count as one source.
     """
     completed = ContactImport.objects.filter(
         tenant_id=record.tenant_id, target=ImportTarget.CONTACTS, status=ImportStatus.COMPLETED
@@ -317,7 +317,7 @@ def describe_missing_columns(record: ContactImport, settings: ImportSettings, he
 
     The previous import is chosen from the completed imports:
 
-    - For a database sync, it is the last run of that sync.
+    - For a sync, it is the last run of that sync.
     - For a full import, it is the last full import.
     - For any other import that needs review, it is the recent import with the most similar header.
     """

@@ -32,6 +32,7 @@ from exports.imports.problem_rows import write_problem_rows
 from exports.imports.reading.import_settings import AUTOMATIC, ImportSettings
 from exports.imports.reading.tables import Table
 from exports.imports.report import MAX_LISTED_LINES, UNREADABLE, Report, Risk
+from exports.imports.sources.files import NoNewFileError, fetch, finish_without_file, follow_up
 from exports.imports.sources.sync import download
 from exports.imports.uploads import DELETED, open_upload, store_excerpt, store_upload
 from exports.models import ContactImport, IdentifierList, ImportMode, ImportSource, ImportStatus, ImportTarget
@@ -112,7 +113,7 @@ def check_file(record: ContactImport, file: IO[bytes], on_progress: Progress) ->
 def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress: Progress | None = None) -> None:
     """Run an import that this process has claimed, and record the result.
 
-    Omit `file` if the data comes from a stored upload, a database sync or a contact field.
+    Omit `file` if the data comes from a stored upload, a sync or a contact field.
     """
     with ImportLease(record, on_progress) as lease, ExitStack() as files:
         try:
@@ -121,8 +122,13 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
             elif record.sync is not None:
                 # Download first, so that a slow server does not keep the tenant's contacts locked.
                 file = files.enter_context(open_temporary())
-                download(record.sync, file, lease.checkpoint)
+                if record.sync.fetches_files:
+                    fetch(record, record.sync, file, lease)
+                else:
+                    download(record.sync, file, lease.checkpoint)
             _run(_get_importer(record, lease.checkpoint), file, lease)
+        except NoNewFileError as error:
+            finish_without_file(record, error, lease)
         except ImportStoppedError:
             logger.info("import_stopped", extra={"import_id": str(record.id)})
         except KeyboardInterrupt:
@@ -132,6 +138,8 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
             if isinstance(error, Error):
                 close_old_connections()
             lease.owned.finish(ImportStatus.FAILED, detail=_describe_failure(record, error))
+    if record.file_version:
+        follow_up(record)
 
 
 def _get_importer(record: ContactImport, checkpoint: Progress) -> Importer:
@@ -156,7 +164,7 @@ def _run(importer: Importer, file: IO[bytes] | None, lease: ImportLease) -> None
                     return
                 transaction.set_rollback(True)
         except MappingError as error:
-            if record.source != ImportSource.CONSOLE:
+            if record.source != ImportSource.CONSOLE and not (record.sync_id and record.needs_review):
                 raise
             values = {"detail": str(error), "settings": importer.suggested_settings.as_json(), "confirmed_by": ""}
             _pause(record, file, table, lease, status=ImportStatus.MAPPING, **values)

@@ -1,4 +1,4 @@
-"""Contact imports, their uploaded files, and database syncs."""
+"""Contact imports, their uploaded files, and the syncs that run them."""
 
 import uuid
 from datetime import timedelta
@@ -26,7 +26,7 @@ class ImportSource(models.TextChoices):
     CONSOLE = "console", "Upload"
     API = "api", "REST API"
     COMMAND = "command", "Command line"
-    SYNC = "sync", "Database sync"
+    SYNC = "sync", "Sync"
     FIELD = "field", "Field change"
 
 
@@ -44,6 +44,7 @@ class ImportStatus(models.TextChoices):
     RUNNING = "Running", "Running"
     WAITING = "Waiting", "Needs confirmation"
     COMPLETED = "Completed", "Completed"
+    UNCHANGED = "Unchanged", "No new file"
     FAILED = "Failed", "Failed"
     CANCELED = "Canceled", "Cancelled"
 
@@ -55,6 +56,10 @@ PAUSED_STATUSES: Final = (ImportStatus.MAPPING, ImportStatus.WAITING)
 class DatabaseEngine(models.TextChoices):
     POSTGRESQL = "postgresql", "PostgreSQL"
     MYSQL = "mysql", "MySQL or MariaDB"
+
+
+HTTPS: Final = "https"
+"""The engine of a sync that fetches its file from an address."""
 
 
 class TlsMode(models.TextChoices):
@@ -69,7 +74,16 @@ class TlsMode(models.TextChoices):
 
 
 class DatabaseSync(Recurring):
-    """A read-only query that imports contacts from a company's database, on a schedule or on demand."""
+    """A source that is imported on a schedule or on demand: a query against a database, or files on a server.
+
+    Attributes:
+        engine: A `DatabaseEngine`. For a file sync, a `TransportKind` or HTTPS.
+        host: For a file sync, only a description of its `location`. Such a sync does not use the columns from `port`
+            to `query`, except `ciphertext`.
+        location: The connection terms that lead to the files' folder, or the `url` and `user` for HTTPS.
+        pattern: The names of the files, with shell wildcards.
+        stale_after_hours: How long after the last imported file a scheduled run may find nothing new unreported.
+    """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="+")
@@ -84,6 +98,11 @@ class DatabaseSync(Recurring):
     ca_certificate = models.TextField(blank=True)
     query = models.TextField()
     mode = models.TextField()
+    target = models.TextField(default=ImportTarget.CONTACTS.value, db_default=ImportTarget.CONTACTS.value)
+    target_list = models.ForeignKey(IdentifierList, on_delete=models.PROTECT, related_name="syncs", null=True)
+    location = models.JSONField(default=dict, db_default={})
+    pattern = models.TextField(default="", db_default="")
+    stale_after_hours = models.PositiveIntegerField(default=0, db_default=0)
 
     class Meta:
         db_table = "database_syncs"
@@ -91,6 +110,15 @@ class DatabaseSync(Recurring):
 
     def __str__(self) -> str:
         return self.name
+
+    @property
+    def fetches_files(self) -> bool:
+        return self.engine not in DatabaseEngine.values
+
+    @property
+    def actor(self) -> str:
+        """The `created_by` of the runs that nobody attends."""
+        return f"schedule:{self.id}"
 
 
 class ContactImportQuerySet(models.QuerySet["ContactImport"]):
@@ -131,7 +159,13 @@ class ContactImport(models.Model):
     settings = VersionedJSONField(IMPORT_SETTINGS, default=dict)
     """An `exports.imports.reading.import_settings.ImportSettings` object, serialized as JSON."""
     request_digest = models.TextField(default="")
-    """A digest of the API request, or of the file that a command merges. It identifies a repetition."""
+    """A digest of the API request, or of a file that a command merges or a sync fetches. It identifies a repetition."""
+    file_name = models.TextField(default="", db_default="")
+    """The name on its server of the file that a sync has chosen."""
+    file_version = models.TextField(default="", db_default="")
+    """What tells that file from others of its name, once it has been fetched. Dismissing the import skips the file."""
+    files_left = models.IntegerField(default=0, db_default=0)
+    """How many newer files were waiting then."""
     size = models.BigIntegerField(null=True)
     """The size of the stored file in bytes, or None if the file was never stored."""
     sample = models.JSONField(default=list)

@@ -27,7 +27,7 @@ class NotificationError(ExportError):
     """A notification could not be delivered. The error message is shown to users."""
 
 
-def _parse_url(url: str) -> tuple[Url, str, int]:
+def split_url(url: str) -> tuple[Url, str, int]:
     """Parse a webhook URL and return `(url, host, port)`. The returned URL is normalized to ASCII."""
     try:
         parts = parse_url(url)
@@ -43,7 +43,7 @@ def find_addresses(url: str) -> list[str]:
 
     Unencrypted HTTP is accepted only within EXPORT_ALLOWED_NETWORKS.
     """
-    parts, host, port = _parse_url(url)
+    parts, host, port = split_url(url)
     networks = get_settings().allowed_networks
     try:
         addresses = resolve(host, port, networks, TIMEOUT_SECONDS / 3)
@@ -76,7 +76,7 @@ def _send_request(url: str, body: bytes, headers: dict[str, str]) -> tuple[int, 
     This function opens the connection itself, so the request goes to the IP address that passed the SSRF
     check. It uses the h11 library because h11 only encodes and parses HTTP and never opens a connection.
     """
-    parts, host, port = _parse_url(url)
+    parts, host, port = split_url(url)
     headers = {
         "Host": str(parts.netloc),
         "Content-Type": "application/json",

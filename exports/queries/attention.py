@@ -23,6 +23,7 @@ from exports.models import (
     ExportJob,
     Hold,
     ImportSource,
+    ImportStatus,
     ImportTarget,
 )
 from exports.queries.evidence_text import contradicts
@@ -59,17 +60,22 @@ STALLED_SOURCES = Backlog(
         tenant__is_active=True,
         is_dismissed=False,
     )
-    .only("tenant_id", "source", "target", "finished_at")
+    .only("tenant_id", "source", "target", "status", "detail", "finished_at")
     .annotate(sync_name=F("sync__name"), list_name=F("target_list__name")),
     F("stalls_at"),
 )
-"""The last import with changes of each source that is still in use. `exports.imports.history` sets when it is due."""
+"""The last import with changes of each source that is still in use. `exports.imports.history` sets when it is due.
+
+For a file sync, it can also be the first run that missed an overdue file.
+"""
 
 
 def describe_stalled_source(record: Any) -> tuple[str, str]:
     """Return the name of a source and what is wrong with it, given its row of STALLED_SOURCES."""
     imported = f"list “{record.list_name}”" if record.list_name else record.target
     name = f"{record.sync_name or ImportSource(record.source).label} ({imported})"
+    if record.status == ImportStatus.UNCHANGED:
+        return name, record.detail
     return name, f"It used to bring changes regularly, but has brought none since {format_day(record.finished_at)}."
 
 

@@ -39,6 +39,7 @@ TONES: Final[dict[str, str]] = {
     ImportStatus.RUNNING: "blue",
     ImportStatus.WAITING: "amber",
     ImportStatus.COMPLETED: "green",
+    ImportStatus.UNCHANGED: "grey",
     ImportStatus.FAILED: "red",
     ImportStatus.CANCELED: "grey",
 }

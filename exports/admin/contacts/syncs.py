@@ -1,7 +1,7 @@
-"""The pages that set up, run and delete database syncs."""
+"""The pages that set up, run and delete syncs. `exports.admin.file_syncs` sets up those that fetch files."""
 
 import ssl
-from typing import Any, Final
+from typing import Any, ClassVar, Final
 
 from django import forms
 from django.db import transaction
@@ -12,9 +12,10 @@ from django.utils.decorators import method_decorator
 from django.views.decorators.debug import sensitive_post_parameters
 
 from exports.admin import navigation
-from exports.admin.access import audit
+from exports.admin.access import audit, require_permission
+from exports.admin.contacts.imports import PERMISSIONS
 from exports.admin.schedules.forms import find_first_run
-from exports.admin.views import ALWAYS, FormPage, Page, RecordType
+from exports.admin.views import ALWAYS, FormPage, RecordType
 from exports.compat.allauth import ReauthenticationRequired
 from exports.conf import get_settings
 from exports.contracts.checks import list_time_zones
@@ -24,11 +25,11 @@ from exports.support.credentials import Secret, encrypt
 
 SYNC: Final = RecordType(DatabaseSync.objects.all(), "tenant_id", navigation.IMPORTS)
 DEFAULT_PORTS: Final = {DatabaseEngine.POSTGRESQL: 5432, DatabaseEngine.MYSQL: 3306}
-PASSWORD_REMOVED: Final = "password_removed"  # noqa: S105 - the name of a form field
+SECRETS_REMOVED: Final = "password_removed"
 """The name of a marker field in the POST data.
 
-If the user must authenticate again before the form is processed, the view removes the CRM database's
-password from the POST data and adds this field.
+If the user must authenticate again before the form is processed, the view removes the sync's credential from the POST
+data and adds this field.
 """
 SERVER_FIELDS: Final = ("engine", "host", "port", "database", "username", "tls_mode", "ca_certificate")
 """The form fields that identify a sync's database server.
@@ -38,7 +39,39 @@ sent to a different server.
 """
 
 
-class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
+class ScheduledForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
+    """What the forms of all syncs share.
+
+    Attributes:
+        changed: After validation, the names of the changed settings.
+        needs_review: After validation, whether the change calls for a run that the user confirms.
+    """
+
+    secret_inputs: ClassVar[tuple[str, ...]] = ("password",)
+    changed: list[str]
+    needs_review: bool
+
+    cron_line = forms.CharField(
+        label="Schedule",
+        max_length=100,
+        required=False,
+        help_text="A cron expression, such as “0 5 * * *” for daily at 05:00. Leave empty to run on demand.",
+    )
+    time_zone = forms.ChoiceField(
+        label="Time zone",
+        choices=lambda: [(name, name) for name in sorted(list_time_zones())],
+        initial=timezone.get_current_timezone_name,
+    )
+
+    def clean(self) -> None:
+        if not self.errors:
+            line = self.cleaned_data["cron_line"]
+            self.instance.next_run_at = find_first_run(line, self.cleaned_data["time_zone"])
+            if line and self.instance.next_run_at is None:
+                self.add_error("cron_line", "Enter minute, hour, day of the month, month and day of the week.")
+
+
+class SyncForm(ScheduledForm):
     engine = forms.ChoiceField(label="Server type", choices=DatabaseEngine.choices)
     host = forms.RegexField(
         r"^[A-Za-z0-9:][A-Za-z0-9._:-]*$",
@@ -57,20 +90,14 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
     )
     tls_mode = forms.ChoiceField(label="TLS", choices=TlsMode.choices, initial=TlsMode.VERIFY)
     mode = forms.ChoiceField(label="Mode", choices=ImportMode.choices, initial=ImportMode.FULL)
-    time_zone = forms.ChoiceField(
-        label="Time zone",
-        choices=lambda: [(name, name) for name in sorted(list_time_zones())],
-        initial=timezone.get_current_timezone_name,
-    )
 
     class Meta:
         model = DatabaseSync
         fields = ("name", *SERVER_FIELDS, "query", "mode", "cron_line", "time_zone")
-        labels = {"ca_certificate": "CA certificate", "cron_line": "Schedule"}
+        labels = {"ca_certificate": "CA certificate"}
         help_texts = {
             "ca_certificate": "In PEM format. Needed if the server's certificate is from a private authority.",
             "query": "One SELECT that returns a row per contact. You map its columns in the next step.",
-            "cron_line": "A cron expression, such as “0 5 * * *” for daily at 05:00. Leave empty to run on demand.",
         }
         widgets = {"ca_certificate": forms.Textarea({"rows": 3}), "query": forms.Textarea({"rows": 6})}
 
@@ -78,7 +105,7 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
 
     def __init__(self, **kwargs: Any) -> None:
         super().__init__(**kwargs)
-        if PASSWORD_REMOVED in self.data:
+        if SECRETS_REMOVED in self.data:
             self.fields["password"].error_messages["required"] = "Enter the password again. It has not been saved."
         elif self.instance.ciphertext:
             self.fields["password"].required = False
@@ -98,10 +125,7 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
         return str(self.cleaned_data["query"]).replace("\r\n", "\n").rstrip("; \n")
 
     def clean(self) -> None:
-        """Validate the password, CA certificate and schedule of a database sync.
-
-        Also store the names of the modified settings in `self.changed`.
-        """
+        super().clean()
         if self.errors:
             return
         data = self.cleaned_data
@@ -115,38 +139,43 @@ class SyncForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type
             self.add_error("password", "Enter the password again, because the server settings changed.")
         if data["ca_certificate"] and data["tls_mode"] != TlsMode.VERIFY:
             self.add_error("ca_certificate", "A CA certificate is used only to verify the server's certificate.")
-        sync.next_run_at = find_first_run(data["cron_line"], data["time_zone"])
-        if data["cron_line"] and sync.next_run_at is None:
-            self.add_error("cron_line", "Enter minute, hour, day of the month, month and day of the week.")
+        self.needs_review = bool(set(self.changed) & {*SERVER_FIELDS, "password", "query", "mode"})
 
 
-@method_decorator(sensitive_post_parameters("password"), name="dispatch")
-class SyncFormView(FormPage[DatabaseSync]):
+class SyncPage(FormPage[DatabaseSync]):
     permission = "change_databasesync"
-    form_class = SyncForm
+
+    def check_access(self) -> None:
+        super().check_access()
+        if self.parent is SYNC:
+            require_permission(self.request, PERMISSIONS[self.record.target])
+
+
+@method_decorator(sensitive_post_parameters(), name="dispatch")
+class SyncFormView(SyncPage):
     reauthenticate_on = ALWAYS
 
+    def get_form_class(self) -> type[ScheduledForm]:
+        return SyncForm
+
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        """Clear the password before a reauthentication, for which django-allauth stores the form unencrypted."""
+        """Clear the credential before a reauthentication, for which django-allauth stores the form unencrypted."""
         try:
             return super().dispatch(request, *args, **kwargs)
         except ReauthenticationRequired:
-            if request.POST.get("password"):
+            secrets = [name for name in self.get_form_class().secret_inputs if request.POST.get(name)]
+            if secrets:
                 data = request.POST.copy()
-                data["password"] = data[PASSWORD_REMOVED] = ""
+                for name in (*secrets, SECRETS_REMOVED):
+                    data[name] = ""
                 request.POST = data  # type: ignore[assignment] # the stubs declare it immutable
             raise
 
-    def act(self, form: SyncForm) -> HttpResponse:
-        """Save the settings of the database sync.
-
-        If the server, password, query or mode has changed, also start an import. That import waits until the user
-        has reviewed it.
-        """
+    def act(self, form: ScheduledForm) -> HttpResponse:
         with transaction.atomic():
             sync = form.save()
-            audit(self.request, "Saved database sync", sync, f"{sync.host}: {', '.join(form.changed)}")
-            if set(form.changed) & {*SERVER_FIELDS, "password", "query", "mode"}:
+            audit(self.request, "Saved sync", sync, f"{sync.host}: {', '.join(form.changed)}")
+            if form.needs_review:
                 return redirect("admin:import", start_sync(sync, self.actor, needs_review=True).id)
         return redirect("admin:imports")
 
@@ -156,7 +185,7 @@ class AddSyncView(SyncFormView):
     title = "Connect a database"
     tenant_preposition = "to"
 
-    def act(self, form: SyncForm) -> HttpResponse:
+    def act(self, form: ScheduledForm) -> HttpResponse:
         form.instance.tenant = self.tenant
         return super().act(form)
 
@@ -165,32 +194,33 @@ class SyncView(SyncFormView):
     parent = SYNC
     title = "{record}"
 
+    def intercept(self) -> HttpResponse | None:
+        return redirect("admin:file_sync_edit", self.record.id) if self.record.fetches_files else None
+
     def get_form_kwargs(self) -> dict[str, Any]:
         return super().get_form_kwargs() | {"instance": self.record}
 
 
-class RunSyncView(Page[DatabaseSync]):
+class RunSyncView(SyncPage):
     parent = SYNC
-    permission = "change_databasesync"
     http_method_names = ["post"]
 
-    def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
+    def post(self, request: HttpRequest, *_args: Any, **_kwargs: Any) -> HttpResponse:
         record = start_sync(self.record, self.actor, needs_review="review" in request.POST)
         return redirect("admin:import", record.id)
 
 
-class DeleteSyncView(FormPage[DatabaseSync]):
-    """The page that deletes a database sync and its password. Imported contacts and past imports are kept."""
+class DeleteSyncView(SyncPage):
+    """The page that deletes a sync and its credential. What it has imported is kept."""
 
     parent = SYNC
-    permission = "change_databasesync"
     title = "Delete {record}?"
-    submit_label = "Delete the sync and keep its contacts"
+    submit_label = "Delete the sync and keep what it imported"
     is_dangerous = True
 
     def act(self, _form: forms.Form) -> None:
         with transaction.atomic():
             sync = get_object_or_404(DatabaseSync.objects.select_for_update(), id=self.record.id)
             sync.imports.all().finish(ImportStatus.CANCELED, detail="The sync was deleted.")
-            audit(self.request, "Deleted database sync", sync)
+            audit(self.request, "Deleted sync", sync)
             sync.delete()

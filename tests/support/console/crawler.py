@@ -226,6 +226,10 @@ def _contacts(tenant: Tenant) -> Iterator[tuple[str, str]]:
     for name in ("exports_contact_changelist", "fields", "field_new", "imports", "import_new", "sync_new"):
         yield name, reverse(f"admin:{name}")
     yield from ((name, reverse(f"admin:{name}")) for name in ("lists", "list_new", "import_objections"))
+    yield "file_sync_choice", reverse("admin:file_sync_choice")
+    yield "file_sync_new", reverse("admin:file_sync_new", query={"engine": "sftp"})
+    if sync := DatabaseSync.objects.filter(tenant=tenant, engine="https").first():
+        yield "file_sync_edit", reverse("admin:file_sync_edit", args=[sync.pk])
     pages: dict[Any, tuple[str, ...]] = {
         Contact: ("exports_contact_change",),
         ContactField: ("field_edit", "field_delete"),
@@ -233,7 +237,7 @@ def _contacts(tenant: Tenant) -> Iterator[tuple[str, str]]:
         IdentifierList: ("list", "list_upload", "list_recipients", "list_settings", "list_delete"),
         DatabaseSync: ("sync_edit", "sync_run", "sync_delete"),
     }
-    only: dict[Any, dict[str, str]] = {ContactImport: {"target": "contacts"}}
+    only: dict[Any, dict[str, str]] = {ContactImport: {"target": "contacts"}, DatabaseSync: {"engine": "postgresql"}}
     for model, names in pages.items():
         if record := model.objects.filter(tenant=tenant, **only.get(model, {})).first():
             yield from ((name, reverse(f"admin:{name}", args=[record.pk])) for name in names)

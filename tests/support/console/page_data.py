@@ -77,6 +77,9 @@ class PageData:
         run_as("api", run_schedules.run)
         ContactFactory.create(tenant=self.tenant, external_id=uuid.uuid4().hex)
         suppress(self.tenant, external_id=uuid.uuid4().hex)
+        SyncFactory.create(
+            tenant=self.tenant, engine="https", location={"url": "https://crm.example/all.csv", "user": ""}
+        )
         ImportFactory.create(tenant=self.tenant, sync=SyncFactory.create(tenant=self.tenant))
         ImportFactory.create(tenant=self.tenant, target="list", target_list=ListFactory.create(tenant=self.tenant))
         SubscriptionFactory.create(tenant=self.tenant, url="https://127.0.0.1/")

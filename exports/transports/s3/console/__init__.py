@@ -9,10 +9,12 @@ from django.http import HttpRequest, QueryDict
 
 from exports.access import actor_name
 from exports.actions.change_contract import store_credential
+from exports.admin.file_syncs import FolderSyncForm
 from exports.admin.partners.forms import ConnectionForm
 from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.models import Destination
+from exports.support.credentials import Credential
 from exports.transports.s3.credentials import ROLES_DISABLED, AccessKey
 from exports.transports.s3.policies import make_bucket_policy, make_lifecycle_rule, make_trust_policy
 from exports.transports.s3.terms import get_terms
@@ -84,4 +86,20 @@ class S3Form(ConnectionForm):
         return super().save(request)
 
 
+class S3SyncForm(FolderSyncForm):
+    choice = "A bucket, on Amazon S3 or a compatible server"
+    server_inputs = S3Form.bucket_terms
+    secret_inputs = ("access_key_id", "secret_access_key")
+    credential_class = AccessKey
+
+    access_key_id = S3Form.base_fields["access_key_id"]
+    secret_access_key = S3Form.base_fields["secret_access_key"]
+
+    def read_credential(self) -> Credential | None:
+        if len({bool(self.cleaned_data[name]) for name in self.secret_inputs}) > 1:
+            raise forms.ValidationError({"secret_access_key": "Enter both parts of the access key."})
+        return super().read_credential()
+
+
 FORM: Final = S3Form
+SYNC_FORM: Final = S3SyncForm

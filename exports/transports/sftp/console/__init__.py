@@ -9,6 +9,7 @@ from django.http import HttpRequest, QueryDict
 
 from exports.access import actor_name
 from exports.actions.change_contract import store_credential
+from exports.admin.forms import SecretTextarea
 from exports.admin.partners.forms import KEY_TEXT, MAX_PASTED_LENGTH, ConnectionForm
 from exports.contracts.drafts import Draft, find_problems
 from exports.models import ConnectionTest
@@ -23,18 +24,10 @@ from exports.transports.sftp.client.keys import (
 )
 from exports.transports.sftp.connections import fetch_host_key
 from exports.transports.sftp.console.host_key import HostKeyView
+from exports.transports.sftp.console.sync_form import FETCH_TIMEOUT_SECONDS, SftpSyncForm
 from exports.transports.sftp.host_keys import describe_host_key
 
 SECRET_INPUTS: Final = ("password", "private_key", "passphrase", "certificate")
-FETCH_TIMEOUT_SECONDS: Final = 10.0
-"""The timeout for fetching a host key. The key is fetched during a web request, so a user is waiting."""
-
-
-class SecretTextarea(forms.Textarea):
-    """A text area that never renders its value."""
-
-    def format_value(self, value: object) -> None:
-        """Return None, so that the secret never appears in the widget's HTML."""
 
 
 class SftpForm(ConnectionForm):
@@ -173,3 +166,4 @@ def _offer_host_key(request: HttpRequest, draft: Draft) -> None:
 
 
 FORM: Final = SftpForm
+SYNC_FORM: Final = SftpSyncForm

@@ -1,0 +1,97 @@
+"""Downloads a file from an HTTPS address, under the rules for webhooks: private addresses, TLS and the proxy."""
+
+import socket
+from collections.abc import Generator, Iterator
+from contextlib import closing
+from http import HTTPStatus
+from typing import Final
+from urllib.parse import urljoin
+
+import h11
+from urllib3.util import make_headers
+
+from exports.conf import get_settings
+from exports.contacts.fields import ContactDataError
+from exports.notifications.connections import NotificationError, find_addresses, split_url
+from exports.support.network import OutboundConnection
+
+MAX_REDIRECTS: Final = 5
+MAX_SILENCE_SECONDS: Final = 60
+BLOCK_BYTES: Final = 256 * 1024
+
+_REMEDIES: Final[dict[int, str]] = {
+    HTTPStatus.UNAUTHORIZED: "Check the user name and the password or token.",
+    HTTPStatus.FORBIDDEN: "Check the password or token, and that the link has not expired.",
+    HTTPStatus.NOT_FOUND: "Check the address, and that the file has been published.",
+}
+
+
+def stream(url: str, username: str, password: str) -> Generator[bytes, None, None]:
+    """Yield a file's content in blocks. A password without a user name is sent as a bearer token.
+
+    Redirects are followed, and checked like the first address. The credential goes only to the first one's server.
+
+    Raises:
+        ContactDataError: The whole file was not received. The message omits the path, which may hold a secret.
+    """
+    try:
+        origin = _get_origin(url)
+        for _ in range(MAX_REDIRECTS + 1):
+            headers = _authorize(username, password) if _get_origin(url) == origin else {}
+            if not (location := (yield from _get(url, headers))):
+                return
+            url = urljoin(url, location)
+    except NotificationError as error:
+        raise ContactDataError(str(error)) from None
+    except OSError as error:
+        raise ContactDataError(
+            f"The file could not be downloaded ({error}). Check the address and its server."
+        ) from None
+    except (h11.ProtocolError, ValueError):  # Their messages quote the response.
+        raise ContactDataError("The server's response was cut off or malformed. Run the sync again.") from None
+    raise ContactDataError("The server redirects too often. Enter the address of the file itself.")
+
+
+def _get_origin(url: str) -> tuple[str | None, str, int]:
+    parts, host, port = split_url(url)
+    return parts.scheme, host, port
+
+
+def _authorize(username: str, password: str) -> dict[str, str]:
+    if username:
+        return make_headers(basic_auth=f"{username}:{password}".encode().decode("latin-1"))
+    return {"Authorization": f"Bearer {password}"} if password else {}
+
+
+def _get(url: str, headers: dict[str, str]) -> Generator[bytes, None, str]:
+    """Yield the body of a successful response. Return where a redirect leads, or else an empty string."""
+    parts, host, port = split_url(url)
+    headers = {"Host": str(parts.netloc), "User-Agent": "contact-exports", "Accept-Encoding": "identity", **headers}
+    protocol = h11.Connection(h11.CLIENT)
+    request = h11.Request(method="GET", target=parts.request_uri, headers=list(headers.items()))
+    with closing(OutboundConnection(MAX_SILENCE_SECONDS, get_settings().outbound_proxy)) as connection:
+        with connection:
+            peer = connection.connect(find_addresses(url), port, tls_hostname=host if parts.scheme == "https" else "")
+        peer.settimeout(MAX_SILENCE_SECONDS)
+        peer.sendall(protocol.send(request) + protocol.send(h11.EndOfMessage()))
+        for event in _receive(protocol, peer):
+            if isinstance(event, h11.Response) and event.status_code != HTTPStatus.OK:
+                return _get_location(event, host)
+            # An empty block lets the caller check its deadline while a server sends only headers.
+            yield bytes(event.data) if isinstance(event, h11.Data) else b""
+    return ""
+
+
+def _receive(protocol: h11.Connection, peer: socket.socket) -> Iterator[object]:
+    while not isinstance(event := protocol.next_event(), h11.EndOfMessage):
+        if event is h11.NEED_DATA:
+            protocol.receive_data(peer.recv(BLOCK_BYTES))
+        yield event
+
+
+def _get_location(response: h11.Response, host: str) -> str:
+    status, location = response.status_code, dict(response.headers).get(b"location")
+    if location and HTTPStatus.MULTIPLE_CHOICES <= status < HTTPStatus.BAD_REQUEST:
+        return location.decode("latin-1")
+    remedy = _REMEDIES.get(status, "Ask its operator if this continues.")
+    raise ContactDataError(f"{host} returned the status {status}. {remedy}")

@@ -1,0 +1,322 @@
+"""Tests that set up file syncs in the console, and run them against real SFTP and HTTPS servers."""
+
+import os
+import time
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+from urllib.parse import quote_plus
+
+import pytest
+from django.contrib.sessions.models import Session
+from django.utils import timezone
+
+from config.dev.partner import PartnerAccount
+from exports.models import ContactImport, DatabaseSync, PrivacyRequest, Tenant
+from tests.support.console.pages import fields_of, signed_in, submit_form, text_of
+from tests.support.constants import UNUSED_HOST_KEY
+from tests.support.contacts import preview_and_confirm, read_values, run_imports
+from tests.support.factories import ContactFactory, ListFactory, UserFactory
+from tests.support.roles import RoleClient
+from tests.support.s3.partner import Server
+from tests.support.servers.file_server import FileServer, serve_files
+from tests.support.servers.tls import make_certificate
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
+
+NEW = "/admin/imports/files/new/?engine="
+YEARLY = "0 5 1 1 *"
+STALLED = "No file has been imported since"
+
+
+@pytest.fixture
+def owner(tenant: Tenant) -> RoleClient:
+    return signed_in(UserFactory.create(is_superuser=True, tenants=[tenant]))
+
+
+@pytest.fixture
+def certificate(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    monkeypatch.setenv("SSL_CERT_FILE", str(path := make_certificate(tmp_path)))
+    return path
+
+
+@pytest.fixture
+def site(certificate: Path) -> Iterator[FileServer]:
+    with serve_files(certificate) as server:
+        yield server
+
+
+def put(account: PartnerAccount, name: str, text: str, *, hours_ago: float) -> Path:
+    path = account.directory / name
+    path.write_text(text)
+    os.utime(path, (modified_at := time.time() - 3600 * hours_ago, modified_at))
+    return path
+
+
+def notes(**by_id: str) -> str:
+    return "id,notes\n" + "".join(f"{key},{text}\n" for key, text in by_id.items())
+
+
+def set_up(user: RoleClient, engine: str, /, **values: object) -> str:
+    """Add a sync, let its first run pause, and return that import's URL."""
+    response = submit_form(user, f"{NEW}{engine}", **{"name": "CRM", "cron_line": YEARLY} | values)
+    assert response.status_code == 302, text_of(response)
+    run_imports()
+    return str(response.url)
+
+
+def describe_folder(account: PartnerAccount) -> dict[str, object]:
+    server = {"host": account.host, "port": account.port, "user": account.username, "folder": "/"}
+    return server | {"host_keys": account.host_key, "password": account.password, "pattern": "crm-*.csv"}
+
+
+def confirm(user: RoleClient, url: str, action: str = "confirm") -> None:
+    assert submit_form(user, url, action=action).status_code == 302
+    run_imports()
+
+
+def run_on_schedule() -> ContactImport:
+    DatabaseSync.objects.update(next_run_at=timezone.now())
+    run_imports()
+    return ContactImport.objects.latest("created_at")
+
+
+def read_attention(user: RoleClient) -> str:
+    return text_of(user.get("/admin/attention/"))
+
+
+def holds_exports() -> bool:
+    return ContactImport.objects.filter(holds_exports=True).exists()
+
+
+def test_full_sync_imports_the_newest_file_once_and_reports_a_missing_one(
+    manager: RoleClient, tenant: Tenant, partner: PartnerAccount
+) -> None:
+    put(partner, "crm-31.csv", notes(a="old"), hours_ago=50)
+    put(partner, "CRM-01.csv", notes(a="first"), hours_ago=26)
+    put(partner, "other.csv", notes(a="other"), hours_ago=1)
+    preview_and_confirm(manager, set_up(manager, "sftp", **describe_folder(partner)))
+    assert read_values(tenant, "notes") == {"a": "first"}
+    assert partner.password not in str(DatabaseSync.objects.values().get())
+
+    assert [run_on_schedule().status for _ in range(2)] == ["Unchanged"] * 2
+    assert read_attention(manager).count(STALLED) == 1
+    assert "The newest file is still CRM-01.csv." in read_attention(manager)
+
+    put(partner, "crm-02.csv", notes(a="second"), hours_ago=2)
+    assert run_on_schedule().name == "CRM: crm-02.csv"
+    assert read_values(tenant, "notes") == {"a": "second"}
+    assert STALLED not in read_attention(manager)
+    assert len(list(partner.directory.glob("*.csv"))) == 4
+
+    DatabaseSync.objects.update(stale_after_hours=24)
+    assert run_on_schedule().status == "Unchanged"
+    assert STALLED not in read_attention(manager)
+
+
+def test_merge_sync_imports_every_file_in_order_and_stops_at_a_broken_one(
+    manager: RoleClient, tenant: Tenant, partner: PartnerAccount
+) -> None:
+    put(partner, "crm-8.csv", notes(a="8"), hours_ago=9)
+    put(partner, "crm-9.csv", notes(a="9", b="9"), hours_ago=8)
+    put(partner, "crm-10.csv", notes(a="10"), hours_ago=7)
+    preview_and_confirm(manager, set_up(manager, "sftp", mode="merge", **describe_folder(partner)))
+    assert read_values(tenant, "notes") == {"a": "10", "b": "9"}
+
+    put(partner, "crm-9.csv", notes(a="9", b="9"), hours_ago=6)  # only touched
+    put(partner, "crm-11.csv", "nonsense,only\nsecret,value\n", hours_ago=5)
+    put(partner, "crm-12.csv", notes(c="12"), hours_ago=4)
+    run_on_schedule()
+    failed = run_on_schedule()
+    assert (failed.status, failed.file_name, holds_exports()) == ("Failed", "crm-11.csv", True)
+    assert read_values(tenant, "notes") == {"a": "10", "b": "9"}
+    assert "secret" not in failed.detail
+
+    assert "skipped for good" in text_of(manager.get(f"/admin/imports/{failed.id}/"))
+    confirm(manager, f"/admin/imports/{failed.id}/", "dismiss")
+    run_on_schedule()
+    assert read_values(tenant, "notes") == {"a": "10", "b": "9", "c": "12"}
+    assert not holds_exports()
+
+
+def test_later_merge_does_not_make_up_for_a_failed_file(manager: RoleClient, partner: PartnerAccount) -> None:
+    put(partner, "crm-1.csv", notes(a="1"), hours_ago=9)
+    preview_and_confirm(manager, set_up(manager, "sftp", mode="merge", **describe_folder(partner)))
+    broken = put(partner, "crm-2.csv", "nonsense,only\n1,2\n", hours_ago=8)
+    run_on_schedule()
+
+    broken.unlink()
+    put(partner, "crm-3.csv", notes(a="3"), hours_ago=7)
+
+    assert (run_on_schedule().status, holds_exports()) == ("Completed", True)
+
+
+def test_file_that_is_being_written_is_left_for_the_next_run(
+    manager: RoleClient, tenant: Tenant, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    put(partner, "crm-1.csv", notes(a="1", b="1"), hours_ago=9)
+    preview_and_confirm(manager, set_up(manager, "sftp", **describe_folder(partner) | {"pattern": "*"}))
+    put(partner, "crm-2.csv", notes(a="2"), hours_ago=0)
+    put(partner, "crm-3.csv.filepart", notes(a="3"), hours_ago=-1)
+
+    def finish_writing(*_: object) -> None:
+        put(partner, "crm-2.csv", notes(a="2", b="2"), hours_ago=1)
+
+    with monkeypatch.context() as patch:
+        patch.setattr("exports.imports.sources.files._wait_until_quiet", finish_writing)
+        assert "crm-2.csv is still being written" in run_on_schedule().detail
+    assert read_values(tenant, "notes") == {"a": "1", "b": "1"}
+    assert STALLED not in read_attention(manager)
+
+    run_on_schedule()
+    assert read_values(tenant, "notes") == {"a": "2", "b": "2"}
+
+
+def test_import_checks_apply_and_a_cancelled_file_is_skipped(
+    manager: RoleClient, tenant: Tenant, partner: PartnerAccount
+) -> None:
+    put(partner, "crm-1.csv", notes(**{f"c{number}": "1" for number in range(50)}), hours_ago=9)
+    preview_and_confirm(manager, set_up(manager, "sftp", **describe_folder(partner)))
+    put(partner, "crm-2.csv", notes(c1="cut off"), hours_ago=8)
+
+    waiting = run_on_schedule()
+    assert (waiting.status, waiting.deleted, holds_exports()) == ("Waiting", 49, True)
+
+    confirm(manager, f"/admin/imports/{waiting.id}/", "cancel")
+    assert run_on_schedule().status == "Unchanged"
+    assert len(read_values(tenant, "notes")) == 50
+
+
+def test_host_key_is_verified_before_the_credential_is_asked_for(manager: RoleClient, partner: PartnerAccount) -> None:
+    values = {name: value for name, value in describe_folder(partner).items() if name not in {"host_keys", "password"}}
+    assert "password" not in fields_of(manager.get(f"{NEW}sftp"))
+
+    shown = submit_form(manager, f"{NEW}sftp", name="CRM", **values)
+
+    assert partner.host_key in shown.content.decode().replace("&#x2B;", "+")
+    assert "host_keys" not in fields_of(shown), "The key must not be preselected."
+    assert not DatabaseSync.objects.exists()
+
+
+def test_unreachable_server_holds_exports_until_it_answers(manager: RoleClient, partner: PartnerAccount) -> None:
+    put(partner, "crm-1.csv", notes(a="1"), hours_ago=9)
+    preview_and_confirm(manager, set_up(manager, "sftp", **describe_folder(partner)))
+    location = DatabaseSync.objects.get().location
+
+    DatabaseSync.objects.update(location=location | {"host_keys": [UNUSED_HOST_KEY]})
+    assert "host key" in run_on_schedule().detail
+    assert holds_exports()
+
+    DatabaseSync.objects.update(location=location)
+    assert (run_on_schedule().status, holds_exports()) == ("Unchanged", False)
+
+
+def test_stored_credential_is_not_sent_to_another_server(manager: RoleClient, partner: PartnerAccount) -> None:
+    first = set_up(manager, "sftp", **describe_folder(partner))
+    assert "No file in the folder matches “crm-*.csv”" in text_of(manager.get(first))
+    url = f"/admin/imports/files/{DatabaseSync.objects.get().id}/"
+
+    assert partner.password not in manager.get(url).content.decode()
+    assert "Enter the credential again" in text_of(submit_form(manager, url, host="localhost"))
+    assert submit_form(manager, url, name="Nightly").url == "/admin/imports/"
+    assert submit_form(manager, url, pattern="*.csv").url != "/admin/imports/", "A new pattern needs a review."
+
+
+def test_credential_is_not_stored_while_the_user_confirms_their_identity(
+    manager: RoleClient, partner: PartnerAccount
+) -> None:
+    session = manager.session
+    del session["account_authentication_methods"]
+    session.save()
+
+    response = manager.post(f"{NEW}sftp", describe_folder(partner) | {"private_key": "a-private-key"})
+
+    stored = str([each.get_decoded() for each in Session.objects.all()])
+    assert "reauthenticate" in response["Location"]
+    assert "pattern=crm-" in stored
+    assert quote_plus(partner.password) not in stored
+    assert "a-private-key" not in stored
+
+
+def test_only_a_privacy_officer_sets_up_or_changes_a_sync_of_objections(
+    manager: RoleClient, owner: RoleClient, tenant: Tenant, partner: PartnerAccount
+) -> None:
+    ContactFactory.create(tenant=tenant, external_id="a", email="ann@example.org")
+    put(partner, "crm-1.csv", "email\nann@example.org\n", hours_ago=9)
+    put(partner, "crm-2.csv", "email\nbob@example.org\n", hours_ago=8)
+    values = describe_folder(partner) | {"into": "objections"}
+    assert submit_form(manager, f"{NEW}sftp", name="CRM", **values).status_code == 400
+
+    confirm(owner, set_up(owner, "sftp", **values))
+
+    assert PrivacyRequest.objects.count() == 2
+    sync = DatabaseSync.objects.get()
+    for path in (f"files/{sync.id}/", f"syncs/{sync.id}/run/", f"syncs/{sync.id}/delete/"):
+        assert manager.post(f"/admin/imports/{path}").status_code == 403
+
+
+def test_files_are_fetched_from_a_bucket(
+    manager: RoleClient, tenant: Tenant, moto: Server, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("exports.imports.sources.files.MIN_QUIET_SECONDS", 0)
+    moto.client.create_bucket(Bucket=(bucket := "crm-files"))
+    for key, text in {"out/crm-9.csv": "9", "out/crm-10.csv": "10", "out/old/crm-11.csv": "a subfolder"}.items():
+        moto.client.put_object(Bucket=bucket, Key=key, Body=notes(a=text).encode())
+    account = {name: getattr(moto.account, name) for name in ("endpoint", "access_key_id", "secret_access_key")}
+
+    preview_and_confirm(manager, set_up(manager, "s3", bucket=bucket, prefix="out", pattern="*.csv", **account))
+
+    assert read_values(tenant, "notes") == {"a": "10"}
+    assert run_on_schedule().status == "Unchanged"
+
+
+def test_register_is_fetched_over_https_with_the_confirmed_mapping(
+    manager: RoleClient, tenant: Tenant, site: FileServer, certificate: Path
+) -> None:
+    register = ListFactory.create(tenant=tenant, kind="id")
+    with serve_files(certificate) as storage:
+        site.redirect("/register", f"{storage.url}/1.csv")
+        storage.publish("/1.csv", "Since,Member\n2020,a\n")
+        first = set_up(manager, "https", into=register.id, url=f"{site.url}/register", password="t0ken")
+        preview_and_confirm(manager, first, column_1="external_id")
+        assert run_on_schedule().status == "Unchanged"
+        storage.publish("/1.csv", "Since,Member\n2020,a\n2021,b\n")
+        assert run_on_schedule().added == 1
+
+    register.refresh_from_db()
+    assert register.size == 2
+    assert b"Bearer t0ken" in site.received
+    assert b"t0ken" not in storage.received
+    assert "filled by the sync" in text_of(submit_form(manager, f"/admin/lists/{register.id}/delete/"))
+
+
+def test_https_failures_name_their_cause_and_change_nothing(
+    manager: RoleClient, tenant: Tenant, site: FileServer, settings: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    path = "/all.csv?key=s3cret"
+    site.publish(path, notes(a="1"))
+    preview_and_confirm(manager, set_up(manager, "https", url=site.url + path))
+
+    def fails_with(message: str) -> None:
+        record = run_on_schedule()
+        assert (record.status, message in record.detail, "s3cret" in record.detail) == ("Failed", True, False), (
+            record.detail
+        )
+
+    site.publish(path, notes(a="2"), missing_bytes=5)
+    fails_with("cut off")
+    site.redirect(path, "https://169.254.169.254/latest/")
+    fails_with("which is not allowed")
+    site.redirect(path, path)
+    fails_with("redirects too often")
+    site.responses.clear()
+    fails_with("returned the status 404")
+    site.publish(path, notes(a="2"))
+    monkeypatch.setattr("exports.imports.sources.files.MAX_FILE_BYTES", 5)
+    fails_with("larger than")
+    monkeypatch.delenv("SSL_CERT_FILE")
+    fails_with("certificate")
+    settings.EXPORTS = replace(settings.EXPORTS, allowed_networks=())
+    fails_with("EXPORT_ALLOWED_NETWORKS")
+    assert read_values(tenant, "notes") == {"a": "1"}
