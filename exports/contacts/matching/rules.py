@@ -211,7 +211,7 @@ class Person:
         if only := self.find_only_match(directory):
             likely.add(only.number)
         linked = [directory.records[number] for number in self.links if self._is(number, LinkState.LINKED)]
-        sources = {ENTERED, *(directory.records[number].id_hash for number in likely)}
+        sources = {ENTERED, *(directory.records[number].id_hash for number in likely)} & self.sources.keys()
         while True:
             known = self.get_known(directory.shared, sources)
             found = [

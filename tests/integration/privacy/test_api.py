@@ -73,6 +73,14 @@ def test_erasure_needs_confirmation_if_several_contacts_share_an_email_address(
     assert list(Contact.all_objects.filter(external_id=None)) == [spouse]
 
 
+def test_search_by_phone_number_alone_finds_its_only_holder(recipient: Recipient, crm: ApiTestClient) -> None:
+    ContactFactory.create(tenant=recipient.tenant, external_id="caller", phone="+49 30 5550022")
+
+    response = post(crm, "search/", phone="+49305550022")
+
+    assert [each["external_id"] for each in response.json()["matches"]] == ["caller"]
+
+
 def test_invalid_privacy_requests_are_not_recorded(crm: ApiTestClient) -> None:
     other = ContactFactory.create(email=ADDRESS)
     bodies: list[dict[str, Any]] = [
