@@ -14,6 +14,7 @@ from exports.contacts.matching import rules
 from exports.files.baseline import apply_contract_change
 from exports.files.source import ContactQuery
 from exports.privacy.disclosures import Disclosure
+from exports.states import IdentifierKind
 from tests.support.database.patches import patch_function
 from tests.support.oracle.driver import Servers
 from tests.support.oracle.simulation import run_oracle
@@ -25,6 +26,15 @@ def _learn_only_once(person: rules.Person, source: int, identifiers: set[rules.I
     is_new = source not in person.sources
     person.sources.setdefault(source, set(identifiers))
     return is_new
+
+
+def _look_up_only_exact_values(person: rules.Person, list_all: Any = rules.Person.list_lookups) -> list[rules.Lookup]:
+    return [each for each in list_all(person) if each.hash not in person.get_hashes(IdentifierKind.NEAR)]
+
+
+def _link_any_match(_person: rules.Person, record: rules.Record, known: set[rules.Identifier], **_: bool) -> bool:
+    has_near = IdentifierKind.NEAR in rules.get_kinds(known & record.identifiers)
+    return has_near or rules.is_linked(known, record.identifiers, is_new=True)
 
 
 FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
@@ -71,6 +81,8 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
         patch.object(rules.Person, "learn", _learn_only_once),
         "I1[45]",
     ),
+    "a near match is sent": (patch.object(rules.Person, "list_lookups", _look_up_only_exact_values), "I15"),
+    "a near match is linked": (patch.object(rules.Person, "_is_linked", _link_any_match), "I1[346]"),
     "a placeholder links strangers": (patch("exports.contacts.matching.links.MIN_SHARING_NAMES", 100), "I1[356]"),
     "authorization ignores changed values": (
         patch_function("exports_contains_changed", "c.is_deletion = deleted", "c.is_deletion AND deleted"),

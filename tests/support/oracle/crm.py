@@ -4,7 +4,6 @@ Everything here is ground truth. A value starts as its meaning and is then spell
 each record knows which person it describes.
 """
 
-import unicodedata
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
@@ -13,12 +12,12 @@ from itertools import count
 from random import Random
 from typing import Any, NamedTuple
 
+from tests.support.oracle.spelling import ADDRESS_KEYS, LOCALES, NAME_KEYS, Address, Name, Writer
+
 PLACEHOLDER_EMAIL = "noemail@example.com"
 SWITCHBOARD = "+49309990000"
 CROWD = 10
-"""The number of names that makes an email address or phone number shared, according to docs/privacy.md."""
-GIVEN_NAMES = ("Ann", "Bob", "Zoë", "René", "Kim", "Ole", "Mia", "Jo")
-FAMILY_NAMES = ("Müller", "O'Neil", "Berg", "Van Dyk", "Smith")
+"""The number of names that makes an email address or phone number shared, according to docs/matching.md."""
 
 
 class Cell(NamedTuple):
@@ -52,7 +51,7 @@ def list_attributes() -> dict[str, list[Cell]]:
     today = datetime.now(UTC).date()
     days = [today - timedelta(days=ago) for ago in (-1, 0, 29, 30, 31, 400)]
     attributes = {
-        "country": [*_spell("DE", "DE", "Germany", "deu"), *_spell("FR", "FR", "France"), *_spell("GB", "UK")],
+        "market": [*_spell("DE", "DE", "Germany", "deu"), *_spell("FR", "FR", "France"), *_spell("GB", "UK")],
         "consent": [*_spell(True, "yes", "Y", "1", "TRUE", "ja"), *_spell(False, "no", "N", "0", "false")],  # noqa: FBT003
         "amount": [
             *_spell(Decimal(9), "9", "9.00"),
@@ -69,7 +68,7 @@ def list_attributes() -> dict[str, list[Cell]]:
         ],
     }
     with_gaps = {key: [*cells, Cell(), Cell()] for key, cells in attributes.items()}
-    for key, nonsense in {"country": "Atlantis", "consent": "maybe", "amount": "lots", "last_gift": "soon"}.items():
+    for key, nonsense in {"market": "Atlantis", "consent": "maybe", "amount": "lots", "last_gift": "soon"}.items():
         with_gaps[key].append(Cell(nonsense))
     notes = ("", "Called twice", "called", "=1+1", 'said "Grüße"; left, then\nreturned', "first\nsecond\nthird")
     return with_gaps | {"notes": [as_text(text) for text in notes]}
@@ -79,8 +78,8 @@ def list_attributes() -> dict[str, list[Cell]]:
 class Home:
     """A household. Its members share its postal address, its landline, and sometimes its email address."""
 
-    street: str
-    postal_code: str
+    address: Address
+    family_name: str
     email: str
     phone: str
 
@@ -101,24 +100,24 @@ class Record:
 
     Attributes:
         cells: The values by field. `email_other` is a second column for the email field, so it is never stored.
-        name: The true name that the cells spell, or an empty string.
-        postal: The true postal address that the cells spell, or an empty string.
+        name: The name that the cells spell, with any slip.
+        postal: The postal address that the cells spell, with any slip.
     """
 
     id: str
     person: Person
     cells: dict[str, Cell] = field(repr=False)
-    name: str = ""
-    postal: str = ""
+    name: Name | None = None
+    postal: Address | None = None
 
     @property
     def emails(self) -> set[str]:
         return {self.cells["email"].detail, self.cells["email_other"].detail} - {""}
 
     @property
-    def details(self) -> set[str]:
+    def details(self) -> set[object]:
         """The email addresses, phone number and postal address, without placeholders."""
-        return (self.emails | {self.cells["phone"].detail, self.postal}) - {""}
+        return {*self.emails, self.cells["phone"].detail, self.postal} - {"", None}
 
     @property
     def texts(self) -> dict[str, str]:
@@ -135,6 +134,13 @@ class Habits:
     nameless_share: float
     has_placeholders: bool
     has_invisible_characters: bool
+    country: str
+    notation_share: float
+    slip_share: float
+
+    @property
+    def needs_unicode(self) -> bool:
+        return self.has_invisible_characters or self.country in ("IN", "GR")
 
 
 Changes = dict[str, Record | None]
@@ -153,11 +159,14 @@ class Crm:
         """The people who keep the placeholders shared. Their records never change."""
         self._numbers = count(1)
         self._attributes = list_attributes()
+        self._locale = LOCALES[habits.country]
+        self._homes: list[Home] = []
         self.people = [self._make_person(home) for home in [self._make_home() for _ in range(6)] for _ in range(2)]
         self.people[1].given_name = self.people[0].given_name  # a parent and child with one name and address
+        self.people[2].given_name, self.people[3].given_name = self._locale.given_names[:2]
         records = [self._describe(person) for person in (*self.people, *self.people[:5:2])]
         for number in range(CROWD * habits.has_placeholders):
-            person = replace(self._make_person(self._make_home()), given_name=f"Clerk {number}")
+            person = replace(self._make_person(self._make_home()), given_name=_invent_name("Clerk", number))
             placeholders = {
                 "email": Cell(PLACEHOLDER_EMAIL, PLACEHOLDER_EMAIL),
                 "phone": Cell(SWITCHBOARD, SWITCHBOARD),
@@ -166,11 +175,15 @@ class Crm:
             self.crowd.add(person)
         self.records = {record.id: record for record in records}
 
+    @property
+    def writer(self) -> Writer:
+        return Writer(self.rng, self._locale, self.habits.notation_share, self.habits.slip_share)
+
     def list_events(self) -> list[Callable[[Record], Changes]]:
         """Return what can happen to a record. The likelier events are repeated."""
         return [
             *[self.edit, self.merge, self.change_email] * 3,
-            *[self.delete, self.duplicate] * 2,
+            *[self.delete, self.duplicate, self.retype] * 2,
             *(self.renumber, self.move, self.marry, self.mistype, self.correct, self.restore, self.reuse_id),
             self.add_relative,
         ]
@@ -200,6 +213,19 @@ class Crm:
             summary.append(f"{event.__name__} {[new or f'delete {key}' for key, new in result.items()]}")
         return changes, "; ".join(summary)
 
+    def write_letter(self, record: Record) -> tuple[Record, dict[str, str]]:
+        """Let a record's person give that name and address in their own way. Return the letter and its text."""
+        assert record.name
+        assert record.postal
+        writer = self.writer
+        name, postal = writer.recall_name(record.name.meant), writer.recall_address(record.postal.meant)
+        text = {
+            "name": writer.write_full_name(name),
+            "street": writer.write_line(postal),
+            "postal_code": writer.write_postal_code(postal),
+        }
+        return Record("", record.person, dict.fromkeys(record.cells, Cell()), name, postal), text
+
     # Events
 
     def edit(self, record: Record) -> Changes:
@@ -215,11 +241,14 @@ class Crm:
         return {record.id: self._with_postal(record)}
 
     def marry(self, record: Record) -> Changes:
-        # Without any contact detail, nobody could tell a new name from a reused ID.
-        if not (record.name and record.details):
+        if not record.name:
             return {}
-        record.person.family_name = self.rng.choice(FAMILY_NAMES)
+        record.person.family_name = self.rng.choice(self._locale.family_names)
         return {record.id: self._with_name(record)}
+
+    def retype(self, record: Record) -> Changes:
+        """Write the name and the address again, as someone does who tidies the data."""
+        return {record.id: self._with_name(self._with_postal(record))} if record.name else {}
 
     def mistype(self, record: Record) -> Changes:
         """Replace the email address with someone else's."""
@@ -252,7 +281,7 @@ class Crm:
     def reuse_id(self, record: Record) -> Changes:
         """Give the ID of this record, or of a deleted one, to a newcomer with another name."""
         old = self.rng.choice([record, *list(self.deleted.values())[-1:]])
-        person = replace(self._make_person(self._make_home()), given_name=f"Newcomer {next(self._numbers)}")
+        person = replace(self._make_person(self._make_home()), given_name=_invent_name("Newcomer", next(self._numbers)))
         self.people.append(person)
         return {old.id: self._with_name(replace(self._describe(person), id=old.id))} if old.name else {}
 
@@ -261,7 +290,7 @@ class Crm:
         new = self._describe(self.people[-1])
         return {new.id: new}
 
-    # Truth. Every generated value is unique, and none is part of another.
+    # Truth. Every ID, email address, phone number and home is unique, and none is part of another.
 
     def _make_id(self) -> str:
         return f"K{next(self._numbers):04}x"
@@ -273,14 +302,23 @@ class Crm:
         return f"+4930555{next(self._numbers):04}"
 
     def _make_home(self) -> Home:
-        street = f"Grüner Weg {next(self._numbers)}a" + self.rng.choice(("", "\nRear building"))
-        return Home(street, self.rng.choice(("01067", "10115")), self._make_email(), self._make_phone())
+        """Return a house, a flat in a new building, or a flat next to the last one."""
+        rng, locale, number = self.rng, self._locale, next(self._numbers)
+        house_number = f"{1000 + number}{rng.choice(('', '', 'a'))}"
+        address = Address(house_number, rng.choice(locale.streets), rng.choice(locale.postal_codes))
+        if self._homes and self._homes[-1].address.unit and rng.random() < 0.6:
+            address = replace(self._homes[-1].address, unit=str(number))
+        elif rng.random() < 0.4:
+            address = replace(address, unit=str(number))
+        self._homes.append(Home(address, rng.choice(locale.family_names), self._make_email(), self._make_phone()))
+        return self._homes[-1]
 
     def _make_person(self, home: Home) -> Person:
-        family_name = FAMILY_NAMES[int(home.phone) % len(FAMILY_NAMES)]
         email = home.email if self.rng.random() < 0.3 else self._make_email()
         phone = home.phone if self.rng.random() < 0.5 else self._make_phone()
-        return Person(next(self._numbers), self.rng.choice(GIVEN_NAMES), family_name, home, email, phone)
+        return Person(
+            next(self._numbers), self.rng.choice(self._locale.given_names), home.family_name, home, email, phone
+        )
 
     # Spelling
 
@@ -288,7 +326,7 @@ class Crm:
         """Return a new record of what is true of a person now, with gaps."""
         rng = self.rng
         cells = {key: rng.choice(choices) for key, choices in self._attributes.items()}
-        cells |= dict.fromkeys(("given_name", "family_name", "street", "postal_code", "email_other"), Cell())
+        cells |= dict.fromkeys((*NAME_KEYS, *ADDRESS_KEYS, "country", "email_other"), Cell())
         cells["email"] = self._spell_email(person.email) if rng.random() < 0.8 else self._make_gap(PLACEHOLDER_EMAIL)
         cells["phone"] = self._spell_phone(person.phone) if rng.random() < 0.6 else self._make_gap(SWITCHBOARD)
         if cells["email"].meaning and rng.random() < 0.1:
@@ -315,19 +353,20 @@ class Crm:
     def _spell_phone(self, number: str) -> Cell:
         return Cell(self.rng.choice((number, f"+49 30 {number[5:]}", f"+49 (30) 555-{number[8:]}")), number, number)
 
-    def _respell(self, text: str) -> Cell:
-        plain = unicodedata.normalize("NFD", text).encode("ascii", "ignore").decode().replace("'", "")
-        return as_text(self.rng.choice((text, text, text.upper(), plain)))
-
     def _with_name(self, record: Record) -> Record:
-        given, family = record.person.given_name, record.person.family_name
-        named = _with(record, given_name=self._respell(given), family_name=self._respell(family))
-        return replace(named, name=f"{given} {family}")
+        name = self.writer.recall_name(Name(record.person.given_name, record.person.family_name))
+        cells = {key: as_text(text) for key, text in self.writer.write_name(name).items()}
+        return replace(_with(record, **cells), name=name)
 
     def _with_postal(self, record: Record) -> Record:
-        home = record.person.home
-        moved = _with(record, street=self._respell(home.street), postal_code=as_text(home.postal_code))
-        return replace(moved, postal=f"{home.postal_code} {home.street}")
+        postal = self.writer.recall_address(record.person.home.address)
+        cells = {key: as_text(text) for key, text in self.writer.write_address(postal).items()}
+        country = Cell(self.rng.choice(self._locale.country), self.habits.country)
+        return replace(_with(record, **cells, country=country), postal=postal)
+
+
+def _invent_name(stem: str, number: int) -> str:
+    return stem + "".join("bdfgklmnpr"[int(digit)] + "a" for digit in str(number))
 
 
 def _with(record: Record, **cells: Cell) -> Record:

@@ -20,6 +20,7 @@ from django.core import mail
 from django.db import connection
 from django.db.models import F
 from django.utils import timezone
+from psycopg import sql
 from pydantic import TypeAdapter
 
 from config.dev.partner import PartnerAccount
@@ -27,13 +28,14 @@ from exports.access import actor_name
 from exports.actions.change_contract import ApprovalResult
 from exports.actions.create_export import Created, create_export
 from exports.actions.holds import EndHoldRequest, end_hold
-from exports.contacts.conditions import POSTAL_ADDRESS, Conditions, OneRowPer
+from exports.contacts.conditions import HOUSEHOLD, POSTAL_ADDRESS, Conditions, OneRowPer
 from exports.contacts.store import delete_contacts, save_contacts
 from exports.contracts.contract import Contract
 from exports.delivery.evidence import NotPublishedReason
 from exports.files.baseline import list_choices, resend_all
 from exports.files.builder import build
 from exports.files.selections import build_selection
+from exports.files.source import ContactQuery
 from exports.imports.runner import import_file
 from exports.models import (
     AuthorizedFile,
@@ -53,7 +55,7 @@ from exports.models import (
 from exports.privacy import requests
 from exports.privacy.disclosures import find_disclosures
 from exports.sql import execute
-from exports.states import BaselineChoice, FieldType, LinkState, Status
+from exports.states import BaselineChoice, FieldRole, FieldType, LinkState, Status
 from exports.support import failpoints
 from exports.support.credentials import Secret
 from exports.support.stop_signal import StopSignal
@@ -75,7 +77,7 @@ from tests.support.factories import (
 )
 from tests.support.oracle.crm import Record
 from tests.support.oracle.partner import PUBLIC_KEY
-from tests.support.oracle.terms import SEPARATOR, Column, Group, Mailing, Terms
+from tests.support.oracle.terms import SEPARATOR, Column, Condition, Group, Mailing, Terms
 from tests.support.queries import get_export
 from tests.support.recovery import requeue
 from tests.support.roles import RoleClient, confirm_identity, run_as
@@ -84,11 +86,14 @@ from tests.support.worker import LocalWorker
 USER = "user:oracle"
 MAX_ATTEMPTS = 12
 TYPED_FIELDS = {
+    "market": FieldType.COUNTRY,
     "consent": FieldType.BOOLEAN,
     "amount": FieldType.NUMBER,
     "last_gift": FieldType.DATE,
     "tags": FieldType.TAGS,
 }
+ROLE_FIELDS = ("full_name", "house_number", "address_line_2")
+"""The fields whose role has the same name, and which a new tenant lacks."""
 RENAMED_FIELDS = {"family_name": "surname", "street": "address", "postal_code": "zip"}
 _MENTIONS = """
 SELECT '{table}' FROM {table} t
@@ -175,6 +180,9 @@ class Driver:
         self.keys = RENAMED_FIELDS if is_customized else {}
         for key in sorted(TYPED_FIELDS, reverse=is_customized):
             ContactFieldFactory.create(tenant=self.tenant, key=key, type=TYPED_FIELDS[key])
+        for key in ROLE_FIELDS:
+            ContactFieldFactory.create(tenant=self.tenant, key=key)
+            ContactField.objects.filter(tenant=self.tenant, key=key).update(role=FieldRole(key))
         for old, new in self.keys.items():
             ContactField.objects.filter(tenant=self.tenant, key=old).update(key=new)
         self.headers = ApiTestClientFactory.create(tenants=[self.tenant], scopes=ClientScope.values).headers
@@ -263,6 +271,13 @@ class Driver:
             record.refresh_from_db()
         assert record.status == "Completed", record.detail
 
+    def list_not_on(self, kind: str) -> set[str]:
+        """Return the contacts that meet "is not on list", whether or not a privacy request leaves them out."""
+        contract = contracts.make_contract(filters=_describe_groups([(Condition.of_list(kind),)]))
+        judged = ContactQuery.load(self.tenant.id, contract).judge(sql.SQL("true"))
+        rows = execute(f"SELECT external_id FROM ({judged.as_string()}) j WHERE step IS DISTINCT FROM 0", prepare=False)
+        return {contact_id for (contact_id,) in rows}
+
     # Privacy requests
 
     def search(self, subject: Mapping[str, str]) -> set[str]:
@@ -292,6 +307,13 @@ class Driver:
         """Return a request's matches that have not been rejected."""
         matches = self.call("get", f"privacy-requests/{request_id}/")["matches"]
         return self._get_ids(each for each in matches if each["state"] != LinkState.REJECTED)
+
+    def list_linked(self, request_id: UUID) -> set[str]:
+        """Return the matches that the application takes for the person, with or without a confirmation."""
+        links = PrivacyRequest.objects.get(id=request_id).links.filter(
+            state__in=(LinkState.LINKED, LinkState.CONFIRMED)
+        )
+        return self._get_ids(links.values(number=F("contact_id")))
 
     def escalate(self, objection_id: UUID, answers: Mapping[str, bool]) -> UUID:
         objection = PrivacyRequest.objects.get(id=objection_id)
@@ -600,7 +622,9 @@ def _describe_rule(rule: tuple[str, str] | None) -> dict[str, str] | None:
     if rule is None:
         return None
     key, prefer = rule
-    return {"field": POSTAL_ADDRESS if key == "postal" else key} | ({"prefer": prefer} if prefer else {})
+    return {"field": {"postal": POSTAL_ADDRESS, "household": HOUSEHOLD}.get(key, key)} | (
+        {"prefer": prefer} if prefer else {}
+    )
 
 
 def _get_mailbox(destination: Destination) -> str:

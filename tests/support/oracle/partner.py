@@ -305,5 +305,5 @@ class Partner:
 def _is_personal(copy: Copy, cells: Row) -> bool:
     """Return whether some of a row's cells, taken together, point to one person or household."""
     keys = {key for column in copy.export.terms.columns if column.header in cells for key in column.fields}
-    has_postal_name = {"family_name", "street"} <= keys
+    has_postal_name = "street" in keys and not keys.isdisjoint({"family_name", "full_name"})
     return "external_id" in keys or has_postal_name or any(copy.record.get(key).detail for key in keys)

@@ -11,6 +11,8 @@ from typing import Any
 from uuid import UUID, uuid4
 
 from tests.support.oracle.crm import Person, Record
+from tests.support.oracle.likeness import is_near, looks_alike
+from tests.support.oracle.spelling import Name
 
 
 @dataclass(eq=False)
@@ -18,7 +20,9 @@ class Request:
     """A privacy request that is in force.
 
     Attributes:
-        entered: The email address, phone number or postal address that the person gave, if any.
+        entered: The email address or phone number that the person gave, if any.
+        letter: The name and postal address that the person gave, if any.
+        traced: The letter, and the versions of the person's records that the request must have learned from.
         promised: The IDs of the person's records that invariant I15 covers.
         settled: The IDs of the person's records that the client or the privacy officer has had a chance to confirm.
         rejected: The IDs and names of the records that the officer said are someone else's.
@@ -27,13 +31,13 @@ class Request:
     person: Person
     is_erasure: bool
     entered: str = ""
+    letter: Record | None = None
     id: UUID = field(default_factory=uuid4, repr=False)
     promised: set[str] = field(default_factory=set)
+    traced: set[Record] = field(default_factory=set, repr=False)
     settled: set[str] = field(default_factory=set)
-    rejected: set[tuple[str, str]] = field(default_factory=set)
+    rejected: set[tuple[str, Name | None]] = field(default_factory=set)
     is_escalated: bool = False
-    _names: set[str] = field(default_factory=set, repr=False)
-    _details: set[str] = field(default_factory=set, repr=False)
 
     def escalate(self) -> "Request":
         """Return an erasure that promises all that this objection does. Every match must be confirmed again."""
@@ -41,56 +45,77 @@ class Request:
         sets: dict[str, Any] = {name: set(value) for name, value in vars(self).items() if isinstance(value, set)}
         return replace(self, is_erasure=True, **sets | {"settled": set()})
 
-    def follow(self, records: Iterable[Record], new_ids: Collection[str]) -> None:
-        """Extend the promise to the person's records that keep a promised one's ID, or its name and a contact detail.
+    def confirm(self, record: Record) -> None:
+        self.promised.add(record.id)
+        self.traced.add(record)
 
-        If there is no name to keep, a new record must keep an email address.
+    def follow(self, records: Iterable[Record], new_ids: Collection[str]) -> None:
+        """Extend the promise to the person's records that keep two of a traced one's ID, name and contact details.
+
+        If there is no name to keep, a record must keep its ID, or be new and keep an email address.
         """
         unexplained = [each for each in records if each.person is self.person]
         while traced := [each for each in unexplained if self._continues(each, is_new=each.id in new_ids)]:
             for record in traced:
-                self.promised.add(record.id)
-                self._names.add(record.name)
-                self._details |= record.details
+                self.confirm(record)
                 unexplained.remove(record)
 
     def _continues(self, record: Record, *, is_new: bool) -> bool:
-        if record.id in self.promised:
-            return True
-        if record.name:
-            return record.name in self._names and bool(record.details & self._details)
-        return is_new and bool(record.emails & self._details)
+        has_id = record.id in self.promised
+        if not record.name:
+            return has_id or (is_new and self._has_email(record))
+        has_name = any(record.name == each.name for each in self.traced)
+        return has_id + has_name + any(record.details & each.details for each in self.traced) >= 2
+
+    def _has_email(self, record: Record) -> bool:
+        return any(record.emails & each.emails for each in self.traced)
 
     def covers(self, record: Record) -> bool:
-        """Return whether no file may contain this record any more."""
-        return record.person is self.person and (record.id in self.promised or bool(record.emails & self._details))
-
-    def excuses(self, stranger: Record, history: Collection[Record]) -> bool:
-        """Return whether a careful reader of all past versions could suspect that a stranger's record is the person.
-
-        Sharing a home, a landline, a name or a placeholder is no excuse. Sharing an email address is.
-        """
-        if (stranger.id, stranger.name) in self.rejected:
+        """Return whether no file may contain this record any more, be it linked or only a possible match."""
+        if record.person is not self.person:
             return False
+        is_near_one = any(is_near(record, each) for each in self.traced)
+        return record.id in self.promised or self._has_email(record) or is_near_one
+
+    def may_link(self, stranger: Record, history: Collection[Record]) -> bool:
+        """Return whether a careful reader of all past versions could take a stranger's record for the person.
+
+        Sharing a home, a landline, a name or a placeholder is not enough, and neither is a similar name.
+        """
+        is_rejected = (stranger.id, stranger.name) in self.rejected
+        return not is_rejected and any(stranger.person is each.person for each in self._list_suspects(history))
+
+    def may_leave_out(self, stranger: Record, history: Collection[Record]) -> bool:
+        """Return whether a stranger's record has a suspect's ID or email address, or looks like a suspect."""
+        return (stranger.id, stranger.name) not in self.rejected and any(
+            stranger.person is each.person
+            or stranger.id == each.id
+            or stranger.emails & each.emails
+            or looks_alike(stranger, each)
+            for each in self._list_suspects(history)
+        )
+
+    def _list_suspects(self, history: Collection[Record]) -> list[Record]:
+        """Return all records of the person, and of those who could be linked. Nothing is learned from a lookalike."""
         suspects = {self.person}
         while True:
-            known = [each for each in history if each.person in suspects]
+            known = [each for each in (*history, self.letter) if each and each.person in suspects]
             others = [
                 each for each in history if each.person not in suspects and (each.id, each.name) not in self.rejected
             ]
-            if not (lookalikes := {each.person for each in others if self._resembles(each, known)}):
-                break
-            suspects |= lookalikes
-        return stranger.person in suspects or any(stranger.emails & each.emails for each in known)
+            if not (found := {each.person for each in others if self._resembles(each, known)}):
+                return known
+            suspects |= found
 
     def _resembles(self, record: Record, known: Collection[Record]) -> bool:
         """Return whether two of a record's name, ID and contact details fit the known records."""
-        if self.entered in record.details and not self.entered[0].isdigit():  # an email address or phone number
+        if self.entered in record.details:
             return True
         has_email = any(record.emails & each.emails for each in known)
+        has_home = any(record.postal and each.postal and record.postal.may_be(each.postal) for each in known)
         fits = [
-            any(record.name == each.name != "" for each in known),
+            any(record.name and record.name == each.name for each in known),
             any(record.id == each.id for each in known),
-            any(record.details & each.details for each in known),
+            has_home or any(record.details & each.details for each in known),
         ]
         return sum(fits) >= 2 or (has_email and not (record.name and all(each.name for each in known)))

@@ -16,9 +16,10 @@ from uuid import UUID
 from tests.support.audit import find_violations
 from tests.support.oracle.crm import Crm, Habits, Person, Record
 from tests.support.oracle.driver import Driver, Hooks, Outcome, Result, Servers
-from tests.support.oracle.lists import Lists, list_entries, write_file
+from tests.support.oracle.lists import List, Lists, list_entries, write_file
 from tests.support.oracle.partner import Copy, Export, Partner, check_full_file, parse
 from tests.support.oracle.requests import Request
+from tests.support.oracle.spelling import LOCALES
 from tests.support.oracle.store import Store
 from tests.support.oracle.terms import (
     ATTRIBUTES,
@@ -101,8 +102,8 @@ class Company:
         self.events = [each for each in crm.list_events() if rng.random() < 0.8]
         self.outcomes = [*[Outcome.DELIVERED] * 12, Outcome.REJECTED, *rng.sample(FAULTS, rng.choice((0, 2, 3))) * 2]
         self.disabled = [each for each in (self.lift, self.resend_all) if rng.random() < 0.3]
-        self.fixed_terms: dict[str, Any] = {"encoding": "utf-8"} if crm.habits.has_invisible_characters else {}
-        self.lists: dict[str, frozenset[object]] = {}
+        self.fixed_terms: dict[str, Any] = {"encoding": "utf-8"} if crm.habits.needs_unicode else {}
+        self.lists: dict[str, List] = {}
         self.partners: list[Partner] = []
         self.accepted_invalid_values: set[int] = set()
         self.reported: dict[str, set[Person]] = defaultdict(set)
@@ -230,17 +231,27 @@ class Company:
         live = self.store.live
         is_full = self.rng.random() < 0.4
         source: list[list[str]] | UUID
+        added: list[Record] = []
         source, entries = write_file(self.rng.choices(self.store.history, k=6), kind)
         for _, export in self._find_exports(_has_recipients)[-1:]:
             recipients = [live[each.id] for each in export.records if each.id in live]
-            found = {entry for each in recipients for entry in list_entries(each, kind)}
+            found = {entry: each for each in recipients for entry in list_entries(each, kind)}
             # What a list takes from a deleted contact, or from a reused ID, is not specified.
             is_intact = [each.person for each in recipients] == [each.person for each in export.records]
             if found and is_intact and self.rng.random() < 0.3:
-                source, entries = export.id, found
+                source, entries, added = export.id, found, recipients
         self.log(f"{'replace' if is_full else 'extend'} the list {kind} with {source}")
         self.product.fill_list(kind, source, is_full=is_full)
-        self.lists[kind] = frozenset(entries).union(() if is_full else self.lists.get(kind, ()))
+        old = self.lists[kind] if kind in self.lists and not is_full else List(kind)
+        self.lists[kind] = List(kind, old.entries | entries, (*old.recipients, *added))
+
+    def _select(self, terms: Terms, mailing: Mailing) -> Selection:
+        """Return what a file must say now. Within their bounds, the application decides about lookalikes."""
+        live, lists = self.store.live, dict(self.lists)
+        if (kind := "name_postal") in find_lists((*terms.groups, *mailing.groups)):
+            passing = self.product.list_not_on(kind)
+            lists[kind] = lists[kind].with_left_out(each for key, each in live.items() if key not in passing)
+        return select(live.values(), self.store.find_excluded(), lists, terms, mailing)
 
     # Contracts
 
@@ -270,7 +281,6 @@ class Company:
 
     def try_terms(self) -> None:
         """Build files under contracts that nobody has. This covers conditions and formats much faster than exports."""
-        excluded = self.store.find_excluded()
         for _ in range(5):
             columns = (*self.rng.sample(CONTACT_DETAILS, 3), *self.rng.sample(ATTRIBUTES, 5), *NOTE_LINES)
             filters = draw_groups(self.rng, self.rng.choice((1, 1, 2)))
@@ -281,7 +291,7 @@ class Company:
             self.log(f"{terms}")
             self._create_lists(terms.groups)
             content, counts = self.product.build_file(terms)
-            selection = select(self.store.live.values(), excluded, self.lists, terms, Mailing())
+            selection = self._select(terms, Mailing())
             check_full_file(parse(content, terms), selection)
             _check_counts(counts, selection, terms, selection.matching)
 
@@ -381,12 +391,14 @@ class Company:
         store = self.store
 
         def note_build() -> None:
-            run.builds.append(select(store.live.values(), store.find_excluded(), self.lists, partner.terms, mailing))
+            run.builds.append(self._select(partner.terms, mailing))
             run.lists = {kind: self.lists[kind] for kind in find_lists((*partner.terms.groups, *mailing.groups))}
             run.doubts = len(partner.doubts)
 
         def note_authorization() -> None:
-            run.has_stale_list = any(self.lists[kind] != entries for kind, entries in run.lists.items())
+            run.has_stale_list = any(
+                self.lists[kind].entries.keys() != old.entries.keys() for kind, old in run.lists.items()
+            )
             excluded = store.find_excluded()
             run.authorizable = {key: each for key, each in store.live.items() if key not in excluded}
 
@@ -598,7 +610,14 @@ def _check_counts(counts: dict[str, Any], selection: Selection, terms: Terms, wr
 def run_history(servers: Servers, seed: int, steps: int, counts: Counter[str], log: list[str]) -> None:
     """Run random steps for two tenants. Their CRMs start with the same people and IDs, so any leak shows."""
     rng = Random(seed)  # noqa: S311 - reproducible test data
-    habits = Habits(rng.choice((0, 0, 0, 0.2, 1)), rng.random() < 0.5, rng.random() < 0.6)
+    habits = Habits(
+        nameless_share=rng.choice((0, 0, 0, 0.2, 1)),
+        has_placeholders=rng.random() < 0.5,
+        has_invisible_characters=rng.random() < 0.6,
+        country=rng.choice(("DE", "US", *LOCALES)),
+        notation_share=rng.choice((0, 0.5, 0.5)),
+        slip_share=rng.choice((0, 0.15, 0.3)),
+    )
     log.append(f"{habits}")
     companies = []
     for number in range(2):

@@ -6,6 +6,7 @@ from random import Random
 
 from tests.support.oracle.crm import Changes, Crm, Person, Record
 from tests.support.oracle.driver import Driver
+from tests.support.oracle.likeness import is_near
 from tests.support.oracle.requests import Request
 
 
@@ -69,11 +70,17 @@ class Store:
         for request in self.requests:
             seen = [*self.latest.values(), *skipped * request.is_erasure]
             request.follow(seen, added | {each.id for each in skipped})
-            returned = [key for key in added & request.promised if self.live[key].person is request.person]
-            assert not (request.is_erasure and returned), f"I15: {returned} brought an erased person back"
+            returned = [key for key in added if self.live[key] in request.traced]
+            # If a namesake was rejected, the import may leave the decision to the officer.
+            has_namesake = any(
+                self.latest[key].name == one.name for key, _ in request.rejected for one in request.traced
+            )
+            assert has_namesake or not (request.is_erasure and returned), (
+                f"I15: {returned} brought an erased person back"
+            )
         erasures = [each for each in self.requests if each.is_erasure]
         for record in skipped:
-            is_excused = any(each.person is record.person or each.excuses(record, self.history) for each in erasures)
+            is_excused = any(each.person is record.person or each.may_link(record, self.history) for each in erasures)
             assert is_excused, f"I13: {record} was skipped without a reason"
 
     def find_excluded(self) -> set[str]:
@@ -81,9 +88,12 @@ class Store:
         excluded = self.product.list_excluded() & self.live.keys()
         for record in map(self.live.__getitem__, excluded):
             is_excused = record.person in self.requesters or any(
-                each.excuses(record, self.history) for each in self.requests
+                each.may_leave_out(record, self.history) for each in self.requests
             )
             assert is_excused, f"I15: the stranger {record} is left out"
+        sent = [each for each in self.live.values() if each.id not in excluded]
+        missed = [each for each in sent if any(request.covers(each) for request in self.requests)]
+        assert not missed, f"I15: the objectors {missed} are not left out"
         return excluded
 
     # Requests
@@ -116,26 +126,33 @@ class Store:
         ways = [("", {"external_id": record.id}), *((each, {"email": each}) for each in sorted(record.emails))]
         if is_by_officer and (phone := record.cells["phone"]).detail:
             ways.append((phone.detail, {"phone": phone.text}))
-        if is_by_officer and record.name and record.postal:
-            postal_code, street = record.postal.split(" ", 1)
-            ways.append(
-                (record.postal, {"name": record.name, "street": street.replace("\n", ", "), "postal_code": postal_code})
-            )
         entered, subject = self.rng.choice(ways)
         request = Request(record.person, is_erasure, entered)
+        if record.name and record.postal and self.rng.random() < 0.4:
+            letter, text = self.crm.write_letter(record)
+            # If a namesake is the only match, nobody but the officer can keep them from being confirmed.
+            if is_by_officer or not self._has_namesake(letter):
+                request, subject = Request(record.person, is_erasure, letter=letter), text
         self.log(f"{'officer' if is_by_officer else 'client'}: {request} for {subject}")
         if is_by_officer:
             matches = self.product.search(subject)
-            assert record.id in matches, f"I15: the search for {subject} does not find {record}"
+            is_findable = request.letter is None or is_near(request.letter, record)
+            assert record.id in matches or not is_findable, f"I15: the search for {subject} does not find {record}"
         else:
             matches = self.product.record_request(request.id, subject, None, is_erasure=is_erasure)
-        if matches:
+        if matches or is_by_officer:
             answers = {key: self._answer(request, key) for key in sorted(matches)}
             self.product.record_request(request.id, subject, answers, is_erasure=is_erasure)
-        if not entered:
+        if "external_id" in subject:
             request.settled.add(record.id)
-        request.promised.add(record.id)
+        if request.letter:
+            request.traced.add(request.letter)
+        else:
+            request.confirm(record)
         self._add(request, set(self.latest))
+
+    def _has_namesake(self, letter: Record) -> bool:
+        return any(each.person is not letter.person and each.name == letter.name for each in self.history)
 
     def _add(self, request: Request, new_ids: set[str]) -> None:
         self.requests.append(request)
@@ -162,7 +179,7 @@ class Store:
         is_same_person = self.latest[contact_id].person is request.person
         self.log(f"officer: {contact_id} is {'the same person' if is_same_person else 'someone else'}")
         if is_same_person:
-            request.promised.add(contact_id)
+            request.confirm(self.latest[contact_id])
             request.settled.add(contact_id)
         else:
             request.rejected.add((contact_id, self.latest[contact_id].name))
@@ -171,6 +188,7 @@ class Store:
     def _see_effect(self, request: Request, new_ids: set[str]) -> None:
         """Check that an erasure has deleted the person's confirmed records, and nobody else's (invariant I16)."""
         request.follow(self.latest.values(), new_ids)
+        self._check_links(request)
         stored = self.product.list_stored()
         for record in [each for each in self.live.values() if each.id not in stored]:
             assert request.is_erasure and record.person is request.person, f"I16: {record} was erased"  # noqa: PT018
@@ -180,6 +198,13 @@ class Store:
             self.erased_ids |= own - self.live.keys()
             kept = request.settled & own & self.live.keys()
             assert not kept, f"I15: {kept} survived the erasure"
+
+    def _check_links(self, request: Request) -> None:
+        """Check that a mere lookalike is not linked, which would preselect it for an erasure or a notice (I16)."""
+        for key in self.product.list_linked(request.id) & self.live.keys():
+            record = self.live[key]
+            is_excused = record.person is request.person or request.may_link(record, self.history)
+            assert is_excused, f"I16: the stranger {record} is linked to {request}"
 
     def lift(self, request: Request) -> None:
         self.log(f"lift {request}")
@@ -192,6 +217,7 @@ class Store:
         others = [each for each in self.history if each not in own]
         values = {each for record in own for each in _list_traces(record)}
         values -= {each for record in others for each in _list_traces(record)}
+        values |= _list_streets(own, others)
         tables = self.product.find_mentions(values)
         assert not tables, f"I15: after the erasure, {tables} still have some of {values}"
         self.counts["searches for erased values"] += 1
@@ -201,5 +227,11 @@ def _list_traces(record: Record) -> set[str]:
     """Return text that is part of every spelling of a record's identifiers."""
     phone = record.cells["phone"].detail
     phones = {phone[1:], f"30 {phone[5:]}", f") 555-{phone[8:]}"} if phone else set()
-    streets = {"Weg " + record.postal.split()[3]} if record.postal else set()
-    return {record.id} | record.emails | phones | streets
+    return {record.id} | record.emails | phones
+
+
+def _list_streets(own: list[Record], others: list[Record]) -> set[str]:
+    """Return the lines with street and house number that are in `own` records, unless others have that number."""
+    numbers = {each.postal.number[:4] for each in others if each.postal}
+    lines = (each.cells["street"].text for each in own if each.postal and each.postal.number[:4] not in numbers)
+    return {text.partition("\n")[0] for text in lines if any(map(str.isdigit, text))}

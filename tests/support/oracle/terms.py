@@ -11,8 +11,9 @@ from hashlib import sha256
 from random import Random
 from typing import Any, NamedTuple
 
-from tests.support.oracle.crm import Cell, Record, as_text, list_attributes
-from tests.support.oracle.lists import COLUMNS, Lists, cannot_be_checked, list_entries
+from tests.support.oracle.crm import CROWD, Cell, Record, as_text, list_attributes
+from tests.support.oracle.lists import COLUMNS, Lists
+from tests.support.oracle.spelling import ADDRESS_KEYS, NAME_KEYS
 
 Row = dict[str, str]
 """One row of a file, by column header."""
@@ -60,7 +61,7 @@ COMPARISONS: dict[str, Callable[[Any, list[Any]], bool]] = {
 """What each comparison says about a valid value."""
 _EQUALITY = ("is", "is_not", "one_of", "none_of")
 OPERATORS = {
-    "country": _EQUALITY,
+    "market": _EQUALITY,
     "consent": ("is", "is", "is_not"),
     "amount": (*_EQUALITY, *("less", "greater") * 2),
     "last_gift": (
@@ -92,8 +93,7 @@ class Condition(NamedTuple):
 
     def holds(self, record: Record, lists: Lists) -> bool:
         if kind := self.list_kind:
-            is_listed = bool(list_entries(record, kind) & lists[kind])
-            return is_listed if self.operator == "on_list" else not (is_listed or cannot_be_checked(record, kind))
+            return lists[kind].includes(record) if self.operator == "on_list" else not lists[kind].excludes(record)
         cell = record.get(self.field)
         if not cell.text:
             return self.include_empty or self.operator in ("empty", "has_none")
@@ -197,13 +197,17 @@ SEPARATOR = " / "
 ID = Column("external_id")
 KEYS = (ID, Column("email"), Column("email", "sha256"), Column("phone", "e164"), Column("phone", "e164_digits"))
 POSTAL_LAYOUTS = (
-    tuple(map(Column, ("given_name", "family_name", "street", "postal_code"))),
+    tuple(map(Column, (*NAME_KEYS, *ADDRESS_KEYS))),
     (
-        Column("given_name", joined_with=("family_name",), max_length=12),
+        Column("given_name", joined_with=("family_name", "full_name"), max_length=12),
         Column("street", line=1),
         Column("street", line=2),
     ),
-    (Column("family_name", max_length=6), Column("street", joined_with=("postal_code", "country"))),
+    (
+        Column("family_name", max_length=6),
+        Column("full_name"),
+        Column("street", joined_with=(*ADDRESS_KEYS[1:], "country")),
+    ),
 )
 CONTACT_DETAILS = (
     *KEYS,
@@ -220,7 +224,9 @@ ATTRIBUTES = (
 )
 NOTE_LINES = (Column("notes", line=1), Column("notes", line=2))
 ONE_ROW_RULES = [
-    (key, prefer) for key in ("postal", "postal", "email", "phone", "notes") for prefer in ("", "amount", "last_gift")
+    (key, prefer)
+    for key in ("postal", "household", "email", "phone", "notes")
+    for prefer in ("", "amount", "last_gift")
 ]
 """Pairs of what the rows must not share, and the field whose highest value wins."""
 
@@ -431,7 +437,8 @@ class Selection:
 
 def select(records: Iterable[Record], excluded: set[str], lists: Lists, terms: Terms, mailing: Mailing) -> Selection:
     """Apply a contract to records, which are ordered from the oldest contact to the newest."""
-    remaining = list(records)
+    everyone = list(records)
+    remaining = everyone.copy()
     waterfall = []
 
     def keep(step: str, kept: list[Record]) -> None:
@@ -447,7 +454,7 @@ def select(records: Iterable[Record], excluded: set[str], lists: Lists, terms: T
     keep("listed_ids", [each for each in remaining if mailing.ids is None or each.id in mailing.ids])
     keep("privacy_requests", [each for each in remaining if each.id not in excluded])
     if rule := terms.one_row_per or mailing.one_row_per:
-        keep("one_row_per", [each for each in remaining if _wins(each, remaining, *rule)])
+        keep("one_row_per", [each for each in remaining if _wins(each, remaining, everyone, *rule)])
     rows: dict[str, Selected] = {}
     for record in remaining:
         row = terms.write_row(record, mailing.code)
@@ -460,13 +467,17 @@ def _meeting(group: Group, records: list[Record], lists: Lists) -> list[Record]:
     return [each for each in records if any(condition.holds(each, lists) for condition in group)]
 
 
-def _wins(record: Record, records: list[Record], key: str, prefer: str) -> bool:
+def _wins(record: Record, records: list[Record], everyone: list[Record], key: str, prefer: str) -> bool:
     """Return whether a record is the one that represents all those with its address or value."""
 
     def get_value(each: Record) -> object:
+        if key == "household":
+            return each.postal and each.name and (each.postal, each.name.family)
         return each.postal if key == "postal" else each.get(key).meaning
 
-    if not get_value(record):
+    families = {each.name.family if each.name else each for each in everyone if get_value(each) == get_value(record)}
+    is_placeholder = key not in ("postal", "household") and len(families) >= CROWD
+    if is_placeholder or not get_value(record):
         return True
     rivals = [each for each in records if get_value(each) == get_value(record)]
     rated = [each for each in rivals if prefer and each.get(prefer).meaning is not None]
