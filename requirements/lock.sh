@@ -4,7 +4,14 @@
 set -eu
 cd "$(dirname "$0")"
 
-for name in base demo moto test; do
+lock() {
+    name=$1
+    shift
     ../.venv/bin/python -m uv pip compile "$name.in" --output-file "$name.txt" --quiet \
         --universal --python-version 3.11 --generate-hashes --no-header --no-annotate "$@"
+}
+
+for name in base demo moto test; do
+    lock "$name" "$@"
 done
+lock bench --no-deps "$@"

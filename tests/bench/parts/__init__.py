@@ -10,6 +10,7 @@ DEFAULT = (
     "imports",
     "build",
     "people",
+    "matching",
     "delta",
     "packing",
     "upload",
