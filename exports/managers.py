@@ -510,7 +510,6 @@ class OutboxManager(StatementManager[Model]):
         """
         rows = self._execute(
             "take_outbox",
-            prepare=False,
             batch=batch,
             after_tenant=after_tenant,
             after_destinations=Jsonb({str(tenant): str(partner) for tenant, partner in after_destinations.items()}),

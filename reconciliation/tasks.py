@@ -29,6 +29,13 @@ def recover() -> None:
     jobs.run_task("reconciliation.recover")
 
 
+@shared_task(name="reconciliation.poll_partners")
+def poll_partners() -> None:
+    """Run the job that starts polls. Without the pool, each of the worker's many threads would keep a connection."""
+    with _connections.share():
+        jobs.run_task("reconciliation.poll_partners")
+
+
 def start_polls() -> None:
     """Send a task for each due poll, so that an unresponsive server does not delay the others."""
     for destination_id in polling.start_poll_cycle():

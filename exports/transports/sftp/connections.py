@@ -4,6 +4,7 @@ After use, a session stays in a pool for a short time, so that the next export t
 """
 
 import threading
+import time
 from collections import defaultdict
 from dataclasses import dataclass
 from typing import Final
@@ -12,6 +13,7 @@ from uuid import UUID
 from exports import metrics
 from exports.conf import get_settings
 from exports.support.credentials import Secret, SecretError
+from exports.support.network import before_remote_wait
 from exports.support.stop_signal import StopSignal
 from exports.transports.remote.credentials import read_credential
 from exports.transports.sftp.client.connection import ConnectError, ConnectFailure, SftpConnection
@@ -24,6 +26,9 @@ MAX_IDLE_SECONDS: Final = 10.0
 
 The time is short because partners limit the number of concurrent connections.
 """
+MAX_HANDSHAKES: Final = 4
+"""How many sessions a worker opens at once to one partner. By default, OpenSSH drops connections beyond ten."""
+STOP_POLL_SECONDS: Final = 0.1
 
 
 def open_session(terms: SftpTerms, stop: StopSignal | None = None) -> SftpSession:
@@ -75,6 +80,7 @@ def _read_secret(terms: SftpTerms) -> Secret:
 
 _pool: Final[defaultdict[UUID, list[SftpSession]]] = defaultdict(list)
 """This process's idle SFTP sessions, keyed by contract version."""
+_handshakes: Final[defaultdict[UUID, threading.Semaphore]] = defaultdict(lambda: threading.Semaphore(MAX_HANDSHAKES))
 _pool_lock: Final = threading.Lock()
 
 
@@ -91,13 +97,28 @@ class SessionPool:
         The server may have closed a session while it was in the pool. This is not always detected, so the
         caller must be prepared to reconnect.
         """
+        if session := self._take_idle():
+            return session
+        with _pool_lock:
+            handshakes = _handshakes[self.contract_id]
+        before_remote_wait.get()()
+        has_turn = False
+        deadline = time.monotonic() + self.terms.timeout_seconds
+        while not (has_turn or (stop and stop.is_set) or time.monotonic() > deadline):
+            has_turn = handshakes.acquire(timeout=STOP_POLL_SECONDS)
+        try:
+            return self._take_idle() or open_session(self.terms, stop)
+        finally:
+            if has_turn:
+                handshakes.release()
+
+    def _take_idle(self) -> SftpSession | None:
         with _pool_lock:
             kept = [session for session in _pool.pop(self.contract_id, ()) if not session.is_broken]
             session = kept.pop() if kept else None
             _pool[self.contract_id] = kept
-        if session is None:
-            return open_session(self.terms, stop)
-        session.set_deadline(self.terms.deadline_seconds)
+        if session is not None:
+            session.set_deadline(self.terms.deadline_seconds)
         return session
 
     def release(self, session: SftpSession) -> None:

@@ -98,6 +98,22 @@ def test_server_that_hangs_after_sign_in_is_reported_after_one_timeout(
     assert len(sessions) == 1
 
 
+def test_worker_opens_only_a_few_sessions_at_once_to_a_partner_with_a_high_limit(local_worker: LocalWorker) -> None:
+    worker = local_worker.worker()
+    with SilentServer() as silent:
+        jobs = ExportFactory.create_batch(12, destination=neighbours.create_partner(silent.port, max_running=12))
+        for job in jobs:
+            run_as("worker", worker.threads.run, partial(run_wake_up, job.id, Message().acknowledge, worker))
+        wait_until(lambda: len(silent.connections) >= 4)
+
+        assert ({reload(job).status for job in jobs}, len(silent.connections)) == ({Status.RUNNING}, 4)
+        for job in jobs:
+            transitions.cancel(job)
+        worker.threads.join(deadline=time.monotonic() + 20)
+
+    assert {reload(job).status for job in jobs} == {Status.STOPPED}
+
+
 def test_partner_with_its_share_of_slow_exports_waits_for_one_to_end(
     local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
