@@ -33,7 +33,7 @@ WAKE_UP = "message_id kind job_id tenant_id destination_id created_at"
 CONTACT = (
     "external_id originals normalized has_invalid email_hashes phone_hashes postal_hash name_hash search_terms"
     " full_name_hash family_name_hash address_hash building_hash mailbox_hash relatives_hash near_hashes"
-    " row_hash updated_at deleted_at"
+    " near_phone_hashes row_hash updated_at deleted_at"
 )
 FILE_NAME = "destination_id job_id location pattern name file_time period number"
 IMPORT_STATE = (

@@ -36,6 +36,7 @@ _UNSTANDARDIZED_HASHES: Final = {
 _IS_NEAR: Final = sql.SQL("contact.id IN (SELECT exports_near_listed_contacts({}, {}, {}))")
 _ARRAYS: Final = {ListKind.EMAIL: "email_hashes", ListKind.PHONE: "phone_hashes"}
 _FIELD_TYPES: Final = {ListKind.EMAIL: FieldType.EMAIL, ListKind.PHONE: FieldType.PHONE}
+_NAME_PARTS: Final = (FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME)
 _ADDRESS_ROLES: Final = (FieldRole.STREET, FieldRole.POSTAL_CODE)
 # A list that was deleted before the build's snapshot gets version 0, so that the file is never authorized.
 _VERSIONS: Final = sql.SQL("""
@@ -82,9 +83,13 @@ def compose_is_invalid(condition: Condition, fields: Mapping[str, ContactField])
         raise SelectionError("A list of postal addresses needs fields with the roles Street and Postal code.")
     lines = (*_ADDRESS_ROLES, FieldRole.ADDRESS_LINE_2)
     parts = sql.SQL(", ").join(original_sql(roles[role]) for role in lines if role in roles)
-    is_unstandardized = get_list(condition, fields).has_unstandardized_entries
-    compared = _UNSTANDARDIZED_HASHES[kind] if is_unstandardized else _HASHES[kind]
-    return sql.SQL("({} IS NULL AND coalesce({}) IS NOT NULL)").format(sql.SQL(compared), parts)
+    is_missing = sql.SQL("{} IS NULL").format(sql.SQL(_HASHES[kind]))
+    if get_list(condition, fields).has_unstandardized_entries:
+        is_missing = sql.SQL("{} IS NULL").format(sql.SQL(_UNSTANDARDIZED_HASHES[kind]))
+        if kind is ListKind.NAME_POSTAL:  # Release 1.0 read no full names, and left these contacts out.
+            names = [original_sql(roles[role]) for role in _NAME_PARTS if role in roles]
+            is_missing += sql.SQL(" OR coalesce({}) IS NULL").format(sql.SQL(", ").join([*names, sql.NULL]))
+    return sql.SQL("(({}) AND coalesce({}) IS NOT NULL)").format(is_missing, parts)
 
 
 def compose_versions(conditions: Iterable[Condition], fields: Mapping[str, ContactField]) -> sql.Composable:

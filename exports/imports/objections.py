@@ -17,7 +17,7 @@ from exports.models import AuditEntry, Contact, PrivacyLink, PrivacyRequest, Req
 from exports.privacy.requests import record_objections
 from exports.privacy.subjects import SharedValueError, Subject
 from exports.sql import execute
-from exports.states import IdentifierKind, LinkState
+from exports.states import LinkState
 from exports.support.ids import derive_id
 
 MAX_EXCLUDED_PERCENT: Final = 10
@@ -97,8 +97,7 @@ class ObjectionImporter(IdentifierImporter):
                 line, subject = new.pop(key)
                 if isinstance(error, SharedValueError):  # The rest of the row may still identify the person.
                     report.remark(line, f"Ignored a value: {error.reason}.")
-                    is_email = error.kind is IdentifierKind.EMAIL
-                    new[key] = line, replace(subject, email="") if is_email else replace(subject, phone="")
+                    new[key] = line, _drop_value(subject, error.value, hasher)
                 elif error:
                     report.reject(line, str(error).removesuffix("."))
                 else:
@@ -118,6 +117,13 @@ class ObjectionImporter(IdentifierImporter):
     def _count_excluded(self) -> int:
         ((count,),) = execute(_COUNT_EXCLUDED, {"tenant": self.record.tenant_id})
         return int(count)
+
+
+def _drop_value(subject: Subject, value: int, hasher: Hasher) -> Subject:
+    """Return a row's subject without the email address or phone number that has the hash `value`."""
+    emails = [each for each in subject.email.split() if value not in hasher.hash_emails(each)]
+    phones = [each for each in subject.phone.split("; ") if value not in hasher.hash_phones(each)]
+    return replace(subject, email=" ".join(emails), phone="; ".join(phones))
 
 
 def _serialize(subject: Subject) -> str:

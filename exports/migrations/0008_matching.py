@@ -60,6 +60,13 @@ class Migration(migrations.Migration):
         ),
         migrations.AddField(
             model_name="contact",
+            name="near_phone_hashes",
+            field=django.contrib.postgres.fields.ArrayField(
+                base_field=models.BigIntegerField(), db_default=[], size=None
+            ),
+        ),
+        migrations.AddField(
+            model_name="contact",
             name="relatives_hash",
             field=models.BigIntegerField(null=True),
         ),
@@ -127,7 +134,7 @@ class Migration(migrations.Migration):
                 exports.models.contacts.LookupHashes(
                     models.Func("full_name_hash", "address_hash", arg_joiner=" # ", template="(%(expressions)s)"),
                     "relatives_hash",
-                    models.Func("near_hashes", template="%(expressions)s[1:4]"),
+                    "near_hashes",
                 ),
                 gin_pending_list_limit=64,
                 name="ix_x_contacts_identifiers",

@@ -67,7 +67,6 @@ class ContactStore(models.Model):
 
 
 MAX_TITLE_LENGTH = 100
-MAX_INDEXED_NEAR_HASHES: Final = 4
 
 
 class ContactField(models.Model):
@@ -128,7 +127,7 @@ class LookupHashes(models.Func):
 LOOKUP_HASHES: Final = LookupHashes(
     models.Func("full_name_hash", "address_hash", arg_joiner=" # ", template=LookupHashes.template),
     "relatives_hash",
-    models.Func("near_hashes", template=f"%(expressions)s[1:{MAX_INDEXED_NEAR_HASHES}]"),
+    "near_hashes",
 )
 
 
@@ -171,7 +170,9 @@ class Contact(models.Model):
     relatives_hash = models.BigIntegerField(null=True)
     """The start of the family name at this house. It matches only a person whose given name is unknown."""
     near_hashes = ArrayField(models.BigIntegerField(), db_default=[])
-    """Two people who have one of these in common are a possible match."""
+    """Parts of the name with parts of the address. Two people who have one in common are a possible match."""
+    near_phone_hashes = ArrayField(models.BigIntegerField(), db_default=[])
+    """Parts of the name with a phone number. They have no index, because the number finds the contact."""
     former_email_hashes = ArrayField(models.BigIntegerField(), db_default=[])
     """The addresses that the contact once had and has no longer. A trigger maintains this."""
     first_revision = models.BigIntegerField(db_default=0)

@@ -50,8 +50,8 @@ class SubjectError(ExportError):
 class SharedValueError(SubjectError):
     """Raised if a user entered a shared email address or phone number without confirming it."""
 
-    def __init__(self, kind: IdentifierKind) -> None:
-        self.kind = kind
+    def __init__(self, kind: IdentifierKind, value: int) -> None:
+        self.value = value
         what = "email address" if kind is IdentifierKind.EMAIL else "phone number"
         self.reason = f"{MIN_SHARING_NAMES} or more people share this {what}"
         super().__init__(f"{self.reason}. Leave it out, or confirm that a request should exclude everyone who has it.")
@@ -119,7 +119,7 @@ class Subject:
             raise SubjectError(f"More than {MAX_MATCHES} contacts match. Leave out the value that they share.")
         for kind, value in person.sources[ENTERED]:
             if kind in SHAREABLE and value in directory.shared and not self.allow_shared:
-                raise SharedValueError(kind)
+                raise SharedValueError(kind, value)
 
     def _guess_phone(self, hasher: Hasher, directory: StoredDirectory) -> list[int]:
         """Return the hash of a number without a country code, if contacts have it in exactly one country."""

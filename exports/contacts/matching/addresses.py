@@ -12,6 +12,8 @@ from typing import Final, NamedTuple
 from exports.contacts.matching.text import LETTER, get_stem, index_spellings, load_words, squeeze, standardize
 
 STEM_LENGTH: Final = 4
+MAX_RANGE: Final = 10
+"""The greatest difference between the ends of a house's range of numbers, as in "12-14"."""
 
 _WORDS: Final = load_words("addresses")
 _TABLES: Final = ("final_street_types", "other_street_types", "directions", "unit_words", "other_words")
@@ -21,19 +23,23 @@ _TYPES: Final = _FINAL_TYPES | frozenset(_WORDS["other_street_types"])
 _DIRECTIONS: Final = frozenset(_WORDS["directions"])
 _UNIT_WORDS: Final = frozenset(_WORDS["unit_words"])
 _UNIT_SIGNS: Final = frozenset(_WORDS["unit_signs"])
+_FLOOR_LABELS: Final = frozenset(_WORDS["floor_labels"])
+_INITIALS: Final = index_spellings(_WORDS["initials"])
 _GENERIC: Final = _TYPES | _DIRECTIONS | frozenset(_WORDS["articles"])
 _PHRASES: Final = index_spellings(_WORDS["phrases"])
 
 _PHRASE: Final = re.compile(rf"\b(?:{'|'.join(map(re.escape, _PHRASES))})\b")
 _NUMBER_SIGN: Final = re.compile(rf"\b(?:{'|'.join(_WORDS['number_signs'])})\b[\s.:]*(?=\d)")
 _COMPOUND: Final = re.compile(rf"(.{{2,}}?)({'|'.join(_WORDS['compound_endings'])})")
-_BETWEEN_NUMBERS: Final = re.compile(r"(?:(?<=\d)|(?<=\d[a-z]))\s*[/-]\s*(?=\d)")
+_BETWEEN_NUMBERS: Final = re.compile(r"(?:(?<=\d)|(?<=\d[a-z]))\s*([/-])\s*(?=\d)")
 _TOKEN: Final = re.compile(
     r"\d+(?:st|nd|rd|th)\b"
-    r"|\d+(?:\ ?(?:bis|ter)\b|[a-z](?![a-z]))?(?:/\d+(?:[a-z](?![a-z]))?)*"
+    r"|\d+(?:\ ?(?:bis|ter)\b|[a-z](?![a-z]))?(?:[/-]\d+(?:[a-z](?![a-z]))?)*"
     rf"|\b[a-z]\d+\b|[{LETTER}]+|[#,;\n]"
 )
 _ORDINAL: Final = re.compile(r"(\d+)(?:st|nd|rd|th)")
+_RANGE: Final = re.compile(r"(\d+)-(\d+)")
+_NUMBER_SEPARATOR: Final = re.compile(r"[/-]")
 _LETTERS: Final = frozenset(ascii_lowercase)
 _SEPARATORS: Final = frozenset(",;\n")
 
@@ -58,7 +64,7 @@ class Street(NamedTuple):
         rest: Any other text, such as "c/o Berg".
         number_stem: The house number without a letter.
         name_stem: The start of the street's first distinctive word.
-        is_one_house: False if the lines name only a street or a village.
+        is_one_house: False unless the lines have a house number, or a house's name before the street.
     """
 
     number: str = ""
@@ -73,35 +79,29 @@ class Street(NamedTuple):
 @lru_cache(maxsize=16_384)
 def read_street(street: str, house_number: str = "", second_line: str = "") -> Street:
     """Return the parts of lines such as `Flat 4, 12 Mill Road`, or `Mill Rd`, `12` and `#4`."""
-    lines, units = _split_lines(
-        f"{_join_number(standardize(house_number), standardize(street))},{standardize(second_line)}"
-    )
-    named = [each for each in lines if any(map(_is_name, each))]
-    if not named:
-        return Street(name=_join([word for line in lines + units for word in line]))
-    chosen = _choose_street(named)
-    lines.remove(chosen)
-    number, name, leftovers = _split_street(chosen)
-    number = number or _take_number(lines) or _take_number(units, sign="#")
-    if "/" in number:
-        first, _, last = number.partition("/")
-        # "4/12 Mill St" is unit 4, and "Hauptstr. 12/4" is unit 4 too.
-        is_unit_first = not (_is_number(chosen[-1]) or _FINAL_TYPES.isdisjoint(name))
-        number, unit = (last, first) if is_unit_first else (first, last)
-        units.append(unit.split("/"))
+    first_line = _join_number(standardize(house_number), standardize(street))
+    lines = _split_lines(f"{first_line},{standardize(second_line)}")
+    if (position := _find_street(lines)) is None:
+        return Street(name=_join([word for line in lines for word in line]))
+    line = lines.pop(position)
+    number, name, leftovers = _split_street(line, lines)
+    is_english = not _FINAL_TYPES.isdisjoint(name)
     others = [each for each in leftovers + lines if each]
-    units += [each for each in others if any(map(_is_unit_part, each))]
-    rest = _join([word for each in others if each not in units for word in each])
-    in_unit = [word for each in units for word in each if word not in _UNIT_SIGNS]
+    if number and not is_english and len(others) == 1 and "".join(others[0]) in _LETTERS:  # Dutch "12", "A"
+        number += others.pop()[0]
+    number, unit = _split_number(number, name, is_unit_first=is_english and not _is_number(line[-1]))
+    unit += [word for each in others if _is_unit(each) for word in _drop_sign(each)]
+    rest = _join([word for each in others if not _is_unit(each) for word in each])
+    number = number.lstrip("0")
     return Street(
-        number=number.lstrip("0") or rest,
+        number=number or rest,
         name=_join(name),
         # Sorted, so that "2nd floor" is "floor 2".
-        unit=_join(sorted(in_unit, key=_UNIT_WORDS.__contains__)),
+        unit=_join(sorted(unit, key=_UNIT_WORDS.__contains__)),
         rest=rest,
-        number_stem=number.lstrip("0").rstrip(ascii_lowercase) or rest,
+        number_stem=number.rstrip(ascii_lowercase) or rest,
         name_stem=_get_name_stem(name),
-        is_one_house=bool(number or rest) or (_TYPES.isdisjoint(name) and sum(map(_is_name, name)) > 1),
+        is_one_house=_join(name) not in _WORDS["routes"] if number else bool(rest and position),
     )
 
 
@@ -118,7 +118,7 @@ def read_postal_code(text: str) -> str:
 
 @lru_cache(maxsize=16_384)
 def read_city(text: str) -> str:
-    return _join([word for line in _split_lines(standardize(text))[0] for word in line])
+    return _join([word for line in _split_lines(standardize(text)) for word in line])
 
 
 def _join_number(number: str, street: str) -> str:
@@ -130,25 +130,30 @@ def _join_number(number: str, street: str) -> str:
     return f"{number} {street}" if number[0].isdigit() else f"{number},{street}"
 
 
-def _split_lines(text: str) -> tuple[list[_Words], list[_Words]]:
-    """Return the standardized words of each line or comma-separated part, and separately the phrases like "Apt 4"."""
+def _split_lines(text: str) -> list[_Words]:
+    """Return the standardized words of each line or comma-separated part. A phrase like "Apt 4" is a line too."""
     text = _PHRASE.sub(lambda match: _PHRASES[match[0]], text)
-    text = _BETWEEN_NUMBERS.sub("/", _NUMBER_SIGN.sub("", text))
+    text = _BETWEEN_NUMBERS.sub(r"\1", _NUMBER_SIGN.sub("", text))
     words = [word for token in _TOKEN.findall(text) for word in _standardize_word(token)]
     lines: list[_Words] = [[]]
-    units: list[_Words] = []
     while words:
         word = words.pop(0)
         if word in _UNIT_SIGNS and words[:1] == ["#"]:
             words.pop(0)
-        if word in _UNIT_SIGNS and words and _is_label(words[0]):
-            units.append([word, words.pop(0)])
-            lines.append([])
+        if word in _UNIT_SIGNS and words and _can_follow_sign(words[0]):
+            lines += [[word, words.pop(0)], []]
         elif word in _SEPARATORS:
             lines.append([])
         elif word != "#":
             lines[-1].append(word)
-    return list(filter(None, lines)), units
+    return [_expand_initial(each) for each in lines if each]
+
+
+def _expand_initial(words: _Words) -> _Words:
+    index = int(_is_number(words[0]))
+    if len(words) > index + 1 and words[index] in _INITIALS and _FINAL_TYPES.isdisjoint(words):
+        words[index] = _INITIALS[words[index]] if _is_name(words[index + 1]) else words[index]
+    return words
 
 
 @lru_cache(maxsize=16_384)
@@ -159,31 +164,59 @@ def _standardize_word(word: str) -> tuple[str, ...]:
     )
 
 
-def _choose_street(lines: list[_Words]) -> _Words:
-    """Return the line that most looks like a street. A building's name, such as "Rose Court", comes before it."""
-    numbered = [each for each in lines if any(map(_is_number, each))] or lines
-    typed = [each for each in numbered if not _TYPES.isdisjoint(each)]
-    # A post office box in the second line must not displace the street.
-    return next((each for each in reversed(typed) if "box" not in each), numbered[0])
+def _find_street(lines: list[_Words]) -> int | None:
+    """Return which line most looks like a street. A building's name, such as "Rose Court", comes before it."""
+    named = [index for index, each in enumerate(lines) if _can_be_street(each)]
+    numbered = [index for index in named if any(map(_is_number, lines[index]))] or named
+    # Neither a post office box nor the address of someone who takes mail may displace the street.
+    others = (index for index, each in enumerate(lines) if "box" in each or "careof" in each)
+    end = next((index for index in others if numbered and index > numbered[0]), len(lines))
+    typed = [index for index in numbered if index < end and not _TYPES.isdisjoint(lines[index])]
+    return typed[-1] if typed else next(iter(numbered), None)
 
 
-def _split_street(words: _Words) -> tuple[str, _Words, list[_Words]]:
-    """Return the house number in a line, the street's name, and the words before and after them."""
+def _can_be_street(words: _Words) -> bool:
+    if _drop_sign(words) != words:
+        return False
+    is_grid = _is_number(words[0]) and sum(each in _DIRECTIONS for each in words) > 1  # as in "100 N 200 E"
+    return is_grid or any(map(_is_name, words))
+
+
+def _split_street(words: _Words, lines: list[_Words]) -> tuple[str, _Words, list[_Words]]:
+    """Return the house number, the street's name, and the words before and after them.
+
+    If the house number stands alone in one of the other `lines`, it is removed from there.
+    """
     numbers = [index for index, word in enumerate(words) if _is_number(word)]
     if not numbers:
-        return "", words, []
+        return _take_number(lines), words, []
     # In "Straße des 17. Juni 5" the last number counts, and in "Calle Mayor 5 3 B" the first of the last run.
     start = 0 if numbers[0] == 0 else numbers[-1]
     while start - 1 in numbers:
         start -= 1
     before, number, after = words[:start], words[start], words[start + 1 :]
     is_leading = not before or not _FINAL_TYPES.isdisjoint(after)
+    # The number may be part of the name, as in "Via 25 Aprile, 12" and "Calle 45 #12".
+    is_in_name = not is_leading and (_GENERIC.issuperset(before) or (after and _is_name(after[0])))
+    if is_in_name and "box" not in before and (alone := _take_number(lines)):
+        return alone, words, []
     if after and _is_number_suffix(after, is_leading=is_leading):
         number += after.pop(0)
     if not is_leading:
         return number, before, [after]
     end = next((index for index in range(2, len(after)) if _starts_unit(after, index)), len(after))
     return number, after[:end], [before, after[end:]]
+
+
+def _split_number(number: str, name: _Words, *, is_unit_first: bool) -> tuple[str, _Words]:
+    """Return the house number and the unit in a number such as that of "4/12 Mill St" or "Hauptstr. 12/4"."""
+    if ends := _RANGE.fullmatch(number):
+        step = int(ends[2]) - int(ends[1])
+        is_queens = is_unit_first and (step <= 0 or name[0][0].isdigit())  # as in "34-12 36th St"
+        if is_queens or (0 < step <= MAX_RANGE and step % 2 == 0 and len(ends[1]) == len(ends[2])):
+            return number, []
+    parts = _NUMBER_SEPARATOR.split(number)
+    return (parts[-1], parts[:-1]) if is_unit_first else (parts[0], parts[1:])
 
 
 def _is_number_suffix(words: _Words, *, is_leading: bool) -> bool:
@@ -197,12 +230,11 @@ def _starts_unit(words: _Words, index: int) -> bool:
     return last > 0 and words[last] in _FINAL_TYPES and words[index] not in _DIRECTIONS and _is_unit_part(words[index])
 
 
-def _take_number(lines: list[_Words], sign: str = "") -> str:
-    """Remove and return a house number that stands alone, as in "Via Roma, 12", or after `sign`."""
-    for line in lines:
-        words = line[1:] if line[0] == sign else line
-        if _is_number(words[0]):
-            number, *after = words
+def _take_number(lines: list[_Words]) -> str:
+    """Remove and return a house number that stands alone, as in "Via Roma, 12" or else in "Calle Mayor #12"."""
+    for line in sorted(lines, key=lambda each: each[0] == "#"):
+        number, *after = _drop_sign(line) if line[0] == "#" else line
+        if _is_number(number):
             if after and _is_number_suffix(after, is_leading=False):
                 number += after.pop(0)
             line[:] = after
@@ -222,7 +254,7 @@ def _join(words: Sequence[str]) -> str:
     for word in words:
         ordinal = _ORDINAL.fullmatch(word) if word[0].isdigit() else None
         separator = "/" if word[0].isdigit() and text[-1:].isdigit() else ""
-        text += separator + (ordinal[1] if ordinal else word)
+        text += separator + (ordinal[1] if ordinal else word.replace("-", "/"))
     return text
 
 
@@ -232,7 +264,20 @@ def _is_number(word: str) -> bool:
 
 def _is_label(word: str) -> bool:
     """Return whether a word can name a unit, as `4`, `4b`, `b4` and `b` can."""
-    return word[-1].isdigit() or word[0].isdigit() or word in _LETTERS
+    return word[-1].isdigit() or word[0].isdigit() or word in _LETTERS or word in _FLOOR_LABELS
+
+
+def _can_follow_sign(word: str) -> bool:
+    return _is_label(word) or (len(word) <= len("aa") and word.isascii() and word.isalpha() and word not in _GENERIC)
+
+
+def _drop_sign(line: _Words) -> _Words:
+    """Return a line without the sign of a phrase like "Apt 4"."""
+    return line[1:] if line[0] in _UNIT_SIGNS and len(line) > 1 and _can_follow_sign(line[1]) else line
+
+
+def _is_unit(line: _Words) -> bool:
+    return any(_is_unit_part(word) or word in _UNIT_SIGNS for word in line)
 
 
 def _is_unit_part(word: str) -> bool:

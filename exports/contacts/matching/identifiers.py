@@ -75,6 +75,7 @@ class Identifiers(NamedTuple):
     mailbox_hash: int | None
     relatives_hash: int | None
     near_hashes: list[int]
+    near_phone_hashes: list[int]
 
 
 def counterpart(value: int) -> int:
@@ -135,10 +136,11 @@ class Hasher:
             address,
             building,
             mailbox,
-            *self._hash_near(name, street, postal_code, phone_hashes),
+            *self._hash_near(name, street, postal_code),
+            self._hash_near_phones(name, phone_hashes),
         )
 
-    def _hash_near(self, name: Name, street: Street, code: str, phones: list[int]) -> tuple[int | None, list[int]]:
+    def _hash_near(self, name: Name, street: Street, code: str) -> tuple[int | None, list[int]]:
         """Return `relatives_hash` and `near_hashes`. Each way of leaving one part out is one hash."""
         given, family, number, stem = name.given_stem, name.family_stem, street.number_stem, street.name_stem
         if not family:
@@ -152,16 +154,25 @@ class Hasher:
         in_street = f"|{stem}|{code}" if stem and code else ""
         in_town = f"{number}||{code}" if number and code else ""
         anywhere = f"{number}|{stem}|" if number and stem else ""
-        # The first MAX_INDEXED_NEAR_HASHES are indexed. The others are found through `relatives` or a phone number.
         keys = [f"{both}|{place}" for place in (in_street, in_town, anywhere) if place]
-        for place in filter(None, (home, *phones)):
-            if len(given) > 1:
-                keys.append(f"given|{given}|{place}")
-            keys.append(f"initial|{given[0]}|{family}|{place}")
-        keys += [f"{both}|{phone}" for phone in phones]
-        for other in name.other_stems:
-            keys += [f"{_pair(other, family)}|{place}" for place in (in_street, *phones) if place]
+        if home:
+            keys += _list_half_names(given, family, home)
+        for other, last in name.other_stems:
+            if len(other) == 1 and home:
+                keys += _list_half_names(other, last, home)
+            elif in_street:
+                keys.append(f"{_pair(other, last)}|{in_street}")
         return relatives, list(map(self._hash_near_key, keys))
+
+    def _hash_near_phones(self, name: Name, phones: list[int]) -> list[int]:
+        if not name.given_stem:
+            return []
+        stems = name.given_stem, name.family_stem
+        keys = []
+        for phone in phones:
+            keys += _list_half_names(*stems, phone)
+            keys += [f"{_pair(*each)}|{phone}" for each in (stems, *name.other_stems)]
+        return list(map(self._hash_near_key, keys))
 
     def _hash_as_written(self, details: Details) -> tuple[int | None, int | None]:
         """Return `postal_hash` and `name_hash`. These rules are those of release 1.0, and must never change."""
@@ -239,6 +250,12 @@ def find_emails(text: str) -> list[str]:
     text = unicodedata.normalize("NFKC", remove_invisible(text)).lower().translate(_QUOTES)
     matches = (_ADDRESS.match(word) for word in _ADDRESS_SEPARATOR.split(text) if "@" in word)
     return [f"{match[1]}@{_encode_domain(match[2])}" for match in matches if match]
+
+
+def _list_half_names(given: str, family: str, place: object) -> list[str]:
+    """Return the keys for a person with another family name, and for one whose given name has the same initial."""
+    by_initial = f"initial|{given[0]}|{family}|{place}"
+    return [f"given|{given}|{place}", by_initial] if len(given) > 1 else [by_initial]
 
 
 def _pair(first: str, second: str) -> str:

@@ -111,7 +111,7 @@ def make_record(stored: Identifiers) -> Record:
     common = {(IdentifierKind.ID, stored.id_hash)}
     common.update((IdentifierKind.EMAIL, each) for each in stored.email_hashes)
     common.update((IdentifierKind.PHONE, each) for each in stored.phone_hashes)
-    common.update((IdentifierKind.NEAR, each) for each in stored.near_hashes)
+    common.update((IdentifierKind.NEAR, each) for each in stored.near_hashes + stored.near_phone_hashes)
     held, taught = set(common), common
     if stored.relatives_hash is not None:  # Relatives do not match each other.
         held.add((IdentifierKind.NEAR, counterpart(stored.relatives_hash)))

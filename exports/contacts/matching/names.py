@@ -2,7 +2,7 @@
 
 import re
 from functools import cache, lru_cache
-from itertools import dropwhile
+from itertools import dropwhile, pairwise
 from typing import Final, NamedTuple
 
 from nicknames import NickNamer
@@ -21,6 +21,9 @@ _GENERATIONS: Final = index_spellings(_WORDS["generations"])
 _SUFFIXES: Final = frozenset(_WORDS["endings"]) | _GENERATIONS.keys()
 
 _WORD: Final = re.compile(rf"[0-9{LETTER}]+")
+_DOTTED_DEGREE: Final = re.compile(r"\w [^ ]+,? (m\.d|ph\.d|d\.d\.s|r\.n)\.?\s*$", re.IGNORECASE)
+"""A degree after two names. After one, as in "Smith, M.D.", the letters are initials."""
+_HONORIFIC: Final = re.compile(r"(?<=\S)\s*(様|さま|さん|殿|先生|女士|小姐|님|씨)$")
 _FAMILY_FIRST: Final = re.compile(r"[\u3040-\u30ff\u3400-\u9fff\uac00-\ud7af]+")  # Chinese, Japanese and Korean
 
 
@@ -32,15 +35,15 @@ class Name(NamedTuple):
         family: The family name, which the members of a household share.
         given_stem: The start of the first given name, or its initial.
         family_stem: The start of the family name, without particles such as "van".
-        other_stems: The starts of further given names, and of the names that a nickname can stand for, if they have
-            another initial.
+        other_stems: Further pairs of stems by which the person may be known: with a middle name, with the name that
+            a nickname stands for, or with another word of an undivided name as the family name.
     """
 
     whole: str = ""
     family: str = ""
     given_stem: str = ""
     family_stem: str = ""
-    other_stems: tuple[str, ...] = ()
+    other_stems: tuple[tuple[str, str], ...] = ()
 
 
 def read_name(full_name: str = "", given_name: str = "", family_name: str = "") -> Name:
@@ -58,7 +61,7 @@ def read_name(full_name: str = "", given_name: str = "", family_name: str = "") 
 
 
 def _read_full_name(text: str) -> Name:
-    before, _, after = text.partition(",")
+    before, _, after = _DOTTED_DEGREE.sub(lambda match: match[0].replace(".", ""), text).partition(",")
     family, given = _split(before), _split(after)
     if family and not _SUFFIXES.issuperset(given):
         given, suffixes = _cut_suffixes(given)
@@ -72,7 +75,21 @@ def _read_full_name(text: str) -> Name:
     start = len(words) - 1
     while start and words[start - 1] in _PARTICLES:
         start -= 1
-    return _assemble(words[:start], words[start:] + suffixes)
+    name = _assemble(words[:start], words[start:] + suffixes)
+    return name._replace(other_stems=name.other_stems + _list_other_readings(_cut_titles(words, keep=1)[1]))
+
+
+def _list_other_readings(words: tuple[str, ...]) -> tuple[tuple[str, str], ...]:
+    """Return the stems if the family name is not last, as in "M García López" and "Petrov Sergei Ivanovich"."""
+    stems = [get_stem(each, STEM_LENGTH) for each in words if each not in _PARTICLES and each not in _CONJUNCTIONS]
+    match stems:
+        case [first, second, *_, _]:
+            readings = [(first, stems[-2]), (second, first)]
+        case [first, second] if len(second) == 1:
+            readings = [(second, first)]
+        case _:
+            readings = []
+    return tuple((given, family) for given, family in readings if len(family) > 1)
 
 
 def _assemble(given: tuple[str, ...], family: tuple[str, ...]) -> Name:
@@ -82,14 +99,16 @@ def _assemble(given: tuple[str, ...], family: tuple[str, ...]) -> Name:
         # Such a name is often written without a space, so the stems must not depend on where it is divided.
         whole = family_name + start
         return Name(whole, family_name, whole, whole)
-    return Name(start + family_name + generation, family_name, given_stem, family_stem, other_stems)
+    pairs = tuple([(each, family_stem) for each in other_stems])
+    return Name(start + family_name + generation, family_name, given_stem, family_stem, pairs)
 
 
 @lru_cache(maxsize=16_384)
 def _read_given_name(words: tuple[str, ...]) -> tuple[str, str, tuple[str, ...]]:
     """Return the start of `Name.whole`, and the stems."""
-    titles, given = _cut_titles(words, keep=0)
-    if not given or not _CONJUNCTIONS.isdisjoint(titles):  # "Mr and Mrs John Adler" is either of them.
+    _, given = _cut_titles(words, keep=0)
+    is_couple = any(word in _CONJUNCTIONS and following in _TITLES for word, following in pairwise(words))
+    if is_couple or not given:  # "Mr and Mrs John Adler" is either of them.
         return "".join(words), "", ()
     names = [each for each in given if len(each) > 1 and each not in _CONJUNCTIONS | _TITLES]
     names += [full for each in names for full in _get_nicknames().canonicals_of(each)]
@@ -109,7 +128,8 @@ def _read_family_name(words: tuple[str, ...]) -> tuple[str, str, str]:
 
 @lru_cache(maxsize=16_384)
 def _split(text: str) -> tuple[str, ...]:
-    return tuple(_WORD.findall(standardize(text).replace("-", "").replace("&", " and ").replace("+", " and ")))
+    text = _HONORIFIC.sub("", standardize(text).strip())
+    return tuple(_WORD.findall(text.replace("-", "").replace("&", " and ").replace("+", " and ")))
 
 
 def _cut_titles(words: tuple[str, ...], keep: int) -> tuple[tuple[str, ...], tuple[str, ...]]:

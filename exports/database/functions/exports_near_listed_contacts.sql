@@ -1,5 +1,5 @@
 -- Purpose: Lists the contacts that "is not on list" leaves out for a list of postal addresses, with or without names
--- (I11). A contact has a dozen hashes to compare, which one hash join does far faster than a lookup for each contact.
+-- (I11). A contact has many hashes to compare, which one hash join does far faster than a lookup for each contact.
 -- `# 1` is `counterpart()` in exports/contacts/matching/identifiers.py.
 -- A build asks for its waterfall and again for its rows. Both use one snapshot, so the result is kept in a setting
 -- until the transaction ends. A read-only transaction cannot create a temporary table.

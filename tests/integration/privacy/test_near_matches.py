@@ -101,6 +101,16 @@ def test_later_contact_with_a_near_name_and_the_same_phone_is_left_out(crm: Crm)
     assert crm.send() == {"S"}
 
 
+def test_switchboard_makes_no_near_match_and_does_not_void_a_mobile_number(crm: Crm) -> None:
+    staff = {f"P{number}": f"John,Miller{number},,,+49301234567" for number in range(10)}
+    crm.upload("A,John,Quill,,,+49301234567", "M,Mo,Bile,,,+491712345678", *map(",".join, staff.items()))
+
+    crm.object(external_id="A")
+    import_text(crm.recipient.tenant, "phone,mobile\n+49301234567,+491712345678\n", command="import_objections")
+
+    assert crm.send() == set(staff)
+
+
 def test_objector_who_keeps_only_her_id_stays_left_out(crm: Crm) -> None:
     crm.upload(f"A,{ANN}")
     request = crm.object(external_id="A")

@@ -9,7 +9,10 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from exports.contacts.matching.identifiers import Details, Hasher, find_emails
+from exports.contacts.matching.links import make_record
+from exports.contacts.matching.rules import get_kinds
 from exports.contacts.phones import find_phones, list_forms
+from exports.states import IdentifierKind
 
 HASHER = Hasher(b"key")
 
@@ -95,6 +98,19 @@ SPELLINGS_OF_ADDRESSES = [
     ["ул. Ленина, д. 5, кв. 12", "Улица Ленина 5||кв 12"],
     ["गांधी मार्ग १२", "गांधी मार्ग 12"],
     ["गंधी मार्ग 12"],
+    ["Via 25 Aprile, 12", "Via 25 Aprile 12", "Via 25 Aprile|12"],
+    ["Rua 7 de Setembro, 100", "Rua 7 de Setembro 100"],
+    ["Rua 7 de Abril, 100"],
+    ["Calle 16 de Septiembre #12", "Calle 16 de Septiembre 12"],
+    ["Kerkstraat 12-II", "Kerkstraat|12|II"],
+    ["Kerkstraat 12-III"],
+    ["Kerkstraat 12A", "Kerkstraat|12|A"],
+    ["9 Oak St Apt AA"],
+    ["9 Oak St Apt BB"],
+    ["Top Flat, 9 Oak St"],
+    ["Garden Flat, 9 Oak St"],
+    ["Ringweg 5/2 Top 3", "Ringweg 5/2/3"],
+    ["Ringweg 5/3/2"],
 ]
 SPELLINGS_OF_POSTAL_CODES = [
     ["06457", "06457-7792", "064577792", "6457", "6457-7792", "6457.0"],
@@ -111,13 +127,14 @@ SPELLINGS_OF_NAMES = [
     ["Ann Adler", "ANN|Adler", "Adler, Ann", "Mrs Ann Adler", "Dr. med. Ann|Adler", "Adler, Prof. Ann, PhD"],
     ["Łukasz  O'Néill", "lukasz oneill", "Lukasz|O\u2019Neill"],
     ["Jan van der Berg", "Jan|van der Berg", "Van der Berg, Jan"],
-    ["John Smith"],
+    ["John Smith", "John Smith, M.D.", "John Smith Ph.D.", "Capt John Smith"],
+    ["Smith, M.D.", "M D Smith"],
     ["John Smith Jr.", "Smith, John, Jr", "John|Smith Junior"],
     ["Mr A Adler"],
     ["Mrs A Adler", "Mrs. A.|Adler"],
     ["राम शर्मा"],
     ["रमा शर्मा"],
-    ["山田 太郎", "太郎|山田", "山田太郎"],
+    ["山田 太郎", "太郎|山田", "山田太郎", "山田 太郎 様"],
     ["はしもと"],
     ["ばしもと"],
     ["Фёдор Зайцев", "Федор Зайцев"],
@@ -147,6 +164,50 @@ def test_only_spellings_of_one_thing_have_one_hash(groups: list[list[str]], hash
 
     assert None not in found
     assert list(found.values()) == groups
+
+
+@pytest.mark.parametrize(
+    ("building", "apartment"),
+    [
+        ("12-14 Mill Road", "Flat 3, 12-14 Mill Road"),
+        ("34-12 36th St", "34-12 36th St Apt 4B"),
+        ("12 Mill St", "4-12 Mill St"),
+        ("100 N 200 E", "100 N 200 E Apt 3"),
+        ("Hauptstr. 12-14", "Hauptstr. 12-14||Whg. 3"),
+        ("Hauptstr. 5", "Hauptstr. 5||c/o Berg, Ringweg 3"),
+    ],
+)
+def test_apartment_is_in_its_building(building: str, apartment: str) -> None:
+    street, _, second_line = apartment.partition("||")
+    hashes = HASHER.identify(Details(street=street, address_line_2=second_line, postal_code="12345"))
+
+    assert hashes.building_hash == hash_address(building) != hashes.address_hash
+
+
+@pytest.mark.parametrize("street", ["Main Street, Ballina", "Via Roma, snc", "Waldweg 0", "RR 2", "Address unknown"])
+def test_address_without_a_house_is_never_merged(street: str) -> None:
+    assert HASHER.identify(Details(street=street, postal_code="12345")).mailbox_hash is None
+
+
+@pytest.mark.parametrize(
+    ("written", "stored"),
+    [
+        ("M. García López", "María|García López"),
+        ("A Smith Jones", "Ann|Smith-Jones"),
+        ("Smith J", "John|Smith"),
+        ("M. et Mme Dupont", "Jean|Dupont"),
+        ("Петров Сергей Иванович", "Сергей|Петров"),
+        ("Wang Xiao Ming", "Xiaoming|Wang"),
+    ],
+)
+def test_undivided_name_is_near_its_parts(written: str, stored: str) -> None:
+    home = {"street": "1 High St", "postal_code": "12345"}
+    given_name, family_name = stored.split("|")
+    first = make_record(HASHER.identify(Details(written, **home), id_hash=1))
+    second = make_record(HASHER.identify(Details("", given_name, family_name, **home), id_hash=2))
+
+    assert IdentifierKind.NEAR in get_kinds(first.taught & second.identifiers)
+    assert IdentifierKind.NEAR in get_kinds(second.taught & first.identifiers)
 
 
 @given(st.lists(st.text("ab n12#/-,.\n&٣éराßº") | st.sampled_from(["Apt", "5 Rd", "Mr", "van", "jr"]), min_size=9))
