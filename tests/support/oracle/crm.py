@@ -115,7 +115,7 @@ class Record:
         return {self.cells["email"].detail, self.cells["email_other"].detail} - {""}
 
     @property
-    def details(self) -> set[object]:
+    def details(self) -> set[str | Address | None]:
         """The email addresses, phone number and postal address, without placeholders."""
         return {*self.emails, self.cells["phone"].detail, self.postal} - {"", None}
 

@@ -22,7 +22,8 @@ def is_near(one: Record, other: Record) -> bool:
         return False
     mine, theirs = (one.name.family, *one.postal.building), (other.name.family, *other.postal.building)
     has_other_given_name = one.name.given != other.name.given or not one.name.given
-    return has_other_given_name + sum(a != b for a, b in zip(mine, theirs, strict=True)) <= 1
+    has_other_flat = len({one.postal.unit, other.postal.unit} - {""}) > 1
+    return has_other_given_name + has_other_flat + sum(a != b for a, b in zip(mine, theirs, strict=True)) <= 1
 
 
 def looks_alike(one: Record, other: Record) -> bool:

@@ -257,7 +257,7 @@ class Writer:
         if not pairs:
             return word
         index = self.rng.choice(pairs)
-        first, second = word[index : index + 2]
+        first, second = word[index], word[index + 1]
         return word[:index] + self.rng.choice((first, first + second * 2, second + first)) + word[index + 2 :]
 
     def _change_digit(self, text: str) -> str:
