@@ -18,7 +18,7 @@ from exports.admin.partners.forms import make_input
 from exports.admin.views import FormPage
 from exports.conf import get_settings
 from exports.contracts.connection import get_terms_class
-from exports.contracts.contract import list_problems
+from exports.contracts.contract import get_term, list_problems
 from exports.models import DatabaseSync, IdentifierList, ImportMode, ImportTarget
 from exports.models.imports import HTTPS
 from exports.notifications.connections import NotificationError, find_addresses, split_url
@@ -121,6 +121,7 @@ class FolderSyncForm(FileSyncForm):
     def add_inputs(self) -> None:
         for name in self.server_inputs:
             self.fields[name] = make_input(name)
+            self.fields[name].required = get_term(name).is_required()
             if "partner" in self.fields[name].help_text:  # A sync has none.
                 self.fields[name].help_text = ""
         if not self.is_new:
