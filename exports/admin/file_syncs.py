@@ -69,7 +69,9 @@ class FileSyncForm(ScheduledForm):
         super().__init__(**kwargs)
         sync = self.instance
         self.fields["into"] = forms.ChoiceField(label="Import into", choices=targets, disabled=not self.is_new)
-        if not self.is_new:
+        if self.is_new:
+            self.initial = {}  # The blank instance's values would hide those of the inputs.
+        else:
             self.initial |= sync.location | {"pattern": sync.pattern, "into": str(sync.target_list_id or sync.target)}
         self.add_inputs()
         self.order_fields(["name", "into", *self.server_inputs, *self.secret_inputs, "pattern"])

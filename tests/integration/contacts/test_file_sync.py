@@ -190,7 +190,8 @@ def test_import_checks_apply_and_a_cancelled_file_is_skipped(
 
 def test_host_key_is_verified_before_the_credential_is_asked_for(manager: RoleClient, partner: PartnerAccount) -> None:
     values = {name: value for name, value in describe_folder(partner).items() if name not in {"host_keys", "password"}}
-    assert "password" not in fields_of(manager.get(f"{NEW}sftp"))
+    initial = fields_of(manager.get(f"{NEW}sftp"))
+    assert ("password" in initial, initial["time_zone"]) == (False, "UTC")
 
     shown = submit_form(manager, f"{NEW}sftp", name="CRM", **values)
 

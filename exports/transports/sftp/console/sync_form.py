@@ -40,7 +40,7 @@ class SftpSyncForm(FolderSyncForm):
         self.fields["port"] = forms.IntegerField(min_value=1, max_value=65_535, initial=22)
         self._trusted = forms.MultipleChoiceField(
             label="Host key",
-            help_text="Clear this and save to see the key that the server presents now.",
+            help_text="" if self.is_new else "Clear this and save to see the key that the server presents now.",
             required=False,
             widget=forms.CheckboxSelectMultiple,
         )
