@@ -29,6 +29,7 @@ from exports.files.safety import Finding
 from exports.leases import Backlog, get_retry_delay
 from exports.models import Destination, ExportJob, Hold, OutboxMessage
 from exports.models.base import ClockTimestamp
+from exports.queue.sweeper import report_stranded
 from exports.states import HoldCause, Status
 from exports.support.failpoints import failpoint
 
@@ -206,13 +207,14 @@ def wake_stranded() -> int:
     before = _get_stranded_before()
     unpublished = OutboxMessage.objects.filter(tenant_id=OuterRef("tenant_id"), destination_id=OuterRef("id"))
     stranded = _find_wakeable(Q(woken_at__lt=before)).filter(~Exists(unpublished.filter(published_at=None)))
-    woken = sum(
-        _wake(destination.id, min(_count_free_slots(destination, before), MAX_STRANDED_BATCH_SIZE), before, None)
-        for destination in stranded.exclude(active_contract=None)  # The first approval wakes the others.
-    )
+    woken: list[UUID] = []
+    for destination in stranded.exclude(active_contract=None):  # The first approval wakes the others.
+        batch = min(_count_free_slots(destination, before), MAX_STRANDED_BATCH_SIZE)
+        woken += _wake(destination.id, batch, before, None)
     if woken:
-        logger.info("stranded_exports_woken", extra={"woken": woken})
-    return woken
+        logger.info("stranded_exports_woken", extra={"woken": len(woken)})
+        report_stranded(woken)
+    return len(woken)
 
 
 def _get_stranded_before() -> datetime:
@@ -281,7 +283,9 @@ def run_once() -> WakeResult:
 
 def _wake_scope(hold: Hold, before: datetime) -> int:
     waiting = _find_waiting(hold, before)
-    return sum(_wake(destination.id, _count_free_slots(destination, before), before, None) for destination in waiting)
+    return sum(
+        len(_wake(destination.id, _count_free_slots(destination, before), before, None)) for destination in waiting
+    )
 
 
 def _wake_exports(ended: Sequence[Hold]) -> int:
@@ -300,7 +304,7 @@ def _wake_exports(ended: Sequence[Hold]) -> int:
         ends = by_destination[destination.id]
         before = max(ends.values())
         free_slots = _count_free_slots(destination, before)
-        woken = sum(_wake(destination.id, 1, before, job_id) for job_id in list(ends)[:free_slots])
+        woken = sum(len(_wake(destination.id, 1, before, job_id)) for job_id in list(ends)[:free_slots])
         if woken < len(ends):
             hold_full(destination.id, MAINTENANCE)
         total += woken
@@ -348,7 +352,7 @@ def _wake_destination(destination: Destination, before: datetime) -> int:
     destination's concurrency limit caps the number of messages. If eligible exports remain, the
     destination gets a hold with the cause `Full`.
     """
-    woken = _wake(destination.id, _count_free_slots(destination, before), before, None)
+    woken = len(_wake(destination.id, _count_free_slots(destination, before), before, None))
     if _find_wakeable(Q(woken_at__lt=before)).filter(id=destination.id).exists():
         hold_full(destination.id, MAINTENANCE)
     return woken
@@ -411,21 +415,19 @@ def _count_free_slots(destination: Destination, since: datetime) -> int:
     return contract.concurrency_limit - occupied.count()
 
 
-def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None) -> int:
+def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None) -> list[UUID]:
     """Add wake-up messages to the outbox for up to `batch` of a destination's waiting exports.
 
-    The least recently woken exports come first.
+    The least recently woken exports come first. Return their IDs.
     """
     if batch == 0:
-        return 0
+        return []
     failpoint("wake.before")
-    woken = len(
-        ExportJob.objects.wake_waiting(
-            destination_id=destination_id, batch=batch, woken_before=woken_before, job_id=job_id
-        )
+    woken = ExportJob.objects.wake_waiting(
+        destination_id=destination_id, batch=batch, woken_before=woken_before, job_id=job_id
     )
     failpoint("wake.after")
-    metrics.woken.inc(woken)
+    metrics.woken.inc(len(woken))
     return woken
 
 

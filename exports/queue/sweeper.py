@@ -12,10 +12,12 @@ import logging
 import time
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass, replace
+from datetime import timedelta
 from uuid import UUID
 
 from django.db import DatabaseError, InterfaceError, connection
 from django.db.models import Exists, OuterRef, QuerySet
+from django.db.models.functions import Now
 
 from exports import metrics
 from exports.conf import get_settings
@@ -85,6 +87,20 @@ def run_once(limit: int, *, time_budget_seconds: float) -> SweepResult:
         return replace(swept, finished=False)
 
 
+def report_stranded(woken: Sequence[UUID]) -> None:
+    """Warn about those of the exports that `holds.wake_stranded()` has `woken` whose messages keep getting lost.
+
+    Their `woken_at` stays too recent for a sweep. The equivalent of MIN_SWEEPS_TO_WARN sweeps is a published message
+    in each of that many sweep intervals, which excludes time spent on hold or in the outbox.
+    """
+    interval = timedelta(seconds=get_settings().sweep_after_seconds)
+    lost = ExportJob.objects.filter(id__in=woken, created_at__lt=Now() - MIN_SWEEPS_TO_WARN * interval)
+    for age in range(MIN_SWEEPS_TO_WARN):
+        period = (Now() - (age + 1) * interval, Now() - age * interval)
+        lost = lost.filter(Exists(OutboxMessage.objects.filter(job_id=OuterRef("id"), published_at__range=period)))
+    metrics.swept_repeatedly.inc(_report_lost_wake_ups(lost))
+
+
 def _sweep(limit: int) -> list[UUID]:
     failpoint("sweep.before")
     woken = ExportJob.objects.sweep(sweep_after_seconds=get_settings().sweep_after_seconds, batch=limit)
@@ -93,7 +109,7 @@ def _sweep(limit: int) -> list[UUID]:
 
 
 def _add_batch(swept: SweepResult, woken: Sequence[UUID]) -> SweepResult:
-    repeated = _report_lost_wake_ups(woken)
+    repeated = _report_lost_wake_ups(_find_repeatedly_swept(woken))
     for sweep_count in ExportJob.objects.filter(id__in=woken).values_list("sweep_count", flat=True):
         metrics.sweeps_per_job.observe(sweep_count)
     metrics.swept.inc(len(woken))
@@ -101,8 +117,8 @@ def _add_batch(swept: SweepResult, woken: Sequence[UUID]) -> SweepResult:
     return SweepResult(swept.woken + len(woken), swept.batches + bool(woken), swept.swept_repeatedly + repeated)
 
 
-def _report_lost_wake_ups(woken: Sequence[UUID]) -> int:
-    lost = [job for job in _find_repeatedly_swept(woken)[:MAX_POLICY_CHECKS] if not _is_held(job)]
+def _report_lost_wake_ups(jobs: QuerySet[ExportJob]) -> int:
+    lost = [job for job in jobs[:MAX_POLICY_CHECKS] if not _is_held(job)]
     for job in lost:
         ids = {"job_id": str(job.id), "tenant_id": str(job.tenant_id)}
         logger.warning("swept_repeatedly", extra=ids | {"sweep_count": job.sweep_count})

@@ -17,6 +17,7 @@ from tests.support import transitions
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory, Recipient, RecipientFactory
 from tests.support.gnupg import run_gnupg
+from tests.support.monitoring import CounterSnapshot
 from tests.support.queries import reload
 from tests.support.roles import run_as
 from tests.support.services import Services
@@ -102,6 +103,27 @@ def test_export_that_waits_for_a_known_reason_is_not_woken(reason: str) -> None:
         HoldFactory.create(destination=destination)
 
     assert wake() == 0
+
+
+@pytest.mark.parametrize(
+    ("waits_in_minutes", "alerts"),
+    [
+        pytest.param([20] * 4, 0, id="lost for 80 minutes"),
+        pytest.param([20] * 5, 1, id="lost for 100 minutes"),
+        pytest.param([200, 2, 2, 2], 0, id="lost briefly after a long wait"),
+    ],
+)
+def test_wake_ups_that_keep_getting_lost_are_counted_for_the_alert(waits_in_minutes: list[int], alerts: int) -> None:
+    ExportFactory.create(destination=DestinationFactory.create(approved=True))
+    counters = CounterSnapshot()
+
+    for minutes in waits_in_minutes:
+        mark_published()
+        let_pass(60 * minutes)
+        OutboxMessage.objects.update(published_at=F("published_at") - timedelta(minutes=minutes))
+        assert wake() == 1
+
+    assert counters.increase("swept_repeatedly_total") == alerts
 
 
 def test_repeated_wake_ups_do_not_hide_that_an_export_is_late_but_a_recent_hold_excuses_it() -> None:
