@@ -7,6 +7,7 @@ from typing import Any, Final
 from exports.admin.rows import Row
 from exports.contacts.conditions import HOUSEHOLD
 from exports.contacts.fields import EXTERNAL_ID, get_roles
+from exports.contracts.presets import load_presets
 from exports.files.conditions import Fields
 from exports.imports.reading.aliases import simplify
 from exports.models import Contact
@@ -27,16 +28,19 @@ def has_addresses(fields: Fields) -> bool:
 
 
 def suggest_mailing(fields: Fields) -> dict[str, Any]:
-    """Return the terms for one letter to each household with an address. Fields that no contact fills are not sent."""
+    """Return the postal preset's terms, with conditions and a rule for one letter to each household with an address.
+
+    Fields that no contact fills are not sent.
+    """
     roles = get_roles(fields)
-    countries = [each for each in fields.values() if each.type == FieldType.COUNTRY]
-    wanted = [fields[EXTERNAL_ID], *(roles[role] for role in FieldRole if role in roles), *countries[:1]]
-    total = Contact.objects.filter(tenant_id=wanted[0].tenant_id).count()
-    used = [each for each, empty in zip(wanted, count_empty_values(wanted), strict=True) if empty < total or not total]
+    terms = load_presets()["postal-mailing"].get_terms(fields)
+    columns = [each for each in terms["columns"] if each["field"] in fields]
+    total = Contact.objects.filter(tenant_id=fields[EXTERNAL_ID].tenant_id).count()
+    empty_counts = count_empty_values([fields[each["field"]] for each in columns])
     has_address = [{"field": roles[role].key, "operator": Operator.NOT_EMPTY} for role in _ADDRESS]
-    return {
+    return terms | {
         "filters": [*_suggest_opt_outs(fields), *has_address],
-        "columns": [{"field": each.key, "header": each.label} for each in used],
+        "columns": [each for each, empty in zip(columns, empty_counts, strict=True) if empty < total or not total],
         "one_row_per": {"field": HOUSEHOLD},
     }
 

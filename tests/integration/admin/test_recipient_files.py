@@ -59,6 +59,19 @@ def test_new_download_contract_suits_a_spreadsheet(owner: RoleClient, download: 
     assert row.startswith('"1","Zoë","\'=1+1",'.encode())
 
 
+def test_suggested_mailing_has_the_presets_columns_that_contacts_fill(owner: RoleClient, download: Destination) -> None:
+    rows = ["1,Ann,Lee,1 Maple Ave,45402,Dayton", "2,Cy,Ivy,,45402,Dayton"]
+    import_text(download.tenant, "\n".join(["ID,FirstName,LastName,Street,Zip,City", *rows]))
+
+    submit_form(owner, url(download, "selection"), suggest="mailing")
+
+    assert build_with_preset(owner, download, "").decode("utf-8-sig").replace('"', "").split("\r\n") == [
+        "CONTACT_ID,FIRST_NAME,LAST_NAME,STREET,POSTAL_CODE,CITY",
+        rows[0],
+        "",
+    ]
+
+
 def test_google_preset_fits_a_us_customer_file(owner: RoleClient, download: Destination) -> None:
     import_text(download.tenant, US_CUSTOMERS, "--default-country", "US", "--add-fields")
     ContactFactory.create(tenant=download.tenant, external_id="3", email="", country="Canada")
