@@ -28,6 +28,7 @@ from exports.models import (
 )
 from exports.models.base import ClockTimestamp
 from exports.models.imports import PAUSED_STATUSES, ContactImportQuerySet
+from exports.queries.attention import STALLED_SOURCES
 
 _IS_UNCONFIRMED: Final = Q(status=ImportStatus.WAITING, needs_review=False)
 """Matches waiting imports, except those that a user is in the middle of reviewing."""
@@ -155,7 +156,7 @@ def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:
 
     Return False if the import already does neither.
     """
-    is_problem = Q(status=ImportStatus.FAILED) | Q(stalls_at__lte=ClockTimestamp())
+    is_problem = Q(status=ImportStatus.FAILED) | Q(id__in=STALLED_SOURCES.find_due().values("id"))
     problem = ContactImport.objects.filter(is_problem, id=record.id, is_dismissed=False)
     with transaction.atomic():
         if is_dismissed := bool(problem.update(is_dismissed=True)):

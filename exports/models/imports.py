@@ -6,7 +6,6 @@ from typing import Any, Final
 
 from django.db import models, transaction
 from django.db.models.functions import Least
-from django.utils import timezone
 
 from exports.models.base import ClockTimestamp, VersionedJSONField
 from exports.models.lists import IdentifierList
@@ -264,10 +263,6 @@ class ContactImport(models.Model):
     def data_time(self) -> Least:
         """The time from which the age of the imported data counts. The sender's clock may be a little ahead."""
         return Least(ClockTimestamp(), models.Value(self.as_of, models.DateTimeField()))
-
-    @property
-    def has_stalled_source(self) -> bool:
-        return self.stalls_at is not None and self.stalls_at <= timezone.now() and not self.is_dismissed
 
     @property
     def waited(self) -> timedelta | None:

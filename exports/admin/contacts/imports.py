@@ -29,6 +29,7 @@ from exports.imports.reading.import_settings import ImportSettings
 from exports.imports.uploads import find_problem_rows
 from exports.models import AuditEntry, ContactImport, DatabaseSync, ImportMode, ImportSource, ImportStatus, ImportTarget
 from exports.models.imports import PAUSED_STATUSES
+from exports.queries.attention import STALLED_SOURCES
 from exports.queries.keyset import Keyset
 
 MAX_ATTENTION_ITEMS: Final = 20
@@ -228,6 +229,7 @@ class ImportView(Page[ContactImport]):
             kwargs["preview"] = Preview(record, shows_file=shows_file)
         elif record.status == ImportStatus.QUEUED:
             kwargs["wait"] = describe_wait(record)
+        kwargs["has_stalled_source"] = STALLED_SOURCES.find_due().filter(id=record.id).exists()
         may_decide = may(self.request, PERMISSIONS[record.target])
         return super().get_context_data(item=item, record=record, may_decide=may_decide, **kwargs)
 

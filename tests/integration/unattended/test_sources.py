@@ -106,6 +106,9 @@ def test_sync_and_list_are_reported_by_name_while_they_are_in_use(tenant: Tenant
 
     names = {str(detail).partition(".")[0] for detail in FeedEvent.objects.values_list("detail", flat=True)}
     assert names == {"Dynamics (contacts)", "Command line (list “DNC”)"}
+    web_client = sign_in_with_all_roles(tenant)
+    pages = [text_of(web_client.get(f"/admin/imports/{each.id}/")) for each in ContactImport.objects.all()]
+    assert sum("No later import from this source" in page for page in pages) == len(names)
 
 
 @pytest.mark.representative("14%", "ordinary")
