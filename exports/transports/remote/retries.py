@@ -1,8 +1,11 @@
 """How the steps of a delivery fail, and for how long they are retried."""
 
+import threading
+import time
 from typing import Final
 
 from exports.delivery.evidence import NotPublishedReason
+from exports.support.network import before_remote_wait
 
 BACKOFF_SECONDS: Final = (0.0, 1.0, 2.0, 5.0, 10.0, 20.0, 30.0)
 """The successive delays between retries of a delivery step. The last value applies to all further retries."""
@@ -34,3 +37,21 @@ class DeliveryAbortedError(Exception):
         self.reason: Final = reason
         self.text: Final = text
         super().__init__(f"{reason}: {text}")
+
+
+def get_backoff(retries: int) -> float:
+    """Return the seconds to pause before a retry, given the number of earlier retries."""
+    return BACKOFF_SECONDS[min(retries, len(BACKOFF_SECONDS) - 1)]
+
+
+def wait_or_abort(seconds: float, text: str, *, deadline: float, shutdown: threading.Event) -> None:
+    """Sleep for `seconds`.
+
+    Raises:
+        DeliveryAbortedError: `shutdown` was set, or `time.monotonic()` reached `deadline`. Its message is `text`.
+    """
+    before_remote_wait.get()()
+    if shutdown.wait(max(0.0, min(seconds, deadline - time.monotonic()))):
+        raise DeliveryAbortedError(NotPublishedReason.SHUTDOWN, text)
+    if time.monotonic() >= deadline:
+        raise DeliveryAbortedError(NotPublishedReason.DEADLINE, text)

@@ -47,11 +47,12 @@ from exports.support.network import before_remote_wait
 from exports.transports.remote.readiness import end_obstructed
 from exports.transports.remote.responses import find_earlier_acknowledgment
 from exports.transports.remote.retries import (
-    BACKOFF_SECONDS,
     GRACE_SECONDS,
     MAX_DISCONNECTED_SECONDS,
     DeliveryAbortedError,
     RetryableError,
+    get_backoff,
+    wait_or_abort,
 )
 from exports.transports.remote.reused_names import find_existing_responses
 from exports.transports.s3.abandoned_uploads import OpenBucket, fence
@@ -156,7 +157,7 @@ class S3Delivery:
             try:
                 return step()
             except RequestError as error:
-                pause = _get_pause(tries)
+                pause = get_backoff(tries)
                 if not self._attempt.stop.is_set and (
                     not isinstance(error, NoResponseError) or time.monotonic() + pause >= ends_at
                 ):
@@ -298,20 +299,12 @@ class S3Delivery:
                 if isinstance(error, RefusedError):
                     self._attempt.hold(HoldCause.REFUSED, text)
                     self._is_held = True
-            self._wait(_get_pause(tries), text)
+            self._wait(get_backoff(tries), text)
             tries += 1
 
     def _wait(self, seconds: float, text: str) -> None:
-        before_remote_wait.get()()
-        if self._shutdown.wait(max(0.0, min(seconds, self._deadline - time.monotonic()))):
-            raise DeliveryAbortedError(NotPublishedReason.SHUTDOWN, text)
-        if time.monotonic() >= self._deadline:
-            raise DeliveryAbortedError(NotPublishedReason.DEADLINE, text)
+        wait_or_abort(seconds, text, deadline=self._deadline, shutdown=self._shutdown)
 
     def _record(self, record: Evidence) -> None:
         self._case = self._case.with_evidence(record)
         self._attempt.append(record)
-
-
-def _get_pause(tries: int) -> float:
-    return BACKOFF_SECONDS[min(tries, len(BACKOFF_SECONDS) - 1)]

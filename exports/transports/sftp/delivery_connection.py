@@ -11,14 +11,14 @@ from exports.delivery.evidence import AboutToPublish, Evidence, Interrupted, Not
 from exports.errors import BuildStoppedError, PartnerUnavailableError
 from exports.states import HoldCause, PublishingResult
 from exports.support.failpoints import failpoint
-from exports.support.network import before_remote_wait
 from exports.support.stop_signal import StopSignal
 from exports.transports.remote.retries import (
-    BACKOFF_SECONDS,
     GRACE_SECONDS,
     MAX_DISCONNECTED_SECONDS,
     DeliveryAbortedError,
     RetryableError,
+    get_backoff,
+    wait_or_abort,
 )
 from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.connections import SessionPool
@@ -140,21 +140,12 @@ class DeliveryConnection:
 
         Raise DeliveryAbortedError if the delivery's deadline passes or the worker shuts down.
         """
-        pause = BACKOFF_SECONDS[min(self._retries, len(BACKOFF_SECONDS) - 1)]
+        pause = get_backoff(self._retries)
         self._retries += 1
         self.wait(pause, error.text)
 
     def wait(self, seconds: float, text: str) -> None:
-        """Sleep for `seconds`.
-
-        The sleep ends early if the delivery's deadline passes or the worker shuts down. DeliveryAbortedError is
-        then raised, with `text` as its message.
-        """
-        before_remote_wait.get()()
-        if self._shutdown.wait(max(0.0, min(seconds, self._deadline - time.monotonic()))):
-            raise DeliveryAbortedError(NotPublishedReason.SHUTDOWN, text)
-        if time.monotonic() >= self._deadline:
-            raise DeliveryAbortedError(NotPublishedReason.DEADLINE, text)
+        wait_or_abort(seconds, text, deadline=self._deadline, shutdown=self._shutdown)
 
     @contextmanager
     def publishing(self) -> Iterator[None]:

@@ -9,8 +9,9 @@ import pytest
 
 from exports.delivery.proof_rules import Conclusion
 from exports.errors import ExportError
+from exports.transports.remote import retries
 from exports.transports.remote.retries import BACKOFF_SECONDS
-from exports.transports.sftp import delivery_connection, final_names, publishing
+from exports.transports.sftp import final_names, publishing
 from tests.support.sftp.flaky_server import Behaviour, collect_files_immediately, run_flaky_server
 from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 
@@ -21,7 +22,7 @@ def _shorten_waits(monkeypatch: pytest.MonkeyPatch) -> None:
 
     This is safe because the test server never completes a rename after dropping the connection.
     """
-    for module in (delivery_connection, publishing):
+    for module in (retries, publishing):
         monkeypatch.setattr(module, "BACKOFF_SECONDS", tuple(each / 100 for each in BACKOFF_SECONDS))
     monkeypatch.setattr(final_names, "MIN_RENAME_WAIT_SECONDS", 0.02)
 

@@ -20,7 +20,8 @@ from exports.delivery.evidence import AboutToPublish, Published, Reply
 from exports.delivery.proof_rules import Conclusion
 from exports.states import HoldCause, Proof
 from exports.support.stop_signal import StopSignal
-from exports.transports.sftp import delivery_connection, final_names, temporary_files
+from exports.transports.remote import retries
+from exports.transports.sftp import final_names, temporary_files
 from exports.transports.sftp.preflight import EarlierFile
 from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, collect_files_immediately, run_flaky_server
 from tests.support.sftp.partner import DeliveryAttempt, MemoryRecorder, TestPartner
@@ -28,7 +29,7 @@ from tests.support.sftp.partner import DeliveryAttempt, MemoryRecorder, TestPart
 
 @pytest.fixture(autouse=True)
 def _shorten_waits(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(delivery_connection, "BACKOFF_SECONDS", (0.0, 0.05))
+    monkeypatch.setattr(retries, "BACKOFF_SECONDS", (0.0, 0.05))
     monkeypatch.setattr(final_names, "MIN_RENAME_WAIT_SECONDS", 0.3)
     monkeypatch.setattr(final_names, "MAX_VISIBILITY_DELAY_SECONDS", 0.5)
     monkeypatch.setattr(temporary_files, "MAX_VISIBILITY_DELAY_SECONDS", 0.5)
