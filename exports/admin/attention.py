@@ -24,13 +24,12 @@ from exports.admin.system.health import get_stalls, list_outages, list_stalls
 from exports.admin.system.holds import freeze_links, list_active_holds
 from exports.admin.system.rewinds import list_open_rewind
 from exports.admin.views import AttentionItem, Page
-from exports.contracts.pgp import find_expiry
-from exports.contracts.versions import find_contract
 from exports.health import OUTAGES, Stall, Work
 from exports.models import Destination, ExportJob
 from exports.queries.attention import (
     MAX_WAITING,
     Waiting,
+    find_expiring_keys,
     find_proposals,
     find_undecided_exports,
 )
@@ -93,12 +92,10 @@ def _choose_waiting_action(request: HttpRequest, partner: Destination, held: Act
 def _list_expiring_keys(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
     if not may(request, "view_destination"):
         return
-    partners = scope.narrow(Destination.objects.filter(is_enabled=True, active_contract__is_encrypted=True))
-    for partner_id, name, contract_id in partners.values_list("id", "name", "active_contract_id"):
-        if (contract := find_contract(contract_id)) and (expiry := find_expiry(contract.pgp_keys)):
-            summary = f"Valid until {format_day(expiry)}. Later exports are held. Ask the partner for a new key."
-            url = reverse("admin:exports_destination_change", args=[partner_id])
-            yield AttentionItem("amber", "PGP key", name, summary, None, "Open partner", url)
+    for partner, expiry in find_expiring_keys(scope):
+        summary = f"Valid until {format_day(expiry)}. Later exports are held. Ask the partner for a new key."
+        url = reverse("admin:exports_destination_change", args=[partner.id])
+        yield AttentionItem("amber", "PGP key", partner.name, summary, None, "Open partner", url)
 
 
 Provider = Callable[[HttpRequest, TenantScope], Iterable[AttentionItem]]

@@ -11,7 +11,7 @@ from django.template.loader import render_to_string
 from django.utils import timezone
 from django.utils.safestring import SafeString
 
-from exports.files.columns import FORMULA_STARTS
+from exports.files.columns import escape_formula
 from exports.support.dates import format_time, format_utc
 
 MINUTE = timedelta(minutes=1)
@@ -85,11 +85,6 @@ def format_count(count: int, limit: int) -> str:
 def format_row_count(rows: QuerySet[Model], limit: int) -> str:
     """Return the number of rows as text. Counting stops at `limit`."""
     return format_count(rows.order_by().values("pk")[:limit].count(), limit)
-
-
-def escape_formula(value: object) -> object:
-    """Prevent a spreadsheet from evaluating a CSV cell as a formula."""
-    return f"'{value}" if isinstance(value, str) and value.startswith(tuple(FORMULA_STARTS)) else value
 
 
 def render_csv(name: str, rows: Iterable[Iterable[object]]) -> HttpResponse:

@@ -36,6 +36,10 @@ def unwrap(cell: str) -> str:
     return match["code"] or match["formula"] if match else cell
 
 
+def unwrap_cells(cells: Iterable[str]) -> list[str]:
+    return [unwrap(cell) if may_be_wrapped(cell) else cell for cell in cells]
+
+
 def is_rounded(text: str) -> bool:
     """Return whether a spreadsheet has written a long code as `8.1E+12`, which loses its last digits."""
     return "E+" in text and _ROUNDED.fullmatch(text) is not None

@@ -136,6 +136,11 @@ def compose_constant(text: str, contract: ContentTerms) -> sql.Composed:
     return _finish_cell(_escape_formula(sql.Literal(text), contract), contract)
 
 
+def escape_formula(value: object) -> object:
+    """Prevent a spreadsheet from evaluating a CSV cell as a formula. `_escape_formula()` does the same in SQL."""
+    return f"'{value}" if isinstance(value, str) and value.startswith(tuple(FORMULA_STARTS)) else value
+
+
 def _escape_formula(value: sql.Composable, contract: ContentTerms) -> sql.Composable:
     if not contract.spreadsheet_safe:
         return value

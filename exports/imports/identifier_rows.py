@@ -13,11 +13,17 @@ from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.matching.identifiers import Details, find_emails
 from exports.contacts.normalization import DateOrder, normalize_country, normalize_date
 from exports.contacts.phones import find_phones
-from exports.contacts.spreadsheets import ROUNDED_ID, is_rounded, may_be_wrapped, unwrap
+from exports.contacts.spreadsheets import ROUNDED_ID, is_rounded, may_be_wrapped, unwrap_cells
 from exports.contacts.values import describe_unreadable, is_readable
 from exports.imports.importer import Importer
 from exports.imports.reading.aliases import ALIASES, KNOWN_HEADERS, count_known_headers, simplify
-from exports.imports.reading.phone_columns import AREA_CODE, CALLING_CODE, find_code_columns, find_split_phones
+from exports.imports.reading.phone_columns import (
+    AREA_CODE,
+    CALLING_CODE,
+    find_code_columns,
+    find_split_phones,
+    join_split_phones,
+)
 from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
 from exports.imports.reading.tables import MIN_PHONE_DIGITS, Table, is_unnamed, open_table
 from exports.imports.report import Report, Risk
@@ -143,12 +149,10 @@ class IdentifierImporter(Importer):
         for read in table.read(settings, report):
             table.note_null_marker(read.records)
             rows = [
-                list(map(unwrap, record.split(SEPARATOR))) if may_be_wrapped(record) else record.split(SEPARATOR)
+                unwrap_cells(record.split(SEPARATOR)) if may_be_wrapped(record) else record.split(SEPARATOR)
                 for record in read.records
             ]
-            for phone in split_phones:
-                for cells in rows:
-                    cells[phone.number] = phone.join(cells)
+            join_split_phones(rows, split_phones)
             *columns, countries = (_join_cells(rows, each) for each in indexes)
             codes = {text: (normalize_country(text) or "") if text else default_country for text in set(countries)}
             batch = list(zip(read.lines, map(Row, *columns, map(codes.__getitem__, countries)), strict=True))

@@ -19,7 +19,7 @@ from pyroaring import BitMap64
 from exports.contacts.fields import ContactDataError, MappingError, get_fields
 from exports.contacts.matching.identifiers import get_hasher
 from exports.contacts.normalization import PARSER_VERSION, normalize_email, normalize_id
-from exports.contacts.spreadsheets import ROUNDED_ID, IdSpellings, is_rounded, may_be_wrapped, unwrap
+from exports.contacts.spreadsheets import ROUNDED_ID, IdSpellings, is_rounded, may_be_wrapped, unwrap, unwrap_cells
 from exports.contacts.store import (
     BATCH_SIZE,
     Change,
@@ -34,7 +34,7 @@ from exports.contacts.values import describe_unreadable, is_readable, read_array
 from exports.imports.checks import Checks
 from exports.imports.lease import Progress
 from exports.imports.mapping import FALLBACK_TYPES
-from exports.imports.reading.phone_columns import find_code_columns, find_split_phones
+from exports.imports.reading.phone_columns import find_code_columns, find_split_phones, join_split_phones
 from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
 from exports.imports.reading.tables import Table
 from exports.imports.report import MAX_PROBLEM_ROWS, ColumnReport, Report
@@ -267,7 +267,7 @@ class Pipeline:
         wrapped_ids = []
         for cells in compress(rows, map(may_be_wrapped, records)):
             id_cell = cells[self._id_index]
-            cells[:] = [unwrap(cell) if may_be_wrapped(cell) else cell for cell in cells]
+            cells[:] = unwrap_cells(cells)
             if cells[self._id_index] != id_cell and (external_id := self._read_id(id_cell)):
                 wrapped_ids.append((external_id, cells))
         # Under a new ID, a contact that is stored with its wrapper would lose its privacy requests and lists.
@@ -278,9 +278,7 @@ class Pipeline:
         for index in map(self._table.header.index, self._tag_columns if self._report.settings.is_json_lines else ()):
             for cells in rows:
                 cells[index] = read_array(cells[index])
-        for phone in self._split_phones:
-            for cells in rows:
-                cells[phone.number] = phone.join(cells)
+        join_split_phones(rows, self._split_phones)
         return rows
 
     def _is_same_row(self, change: Change, contact: Stored) -> bool:

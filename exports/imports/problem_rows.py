@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterator
 from typing import Final
 
 from exports.contacts.values import NO_RESULT, NOT_TEXT
-from exports.files.columns import FORMULA_STARTS
+from exports.files.columns import escape_formula
 from exports.imports.reading.readers import ABSENT, DECIMAL_POINT, SEPARATOR
 from exports.imports.reading.tables import Table
 from exports.imports.report import Report
@@ -31,7 +31,7 @@ def write_problem_rows(header: list[str], table: Table, report: Report, on_batch
 
     def write(line: object, problem: str, cells: list[str]) -> None:
         values = [problem, *(cells[index].translate(_SENTINELS) if index < len(cells) else "" for index in used)]
-        writer.writerow([line, *(f"'{each}" if each.startswith(tuple(FORMULA_STARTS)) else each for each in values)])
+        writer.writerow([line, *map(escape_formula, values)])
 
     write("Line", "Problem", header)
     problems = report.list_problem_lines()

@@ -6,12 +6,11 @@ from typing import Final
 
 from django.db.models.functions import Now
 
-from exports.contracts.pgp import find_expiry
-from exports.contracts.versions import find_contract
+from exports.access import TenantScope
 from exports.feed_kinds import FeedKind
-from exports.models import Destination, FeedEvent, PrivacyNotice, Tenant
+from exports.models import FeedEvent, PrivacyNotice, Tenant
 from exports.notifications.feed import report_late_exports
-from exports.queries.attention import STALLED_SOURCES, describe_stalled_source
+from exports.queries.attention import STALLED_SOURCES, describe_stalled_source, find_expiring_keys
 from exports.queries.backups import find_overdue_backup
 from exports.queries.rewinds import find_open_rewind
 from exports.support.dates import format_day, format_utc
@@ -51,10 +50,9 @@ def _find_overdue_backup() -> Iterator[FeedEvent]:
 
 
 def _find_expiring_keys() -> Iterator[FeedEvent]:
-    for partner in Destination.objects.filter(is_enabled=True, active_contract__is_encrypted=True):
-        if (contract := find_contract(partner.active_contract_id)) and (expiry := find_expiry(contract.pgp_keys)):
-            detail = f"Valid until {format_day(expiry)}."
-            yield FeedEvent(tenant_id=partner.tenant_id, destination=partner, kind=FeedKind.KEY_EXPIRING, detail=detail)
+    for partner, expiry in find_expiring_keys(TenantScope(None)):
+        detail = f"Valid until {format_day(expiry)}."
+        yield FeedEvent(tenant_id=partner.tenant_id, destination=partner, kind=FeedKind.KEY_EXPIRING, detail=detail)
 
 
 def _find_unsent_notices() -> Iterator[FeedEvent]:

@@ -11,6 +11,8 @@ from django.db.models import BooleanField, Exists, F, Func, OuterRef, Q, QuerySe
 from django.db.models.functions import Coalesce, Now
 
 from exports.access import TenantScope
+from exports.contracts.pgp import find_expiry
+from exports.contracts.versions import find_contract
 from exports.delivery.evidence import decode
 from exports.leases import Backlog
 from exports.models import (
@@ -77,6 +79,13 @@ def describe_stalled_source(record: Any) -> tuple[str, str]:
     if record.status == ImportStatus.UNCHANGED:
         return name, record.detail
     return name, f"It used to bring changes regularly, but has brought none since {format_day(record.finished_at)}."
+
+
+def find_expiring_keys(scope: TenantScope) -> Iterator[tuple[Destination, datetime]]:
+    """Yield each enabled partner whose last PGP key expires soon or has expired, with the time of expiry."""
+    for partner in scope.narrow(Destination.objects.filter(is_enabled=True, active_contract__is_encrypted=True)):
+        if (contract := find_contract(partner.active_contract_id)) and (expiry := find_expiry(contract.pgp_keys)):
+            yield partner, expiry
 
 
 def find_undecided_exports(scope: TenantScope, limit: int = MAX_EXPORTS) -> list[UUID]:

@@ -1,6 +1,5 @@
 """Runs the safety checks on an export file, ignoring findings that a user has already accepted."""
 
-from collections.abc import Iterator
 from typing import Final
 from uuid import UUID
 
@@ -55,7 +54,7 @@ def find_unaccepted_findings(
     previous_size = _FILE.validate_json(last)[0].contract_size if last else None
     findings = list(run_checks(contract, counts, rows=counts.rows, previous_size=previous_size, now=timezone.now()))
     if last:
-        findings += _check_steps(_measure(counts, contract, selection), _read_earlier_steps(job.destination_id, last))
+        findings += _check_steps(_measure(counts, contract, selection), job.destination_id, last)
     findings += dict.fromkeys(
         Finding(check=Check.IMPORT_FAILED if status == ImportStatus.FAILED else Check.IMPORT_WAITING, field=list_name)
         for status, list_name in imports
@@ -64,26 +63,23 @@ def find_unaccepted_findings(
     return [finding for finding in findings if not any(earlier.covers(finding) for earlier in released)]
 
 
-def _check_steps(
-    steps: dict[object, MeasuredStep], earlier_files: Iterator[dict[object, MeasuredStep]]
-) -> Iterator[Finding]:
-    """Compare each step with its latest earlier use. Usually the previous file has them all, and no other is read."""
-    while steps and (earlier := next(earlier_files, None)) is not None:
-        for rule in [rule for rule in steps if rule in earlier]:
-            yield from check_step(steps.pop(rule), earlier[rule])
+def _check_steps(steps: dict[object, MeasuredStep], destination_id: UUID, last: str) -> list[Finding]:
+    """Compare each step with its latest earlier use. Usually the `last` file has them all, and no other is read."""
+    earlier = _measure_file(last) if steps else {}
+    if steps.keys() - earlier.keys():
+        for (text,) in execute(PREVIOUS_FILES.format(limit=MAX_EARLIER_FILES), {"destination_id": destination_id}):
+            earlier = _measure_file(text) | earlier
+            if steps.keys() <= earlier.keys():
+                break
+    return [finding for rule, step in steps.items() if rule in earlier for finding in check_step(step, earlier[rule])]
 
 
-def _read_earlier_steps(destination_id: UUID, last: str) -> Iterator[dict[object, MeasuredStep]]:
-    def measure(texts: list[str]) -> Iterator[dict[object, MeasuredStep]]:
-        files = [_FILE.validate_json(text) for text in texts]
-        selections = Selection.objects.defer("numbers").in_bulk([id_ for _, _, id_ in files if id_])
-        for counts, contract_id, selection_id in files:
-            if contract := find_contract(contract_id):
-                yield _measure(counts, contract, selections.get(selection_id))
-
-    yield from measure([last])
-    rows = execute(PREVIOUS_FILES.format(limit=MAX_EARLIER_FILES), {"destination_id": destination_id})
-    yield from measure([text for (text,) in rows])
+def _measure_file(text: str) -> dict[object, MeasuredStep]:
+    """Return the steps of a row of PREVIOUS_FILES."""
+    counts, contract_id, selection_id = _FILE.validate_json(text)
+    contract = find_contract(contract_id)
+    selection = Selection.objects.defer("numbers").filter(id=selection_id).first() if selection_id else None
+    return _measure(counts, contract, selection) if contract else {}
 
 
 def _measure(counts: BuildCounts, contract: ContentTerms, selection: Selection | None) -> dict[object, MeasuredStep]:

@@ -25,9 +25,10 @@ from exports.admin.exports.detail import ContactsView, ExportView, ReceiptView
 from exports.admin.exports.filter_form import TABS, ExportFilterForm
 from exports.admin.exports.start import StartExportView
 from exports.admin.exports.summaries import build_rows
-from exports.admin.formats import escape_formula, format_count
+from exports.admin.formats import format_count
 from exports.admin.lists import PAGE_SIZE, ConsoleAdmin, paginate
 from exports.admin.views import Page, Route, build_urls
+from exports.files.columns import escape_formula
 from exports.models import AuthorizedFile, CreationRequest, ExportJob
 from exports.queries.exports import NEWEST_FIRST
 from exports.queries.keyset import Keyset

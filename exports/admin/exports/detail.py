@@ -102,9 +102,8 @@ def _list_offers(
     next_steps = ("correct",) if state.badge is DISPUTED else ("reconcile", "replace")
     primary = next((name for name in next_steps if name in actions), None)
     for name, action in sorted(actions.items(), key=lambda item: item[0] != primary):
-        label = "Undo dismissal" if name == "dismiss" and history.dismissal else action.get_label(job)
         style = RARE if action.is_rare else "dangerous" if action.is_dangerous else ""
-        yield label, export_url(job.id, name), "primary" if name == primary else style
+        yield action.get_label(job), export_url(job.id, name), "primary" if name == primary else style
     if not is_settled:
         yield from receipt
 

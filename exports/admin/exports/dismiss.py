@@ -25,6 +25,10 @@ class DismissView(ExportAction):
     def is_offered(job: ExportJob) -> bool:
         return job.status in DISMISSIBLE_STATUSES
 
+    @classmethod
+    def get_label(cls, job: ExportJob) -> str:
+        return "Undo dismissal" if is_dismissed(job.id) else cls.label
+
     @cached_property
     def is_undo(self) -> bool:
         return is_dismissed(self.record.id)

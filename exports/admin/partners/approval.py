@@ -116,19 +116,15 @@ class VersionView(PartnerFormPage):
     form_class = DecisionForm
     title = "Contract with {record.destination}, version {record.version}"
     allows_archived = True
-
-    @cached_property
-    def version(self) -> DestinationContract:
-        version: DestinationContract = self.record
-        return version
+    record: DestinationContract
 
     @cached_property
     def destination(self) -> Destination:
-        return self.version.destination
+        return self.record.destination
 
     @cached_property
     def test(self) -> ConnectionTest | None:
-        return self.version.connection_tests.order_by("-requested_at").first()
+        return self.record.connection_tests.order_by("-requested_at").first()
 
     @cached_property
     def report(self) -> ConnectionReport:
@@ -137,7 +133,7 @@ class VersionView(PartnerFormPage):
 
     @property
     def is_proposed(self) -> bool:
-        return self.versions.proposed == self.version
+        return self.versions.proposed == self.record
 
     @property
     def is_testing(self) -> bool:
@@ -159,7 +155,7 @@ class VersionView(PartnerFormPage):
         A version must normally pass a connection test first. The exception is a version that would send a stored
         credential to a different server or account. Such a version cannot be tested until it is approved.
         """
-        return self.versions.redirects_credential(self.version.terms) or is_tested(self.version)
+        return self.versions.redirects_credential(self.record.terms) or is_tested(self.record)
 
     @cached_property
     def baseline_choices(self) -> tuple[BaselineChoice, ...]:
@@ -174,22 +170,22 @@ class VersionView(PartnerFormPage):
 
     def _get_questions(self) -> dict[str, Any]:
         may_approve = self.is_proposed and not self.needs_other_approver
-        return {"choices": self.baseline_choices, "has_risk": may_approve and has_overwrite_risk(self.version)}
+        return {"choices": self.baseline_choices, "has_risk": may_approve and has_overwrite_risk(self.record)}
 
     @cached_property
     def overlap(self) -> str:
         """Why this version cannot be in force together with another destination's contract, or an empty string."""
-        contract = find_contract(self.version.id)
+        contract = find_contract(self.record.id)
         if contract is None or not (self.is_proposed and self.is_ready):
             return ""
-        found = get_transport(contract, self.destination).find_overlap(has_access=is_tested(self.version))
+        found = get_transport(contract, self.destination).find_overlap(has_access=is_tested(self.record))
         return found.describe(self.destination.tenant_id) if found else ""
 
     def get_breadcrumbs(self) -> Breadcrumbs:
         return [*self.trail, (self.destination.name, destination_url(self.destination))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        version = self.version
+        version = self.record
         earlier = next((each for each in self.versions.approved if each.version < version.version), None)
         context = super().get_context_data(
             version=version,
@@ -235,7 +231,7 @@ class VersionView(PartnerFormPage):
         return response
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        version = self.version
+        version = self.record
         match request.POST.get("do"):
             case "test":
                 require_permission(request, "change_destination")
@@ -254,7 +250,7 @@ class VersionView(PartnerFormPage):
         approves = self.request.POST["do"] == "approve"
         baseline = form.cleaned_data.get("baseline")
         result = decide_contract(
-            self.version,
+            self.record,
             Approval.CONFIRMED if approves else Approval.DECLINED,
             decided_by=self.actor,
             reason=form.cleaned_data["reason"],
@@ -265,7 +261,7 @@ class VersionView(PartnerFormPage):
         if result is not ApprovalResult.RECORDED:
             return self._refuse(Notice("amber", _REFUSALS[result]))
         outcome = "is in force" if approves else "was declined"
-        messages.success(self.request, f"Version {self.version.version} {outcome}.")
+        messages.success(self.request, f"Version {self.record.version} {outcome}.")
         return redirect(destination_url(self.destination))
 
     def _refuse(self, notice: Notice) -> HttpResponse:
@@ -273,7 +269,7 @@ class VersionView(PartnerFormPage):
         return self.render(form=form, notice=notice, status=409)
 
     def _adapt_to_server(self) -> HttpResponse:
-        version = self.version
+        version = self.record
         contract = find_contract(version.id)
         if contract is not None and self.is_proposed:
             try:
@@ -292,7 +288,7 @@ class VersionView(PartnerFormPage):
         return redirect(version_url(load_versions(self.destination).all[0]))
 
     def _describe_state(self) -> Notice:
-        if decision := get_decision(self.version):
+        if decision := get_decision(self.record):
             tone, verb = ("green", "approved") if decision.decision == Approval.CONFIRMED else ("grey", "declined")
             baseline = (_BASELINE_LABELS[BaselineChoice(decision.baseline)],) if decision.baseline else ()
             self_approval = ("They count as one of its authors.",) if decision.is_self_approved else ()
@@ -307,7 +303,7 @@ class VersionView(PartnerFormPage):
             is_late = self.test.started_at is None and timezone.now() - self.test.requested_at > MAX_TEST_START_DELAY
             notes = ("The test has not started. Check the Health page for a stopped process.",) if is_late else ()
             return Notice("blue", "The connection is being tested.", notes)
-        if not self.is_ready and (contract := find_contract(self.version.id)) and contract.connection.lacks_credential:
+        if not self.is_ready and (contract := find_contract(self.record.id)) and contract.connection.lacks_credential:
             return Notice("amber", NEEDS_CREDENTIAL)
         if not self.is_ready:
             return Notice("amber", "The connection test must pass before this version can be approved.")

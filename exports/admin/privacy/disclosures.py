@@ -3,7 +3,6 @@
 The records are rendered either as a card in the console or as a file to give to the person.
 """
 
-import csv
 from collections import Counter
 from collections.abc import Sequence
 from typing import Any, Final
@@ -11,7 +10,7 @@ from uuid import UUID
 
 from django.http import HttpResponse
 
-from exports.admin.formats import escape_formula
+from exports.admin.formats import render_csv
 from exports.privacy.disclosures import Disclosure
 from exports.queries.rewinds import find_disclosure_gaps
 from exports.states import Status
@@ -52,8 +51,6 @@ def get_disclosure_context(tenant_id: UUID, disclosures: Sequence[Disclosure]) -
 
 
 def download_disclosures(tenant_id: UUID, disclosures: Sequence[Disclosure]) -> HttpResponse:
-    response = HttpResponse(content_type="text/csv; charset=utf-8")
-    response["Content-Disposition"] = 'attachment; filename="disclosures.csv"'
     rows = [("Time (UTC)", "Recipient", "Delivery", "Data")]
     for each in disclosures:
         export = each.export
@@ -64,5 +61,4 @@ def download_disclosures(tenant_id: UUID, disclosures: Sequence[Disclosure]) -> 
         period = f"{gap.start:%Y-%m-%d %H:%M} - {gap.end:%Y-%m-%d %H:%M}"
         rows.append((period, "Unknown", "Records of this period may be incomplete", "Unknown"))
         rows += [(period, scan.destination.name, "Possibly disclosed", "Unknown") for scan in gap.scans]
-    csv.writer(response).writerows(map(escape_formula, row) for row in rows)
-    return response
+    return render_csv("disclosures.csv", rows)

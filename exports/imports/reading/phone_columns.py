@@ -1,7 +1,7 @@
 """Joins a phone number with the calling code or area code that a file has in a column of its own."""
 
 import re
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Final, NamedTuple
 
 from phonenumbers import country_code_for_region
@@ -98,6 +98,13 @@ def find_split_phones(table: Table, phones: Collection[str], kinds: Mapping[str,
         names = " and ".join(f"“{header[index]}”" for index in phone.codes.values())
         table.notes.append(f"The phone numbers in “{header[phone.number]}” were joined with the codes in {names}.")
     return found
+
+
+def join_split_phones(rows: Sequence[list[str]], phones: Iterable[SplitPhone]) -> None:
+    """Add the codes to the numbers in `rows`, in place."""
+    for phone in phones:
+        for cells in rows:
+            cells[phone.number] = phone.join(cells)
 
 
 def join_phones(values: Mapping[str, str], phones: Collection[str]) -> dict[str, str]:

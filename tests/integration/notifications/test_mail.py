@@ -282,7 +282,7 @@ def test_rewind_expiring_key_and_unsent_notice_are_each_mailed_once(
     run_as("worker", processing.run)  # The contract has no address for notices.
     PrivacyNotice.objects.update(created_at=timezone.now() - timedelta(hours=3))
     DestinationContract.objects.update(is_encrypted=True)
-    monkeypatch.setattr(watch, "find_expiry", lambda _: datetime(2031, 5, 4, tzinfo=UTC))
+    monkeypatch.setattr("exports.queries.attention.find_expiry", lambda _: datetime(2031, 5, 4, tzinfo=UTC))
     rewind_database()
 
     for work in (watch.run, watch.run, sending.run):
