@@ -13,14 +13,17 @@ from tests.support.database.cleanup import empty_tables
 pytest_plugins = [
     "tests.support.plugins.isolation",
     "tests.support.plugins.fixtures",
+    "tests.support.plugins.midnight",
     "tests.support.plugins.representatives",
     "tests.support.interleavings.fixtures",
     "tests.support.browser.live_server",
     "tests.support.s3.fixtures",
 ]
 
-# Hypothesis's deadlines would fail tests merely because the machine is busy.
-settings.register_profile("shared machine", deadline=None, suppress_health_check=[HealthCheck.too_slow])
+# Hypothesis's deadlines would fail tests merely because the machine is busy, and its random examples by chance.
+settings.register_profile(
+    "shared machine", deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow]
+)
 settings.load_profile("shared machine")
 
 

@@ -15,7 +15,7 @@ from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES, PASSWORD
 from tests.support.factories import AuthenticatorFactory, ExportFactory, UserFactory
 from tests.support.queries import reload
-from tests.support.totp import generate_totp_code
+from tests.support.totp import generate_totp_code, generate_wrong_totp_code
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -129,7 +129,7 @@ def test_sso_matches_users_by_email(anonymous: BrowserTab, rita: User) -> None:
     anonymous.open("/admin/account/login/")
     page.get_by_role("link", name="Sign in with your company account").click()
     press(anonymous, "rita")
-    enter_code(anonymous, "000000")
+    enter_code(anonymous, generate_wrong_totp_code())
     page.get_by_text("Incorrect code.").wait_for()
     anonymous.check_accessibility("second-factor-wrong")
     enter_code(anonymous, generate_totp_code())

@@ -18,7 +18,7 @@ from tests.support.console.pages import signed_in, text_of
 from tests.support.constants import PASSWORD
 from tests.support.factories import AuthenticatorFactory, UserFactory
 from tests.support.roles import RoleClient
-from tests.support.totp import generate_totp_code
+from tests.support.totp import generate_totp_code, generate_wrong_totp_code
 
 pytestmark = pytest.mark.django_db(databases=["default", "api"], transaction=True)
 
@@ -130,7 +130,7 @@ def test_sign_in_requires_valid_unused_totp_code(tenant: Tenant) -> None:
     page = "/admin/account/second-factor/authenticate/"
     assert sign_in("vera", web_client=web_client).headers["Location"] == page
     assert web_client.get(LIST).status_code == 302
-    assert web_client.post(page, {"code": "000000"}).status_code == 200
+    assert web_client.post(page, {"code": generate_wrong_totp_code()}).status_code == 200
     assert web_client.get(LIST).status_code == 302
 
     code = generate_totp_code()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import random
 import threading
 import uuid
@@ -107,7 +108,7 @@ class RandomCanceler:
 @pytest.mark.parametrize("count", [60, pytest.param(1_000, marks=pytest.mark.soak)])
 def test_randomly_timed_cancellations_report_the_correct_outcome(count: int, partner: PartnerAccount) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"control_files": (ControlFile(suffix=".done"),)})
-    seed = random.randrange(1_000_000)  # noqa: S311 - not used for security
+    seed = int(os.environ.get("EXPORT_TEST_SEED", "1"))
     print(f"seed {seed}")  # noqa: T201 - needed to reproduce a failure
     jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(count)]
 

@@ -36,9 +36,9 @@ pytestmark = [
 DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]
 
 
-@pytest.fixture(autouse=True)
-def _short_rereads(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Shorten the worker's timeout for rereading a row after a database response is lost."""
+@pytest.fixture
+def short_rereads(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Shorten the timeout of a reread that is meant to fail. On a busy machine, one that must succeed needs longer."""
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.3)
 
 
@@ -74,6 +74,7 @@ def test_worker_delivers_despite_a_lost_authorization_response(
     assert recipient.has_authorized_file(job)
 
 
+@pytest.mark.usefixtures("short_rereads")
 def test_export_runs_once_if_the_first_claim_request_is_lost(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
@@ -94,6 +95,7 @@ def test_export_runs_once_if_the_first_claim_request_is_lost(
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
+@pytest.mark.usefixtures("short_rereads")
 def test_export_is_requeued_if_the_claim_response_is_lost_and_the_reread_fails(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:

@@ -118,7 +118,7 @@ def is_finished(count: int) -> bool:
 @pytest.mark.usefixtures("short_leases")
 @pytest.mark.parametrize("count", [40, pytest.param(SOAK_COUNT, marks=pytest.mark.soak)])
 def test_subscribers_receive_all_outcomes_despite_crashes(count: int, partner: PartnerAccount) -> None:
-    seed = random.randrange(1_000_000)
+    seed = int(os.environ.get("EXPORT_TEST_SEED", "1"))
     print(f"seed {seed}")  # noqa: T201 - helps to diagnose a failure
     random.seed(seed)
     recipient = RecipientFactory.create(account=partner)

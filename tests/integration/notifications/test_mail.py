@@ -191,7 +191,7 @@ def test_unsubscribe_link_requires_post(
     assert web_client.post(path, {"List-Unsubscribe": "One-Click"}).status_code == 200
 
     assert not refresh(subscription).is_active
-    assert web_client.post(f"{path[:-3]}00/").status_code == 404
+    assert web_client.post(f"{path[:-2]}{'1' if path[-2] == '0' else '0'}/").status_code == 404
 
 
 def test_reactivated_subscription_does_not_receive_missed_events(

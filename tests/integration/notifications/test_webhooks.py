@@ -165,7 +165,8 @@ def test_webhook_is_retried_after_any_unsuccessful_request(  # noqa: PLR0917 - p
     *,
     is_secure: bool,
 ) -> None:
-    monkeypatch.setattr(receivers, "TIMEOUT_SECONDS", 0.6)
+    if message == "timed out":
+        monkeypatch.setattr(receivers, "TIMEOUT_SECONDS", 0.6)
     with WebhookReceiver(handler) as bad:
         if is_secure:
             monkeypatch.setenv("SSL_CERT_FILE", enable_tls(bad, tmp_path))
