@@ -55,7 +55,7 @@ def test_replacement_detects_that_the_original_was_delivered(partner: TestPartne
 @pytest.mark.representative
 def test_replacement_overwrites_the_existing_file_if_the_partner_has_agreed(partner: TestPartner) -> None:
     original = DeliveryAttempt(partner.with_terms(may_read=True))
-    partner.put(original.file.name, b"damaged")
+    partner.put(original.file.name, b"x" * len(original.content))  # The size cannot show the change.
     replacement = original.replace(may_overwrite=True)
     replacement.deliver_completely()
     assert original.delivered == replacement.content
@@ -63,7 +63,7 @@ def test_replacement_overwrites_the_existing_file_if_the_partner_has_agreed(part
 
 def test_outcome_is_unknown_if_an_overwrite_cannot_be_verified(partner: TestPartner) -> None:
     original = DeliveryAttempt(partner)
-    partner.put(original.file.name, b"damaged")
+    partner.put(original.file.name, b"x" * len(original.content))  # The size cannot show the change.
     assert original.replace(may_overwrite=True).deliver().conclusion is Conclusion.OUTCOME_UNKNOWN
 
 

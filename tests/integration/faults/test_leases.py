@@ -22,10 +22,17 @@ from tests.support import transitions
 from tests.support.constants import ALIASES
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.wire_proxy import Fault
-from tests.support.queries import get_attempt_id, get_lease_expiry, get_transitions, is_lease_expired, reload
+from tests.support.queries import (
+    get_attempt_id,
+    get_evidence,
+    get_lease_expiry,
+    get_transitions,
+    is_lease_expired,
+    reload,
+)
 from tests.support.recovery import recover
 from tests.support.roles import bind_role, run_as
-from tests.support.waiting import wait_until
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS, blocked_by, lock_contacts, wait_until
 from tests.support.worker import LocalWorker, paused_at
 
 if TYPE_CHECKING:
@@ -43,8 +50,8 @@ DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]
 
 @pytest.fixture
 def paused(short_leases: None, settings: Any) -> None:  # noqa: ARG001 - overrides that fixture
-    """Simulate a paused worker by making each lease expire before its first renewal is due."""
-    settings.EXPORTS = replace(settings.EXPORTS, lease_seconds=0.2, renew_seconds=60.0)
+    """Simulate a paused worker by scheduling no renewal. A lease expires only when the test expires it."""
+    settings.EXPORTS = replace(settings.EXPORTS, lease_seconds=600.0, renew_seconds=600.0)
 
 
 @pytest.mark.representative
@@ -74,7 +81,7 @@ def test_worker_retries_authorization_after_renewing_an_expired_lease(
     with paused_at("build.after") as building:
         running = local_worker.start(job, proxied_worker)
         building.wait()
-        wait_until(lambda: is_lease_expired(job))
+        transitions.expire_lease(job)
         building.resume()
         running.result()
 
@@ -95,7 +102,7 @@ def test_worker_abandons_an_export_after_recovery_requeues_it(
     with paused_at("build.after") as building:
         running = local_worker.start(job, proxied_worker)
         building.wait()
-        wait_until(lambda: is_lease_expired(job))
+        transitions.expire_lease(job)
         building.resume()
         injected.wait()
         injected.release()
@@ -116,7 +123,7 @@ def test_superseded_attempt_does_not_affect_the_next_attempt(recipient: Recipien
     with paused_at("build.after") as pause:
         first = local_worker.start(job)
         pause.wait()
-        wait_until(lambda: is_lease_expired(job))
+        transitions.expire_lease(job)
         recover()
         pause.resume()
         local_worker.start(job).result()
@@ -125,6 +132,44 @@ def test_superseded_attempt_does_not_affect_the_next_attempt(recipient: Recipien
     assert get_transitions(job) == ["Claimed", "RequeuedByRecovery", *DELIVERED]
     assert reload(job).attempt_count == 2
     assert recipient.list_files() == [recipient.file_path(job).name]
+
+
+def renew_lease(local_worker: LocalWorker) -> bool:
+    """Run the scheduled renewal of the worker's only lease, and return whether the lease is still held."""
+    (lease,) = local_worker.worker().renewer._leases
+    return run_as("worker", lease.renew_now)
+
+
+@pytest.mark.usefixtures("paused")
+def test_lost_lease_stops_a_build_and_records_nothing(recipient: Recipient, local_worker: LocalWorker) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    with lock_contacts() as holder:  # The build cannot end by itself.
+        running = local_worker.start(job)
+        wait_until(lambda: bool(blocked_by(holder.info.backend_pid)))
+        transitions.expire_lease(job)
+        assert recover().requeued == 1
+        assert not renew_lease(local_worker)
+        running.result(WAIT_TIMEOUT_SECONDS)
+
+    assert (reload(job).status, get_transitions(job)) == (Status.QUEUED, ["Claimed", "RequeuedByRecovery"])
+    assert (get_evidence(job), recipient.list_files()) == ([], [])
+
+
+@pytest.mark.usefixtures("paused")
+def test_lost_lease_does_not_interrupt_publishing(recipient: Recipient, local_worker: LocalWorker) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    with paused_at("delivery.before_publish") as pause:
+        running = local_worker.start(job)
+        pause.wait()
+        transitions.expire_lease(job)
+        assert recover().outcome_unknown == 1
+        assert not renew_lease(local_worker)
+    running.result()
+
+    assert recipient.has_authorized_file(job)
+    assert '"published"' in "".join(get_evidence(job))
+    assert reload(job).status == Status.OUTCOME_UNKNOWN
+    assert get_transitions(job) == ["Claimed", "DeliveryAuthorized", "ResolvedByRecovery"]
 
 
 @pytest.mark.representative
