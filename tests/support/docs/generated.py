@@ -9,6 +9,7 @@ import re
 from collections.abc import Callable, Iterable
 from itertools import pairwise
 
+import yaml
 from prometheus_client.metrics import MetricWrapperBase
 
 from config.embedded.processes import PROJECT
@@ -21,6 +22,26 @@ from exports.delivery.proof_rules import RULES, UNPROVEN
 from exports.feed_kinds import FeedKind
 from exports.states import TRANSITIONS
 from tests.support.docs.pages import DOCS
+
+UNSTABLE_SETTINGS = {
+    "DEBUG",
+    "EXPORT_BROKER_TIMEOUT_SECONDS",
+    "EXPORT_CANCEL_LOCK_TIMEOUT_MS",
+    "EXPORT_CLEAN_UP_EVERY_SECONDS",
+    "EXPORT_DISPATCH_BATCH",
+    "EXPORT_DISPATCH_DEPTH",
+    "EXPORT_DISPATCH_POLL_MS",
+    "EXPORT_FAILPOINTS",
+    "EXPORT_HEARTBEAT_SECONDS",
+    "EXPORT_LEASE_SECONDS",
+    "EXPORT_RECOVER_EVERY_SECONDS",
+    "EXPORT_RENEW_SECONDS",
+    "EXPORT_STOP_POLL_SECONDS",
+    "EXPORT_SWEEP_AFTER_SECONDS",
+    "EXPORT_SWEEP_BATCH",
+    "EXPORT_SWEEP_EVERY_SECONDS",
+}
+"""The settings for tuning and development, which docs/compatibility.md does not promise to keep."""
 
 
 def _format_table(header: Iterable[str], rows: Iterable[Iterable[str]]) -> str:
@@ -72,7 +93,8 @@ def render_settings() -> str:
     for variable, name in VARIABLES.items():
         field = Environment.model_fields.get(name)
         default = field.default if field else getattr(ExportSettings(), name)
-        rows.append((f"`{variable}`", "" if default in ("", (), None) else f"`{default}`", docstrings[name]))
+        description = f"*Unstable.* {docstrings[name]}" if variable in UNSTABLE_SETTINGS else docstrings[name]
+        rows.append((f"`{variable}`", "" if default in ("", (), None) else f"`{default}`", description))
     return _format_table(("Variable", "Default", "Description"), rows)
 
 
@@ -97,6 +119,13 @@ def render_metrics() -> str:
     return _format_table(("Metric", "Type", "Labels", "Description"), sorted(rows))
 
 
+def render_stable_metrics() -> str:
+    """Return the list of the metrics that the shipped alerts use."""
+    groups = yaml.safe_load((PROJECT / "deploy/alerts.yml").read_text())["groups"]
+    expressions = " ".join(rule["expr"] for group in groups for rule in group["rules"])
+    return "\n".join(f"- `{name}`" for name in sorted(set(re.findall(r"exports_\w+", expressions))))
+
+
 def render_statements() -> str:
     """Return the documentation table of the protocol's statements, from the `Transition` in each file's header."""
     rows = []
@@ -118,6 +147,7 @@ TABLES: dict[str, Callable[[], str]] = {
     "metrics": render_metrics,
     "processes": render_processes,
     "settings": render_settings,
+    "stable metrics": render_stable_metrics,
     "statements": render_statements,
     "verdicts": render_verdicts,
     "transitions": render_transitions,
