@@ -53,6 +53,7 @@ nav:
       - glossary.md
   - Internals:
       - design.md
+      - conformance.md
       - architecture.md
       - security.md
       - performance.md

@@ -2,6 +2,9 @@
 
 The protocol tables are export_jobs, deliveries, export_attempt_events, cancellation_requests and outbox. Only the
 statements in exports/sql and reconciliation/sql write to them.
+
+Their schema is adapted from "Queued Job Cancellation and Recovery in ASP.NET Core: An Implementation Reference", whose
+code is under the MIT License. See docs/conformance.md.
 """
 
 from datetime import datetime

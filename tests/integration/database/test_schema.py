@@ -2,6 +2,7 @@
 
 from tests.support.database.guards import Sandbox
 
+# From "Queued Job Cancellation and Recovery in ASP.NET Core: An Implementation Reference" (code: MIT License).
 # External clients rely on these columns, constraints and indexes. They may be added to, but not changed.
 PUBLISHED_SCHEMA = """
 CREATE TABLE export_jobs (
