@@ -12,19 +12,26 @@ SCREENSHOTS: Final = PROJECT / "docs" / "pictures"
 
 
 def take_screenshots(page: Page) -> None:
-    """Save screenshots of the overview, the export list and one export. `page` must start on the overview."""
+    """Save screenshots of the overview, the export list and two exports. `page` must start on the overview."""
 
-    def save(name: str) -> None:
+    def save(name: str, height: int = 800) -> None:
         page.wait_for_load_state("networkidle")
         page.mouse.move(0, 0)
-        page.screenshot(path=SCREENSHOTS / f"{name}.png")
+        page.screenshot(path=SCREENSHOTS / f"{name}.png", clip={"x": 0, "y": 0, "width": 1280, "height": height})
 
+    overview = page.url
     page.locator("#demo").evaluate("card => card.remove()")  # not part of the product
     save("overview")
     page.get_by_role("link", name="Exports", exact=True).click()
     save("list")
     page.get_by_role("row").filter(has_text="Outcome unknown").get_by_role("link").first.click()
     save("export")
+
+    page.goto(overview)
+    page.get_by_role("button", name="Cancel too late").click()
+    page.locator("#action-form button[type=submit]").click()
+    page.locator(".notice", has_text="Too late to stop").first.wait_for()
+    save("too-late", height=420)
 
 
 def main() -> None:

@@ -89,8 +89,9 @@ def test_team_guide_lists_every_role_and_scope() -> None:
     assert set(ClientScope.values) <= set(find_inline_code(page))
 
 
-def test_state_diagram_matches_allowed_transitions() -> None:
-    arrows = re.findall(r"(\S+) --> (\w+)", get_example("design.md", "stateDiagram", "mermaid"))
+@pytest.mark.parametrize("page", ["design.md", "../README.md"])
+def test_state_diagram_matches_allowed_transitions(page: str) -> None:
+    arrows = re.findall(r"(\S+) --> (\w+)", get_example(page, "stateDiagram", "mermaid"))
 
     assert set(arrows) == {(source or "[*]", target) for source, target in TRANSITIONS}
 
