@@ -66,8 +66,9 @@ def back_up(url: str, path: Path) -> int:
         unreadable = _count_unreadable_credentials(connection, keys)
     programs = _require_programs("pg_dump", manifest.postgres_version)
     write_archive(path, manifest, settings, partial(_dump, programs, url), recipients)
-    with _connect(url) as connection:
-        connection.execute(_RECORD_BACKUP, [now])
+    if not unreadable:
+        with _connect(url) as connection:
+            connection.execute(_RECORD_BACKUP, [now])
     return unreadable
 
 

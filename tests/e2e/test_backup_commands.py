@@ -223,6 +223,8 @@ def test_daily_backup_replaces_the_oldest_one_only_if_it_succeeds(source: dict[s
         file.touch()
 
     fail(settings | replace_program(tmp_path / "failing", "pg_dump", "exit 1"), "backup", "--daily")
+    assert "cannot decrypt" in fail(settings | {"CREDENTIAL_KEYS": new_key()}, "backup", "--daily")
+    max(directory.glob("contact-exports-daily-*")).unlink()
     assert (oldest.exists(), BackgroundJob.objects.exists()) == (True, False)
     manage(settings, "backup", "--daily")
 

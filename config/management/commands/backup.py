@@ -47,13 +47,13 @@ class Command(ArchiveCommand):
             unreadable = database.back_up(url, file)
         self.report(f"Wrote {file} ({file.stat().st_size / 1e6:,.1f} MB).")
         self.report(ENCRYPTED if suffix else UNENCRYPTED)
-        if daily:
-            _delete_old_backups(file, export_settings.daily_backups)
         if unreadable:
             raise CommandError(
                 f"Its keys cannot decrypt {unreadable} of the stored credentials. "
                 "Set MASTER_SECRET and CREDENTIAL_KEYS as the application has them, and back up again."
             )
+        if daily:
+            _delete_old_backups(file, export_settings.daily_backups)
 
 
 def _delete_old_backups(newest: Path, keep: int) -> None:
