@@ -15,7 +15,7 @@ from django.db.models import F
 
 from exports.access import find_possible_aliases
 from exports.actions.change_destination import lock_unarchived
-from exports.actions.proposed_schedules import apply_proposed
+from exports.actions.proposed_schedules import apply_proposed, find_taken_names, read_proposed
 from exports.conf import get_settings
 from exports.contracts.columns import derive_columns
 from exports.contracts.contract import Contract
@@ -141,6 +141,8 @@ class ApprovalResult(Enum):
     """The server cannot refuse a name that is taken, and the approver has not accepted that."""
     OVERLAPS = auto()
     """Another destination's contract uses the same files on the same account."""
+    SCHEDULE_NAME_TAKEN = auto()
+    """A proposed schedule has the name of one that a proposal cannot replace."""
 
 
 def decide_contract(
@@ -183,8 +185,8 @@ def decide_contract(
         choices = list_baseline_choices(versions) if is_approval else ()
         if choices and baseline not in choices:
             return ApprovalResult.BASELINE_NOT_CHOSEN
-        if is_approval and _overlaps(version, has_access=not is_test_deferred):
-            return ApprovalResult.OVERLAPS
+        if is_approval and (conflict := _find_conflict(version, has_access=not is_test_deferred)):
+            return conflict
         is_risky = is_approval and has_overwrite_risk(version)
         if is_risky and not accepts_overwrite_risk:
             return ApprovalResult.OVERWRITE_RISK_NOT_ACCEPTED
@@ -255,6 +257,14 @@ def has_overwrite_risk(version: DestinationContract) -> bool:
     )
     report_class = get_transport_class(version.destination.kind).report_class
     return any(report_class.model_validate(report).refuses_taken_names is False for report in reports)
+
+
+def _find_conflict(version: DestinationContract, *, has_access: bool) -> ApprovalResult | None:
+    if _overlaps(version, has_access=has_access):
+        return ApprovalResult.OVERLAPS
+    if find_taken_names(version.destination, read_proposed(version) or ()):
+        return ApprovalResult.SCHEDULE_NAME_TAKEN
+    return None
 
 
 def _overlaps(version: DestinationContract, *, has_access: bool) -> bool:

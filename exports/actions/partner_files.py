@@ -10,7 +10,14 @@ from django.db import transaction
 from exports.actions.change_contract import add_version, store_credential
 from exports.actions.change_destination import lock_unarchived
 from exports.actions.partner_format import PartnerFile, PartnerFileError, format_file
-from exports.actions.proposed_schedules import is_portable, list_changed, list_portable, read_proposed, store_proposed
+from exports.actions.proposed_schedules import (
+    find_taken_names,
+    is_portable,
+    list_changed,
+    list_portable,
+    read_proposed,
+    store_proposed,
+)
 from exports.contacts.fields import get_fields
 from exports.contracts.contract import Contract
 from exports.contracts.pgp import find_usable_keys
@@ -26,6 +33,11 @@ DEFAULT_REASON: Final = "Applied from a file."
 NEEDS_CREDENTIAL: Final = "No password or key is stored. Edit the contract and enter one, so that it can be approved."
 CREDENTIAL_KEPT: Final = "The stored password or key was kept. To replace it, edit the contract in the console."
 SCHEDULES_OMITTED: Final = "Schedules that list contacts by ID, or that an erasure has changed, are not in this file."
+
+NAME_TAKEN: Final = (
+    "schedules: “{name}” lists contacts by ID, or an erasure has changed it, so a file cannot replace it. "
+    "Remove it from the file, and edit it in the console."
+)
 
 
 @dataclass(frozen=True)
@@ -109,6 +121,8 @@ def apply_partner_file(
             raise PartnerFileError("schedules: This partner takes downloads, which a person must start.")
 
         versions = load_versions(destination)
+        if taken := find_taken_names(destination, schedules or (), read_proposed(versions.proposed) or ()):
+            raise PartnerFileError(*(NAME_TAKEN.format(name=name) for name in sorted(taken)))
         before = read_contract(versions.base.id) if versions.base else None
         after, notes = _add_credential(destination, versions, file.contract, secret, author)
         current = _list_schedules(destination, versions.proposed)

@@ -28,6 +28,17 @@ def list_portable(destination: Destination) -> list[Schedule]:
     return list(filter(is_portable, destination.schedules.select_related("selection").order_by("id")))
 
 
+def find_taken_names(
+    destination: Destination, proposed: Iterable[Schedule], pending: Iterable[Schedule] = ()
+) -> set[str]:
+    """Return the proposed names that belong to a schedule that is not portable: the partner's, or a `pending` one.
+
+    The proposed schedule would send beside that one, and could bring back a value that was erased from it.
+    """
+    existing = (*destination.schedules.select_related("selection"), *pending)
+    return {each.name for each in proposed} & {each.name for each in existing if not is_portable(each)}
+
+
 def build_schedule(*, enabled: bool, **values: Any) -> Schedule:
     schedule = Schedule(**values)
     schedule.next_run_at = schedule.get_next_run(timezone.now()) if enabled else None

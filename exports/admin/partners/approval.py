@@ -65,6 +65,10 @@ _REFUSALS: Final = {
     ApprovalResult.NOT_TESTED: "The connection test has not passed. Nothing was changed.",
     ApprovalResult.OVERWRITE_RISK_NOT_ACCEPTED: "The server can overwrite files. Accept that risk to approve.",
     ApprovalResult.OVERLAPS: "This version conflicts with another contract. Nothing was changed.",
+    ApprovalResult.SCHEDULE_NAME_TAKEN: (
+        "A proposed schedule has the name of one that lists contacts by ID or that an erasure has changed, and both "
+        "would send. Decline this version, and apply the file without that schedule. Nothing was changed."
+    ),
     ApprovalResult.BASELINE_NOT_CHOSEN: "Confirm what happens to the partner's list. Nothing was changed.",
 }
 _BASELINE_LABELS: Final = {

@@ -202,8 +202,26 @@ def test_erasure_reaches_the_conditions_of_a_proposed_schedule(api: Api, tenant:
     erase(tenant, email="zoe@example.org")
     process_requests()
 
+    assert "a file cannot replace it" in str(api.apply(NARROWED).json())
     assert "zoe@" not in str([*Selection.objects.values(), *DestinationContract.objects.values()])
     assert "zoe@" not in api.read(approve_latest()).json()["file"]
+
+
+def test_schedule_that_an_erasure_changed_is_not_added_a_second_time(api: Api, tenant: Tenant) -> None:
+    ContactFactory.create(tenant=tenant, email="zoe@example.org")
+    api.apply(NARROWED, credential=PASSWORD)
+    approve_latest()
+    api.apply(NARROWED.replace("0 6", "30 7"))
+    finish_test(get_latest())
+    erase(tenant, email="zoe@example.org")
+    process_requests()
+
+    assert approve(get_latest()) is ApprovalResult.SCHEDULE_NAME_TAKEN
+    decline(get_latest())
+    assert "a file cannot replace it" in str(api.apply(NARROWED).json())
+
+    assert list_schedules() == {("Weekly", "0 6 * * 1", True)}
+    assert "zoe@" not in str(list(Selection.objects.values()))
 
 
 def test_stored_credential_reaches_another_server_only_after_approval(api: Api) -> None:
