@@ -22,6 +22,9 @@ if TYPE_CHECKING:
 ROLE_RENEWAL_SECONDS: Final = 1_800
 """How long a role's keys are used. They last for an hour, and a delivery may take longer."""
 MAX_UPLOAD_ID_LENGTH: Final = 2_048
+MAX_KEY_BYTES: Final = 1_024
+MAX_PAGES: Final = 200
+"""The most pages of one listing. A page may be empty, so counting the objects would not end it."""
 _HASH_METADATA: Final = "sha256"
 
 
@@ -46,16 +49,20 @@ class Bucket:
         self._service: Service | None = None
         self._renew_at = 0.0
 
-    def list_objects(self, prefix: str, page_size: int = 1_000) -> Iterator[dict[str, Any]]:
+    def list_objects(self, prefix: str, page_size: int = 1_000, max_pages: int = MAX_PAGES) -> Iterator[dict[str, Any]]:
         """Yield the objects whose key is `prefix` and then no slash, in the order of their keys."""
         params: dict[str, Any] = {"Prefix": prefix, "Delimiter": "/", "MaxKeys": page_size}
-        while True:
+        for _ in range(max_pages):
             page = self._call("list_objects_v2", **params)
             is_truncated = _require(page, "IsTruncated")
-            yield from (each for each in page.get("Contents", ()) if _require(each, "Key").startswith(prefix))
+            objects = page.get("Contents", ())
+            if any(len(_require(each, "Key").encode()) > MAX_KEY_BYTES for each in objects):
+                raise NoResponseError(f"The server listed a key of more than {MAX_KEY_BYTES:,} bytes.")
+            yield from (each for each in objects if each["Key"].startswith(prefix))
             if not is_truncated:
                 return
             params["ContinuationToken"] = _require(page, "NextContinuationToken")
+        raise NoResponseError(f"The server's listing of /{prefix} did not end within {max_pages} pages.")
 
     def head(self, key: str) -> Head:
         result = self._call("head_object", Key=key)

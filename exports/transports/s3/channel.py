@@ -10,6 +10,7 @@ import time
 from collections.abc import Callable, Mapping
 from contextlib import closing, suppress
 from dataclasses import dataclass
+from http import HTTPStatus
 from typing import Final
 from urllib.parse import urlsplit
 
@@ -21,7 +22,9 @@ from exports.support.printable import make_printable
 from exports.transports.s3.errors import NoResponseError, NotSentError
 from exports.transports.s3.terms import DEFAULT_PORTS
 
-MAX_RESPONSE_BYTES: Final = 16 * 1024 * 1024
+MAX_CONTENT_BYTES: Final = 16 * 1024 * 1024
+MAX_DOCUMENT_BYTES: Final = 2 * 1024 * 1024
+"""The limit for a response that is parsed, which is any but an object's content."""
 MIN_BYTES_PER_SECOND: Final = 16 * 1024
 """A request gets the response timeout, plus the time that its content takes at this speed."""
 _BLOCK_BYTES: Final = 256 * 1024
@@ -33,6 +36,7 @@ class Request:
     url: str
     headers: Mapping[str, bytes]
     body: bytes
+    reads_object: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,7 +67,8 @@ class Channel:
     def send(self, request: Request, before_sending: Callable[[], None]) -> Response:
         """Connect, call `before_sending`, and send the request once. Raise NotSentError or NoResponseError."""
         server = urlsplit(request.url).netloc
-        connection = OutboundConnection(self._timeout_seconds, get_settings().outbound_proxy)
+        connect_seconds = min(self._timeout_seconds, max(self._deadline - time.monotonic(), 0))
+        connection = OutboundConnection(connect_seconds, get_settings().outbound_proxy)
         self._connections.add(connection)
         try:
             with closing(connection):
@@ -115,17 +120,19 @@ class Channel:
             for start in range(0, len(body), _BLOCK_BYTES):
                 self._limit_wait(stream, ends_at)
                 stream.sendall(body[start : start + _BLOCK_BYTES])
-        return self._receive(stream, protocol, ends_at)
+        return self._receive(stream, protocol, ends_at, request)
 
-    def _receive(self, stream: socket.socket, protocol: h11.Connection, ends_at: float) -> Response:
+    def _receive(self, stream: socket.socket, protocol: h11.Connection, ends_at: float, request: Request) -> Response:
         status, headers, content = 0, {}, bytearray()
+        is_object = False
         while not isinstance(event := protocol.next_event(), h11.EndOfMessage):
             if isinstance(event, h11.Response):
                 status = event.status_code
+                is_object = request.reads_object and status in {HTTPStatus.OK, HTTPStatus.PARTIAL_CONTENT}
                 headers = {name.decode(): value.decode("latin-1") for name, value in event.headers}
             elif isinstance(event, h11.Data):
                 content += event.data
-                if len(content) > MAX_RESPONSE_BYTES:
+                if len(content) > (MAX_CONTENT_BYTES if is_object else MAX_DOCUMENT_BYTES):
                     raise ConnectionError("the response is too large")
             elif not isinstance(event, h11.InformationalResponse):
                 self._limit_wait(stream, ends_at + len(content) / MIN_BYTES_PER_SECOND)
@@ -133,6 +140,9 @@ class Channel:
                 if not (data or status):
                     raise ConnectionError("the connection was closed")
                 protocol.receive_data(data)
+        # The XML parser expands the entities of a document type. In UTF-16, which has NUL bytes, one could hide.
+        if not is_object and (b"<!DOCTYPE" in content or b"\0" in content):
+            raise NoResponseError(f"The server's response ({status}) is not an S3 response. Check the endpoint.")
         return Response(status, headers, bytes(content))
 
     def _limit_wait(self, stream: socket.socket, ends_at: float) -> None:

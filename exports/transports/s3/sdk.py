@@ -69,7 +69,7 @@ class Service:
         def send(request: AWSPreparedRequest) -> AWSResponse:
             if responses:  # botocore follows a redirect even with retries off, which would repeat a Complete.
                 raise _explain_redirect(responses[0])
-            response = self._channel.send(_convert(request), before_sending)
+            response = self._channel.send(_convert(request, operation), before_sending)
             responses.append(response)
             raw = HTTPResponse(io.BytesIO(response.body), preload_content=False)
             return AWSResponse(request.url, response.status, response.headers, raw)
@@ -92,10 +92,10 @@ class Service:
         return result
 
 
-def _convert(request: AWSPreparedRequest) -> Request:
+def _convert(request: AWSPreparedRequest, operation: str) -> Request:
     body = request.body.read() if hasattr(request.body, "read") else request.body or b""
     headers = {name: _to_bytes(value) for name, value in request.headers.items()}
-    return Request(request.method, request.url, headers, _to_bytes(body))
+    return Request(request.method, request.url, headers, _to_bytes(body), reads_object=operation == "get_object")
 
 
 def _to_bytes(value: str | bytes) -> bytes:

@@ -15,6 +15,7 @@ from exports.transports.s3.errors import RefusedError, RequestError
 MAX_LISTED_NAMES: Final = 100_000
 MAX_SINGLE_CHECKS: Final = 20
 """More names than this are looked up in one listing of their folder."""
+MAX_PAGES_PER_NAME: Final = 20
 READ_BYTES: Final = 8 * 1024 * 1024
 
 _ABSENT: Final = StatResult(found=Found.ABSENT)
@@ -35,7 +36,7 @@ class S3Session:
         if self._terms.is_write_only:
             return _HIDDEN
         key = self._terms.get_key(name, folder)
-        first = next(self.bucket.list_objects(key, page_size=1), None)
+        first = next(self.bucket.list_objects(key, page_size=1, max_pages=MAX_PAGES_PER_NAME), None)
         if first is None or first["Key"] != key:
             return _ABSENT
         listed = StatResult(found=Found.PRESENT, size=first.get("Size"))

@@ -42,6 +42,8 @@ if TYPE_CHECKING:
     from exports.worker.attempt import Attempt
 
 MAX_NOTICE_SECONDS: Final = 60.0
+MAX_CHECK_SECONDS: Final = 60.0
+"""The deadline of a new session. The contract's is meant for uploads, and may be a day."""
 
 
 class S3Transport(RemoteTransport[S3Session]):
@@ -59,6 +61,7 @@ class S3Transport(RemoteTransport[S3Session]):
 
     def open_session(self) -> S3Session:
         session = S3Session(_open_bucket(self._terms, self.destination.tenant_id))
+        session.set_deadline(MAX_CHECK_SECONDS)
         # There is no sign-in, so one harmless call shows that the credential has access.
         if self._terms.is_write_only:
             session.bucket.check_uploads()
