@@ -85,7 +85,7 @@ class FeedKind(StrEnum):
         "export.Guard",
         PROBLEM,
         "Held by a safety check",
-        "{detail} Nothing has been sent. The export starts once the check passes, or when an operator releases it.",
+        "{detail} Nothing has been sent. The export's page says whether it can start by itself or needs an operator.",
     )
     PROPOSED = (
         "contract.Proposed",

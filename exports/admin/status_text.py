@@ -263,7 +263,7 @@ def _describe_hold_end(held: ActiveHold) -> str:
         case HoldCause.DELAYED:
             return "It can still be cancelled."
         case HoldCause.GUARD:
-            return "It starts by itself once the check passes. An operator can also release or cancel it."
+            return _describe_review(held)
         case HoldCause.UNREACHABLE if held.has_new_host_key:
             return "It starts once the new host key has been reviewed and approved."
         case HoldCause.UNREACHABLE | HoldCause.REFUSED:
@@ -274,6 +274,13 @@ def _describe_hold_end(held: ActiveHold) -> str:
             return format_html("It starts when the hold ends, at {} at the earliest.", moment_tag(held.until))
         case _:
             return "It starts when the hold ends."
+
+
+def _describe_review(held: ActiveHold) -> str:
+    hold = Hold.objects.filter(id=held.id).first() if held.id else None
+    if hold and hold.manual_reason:
+        return f"It waits for an operator to release or cancel it, even if the check passes. {hold.manual_reason}"
+    return "It starts by itself once the check passes. An operator can also release or cancel it."
 
 
 CANCEL_PROMPTS: Mapping[CancellationOutcome, tuple[str, str]] = {

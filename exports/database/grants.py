@@ -44,7 +44,10 @@ IMPORT_STATE = (
 )
 HOLD_REASON = "reason has_new_host_key"
 HOLD_END = "until retry_at ended_at ended_by ended_reason released_at"
-HOLD = f"id tenant_id destination_id job_id version cause findings created_by created_at {HOLD_REASON} {HOLD_END}"
+HOLD = (
+    "id tenant_id destination_id job_id version cause findings manual_reason created_by created_at"
+    f" {HOLD_REASON} {HOLD_END}"
+)
 SCHEDULE = "name column_values selection_id cron_line time_zone window_hours waits next_run_at problem"
 PRIVACY_PROGRESS = (
     "is_stale mentioned_in process_at planned_at erased_at dismissed_removals lifted_by lifted_reason lifted_at"
@@ -237,7 +240,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "connection_tests": READ,
         "destination_secrets": READ,
         "overwrite_agreements": READ,
-        "holds": insert(HOLD) | update(f"{HOLD_END} {HOLD_REASON} findings"),
+        "holds": insert(HOLD) | update(f"{HOLD_END} {HOLD_REASON} findings manual_reason"),
         "attempt_progress": EDIT,
         "database_identity": READ,
         "database_rewinds": READ,

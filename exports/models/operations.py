@@ -44,6 +44,8 @@ class Hold(models.Model):
     until = models.DateTimeField(null=True, blank=True)
     retry_at = models.DateTimeField(null=True, blank=True, editable=False)
     """When the server of an `Unreachable` hold is polled next, or a `Guard` hold is checked again."""
+    manual_reason = models.TextField(default="", db_default="", editable=False)
+    """Why a `Guard` hold no longer ends by itself, or empty if it does."""
     ended_at = models.DateTimeField(null=True, blank=True)
     ended_by = models.TextField(null=True, blank=True)
     ended_reason = models.TextField(null=True, blank=True)

@@ -2,6 +2,8 @@
 
 Checking again builds no file and uses no attempt, so an export can wait for any length of time. It needs no list of
 the changes that could end each finding, either. The next build is checked like any other.
+
+A hold waits for a person instead once another export may have taken the place of its own.
 """
 
 import time
@@ -11,7 +13,7 @@ from typing import Final, cast
 from uuid import UUID
 
 from django.db import connection, transaction
-from django.db.models import F
+from django.db.models import F, Q
 from django.db.models.functions import Coalesce
 
 from exports.compat.driver_connection import open_driver_connection
@@ -35,6 +37,7 @@ MAX_COUNT_SECONDS: Final = 100
 REST_FACTOR: Final = 50
 """A hold is checked again after this many times the duration of its last check, which bounds the load it causes."""
 RETRY_AFTER: Final = timedelta(minutes=10)
+OVERTAKEN: Final = "Another export to this partner has been started or sent since, so this one could repeat it."
 
 SAFETY_HOLDS: Final = Backlog(
     Hold.objects.filter(cause=HoldCause.GUARD, ended_at=None), Coalesce("retry_at", F("created_at"))
@@ -62,18 +65,34 @@ def _check(hold: Hold) -> None:
     if job.status in TERMINAL or job.version != hold.version:
         _end(hold, "The export was cancelled or changed.")
         return
+    if hold.manual_reason:
+        return
     try:
         findings = _find_current_findings(job)
     except SelectionError as error:
         _end(hold, str(error))  # The next attempt reports it.
         return
-    if findings == []:
+    if _is_overtaken(job, hold):  # After the count, so that it sees every export that has influenced the findings.
+        SAFETY_HOLDS.rows.filter(id=hold.id).update(manual_reason=OVERTAKEN)
+    elif findings == []:
         _end(hold, "The safety checks pass now.")
     elif findings and not _is_still_true([Finding.model_validate(each) for each in hold.findings], findings):
         # A new hold, because a user who releases this one accepts what it said.
         with transaction.atomic():
             if _end(hold, "The safety checks have another result now."):
                 hold_for_review(job, findings, MAINTENANCE)
+
+
+def _is_overtaken(job: ExportJob, hold: Hold) -> bool:
+    """Return whether a later export was started by a person or authorized, or an earlier one released and authorized.
+
+    Such a file becomes the one that the checks compare with, which can end a finding although its cause remains.
+    """
+    others = ExportJob.objects.filter(destination_id=job.destination_id).exclude(id=job.id)
+    is_started = Q(created_by__startswith="user:") | Q(delivery_authorized_at__isnull=False)
+    sent_since = others.filter(delivery_authorized_at__gt=hold.created_at).values("id")
+    released = Hold.objects.filter(cause=HoldCause.GUARD, job_id__in=sent_since).exclude(ended_by=MAINTENANCE)
+    return others.filter(is_started, created_at__gt=job.created_at).exists() or released.exists()
 
 
 def _find_current_findings(job: ExportJob) -> list[Finding] | None:

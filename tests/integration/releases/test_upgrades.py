@@ -30,7 +30,8 @@ from exports.models import (
     Hold,
     Tenant,
 )
-from exports.states import EventKind, Status
+from exports.queue.jobs import find_job
+from exports.states import EventKind, HoldCause, Status
 from tests.support.audit import find_violations
 from tests.support.console.pages import sign_in_with_all_roles, signed_in
 from tests.support.constants import ALIASES
@@ -39,6 +40,7 @@ from tests.support.downloads import file_url, read_body
 from tests.support.recovery import recover
 from tests.support.releases import dumps
 from tests.support.releases.sample import create_sample
+from tests.support.roles import run_as
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -164,6 +166,23 @@ def test_database_of_this_version_can_be_recorded(
 @pytest.mark.parametrize("version", RELEASED)
 def test_released_database_is_upgraded_audited_and_delivers(stack: Stack, admin_url: str, version: str) -> None:
     check_upgrade(admin_url, dumps.add_account(stack), dumps.RELEASES / f"{version}.sql")
+
+
+def test_safety_hold_from_1_0_waits_for_an_operator(stack: Stack, admin_url: str) -> None:
+    with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "1.0.0.sql") as database:
+        with connection.cursor() as cursor:
+            cursor.execute("""
+                INSERT INTO holds (id, tenant_id, job_id, version, cause, reason, findings, created_by)
+                SELECT gen_random_uuid(), tenant_id, id, version, 'Guard', 'Empty.', '[{"check": "no_contacts"}]', 'w'
+                FROM export_jobs WHERE status = 'Queued' RETURNING id""")
+            ids = {id_ for (id_,) in cursor.fetchall()}
+        manage(database, "setup", **dumps.SETTINGS)
+
+        run_as("worker", find_job("exports.recheck_holds").load())
+
+        held = Hold.objects.filter(cause=HoldCause.GUARD, ended_at=None, manual_reason__contains="before the upgrade")
+        assert ids
+        assert set(held.values_list("id", flat=True)) == ids
 
 
 def test_released_migrations_are_unchanged() -> None:

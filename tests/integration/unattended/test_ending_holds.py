@@ -15,8 +15,10 @@ from exports.models import ExportJob, Hold, OutboxMessage
 from exports.queue import jobs
 from exports.states import Status
 from tests.support import transitions
+from tests.support.console.pages import sign_in_with_all_roles, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete
+from tests.support.factories import ExportFactory
 from tests.support.lists import CallCentre, not_on
 from tests.support.queries import reload
 from tests.support.recovery import recover
@@ -155,6 +157,38 @@ def test_hold_that_ended_by_itself_accepts_nothing(dealer: Dealer) -> None:
     dealer.run(job)
 
     assert list_checks(job) == [Check.SIZE_CHANGED]
+
+
+@pytest.mark.parametrize("released", [0, 1])
+def test_hold_waits_for_a_person_once_another_export_was_sent_instead(released: int, dealer: Dealer) -> None:
+    cause(Check.SIZE_CHANGED, dealer)
+    held = [dealer.hold(), dealer.hold()]
+    release(sent := held.pop(released))
+    assert dealer.receive(sent) == IDS[30:]
+
+    for _ in range(2):
+        run_jobs()
+
+    (job,) = held
+    assert list_checks(job) == [Check.SIZE_CHANGED]
+    page = sign_in_with_all_roles(dealer.tenant).get(f"/admin/exports/exportjob/{job.id}/change/")
+    assert "so this one could repeat it" in text_of(page)
+    release(job)
+    assert dealer.receive(job) == IDS[30:]
+
+
+@pytest.mark.parametrize(("created_by", "expected"), [("user:olga", [Check.NO_CONTACTS]), ("client:crm", [])])
+def test_hold_waits_for_a_person_who_started_another_export(
+    created_by: str, expected: list[Check], dealer: Dealer
+) -> None:
+    repair = cause(Check.NO_CONTACTS, dealer)
+    job = dealer.hold()
+    ExportFactory.create(destination=job.destination, created_by=created_by)
+
+    repair()
+    run_jobs()
+
+    assert list_checks(job) == expected
 
 
 def test_hold_states_the_cause_that_remains(dealer: Dealer) -> None:
