@@ -1,5 +1,6 @@
 """The pages that set up a file sync. It is run and deleted like a database sync; see `exports.admin.contacts.syncs`."""
 
+from collections.abc import Mapping
 from functools import cached_property
 from importlib import import_module
 from typing import Any, ClassVar, Final
@@ -19,11 +20,12 @@ from exports.admin.views import FormPage
 from exports.conf import get_settings
 from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import get_term, list_problems
+from exports.imports.sources.https import UrlSecret
 from exports.models import DatabaseSync, IdentifierList, ImportMode, ImportTarget
 from exports.models.imports import HTTPS
 from exports.notifications.connections import NotificationError, find_addresses, split_url
 from exports.states import TransportKind
-from exports.support.credentials import Credential, Secret, encrypt
+from exports.support.credentials import Credential, SecretError, decrypt_as, encrypt
 
 
 def secret_input(label: str, help_text: str = "") -> forms.CharField:
@@ -158,11 +160,20 @@ class HttpsSyncForm(FileSyncForm):
     choice = "An HTTPS address"
     server_inputs = ("url", "user")
 
-    url = forms.CharField(label="Address", max_length=4_000, help_text="Of the file itself, starting with https://.")
+    url = forms.CharField(
+        label="Address",
+        max_length=4_000,
+        help_text="Of the file itself, starting with https://. What follows a “?” is stored encrypted and not shown. "
+        "It is kept until the address changes.",
+    )
     user = forms.CharField(label="User name", max_length=128, required=False)
     password = secret_input(
         "Password or token", "Without a user name, it is sent as a bearer token. It is kept until the address changes."
     )
+
+    @classmethod
+    def list_secrets(cls, data: Mapping[str, Any]) -> list[str]:
+        return super().list_secrets(data) + (["url"] if "?" in data.get("url", "") else [])
 
     def clean_url(self) -> str:
         url: str = self.cleaned_data["url"]
@@ -176,10 +187,18 @@ class HttpsSyncForm(FileSyncForm):
 
     def read_server(self) -> Credential | None:
         sync, data = self.instance, self.cleaned_data
-        location = {name: data[name] for name in self.server_inputs}
-        has_moved = location != sync.location
-        sync.location, sync.host = location, split_url(data["url"])[1]
-        return Secret(password=data["password"].strip()) if data["password"] or has_moved else None
+        url, separator, query = data["url"].partition("#")[0].partition("?")
+        is_same_address = not separator and url == sync.location.get("url")
+        if is_same_address and data["user"] == sync.location["user"] and not data["password"]:
+            return None
+        if is_same_address:
+            try:
+                query = decrypt_as(UrlSecret, bytes(sync.ciphertext), get_settings().credential_keys).query
+            except SecretError:
+                message = "The stored query cannot be decrypted. Enter the whole address, or end it with “?”."
+                raise forms.ValidationError({"url": message}) from None
+        sync.location, sync.host = {"url": url, "user": data["user"]}, split_url(url)[1]
+        return UrlSecret(password=data["password"].strip(), query=query)
 
 
 def list_forms() -> dict[str, type[FileSyncForm]]:

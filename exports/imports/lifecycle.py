@@ -196,8 +196,10 @@ def _find_covered(record: ContactImport) -> ContactImportQuerySet:
     if record.mode == ImportMode.MERGE and not record.sync_id:
         earlier = earlier.filter(request_digest=record.request_digest).exclude(request_digest="")
     if record.mode == ImportMode.MERGE and record.file_name:
-        earlier = earlier.filter(file_name__in=("", record.file_name), file_version__in=("", record.file_version))
-        return earlier.filter(source=record.source, sync=record.sync)
+        is_same = Q(file_version=record.file_version)
+        if record.as_of:  # A download that broke off has noted only the file's name and time.
+            is_same |= Q(file_version="", as_of=record.as_of)
+        return earlier.filter(is_same, file_name=record.file_name, source=record.source, sync=record.sync)
     if record.target_list_id:
         return earlier.filter(target_list=record.target_list_id)
     return earlier.filter(target=record.target, source=record.source, sync=record.sync)

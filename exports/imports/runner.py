@@ -115,6 +115,7 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
 
     Omit `file` if the data comes from a stored upload, a sync or a contact field.
     """
+    outages: list[UUID] = []
     with ImportLease(record, on_progress) as lease, ExitStack() as files:
         try:
             if record.size is not None:
@@ -123,7 +124,7 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
                 # Download first, so that a slow server does not keep the tenant's contacts locked.
                 file = files.enter_context(open_temporary())
                 if record.sync.fetches_files:
-                    fetch(record, record.sync, file, lease)
+                    outages = fetch(record, record.sync, file, lease)
                 else:
                     download(record.sync, file, lease.checkpoint)
             _run(_get_importer(record, lease.checkpoint), file, lease)
@@ -139,7 +140,7 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
                 close_old_connections()
             lease.owned.finish(ImportStatus.FAILED, detail=_describe_failure(record, error))
     if record.file_version:
-        follow_up(record)
+        follow_up(record, outages)
 
 
 def _get_importer(record: ContactImport, checkpoint: Progress) -> Importer:

@@ -1,6 +1,7 @@
 """The pages that set up, run and delete syncs. `exports.admin.file_syncs` sets up those that fetch files."""
 
 import ssl
+from collections.abc import Mapping
 from typing import Any, ClassVar, Final
 
 from django import forms
@@ -62,6 +63,11 @@ class ScheduledForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the
         choices=lambda: [(name, name) for name in sorted(list_time_zones())],
         initial=timezone.get_current_timezone_name,
     )
+
+    @classmethod
+    def list_secrets(cls, data: Mapping[str, Any]) -> list[str]:
+        """Return the names of the submitted inputs that hold a secret."""
+        return [name for name in cls.secret_inputs if data.get(name)]
 
     def clean(self) -> None:
         if not self.errors:
@@ -163,8 +169,7 @@ class SyncFormView(SyncPage):
         try:
             return super().dispatch(request, *args, **kwargs)
         except ReauthenticationRequired:
-            secrets = [name for name in self.get_form_class().secret_inputs if request.POST.get(name)]
-            if secrets:
+            if secrets := self.get_form_class().list_secrets(request.POST):
                 data = request.POST.copy()
                 for name in (*secrets, SECRETS_REMOVED):
                     data[name] = ""

@@ -3,6 +3,7 @@
 import socket
 from collections.abc import Generator, Iterator
 from contextlib import closing
+from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import Final
 from urllib.parse import urljoin
@@ -13,6 +14,7 @@ from urllib3.util import make_headers
 from exports.conf import get_settings
 from exports.contacts.fields import ContactDataError
 from exports.notifications.connections import NotificationError, find_addresses, split_url
+from exports.support.credentials import Credential
 from exports.support.network import OutboundConnection
 
 MAX_REDIRECTS: Final = 5
@@ -24,6 +26,14 @@ _REMEDIES: Final[dict[int, str]] = {
     HTTPStatus.FORBIDDEN: "Check the password or token, and that the link has not expired.",
     HTTPStatus.NOT_FOUND: "Check the address, and that the file has been published.",
 }
+
+
+@dataclass(frozen=True)
+class UrlSecret(Credential):
+    """A password or token, and the address's query, which often holds a key or a signature."""
+
+    password: str = field(default="", repr=False)
+    query: str = field(default="", repr=False)
 
 
 def stream(url: str, username: str, password: str) -> Generator[bytes, None, None]:

@@ -1,6 +1,7 @@
 """Tests that set up file syncs in the console, and run them against real SFTP and HTTPS servers."""
 
 import os
+import threading
 import time
 from collections.abc import Iterator
 from dataclasses import replace
@@ -13,12 +14,14 @@ from django.contrib.sessions.models import Session
 from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
+from exports.errors import PartnerUnavailableError
 from exports.models import ContactImport, DatabaseSync, PrivacyRequest, Tenant
 from tests.support.console.pages import fields_of, signed_in, submit_form, text_of
 from tests.support.constants import UNUSED_HOST_KEY
 from tests.support.contacts import preview_and_confirm, read_values, run_imports
 from tests.support.factories import ContactFactory, ListFactory, UserFactory
 from tests.support.roles import RoleClient
+from tests.support.s3.gateway import Call, Gateway
 from tests.support.s3.partner import Server
 from tests.support.servers.file_server import FileServer, serve_files
 from tests.support.servers.tls import make_certificate
@@ -211,6 +214,123 @@ def test_unreachable_server_holds_exports_until_it_answers(manager: RoleClient, 
 
     DatabaseSync.objects.update(location=location)
     assert (run_on_schedule().status, holds_exports()) == ("Unchanged", False)
+
+
+def run_during_outage() -> None:
+    location = DatabaseSync.objects.get().location
+    DatabaseSync.objects.update(location=location | {"host_keys": [UNUSED_HOST_KEY]})
+    assert run_on_schedule().status == "Failed"
+    DatabaseSync.objects.update(location=location)
+
+
+@pytest.mark.parametrize(
+    ("is_kept", "written", "is_held"),
+    [
+        pytest.param(True, [], False, id="unchanged"),
+        pytest.param(True, ["crm-2.csv", "crm-3.csv"], False, id="dated"),
+        pytest.param(True, ["crm-1.csv"], True, id="overwritten"),
+        pytest.param(False, ["crm-3.csv"], True, id="only the newest is kept"),
+        pytest.param(False, [], True, id="emptied"),
+    ],
+)
+def test_outage_of_a_merge_ends_only_if_no_file_was_missed(
+    *, is_kept: bool, written: list[str], is_held: bool, manager: RoleClient, partner: PartnerAccount
+) -> None:
+    first = put(partner, "crm-1.csv", notes(a="1"), hours_ago=9)
+    preview_and_confirm(manager, set_up(manager, "sftp", mode="merge", **describe_folder(partner)))
+    run_during_outage()
+    if not is_kept:
+        first.unlink()
+    for name in written:
+        put(partner, name, notes(b=name), hours_ago=5)
+
+    for _ in range(2 if is_held else 1):
+        assert run_on_schedule().status != "Failed"
+        assert holds_exports() == is_held
+
+
+@pytest.mark.parametrize(("hours_ago", "is_held"), [(None, False), (5, True)])
+def test_broken_download_is_made_up_for_only_by_the_same_file(
+    *,
+    hours_ago: int | None,
+    is_held: bool,
+    manager: RoleClient,
+    partner: PartnerAccount,
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def break_off(*_: object) -> None:
+        raise PartnerUnavailableError("The file cannot be read.")
+
+    put(partner, "crm-1.csv", notes(a="1"), hours_ago=9)
+    preview_and_confirm(manager, set_up(manager, "sftp", mode="merge", **describe_folder(partner)))
+    put(partner, "crm-1.csv", notes(b="2"), hours_ago=8)
+    with monkeypatch.context() as patch:
+        patch.setattr("exports.transports.sftp.session.SftpSession.stream", break_off)
+        assert run_on_schedule().status == "Failed"
+    if hours_ago:
+        put(partner, "crm-1.csv", notes(c="3"), hours_ago=hours_ago)
+
+    assert (run_on_schedule().status, holds_exports()) == ("Completed", is_held)
+
+
+def test_next_days_objections_do_not_make_up_for_a_failed_fetch(owner: RoleClient, site: FileServer) -> None:
+    site.publish("/optouts.csv", sunday := "email\nann@example.org\n")
+    confirm(owner, set_up(owner, "https", into="objections", url=f"{site.url}/optouts.csv"))
+
+    for text, expected in ((sunday, ("Unchanged", False)), ("email\ncy@example.org\n", ("Completed", True))):
+        site.responses.clear()
+        failed = run_on_schedule()
+        site.publish("/optouts.csv", text)
+        assert (run_on_schedule().status, holds_exports()) == expected
+
+    assert (run_on_schedule().status, holds_exports()) == ("Unchanged", True)
+    assert "may have missed a file" in text_of(owner.get(f"/admin/imports/{failed.id}/"))
+
+
+@pytest.mark.parametrize("operation", ["list", "get"])
+def test_stalled_server_does_not_keep_the_import_thread(
+    operation: str, manager: RoleClient, moto: Server, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("exports.imports.sources.files.MIN_QUIET_SECONDS", 0)
+    monkeypatch.setattr("exports.imports.sources.files.MAX_STEP_SECONDS", 1)
+    moto.client.create_bucket(Bucket=(bucket := f"stalled-{operation}"))
+    moto.client.put_object(Bucket=bucket, Key="out/crm.csv", Body=notes(a="1").encode())
+    keys = {name: getattr(moto.account, name) for name in ("access_key_id", "secret_access_key")}
+    has_ended = threading.Event()
+
+    def stall(call: Call) -> Any:
+        return None if has_ended.wait(10) else call.forward()
+
+    with Gateway(moto.account.endpoint) as gateway:
+        gateway.inject(operation, stall)
+        set_up(manager, "s3", bucket=bucket, prefix="out", pattern="*.csv", endpoint=gateway.endpoint, **keys)
+        has_ended.set()
+
+    assert ContactImport.objects.get().status == "Failed"
+
+
+def test_query_of_an_address_is_stored_like_a_credential(manager: RoleClient, site: FileServer) -> None:
+    site.publish("/all.csv?key=s3cret", notes(a="1"))
+    preview_and_confirm(manager, set_up(manager, "https", url=f"{site.url}/all.csv?key=s3cret"))
+    page = f"/admin/imports/files/{DatabaseSync.objects.get().id}/"
+    assert "s3cret" not in str(DatabaseSync.objects.values().get()) + manager.get(page).content.decode()
+
+    assert submit_form(manager, page, name="Nightly").url == "/admin/imports/"
+    submit_form(manager, page, password="t0ken")
+    run_imports()
+    assert ContactImport.objects.latest("created_at").file_version
+    assert b"Bearer t0ken" in site.received
+
+    site.received.clear()
+    submit_form(manager, page, url=f"{site.url}/other.csv")
+    run_imports()
+    assert (b"other.csv" in site.received, b"s3cret" in site.received) == (True, False)
+
+    session = manager.session
+    del session["account_authentication_methods"]
+    session.save()
+    assert "reauthenticate" in manager.post(page, {"url": f"{site.url}/all.csv?key=s3cret"})["Location"]
+    assert "s3cret" not in str([each.get_decoded() for each in Session.objects.all()])
 
 
 def test_stored_credential_is_not_sent_to_another_server(manager: RoleClient, partner: PartnerAccount) -> None:
