@@ -33,6 +33,8 @@ from exports.delivery.evidence import (
     ServerResponse,
     StatResult,
     Unreadable,
+    Upload,
+    UploadStarted,
     decode,
     encode,
 )
@@ -41,6 +43,7 @@ from exports.support.printable import MAX_TEXT_LENGTH, make_printable
 STAT_RESULT = StatResult(found=Found.PRESENT, size=3, sha256="aa" * 32)
 MANUAL_FIELDS = {"reference": "T-1", "observed_by": "user:ann", "observed_at": datetime(2026, 1, 1, tzinfo=UTC)}
 RECORDS = [
+    UploadStarted(uploads=(Upload(key="a", upload_id="a"),)),
     AboutToPublish(files=(FileToPublish(temporary=".a.part", final="a", before=STAT_RESULT),)),
     Published(
         files=(PublishedFile(final="a", response=ServerResponse(reply=Reply.REFUSED, code=4), after=STAT_RESULT),),
