@@ -148,7 +148,7 @@ class Hasher:
         home = f"{number}|{stem}|{code}" if number and stem and code else ""
         relatives = self._hash_near_key(f"family|{family}|{home}") if home else None
         if not given:  # The only name may be either one, and stands for anyone of that name at this address.
-            as_given = self._hash_near_key(f"given|{family}|{home}")
+            as_given = self._hash_near_key(f"given|{family}|{home}|{street.unit}")
             return relatives, [] if relatives is None else [as_given, relatives, counterpart(relatives)]
         both = _pair(given, family)
         in_street = f"|{stem}|{code}" if stem and code else ""
@@ -156,7 +156,7 @@ class Hasher:
         anywhere = f"{number}|{stem}|" if number and stem else ""
         keys = [f"{both}|{place}" for place in (in_street, in_town, anywhere) if place]
         if home:
-            keys += _list_half_names(given, family, home)
+            keys += _list_half_names(given, family, home, street.unit)
         for other, last in name.other_stems:
             if len(other) == 1 and home:
                 keys += _list_half_names(other, last, home)
@@ -252,10 +252,11 @@ def find_emails(text: str) -> list[str]:
     return [f"{match[1]}@{_encode_domain(match[2])}" for match in matches if match]
 
 
-def _list_half_names(given: str, family: str, place: object) -> list[str]:
+def _list_half_names(given: str, family: str, place: object, unit: str = "") -> list[str]:
     """Return the keys for a person with another family name, and for one whose given name has the same initial."""
     by_initial = f"initial|{given[0]}|{family}|{place}"
-    return [f"given|{given}|{place}", by_initial] if len(given) > 1 else [by_initial]
+    # A large building has many people with one given name, so without the family name the unit must be the same.
+    return [f"given|{given}|{place}|{unit}", by_initial] if len(given) > 1 else [by_initial]
 
 
 def _pair(first: str, second: str) -> str:

@@ -52,6 +52,7 @@ def test_file_of_objections_leaves_out_other_spellings_and_lists_its_doubts(crm:
         "Uma,Rao,,,,5 Hill Road,98101": "Ms Rao,5 Hill Road,98101",
     }
     others = {"spouse": "Mark,Adler,,,,12 Mill Road,06457", "namesake": "Ann,Adler,,,,40 Sea View,99501"}
+    others["neighbour"] = "Olga,Berg,,,,4 Park Road Apt 9,20001"
     crm.upload(*(f"{number},{row}" for number, row in [*enumerate(people), *others.items()]))
     crm.send()
     rows = ["Name,Street,ZIP", *people.values(), "No One,1 Void Way,11111"]
