@@ -33,22 +33,47 @@ _SLOW = "resilience/test_neighbours.py::test_partner_with_its_share_of_slow_expo
 _DOWNLOADS = "downloads/test_downloading.py"
 _DOWNLOAD_RACES = "downloads/test_races.py"
 _DOWNLOAD_REJECTIONS = "downloads/test_rejections.py"
-_BUCKET_FAULTS = "s3/test_faults.py"
-_BUCKET_ACCESS = "s3/test_access.py"
+_BUCKETS = "s3/test_faults.py::test_"
+_FAULTY_RESPONSES = f"{_BUCKETS}no_faulty_response_causes_a_duplicate_or_a_false_outcome"
 GUARDS = [
-    ("transports.s3.abandoned_uploads", "if each.intents]", "if False]", _BUCKET_FAULTS),
-    ("transports.s3.abandoned_uploads", "if _may_be_completing(evidence)", "if False", _BUCKET_FAULTS),
-    ("transports.s3.abandoned_uploads", "partial(record_fence, attempt, earlier.job)", "bool", _BUCKET_FAULTS),
-    ("transports.s3.publishing", "if not is_announced:", "if True:", _BUCKET_FAULTS),
-    ("transports.s3.sdk", "if responses:  # botocore", "if False:  # botocore", _BUCKET_FAULTS),
+    (
+        "transports.s3.abandoned_uploads",
+        "if each.intents]",
+        "if False]",
+        f"{_BUCKETS}complete_that_is_delayed_in_the_network_is_fenced",
+    ),
+    (
+        "transports.s3.abandoned_uploads",
+        "if _may_be_completing(evidence)",
+        "if False",
+        f"{_BUCKETS}replacement_waits_for_a_complete_that_the_server_has_begun",
+    ),
+    (
+        "transports.s3.abandoned_uploads",
+        "partial(record_fence, attempt, earlier.job)",
+        "bool",
+        f"{_BUCKETS}confirmation_after_a_fence_proves_nothing",
+    ),
+    ("transports.s3.publishing", "if not is_announced:", "if True:", _FAULTY_RESPONSES),
+    ("transports.s3.sdk", "if responses:  # botocore", "if False:  # botocore", _FAULTY_RESPONSES),
     (
         "transports.s3.bucket",
         'result.get(name) in (None, "")',
         "name not in result and result.update({name: 0})",
-        _BUCKET_FAULTS,
+        _FAULTY_RESPONSES,
     ),
-    ("transports.s3.terms", "{Proof.CONTENT, ", "{Proof.CONTENT, Proof.SIZE, ", "s3/test_features.py"),
-    ("transports.s3.bucket", " and self._key.access_key_id and self._key.secret_access_key", "", _BUCKET_ACCESS),
+    (
+        "transports.s3.terms",
+        "{Proof.CONTENT, ",
+        "{Proof.CONTENT, Proof.SIZE, ",
+        "s3/test_features.py::test_foreign_object_of_the_same_size_is_neither_overwritten_nor_proof",
+    ),
+    (
+        "transports.s3.bucket",
+        " and self._key.access_key_id and self._key.secret_access_key",
+        "",
+        "s3/test_access.py::test_own_credentials_never_replace_a_missing_key",
+    ),
     ("actions.team", "check_actors_finally()", "pass", _LOST_ACCESS),
     ("actions.team", "not user.has_perm(permission)", "False", _LOST_ACCESS),
     ("actors", "set(connections.all())", "[connections['default']]", _LOST_ACCESS),
