@@ -143,6 +143,9 @@ class Servers:
     worker: LocalWorker
     accounts: tuple[PartnerAccount, ...]
 
+    def make_driver(self, *, is_customized: bool) -> "Driver":
+        return Driver(self, is_customized=is_customized)
+
     def reset(self) -> None:
         empty_tables("default")
         for account in self.accounts:
@@ -173,6 +176,8 @@ class Driver:
     Args:
         is_customized: Whether the tenant has renamed some default fields, and added its own in another order.
     """
+
+    kind = "sftp"
 
     def __init__(self, servers: Servers, *, is_customized: bool) -> None:
         self.servers = servers
@@ -384,7 +389,7 @@ class Driver:
 
     def add_partner(self, terms: Terms) -> None:
         self.destinations.append(
-            DestinationFactory.create(tenant=self.tenant, kind="download" if terms.is_download else "sftp")
+            DestinationFactory.create(tenant=self.tenant, kind="download" if terms.is_download else self.kind)
         )
         self.change_contract(len(self.destinations) - 1, terms, is_new_list=False)
 
@@ -535,7 +540,7 @@ class Driver:
 
         hooks = [*hooks, ("delivery.after_close", read_upload)]
         if outcome in INTERRUPTED_AT:
-            hooks.append((INTERRUPTED_AT[outcome], _interrupt))
+            hooks.append((INTERRUPTED_AT[outcome], interrupt))
         self._run_with_hooks(job_id, hooks, result)
         for path in list(inbox.iterdir()):
             if path.is_dir():
@@ -647,7 +652,7 @@ def _write_csv(rows: list[list[str]]) -> bytes:
     return text.getvalue().encode()
 
 
-def _interrupt() -> None:
+def interrupt() -> None:
     raise DeliveryAbortedError(NotPublishedReason.NO_CONNECTION)
 
 

@@ -621,7 +621,7 @@ def run_history(servers: Servers, seed: int, steps: int, counts: Counter[str], l
     log.append(f"{habits}")
     companies = []
     for number in range(2):
-        product = Driver(servers, is_customized=(seed + number) % 2 == 0)
+        product = servers.make_driver(is_customized=(seed + number) % 2 == 0)
         crm = Crm(Random(seed), habits)  # noqa: S311 - reproducible test data
         companies.append(Company(product, crm, rng, lambda line: log.append(f"    {line}"), counts))
     retention_share = rng.choice((0, 0.02, 0.04))

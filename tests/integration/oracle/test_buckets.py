@@ -1,0 +1,31 @@
+"""Tests that random histories keep the invariants if the partners have buckets."""
+
+import os
+
+import pytest
+
+from exports.transports.remote import clean_up
+from tests.support.oracle.buckets import BUCKETS, BucketServers
+from tests.support.oracle.driver import Servers
+from tests.support.oracle.simulation import run_oracle
+from tests.support.s3.gateway import Gateway
+from tests.support.s3.partner import Server
+
+pytestmark = [pytest.mark.django_db(transaction=True, databases="__all__"), pytest.mark.soak]
+
+
+def test_invariants_hold_with_buckets(servers: Servers, moto: Server, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(clean_up, "GRACE_SECONDS", -3_600)
+    for bucket in BUCKETS:
+        moto.client.create_bucket(Bucket=bucket)
+    steps = int(os.environ.get("EXPORT_TEST_ORACLE_STEPS", "2000"))
+    seed = int(os.environ.get("EXPORT_TEST_SEED", "1"))
+
+    with Gateway(moto.account.endpoint) as gateway:
+        counts = run_oracle(
+            BucketServers(servers.worker, (), gateway, moto.client, set()), steps=steps, first_seed=seed
+        )
+
+    print(dict(sorted(counts.items())))  # noqa: T201 - shown with -s
+    assert counts["rows"]
+    assert counts["notices"]
