@@ -93,7 +93,7 @@ class AddPartnerView(FormPage[Any]):
         if not is_repeated:
             audit(self.request, "Added partner", destination)
             draft = Draft(destination, self.actor, load_versions(destination))
-            draft.save(form.terms)
+            draft.save(draft.terms | form.terms)
             get_connection_form(destination.kind).begin(self.request, draft)
         return redirect(destination_url(destination, "contract"))
 

@@ -37,6 +37,7 @@ _TOKEN: Final = re.compile(
     r"|\d+(?:\ ?(?:bis|ter)\b|[a-z](?![a-z]))?(?:[/-]\d+(?:[a-z](?![a-z]))?)*"
     rf"|\b[a-z]\d+\b|[{LETTER}]+|[#,;\n]"
 )
+_DUTCH_ORDINAL: Final = re.compile(r"^([1-3])(?:e|de|ste)(?= [a-z]{4})")
 _ORDINAL: Final = re.compile(r"(\d+)(?:st|nd|rd|th)")
 _RANGE: Final = re.compile(r"(\d+)-(\d+)")
 _NUMBER_SEPARATOR: Final = re.compile(r"[/-]")
@@ -125,6 +126,8 @@ def _join_number(number: str, street: str) -> str:
     """Put a separate house number before the street, unless the street already has it."""
     number = re.sub(r"(?<=\d)\s+(?=[a-z]$)", "", number.strip())
     words = street.replace(",", " ").split()
+    if number or any(each[0].isdigit() for each in words[2:3]):  # Then the "2e" of "2e Daalsedijk" is no house number.
+        street = _DUTCH_ORDINAL.sub(r"\1th", street)
     if not number or number in words[:1] + words[-1:]:
         return street
     return f"{number} {street}" if number[0].isdigit() else f"{number},{street}"

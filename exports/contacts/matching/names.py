@@ -93,6 +93,8 @@ def _list_other_readings(words: tuple[str, ...]) -> tuple[tuple[str, str], ...]:
 
 
 def _assemble(given: tuple[str, ...], family: tuple[str, ...]) -> Name:
+    while len(given) > 1 and given[-1] in _PARTICLES:  # as in "Vries, Els de"
+        given, family = given[:-1], given[-1:] + family
     start, given_stem, other_stems = _read_given_name(given)
     family_name, generation, family_stem = _read_family_name(family)
     if not family_name.isascii() and _FAMILY_FIRST.fullmatch(family_name):

@@ -12,13 +12,13 @@ _ALIASES: Final[dict[str, str]] = {
     " urn kundennummer kundennr kdnr",
     "email": "email e_mail mail email_address e_mail_address e_mail_1_value primary_email email_work email_home"
     " email_other e_mail_2_address e_mail_2_value e_mail_adresse correo correo_electronico courriel",
-    "given_name": "given_name first_name forename fname vorname prenom",
-    "family_name": "family_name last_name surname lname nachname nom apellido apellidos cognome",
+    "given_name": "given_name first_name forename fname vorname prenom voornaam",
+    "family_name": "family_name last_name surname lname nachname nom apellido apellidos cognome achternaam",
     "full_name": "full_name name contact_name customer_name display_name vollstandiger_name nom_complet"
     " nombre_completo nome_completo volledige_naam naam",
     "phone": "phone phone_number telephone tel telefon telefono phone_1_value business_phone work_phone phone_work"
     " mobile mobile_phone mobile_number mobile_phone_number phone_mobile mobiltelefon phone_2_value home_phone"
-    " phone_home cell_phone cell",
+    " phone_home cell_phone cell telefoon telefoonnummer mobiel mob",
     "company": "company company_name organization organisation organization_name organization_1_name account_name"
     " associated_company account employer firma empresa",
     "country": "country country_code country_region cc mailing_country business_country_region"
@@ -30,10 +30,10 @@ _ALIASES: Final[dict[str, str]] = {
     " haus_nr hnr huisnummer huisnr numero_de_rue numero_civico civico",
     "address_line_2": "address_line_2 address_2 addr_2 street_2 street_address_2 mailing_street_2 address_1_street_2"
     " business_street_2 home_street_2 supplemental_address_1 apartment apt flat suite apt_suite adresszusatz"
-    " complement_d_adresse toevoeging huisnummertoevoeging",
+    " complement_d_adresse toevoeging toev huisnummertoevoeging huisnr_toev addition",
     "postal_code": "postal_code postcode zip zip_code mailing_postal_code mailing_zip mailing_zip_postal_code"
-    " address_1_postal_code business_postal_code home_postal_code plz postleitzahl",
-    "city": "city town mailing_city address_1_city business_city home_city ort stadt ville",
+    " address_1_postal_code business_postal_code home_postal_code plz postleitzahl eircode",
+    "city": "city town mailing_city address_1_city business_city home_city ort stadt ville plaats woonplaats",
     "region": "region state province state_region mailing_state mailing_state_province address_1_region"
     " business_state home_state bundesland",
     "birthday": "birthday birthdate date_of_birth dob geburtstag geburtsdatum",

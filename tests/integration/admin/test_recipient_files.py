@@ -33,8 +33,10 @@ def owner() -> RoleClient:
 
 
 @pytest.fixture
-def download(tenant: Tenant) -> Destination:
-    return DestinationFactory.create(tenant=tenant, kind="download")
+def download(owner: RoleClient, tenant: Tenant) -> Destination:
+    """Add a partner in the console, which also starts its draft."""
+    submit_form(owner, "/admin/exports/destination/add/", name="Print shop", kind="download")
+    return tenant.destinations.get()
 
 
 def url(destination: Destination, step: str) -> str:

@@ -104,6 +104,7 @@ SPELLINGS_OF_ADDRESSES = [
     ["Calle 16 de Septiembre #12", "Calle 16 de Septiembre 12"],
     ["Kerkstraat 12-II", "Kerkstraat|12|II"],
     ["Kerkstraat 12-III"],
+    ["Tweede Daalsedijk 14", "2e Daalsedijk 14", "2e Daalsedijk|14"],
     ["Kerkstraat 12A", "Kerkstraat|12|A"],
     ["9 Oak St Apt AA"],
     ["9 Oak St Apt BB"],
@@ -126,7 +127,7 @@ SPELLINGS_OF_POSTAL_CODES = [
 SPELLINGS_OF_NAMES = [
     ["Ann Adler", "ANN|Adler", "Adler, Ann", "Mrs Ann Adler", "Dr. med. Ann|Adler", "Adler, Prof. Ann, PhD"],
     ["Łukasz  O'Néill", "lukasz oneill", "Lukasz|O\u2019Neill"],
-    ["Jan van der Berg", "Jan|van der Berg", "Van der Berg, Jan"],
+    ["Jan van der Berg", "Jan|van der Berg", "Van der Berg, Jan", "Berg, Jan van der"],
     ["John Smith", "John Smith, M.D.", "John Smith Ph.D.", "Capt John Smith"],
     ["Smith, M.D.", "M D Smith"],
     ["John Smith Jr.", "Smith, John, Jr", "John|Smith Junior"],
