@@ -168,7 +168,7 @@ class HttpsSyncForm(FileSyncForm):
     )
     user = forms.CharField(label="User name", max_length=128, required=False)
     password = secret_input(
-        "Password or token", "Without a user name, it is sent as a bearer token. It is kept until the address changes."
+        "Password or token", "Without a user name, it is sent as a bearer token. Enter it again if the address changes."
     )
 
     @classmethod

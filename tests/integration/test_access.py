@@ -49,6 +49,7 @@ def test_anonymous_user_cannot_access_any_tenant() -> None:
 
 EXPECTED = {
     "Export viewers": set(),
+    "Export auditors": {"view_auditentry", "view_membership", "view_client"},
     "Export operators": {
         "add_exportjob",
         "cancel_exportjob",

@@ -110,7 +110,11 @@ def test_team_pages_reject_unauthorized_roles(role: str, tenant: Tenant) -> None
     tenants = "/admin/exports/tenant/"
     forbidden = [f"{member}email/", f"{member}recover/", f"{tenants}new/", f"{tenants}{tenant.id}/edit/"]
     if role != ADMINISTRATORS:
-        forbidden += ["/admin/team/", "/admin/team/invite/", member, f"{member}remove/"]
+        forbidden += ["/admin/team/invite/", f"{member}remove/"]
+    if role not in {ADMINISTRATORS, "Export auditors"}:
+        forbidden += ["/admin/team/", member]
+    if role != ADMINISTRATORS:
+        assert web_client.post(member).status_code == 403
 
     for path in forbidden:
         assert [web_client.get(path).status_code, web_client.post(path).status_code] == [403, 403], path

@@ -5,6 +5,7 @@ import io
 from hashlib import sha256
 
 import pytest
+from django.urls import reverse
 from pysequoia import Tsk
 
 from exports.contracts.contract import Contract
@@ -14,7 +15,7 @@ from tests.support.builds import build_file, read
 from tests.support.console.pages import signed_in, submit_form, text_of
 from tests.support.contacts import import_text
 from tests.support.contracts import make_contract
-from tests.support.factories import ContactFactory, DestinationFactory, UserFactory
+from tests.support.factories import ContactFactory, UserFactory
 from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
@@ -35,7 +36,7 @@ def owner() -> RoleClient:
 @pytest.fixture
 def download(owner: RoleClient, tenant: Tenant) -> Destination:
     """Add a partner in the console, which also starts its draft."""
-    submit_form(owner, "/admin/exports/destination/add/", name="Print shop", kind="download")
+    submit_form(owner, reverse("admin:exports_destination_new"), name="Print shop", kind="download")
     return tenant.destinations.get()
 
 
@@ -49,7 +50,8 @@ def build_with_preset(owner: RoleClient, destination: Destination, preset: str) 
     for step in ("selection", "file", "review"):
         assert submit_form(owner, url(destination, step)).status_code == 302
     contract = Contract.model_validate(destination.contracts.get().terms)
-    return read(build_file(destination.tenant, **contract.model_dump(exclude={"connection"})))
+    terms = contract.model_dump(exclude={"connection"}) | {"one_row_per": contract.one_row_per}
+    return read(build_file(destination.tenant, **terms))
 
 
 def test_new_download_contract_suits_a_spreadsheet(owner: RoleClient, download: Destination) -> None:

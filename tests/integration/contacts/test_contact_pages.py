@@ -9,7 +9,7 @@ from exports.contacts.fields import get_fields
 from exports.models import AuditEntry, Contact, ContactImport, ContactImportChunk, Tenant
 from tests.support import samples
 from tests.support.console.pages import fields_of, sign_in_as, submit_form, text_of
-from tests.support.contacts import delete, import_text, preview_and_confirm, read_values, run_imports
+from tests.support.contacts import delete, import_text, preview_and_confirm, queue, read_values, run_imports
 from tests.support.contracts import make_contract
 from tests.support.factories import (
     ApiTestClientFactory,
@@ -146,14 +146,26 @@ def test_cannot_confirm_an_import_with_an_outdated_preview(manager: RoleClient) 
 
 
 @pytest.mark.exhaustive
-def test_overview_shows_a_failed_import_until_it_is_dismissed(manager: RoleClient) -> None:
+def test_overview_shows_a_failed_import_until_it_is_dismissed(manager: RoleClient, tenant: Tenant) -> None:
+    set_heartbeats(*ALL_COMPONENTS)
+    record = queue(tenant, "id,notes\n1,a\n1,b\n")
+    run_imports()
+    assert "Line 3 repeats the ID" in text_of(manager.get("/admin/"))
+
+    submit_form(manager, f"/admin/imports/{record.id}/", action="dismiss")
+
+    assert "Line 3" not in text_of(manager.get("/admin/"))
+
+
+@pytest.mark.exhaustive
+def test_overview_shows_repeated_ids_until_the_import_is_cancelled(manager: RoleClient) -> None:
     set_heartbeats(*ALL_COMPONENTS)
     url = upload(manager, "id,notes\n1,a\n1,b\n")
     submit_form(manager, f"{url}mapping/")
     run_imports()
     assert "Line 3 repeats the ID" in text_of(manager.get("/admin/"))
 
-    submit_form(manager, url, action="dismiss")
+    submit_form(manager, url, action="cancel")
 
     assert "Line 3" not in text_of(manager.get("/admin/"))
 

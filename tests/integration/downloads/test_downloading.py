@@ -99,7 +99,8 @@ def test_downloader_starts_an_export_and_gets_its_file(shop: PrintShop, local_wo
         assert f"Downloaded by {shop.user.username}" in shown
         assert "Delivered" not in shown
     for path in ("/admin/", EXPORTS, f"/admin/exports/destination/{job.destination_id}/change/"):
-        assert "delivered" not in shop.client.get(path).content.decode().lower(), path
+        tabs = int(path == EXPORTS)  # The list's tab for this status has that name.
+        assert shop.client.get(path).content.decode().lower().count("delivered") == tabs, path
     assert shop.download(job) == CONTENT
     client = ApiTestClientFactory.create(tenants=[job.tenant])
     receipt = RoleClient().get(f"{EXPORTS_URL}{job.id}/receipt/", headers=client.headers).json()

@@ -124,7 +124,8 @@ def test_sequential_destination_rejects_one_off_selections(
     german_partner.change_contract(**terms)
     german_partner.api_client.post({"destination_id": partner_id, "expected_version": 1}, f"{moved.id}/terms/")
 
-    assert german_partner.post(selection=selection).json()["fields"] == {"selection": [SEQUENTIAL]}
+    (message,) = german_partner.post(selection=selection).json()["fields"]["selection"]
+    assert message.startswith(SEQUENTIAL)  # It may go on to suggest a file name.
     assert SEQUENTIAL in text_of(submit_form(operator, START, destination=partner_id, external_ids="ann"))
     assert [german_partner.run(job).status for job in (queued, moved)] == [Status.REJECTED] * 2
     assert list(ExportRejection.objects.values_list("reasons", flat=True)) == [[SEQUENTIAL]] * 2

@@ -124,7 +124,8 @@ def test_export_cannot_change_the_rule_of_its_contract(shop: GermanPartner) -> N
     assert shop.run(queued).status == Status.REJECTED
 
     shop.change_contract(one_row_per=None, file_name="people.csv")
-    assert shop.post(selection=by_email).json()["fields"] == {"selection": [SEQUENTIAL]}
+    (message,) = shop.post(selection=by_email).json()["fields"]["selection"]
+    assert message.startswith(SEQUENTIAL)  # It may go on to suggest a file name.
 
 
 def test_fields_of_a_rule_are_protected_and_follow_a_rename(shop: GermanPartner) -> None:

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import io
 from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import pytest
 from django.core.management import call_command
 
+from exports.models import ExportJob
 from exports.queue import dispatcher
 from exports.states import Status
 from exports.support.credentials import new_key
@@ -29,6 +31,11 @@ pytestmark = [
 ]
 
 
+def are_delivered(jobs: list[ExportJob]) -> bool:
+    run_as("dispatcher", dispatcher.run_once, 100)  # Those beyond the partner's limit get a second wake-up.
+    return {reload(job).status for job in jobs} == {Status.COMPLETED}
+
+
 def test_old_credential_key_is_not_needed_after_reencryption(
     stack: Stack, spool: Path, recipient: Recipient, settings: Any
 ) -> None:
@@ -43,5 +50,5 @@ def test_old_credential_key_is_not_needed_after_reencryption(
             run_as("dispatcher", dispatcher.run_once, 100)
             if keys != new:
                 call_command("reencrypt_credentials", stdout=output)
-            worker.until(lambda jobs=jobs: {reload(job).status for job in jobs} == {Status.COMPLETED})  # type: ignore[misc]
+            worker.until(partial(are_delivered, jobs))
     assert "You can remove the older keys" in output.getvalue()
