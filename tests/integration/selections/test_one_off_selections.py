@@ -128,7 +128,7 @@ def test_sequential_destination_rejects_one_off_selections(
     assert message.startswith(SEQUENTIAL)  # It may go on to suggest a file name.
     assert SEQUENTIAL in text_of(submit_form(operator, START, destination=partner_id, external_ids="ann"))
     assert [german_partner.run(job).status for job in (queued, moved)] == [Status.REJECTED] * 2
-    assert list(ExportRejection.objects.values_list("reasons", flat=True)) == [[SEQUENTIAL]] * 2
+    assert list(ExportRejection.objects.values_list("reasons", flat=True)) == [[message]] * 2
     assert german_partner.recipient.list_files() == []
 
 
