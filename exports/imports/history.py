@@ -28,6 +28,8 @@ MAX_HISTORY: Final = 40
 MIN_STALL: Final = timedelta(days=3, hours=12)
 """Longer than a weekend, which a new source may not have seen yet."""
 STALL_FACTOR: Final = 2
+USUAL_PAUSE_ONE_IN: Final = 6
+"""A weekend is one pause in five, and so is usual. A few unrelated outages are not."""
 
 MIN_UNUSUAL_DELETIONS: Final = 10
 MIN_UNUSUAL_SHARE: Final = 0.02
@@ -89,15 +91,16 @@ def expect_next_change(record: ContactImport) -> None:
     days = completed.filter(_HAS_CHANGES).values(day=TruncDate("finished_at")).annotate(last=Max("finished_at"))
     times = list(days.order_by("-day").values_list("last", flat=True)[:MAX_HISTORY])
     if len(times) >= MIN_HISTORY:
-        pause = max(STALL_FACTOR * _get_usual(later - earlier for later, earlier in pairwise(times)), MIN_STALL)
+        pauses = [later - earlier for later, earlier in pairwise(times)]
+        pause = max(STALL_FACTOR * _get_usual(pauses, min_count=len(pauses) // USUAL_PAUSE_ONE_IN), MIN_STALL)
         completed.filter(finished_at=times[0]).update(stalls_at=times[0] + pause)
     if times:
         _find_same_source(record).filter(stalls_at__isnull=False, finished_at__lt=times[0]).update(stalls_at=None)
 
 
-def _get_usual(values: Iterable[_Value]) -> _Value:
-    """Return the second largest value. One incident then does not become the norm, but what recurs does."""
-    return sorted(values)[-2]
+def _get_usual(values: Iterable[_Value], min_count: int = 0) -> _Value:
+    """Return the largest value that is reached twice, and `min_count` times. One incident never becomes the norm."""
+    return sorted(values)[-max(2, min_count)]
 
 
 def _find_completed(record: ContactImport) -> QuerySet[ContactImport]:

@@ -67,6 +67,7 @@ def test_source_that_repeats_its_file_is_reported_once_until_it_changes(tenant: 
         pytest.param(range(7, 60, 7), 15, True, id="weekly, stopped"),
         pytest.param([day for day in range(1, 30) if day % 7 < 5], 5, False, id="weekdays, Easter"),
         pytest.param([1, 2, 3, 30, 31, 32], 4, True, id="an earlier stall is not the norm"),
+        pytest.param([*range(1, 15), *range(19, 32), *range(36, 49)], 4, True, id="nor are two outages"),
         pytest.param([1, 2], 100, False, id="no history"),
     ],
 )
