@@ -125,12 +125,13 @@ class Year:
             self.installation.start()
             self.installation.manage("retention", "remove_expired", "--once")
             self.is_running = True
-        self.relay.set_accept_mode(AcceptMode.RESET if incident == "partners down" else AcceptMode.OPEN)
-        if incident == "partners down":
-            self.relay.cut()
 
         self.post_file(incident)
         self.installation.settle("exports.run_imports")
+        # After the import, or an export that waited for the partner could rightly leave with yesterday's contacts.
+        self.relay.set_accept_mode(AcceptMode.RESET if incident == "partners down" else AcceptMode.OPEN)
+        if incident == "partners down":
+            self.relay.cut()
         holds = Hold.objects.filter(ended_at=None).exclude(cause="Full")
         deadline = monotonic() + SETTLE_SECONDS
         while holds.exists() and not incident:
