@@ -14,6 +14,7 @@ import redis
 from django.db import Error, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.backends.signals import connection_created
+from django.db.models import DateTimeField, Func
 from django.test import TransactionTestCase
 from psycopg.pq import TransactionStatus
 
@@ -65,6 +66,9 @@ def _isolate(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) ->
     _open_reused_sessions(options.get("databases", ["default"]))
     runs_worker = {"local_worker", "proxied_worker", "empty_broker"} & set(request.fixturenames)
     earlier = _get_foreign_pids() if runs_worker else None
+    # An earlier test may have restarted the server, after which retention waits for a check that no session here makes.
+    started_at = Func(function="pg_postmaster_start_time", output_field=DateTimeField())
+    DatabaseIdentity.objects.filter(checked_at__lt=started_at).update(checked_at=started_at)
     identity = DatabaseIdentity.objects.values().get()
     with pytest.MonkeyPatch.context() as patch:
         for name in _TENANT_THREADS:
