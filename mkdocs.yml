@@ -23,27 +23,28 @@ markdown_extensions:
 nav:
   - Home: index.md
   - Tutorial: tutorial.md
-  - How-to guides:
-      - operating.md
-      - contacts.md
-      - fetching-files.md
-      - reading-files.md
-      - partners.md
-      - partner-files.md
-      - mailings.md
-      - buckets.md
-      - downloads.md
-      - names-and-deltas.md
-      - unattended.md
-      - privacy.md
-      - lists.md
-      - team.md
+  - Console reference:
+      - reference/exports.md
+      - reference/contacts.md
+      - reference/fetching-files.md
+      - reference/reading-files.md
+      - reference/partners.md
+      - reference/partner-files.md
+      - reference/mailings.md
+      - reference/buckets.md
+      - reference/downloads.md
+      - reference/names-and-deltas.md
+      - reference/unattended.md
+      - reference/privacy.md
+      - reference/lists.md
+      - reference/team.md
+  - For integrators:
       - integrating.md
-  - Deployment:
+  - For administrators:
       - running.md
       - backups.md
       - runbook.md
-  - Reference:
+  - Technical reference:
       - matching.md
       - settings.md
       - commands.md

@@ -1,4 +1,7 @@
-"""The partner file: a partner's contract and schedules as TOML, without its credential. See docs/partner-files.md."""
+"""The partner file: a partner's contract and schedules as TOML, without its credential.
+
+See docs/reference/partner-files.md.
+"""
 
 import tomllib
 from collections.abc import Iterable

@@ -193,7 +193,10 @@ def _use_existing_ids(case: Any, known_ids: dict[str, list[str]], data: st.DataO
 
 
 def _make_file_body_valid(case: Any, _known_ids: dict[str, list[str]], _data: st.DataObject) -> None:
-    case.body = {"file": get_example("partner-files.md", "[contract]", "toml"), "check": case.body.get("check", True)}
+    case.body = {
+        "file": get_example("reference/partner-files.md", "[contract]", "toml"),
+        "check": case.body.get("check", True),
+    }
 
 
 def _make_list_body_valid(case: Any, known_ids: dict[str, list[str]], _data: st.DataObject) -> None:

@@ -188,7 +188,7 @@ def test_contacts_guide_has_working_shell_examples(
         "IMPORT_ID": str(uuid.uuid4()),
     }
 
-    for example in find_code_blocks(PROJECT / "docs/contacts.md", "bash"):
+    for example in find_code_blocks(PROJECT / "docs/reference/contacts.md", "bash"):
         subprocess.run(["/bin/sh", "-ec", example], cwd=tmp_path, env=environment, check=True, timeout=60)
     run_imports()
 

@@ -36,7 +36,7 @@ from tests.support.transports import COUNTERPARTS
 
 pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
 
-FILE = get_example("partner-files.md", "[contract]", "toml")
+FILE = get_example("reference/partner-files.md", "[contract]", "toml")
 NARROWED = FILE + 'conditions = [{ field = "email", operator = "is_not", values = ["zoe@example.org"] }]\n'
 PARTNERS = "/admin/exports/destination/"
 APPLY = f"{PARTNERS}apply-file/"

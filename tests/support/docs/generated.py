@@ -166,5 +166,5 @@ def update_tables(text: str) -> str:
 
 
 if __name__ == "__main__":
-    for page in DOCS.glob("*.md"):
+    for page in DOCS.rglob("*.md"):
         page.write_text(update_tables(page.read_text()))

@@ -17,7 +17,7 @@ from exports.states import TRANSITIONS, CancellationOutcome, FailureReason, Hold
 from tests.support.docs.generated import TABLES, update_tables
 from tests.support.docs.pages import DOCS, PAGES, find_commands, find_inline_code, get_example
 
-for_each_page = pytest.mark.parametrize("page", PAGES, ids=[page.name for page in PAGES])
+for_each_page = pytest.mark.parametrize("page", PAGES, ids=[str(page.relative_to(PROJECT)) for page in PAGES])
 PATH_SUFFIXES = (".py", ".md", ".sql", ".yml", ".in", ".txt", ".service", "Dockerfile", "/")
 
 
@@ -82,8 +82,8 @@ def test_metric_reference_lists_every_gauge() -> None:
     assert {f"exports_{name}" for name in GAUGES} <= set(find_inline_code(DOCS / "metrics.md"))
 
 
-def test_team_guide_lists_every_role_and_scope() -> None:
-    page = DOCS / "team.md"
+def test_team_reference_lists_every_role_and_scope() -> None:
+    page = DOCS / "reference/team.md"
 
     assert [role for role in GROUPS if f"| {role} |" not in page.read_text()] == []
     assert set(ClientScope.values) <= set(find_inline_code(page))
@@ -105,7 +105,7 @@ def test_architecture_page_lists_every_compat_module() -> None:
 
 def test_guides_use_the_words_of_the_console() -> None:
     navigation = (PROJECT / "mkdocs.yml").read_text()
-    guides = re.findall(r"\S+\.md", navigation[navigation.index("Tutorial:") : navigation.index("Deployment:")])
+    guides = re.findall(r"\S+\.md", navigation[navigation.index("Tutorial:") : navigation.index("For integrators:")])
     prose = {name: re.sub(r"```.*?```|`[^`]*`", "", (DOCS / name).read_text(), flags=re.DOTALL) for name in guides}
 
     assert {name: found for name, text in prose.items() if (found := re.findall(r"(?i)\btenants?\b", text))} == {}
