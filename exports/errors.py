@@ -57,7 +57,8 @@ class PartnerUnavailableError(ExportError):
     """The partner's server cannot be reached, or refuses what every export needs. The message is shown to users."""
 
     is_credential_rejected = False
-    has_new_host_key = False
+    has_new_identity = False
+    """The server is not the one that the contract pins; see `exports.states.Traits.identity`."""
 
 
 class DirectWriteError(ExportError):

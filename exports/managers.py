@@ -471,7 +471,7 @@ class HoldManager(StatementManager[Model]):
         reason: str,
         created_by: str,
         for_seconds: float | None,
-        has_new_host_key: bool,
+        has_new_identity: bool,
     ) -> WriteResult:
         """Put a destination's exports on hold.
 
@@ -485,7 +485,7 @@ class HoldManager(StatementManager[Model]):
             reason=reason,
             created_by=created_by,
             for_seconds=for_seconds,
-            has_new_host_key=has_new_host_key,
+            has_new_identity=has_new_identity,
         )
 
 

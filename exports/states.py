@@ -378,6 +378,11 @@ class Traits:
     """A user starts each export, and waits for its file. It cannot be scheduled, or moved to or from the partner."""
     stores_files: bool
     """`Completed` means that we hold the file until it is fetched. Such an export is never replaced or corrected."""
+    identity: str = ""
+    """What users call the value that a contract pins to recognize its server. Empty if it pins none.
+
+    A new one is reviewed on the transport's console page of the same name.
+    """
 
 
 class TransportKind(StrEnum):

@@ -21,7 +21,7 @@ from exports.admin.formats import format_count
 from exports.admin.privacy.decisions import list_waiting_requests
 from exports.admin.status_text import label_hold
 from exports.admin.system.health import get_stalls, list_outages, list_stalls
-from exports.admin.system.holds import freeze_links, list_active_holds
+from exports.admin.system.holds import find_review_link, freeze_links, list_active_holds
 from exports.admin.system.rewinds import list_open_rewind
 from exports.admin.views import AttentionItem, Page
 from exports.health import OUTAGES, Stall, Work
@@ -82,8 +82,8 @@ def _choose_waiting_action(request: HttpRequest, partner: Destination, held: Act
     if held.is_full:
         query = {"destination": str(partner.id), "status": "in_progress"}
         return "Open exports", reverse("admin:exports_exportjob_changelist", query=query)
-    if held.has_new_host_key and may(request, "add_destinationcontract"):
-        return "Review new host key", reverse("admin:exports_destination_host_key", args=[partner.id])
+    if review := find_review_link(request, held, partner.id):
+        return review
     if held.scope is Scope.DESTINATION:
         return "Open partner", reverse("admin:exports_destination_change", args=[partner.id])
     return "Open hold", reverse("admin:exports_hold_change", args=[held.id])

@@ -8,6 +8,7 @@ from typing import assert_never
 from django.utils import timezone
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
+from django.utils.text import capfirst
 
 from exports import health
 from exports.admin.formats import moment_tag, render_component
@@ -264,8 +265,8 @@ def _describe_hold_end(held: ActiveHold) -> str:
             return "It can still be cancelled."
         case HoldCause.GUARD:
             return _describe_review(held)
-        case HoldCause.UNREACHABLE if held.has_new_host_key:
-            return "It starts once the new host key has been reviewed and approved."
+        case HoldCause.UNREACHABLE if held.changed_identity:
+            return f"It starts once the new {held.changed_identity} has been reviewed and approved."
         case HoldCause.UNREACHABLE | HoldCause.REFUSED:
             return "The connection is retried automatically, and the export starts once the server accepts files."
         case HoldCause.NEWER_DATA:
@@ -387,8 +388,8 @@ If a cause is not listed, users cannot end the hold directly.
 
 
 def label_hold(hold: Hold | ActiveHold) -> str:
-    if hold.has_new_host_key:
-        return "Host key changed"
+    if hold.changed_identity:
+        return f"{capfirst(hold.changed_identity)} changed"
     return HOLD_CAUSES[HoldCause(hold.cause)] if hold.cause else "On hold"
 
 

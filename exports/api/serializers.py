@@ -22,7 +22,7 @@ from exports.models import CancellationRequest, Destination, ExportAttemptEvent,
 from exports.queries.evidence_text import failure_detail, format_detail
 from exports.queries.holds import ActiveHold, Scope, find_hold, find_holds
 from exports.queries.summaries import SelectionSerializer, WaterfallLineSerializer, attach_summaries, list_waterfall
-from exports.states import CancellationOutcome, Status
+from exports.states import CancellationOutcome, Status, TransportKind
 
 MAX_REASON_LENGTH = 2_000
 MAX_LINE_LENGTH = 255
@@ -298,7 +298,7 @@ class DestinationSerializer(serializers.ModelSerializer[Destination]):
         allow_null=True, help_text="When the partnership ended. An archived partner stays disabled."
     )
     kind = serializers.CharField(
-        help_text="`sftp`, `s3`, or `download`: only users in the console export to such a partner."
+        help_text=f"One of: {', '.join(TransportKind)}. Only users in the console export to a `download` partner."
     )
     accepts_selection = serializers.SerializerMethodField(help_text="False for deltas and reusable file names.")
     per_export_columns = serializers.SerializerMethodField(help_text="The keys that `column_values` must have.")

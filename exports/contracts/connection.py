@@ -57,6 +57,7 @@ class ServerFacts:
     user: str
     folder: str
     host_keys: Sequence[str] = ()
+    """Repeats one of the `facts`, for the REST clients of release 1.0."""
     facts: Mapping[str, Sequence[str]]
 
 

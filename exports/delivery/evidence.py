@@ -83,7 +83,7 @@ class Binding(StrEnum):
 class EvidenceRecord(BaseModel):
     """The immutable base class for records of delivery evidence, and for the objects nested in those records."""
 
-    model_config = ConfigDict(frozen=True, extra="forbid")
+    model_config = ConfigDict(frozen=True, extra="forbid", validate_by_name=True, serialize_by_alias=True)
 
 
 class StatResult(EvidenceRecord):
@@ -152,8 +152,8 @@ class AboutToPublish(EvidenceRecord):
     directly: bool = False
     for_download: bool = False
     """Whether the file is stored in the transaction that writes this record, which therefore proves the outcome."""
-    host_key: Text = ""
-    """The type and fingerprint of the SSH host key that the server presented during this delivery."""
+    server_identity: Text = Field("", validation_alias="host_key", serialization_alias="host_key")
+    """The identity that the server presented, if the contract pins one. REST clients read it under its alias."""
     existing_responses: dict[str, StatResult] = Field(default_factory=dict)
     """The acknowledgment and rejection files that were already on the server before this delivery, keyed by path.
 

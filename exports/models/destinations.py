@@ -140,11 +140,8 @@ class ContractDraft(models.Model):
     changes = VersionedJSONField(DRAFT, default=dict)
     credential_id = models.UUIDField(null=True)
     """The credential in `changes`, if any. It is not pruned while the draft exists."""
-    offered_host_key = models.TextField(default="")
-    """The SSH host key that was fetched from the draft contract's SFTP server.
-
-    The host key is not trusted until the draft's author selects it.
-    """
+    offered_identity = models.TextField(default="", db_column="offered_host_key")
+    """The identity that the draft's server presented. It is not trusted until the author selects it."""
     updated_at = models.DateTimeField(auto_now=True)
 
     class Meta:

@@ -7,7 +7,7 @@ from django.db import models
 
 from exports.managers import HoldManager
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
-from exports.states import AUTOMATIC_HOLDS, HoldCause
+from exports.states import AUTOMATIC_HOLDS, HoldCause, TransportKind
 
 
 class Hold(models.Model):
@@ -27,11 +27,10 @@ class Hold(models.Model):
     version = models.IntegerField(null=True, blank=True)
     cause = models.TextField(choices=[(c.value, c.value) for c in HoldCause], default=HoldCause.PAUSED.value)
     reason = models.TextField()
-    has_new_host_key = models.BooleanField(default=False, db_default=False, editable=False)
-    """Whether the partner's server presented an SSH host key that is not in the contract.
-
-    Used only for holds whose cause is `UNREACHABLE`.
-    """
+    has_new_identity = models.BooleanField(
+        default=False, db_default=False, editable=False, db_column="has_new_host_key"
+    )
+    """Whether an `Unreachable` partner's server presented an identity that its contract does not pin."""
     findings = models.JSONField(default=list, db_default=[], editable=False)
     """The results of the failed safety checks on an export's file.
 
@@ -74,6 +73,12 @@ class Hold(models.Model):
 
     def __str__(self) -> str:
         return self.reason
+
+    @property
+    def changed_identity(self) -> str:
+        """The transport's word for what has changed if the server has a new identity, or else an empty string."""
+        partner = self.destination if self.has_new_identity else None
+        return TransportKind(partner.kind).traits.identity if partner else ""
 
 
 class AttemptProgress(models.Model):

@@ -44,7 +44,7 @@ class ActiveHold:
     since: datetime | None
     until: datetime | None
     cause: str = ""
-    has_new_host_key: bool = False
+    changed_identity: str = ""
 
     @property
     def is_full(self) -> bool:
@@ -108,7 +108,7 @@ def _to_active_hold(hold: Hold) -> ActiveHold:
         hold.created_at,
         hold.until,
         hold.cause,
-        hold.has_new_host_key,
+        hold.changed_identity,
     )
 
 

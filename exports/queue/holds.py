@@ -96,12 +96,12 @@ def is_destination_held(ignore: Iterable[HoldCause]) -> Func:
 
 
 def hold_destination(
-    destination_id: UUID, cause: HoldCause, reason: str, created_by: str, *, has_new_host_key: bool = False
+    destination_id: UUID, cause: HoldCause, reason: str, created_by: str, *, has_new_identity: bool = False
 ) -> None:
     """Put a destination's exports on hold.
 
     If the destination already has an open hold with the same cause, no new hold is created. Instead, the
-    existing hold's expiry time is extended, and its `reason` and `has_new_host_key` are updated.
+    existing hold's expiry time is extended, and its `reason` and `has_new_identity` are updated.
     """
     Hold.objects.open_hold(
         destination_id=destination_id,
@@ -109,7 +109,7 @@ def hold_destination(
         reason=reason,
         created_by=created_by,
         for_seconds=HOLD_SECONDS.get(cause),
-        has_new_host_key=has_new_host_key,
+        has_new_identity=has_new_identity,
     )
 
 

@@ -5,7 +5,7 @@
 -- Returns: one row: the hold's ID.
 INSERT INTO holds (id, tenant_id, destination_id, cause, reason, created_by, created_at, until, has_new_host_key)
 SELECT gen_random_uuid(), tenant_id, id, %(cause)s::text, %(reason)s::text, %(created_by)s::text, clock_timestamp(),
-       clock_timestamp() + make_interval(secs => %(for_seconds)s::float8), %(has_new_host_key)s::boolean
+       clock_timestamp() + make_interval(secs => %(for_seconds)s::float8), %(has_new_identity)s::boolean
 FROM destinations WHERE id = %(destination_id)s::uuid
 ON CONFLICT (destination_id, cause) WHERE ended_at IS NULL AND cause IN ('Full', 'NewerData', 'Refused', 'Unreachable')
 DO UPDATE SET until = greatest(holds.until, excluded.until), reason = excluded.reason,

@@ -167,7 +167,7 @@ class Attempt:
         if self.writes.finish_stopped("before delivery") is not FinalWriteResult.APPLIED:
             self.writes.return_lease()
 
-    def hold(self, cause: HoldCause, message: str, *, has_new_host_key: bool = False) -> None:
+    def hold(self, cause: HoldCause, message: str, *, has_new_identity: bool = False) -> None:
         """Put the partner's exports on hold, with `message` as the reason.
 
         If the contract includes the partner's contact details, append them to the reason.
@@ -176,7 +176,7 @@ class Attempt:
         logger.warning("destination_held", extra={"cause": cause, "detail": message})
         self._write_hold(
             lambda: hold_destination(
-                self.job.destination_id, cause, reason, self.worker.worker_id, has_new_host_key=has_new_host_key
+                self.job.destination_id, cause, reason, self.worker.worker_id, has_new_identity=has_new_identity
             )
         )
 
@@ -185,7 +185,7 @@ class Attempt:
 
         The server is then polled periodically. The hold ends when the server works again.
         """
-        self.hold(HoldCause.UNREACHABLE, str(error), has_new_host_key=error.has_new_host_key)
+        self.hold(HoldCause.UNREACHABLE, str(error), has_new_identity=error.has_new_identity)
 
     def end_hold(self) -> None:
         """End the partner's `Refused` hold, if there is one.

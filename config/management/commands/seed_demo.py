@@ -22,8 +22,8 @@ class Command(BaseCommand):
         destinations: [{tenant, name, host, port, host_key, user, password, private_key, method, is_enabled,
             is_agreed, columns, contract}], where `contract` is optional and overrides the default terms.
             With `"kind": "download"`, the keys from `host` to `method` are omitted.
-            With `"kind": "s3"`, `credential` replaces them: {access_key_id, secret_access_key}. The bucket
-            and its endpoint are terms in `contract`.
+            With any other `kind`, `credential` has the fields of that transport's credential, and the
+            server's terms are in `contract`.
         lists: Optional. [{tenant, name, kind}]. Each list gets every 30th contact.
         subscriptions: Optional. [{tenant, to}], where `to` is a username or a webhook URL.
         schedules: Optional. The names of destinations that get a daily export, starting immediately.

@@ -40,7 +40,7 @@ from exports.admin.views import FormPage, Notice, RecordType
 from exports.models import Destination, ExportJob, Hold, Tenant
 from exports.queries.evidence_text import format_actor
 from exports.queries.exports import as_uuid
-from exports.queries.holds import Scope, filter_holds, scope_of
+from exports.queries.holds import ActiveHold, Scope, filter_holds, scope_of
 from exports.queries.keyset import Keyset
 from exports.states import HoldCause, Status
 
@@ -76,17 +76,20 @@ def _may_view(request: HttpRequest, hold: Hold) -> bool:
     return tenant_id is None or tenant_scope(request).covers(tenant_id)
 
 
-def end_links(request: HttpRequest, holds: Iterable[Hold]) -> Links:
-    """Return links for ending the given holds, at most one link per hold.
+def find_review_link(request: HttpRequest, hold: Hold | ActiveHold, partner_id: UUID | None) -> tuple[str, str] | None:
+    """Return the link for reviewing the new identity of a partner's server, if it has one and the user may."""
+    if not (hold.changed_identity and may(request, "add_destinationcontract")):
+        return None
+    page = hold.changed_identity.replace(" ", "_")
+    return f"Review new {hold.changed_identity}", reverse(f"admin:exports_destination_{page}", args=[partner_id])
 
-    If a hold is due to a new SSH host key and the user may propose contracts, link to the "Review new
-    host key" page. Otherwise, if the user may end the hold, link to the page for ending it.
-    """
+
+def end_links(request: HttpRequest, holds: Iterable[Hold]) -> Links:
+    """Return, for each hold, the link by which the user can end it or remove its cause, if there is one."""
     links = []
     for hold in holds:
-        if hold.has_new_host_key and may(request, "add_destinationcontract"):
-            url = reverse("admin:exports_destination_host_key", args=[hold.destination_id])
-            links.append(("Review new host key", url))
+        if review := find_review_link(request, hold, hold.destination_id):
+            links.append(review)
         elif may_end(request, hold):
             links.append((END_HOLD[HoldCause(hold.cause)], reverse("admin:exports_hold_end", args=[hold.id])))
     return links

@@ -102,5 +102,5 @@ def _record_connection_error(destination_id: UUID, terms: ConnectionTerms, error
     holds = Hold.objects.filter(destination_id=destination_id, cause=HoldCause.UNREACHABLE, ended_at=None)
     holds.update(
         reason=terms.add_contact(str(error)),
-        has_new_host_key=error.has_new_host_key,
+        has_new_identity=error.has_new_identity,
     )

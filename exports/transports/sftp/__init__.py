@@ -4,4 +4,4 @@ from typing import Final
 
 from exports.states import Traits
 
-TRAITS: Final = Traits(has_server=True, needs_user=False, stores_files=False)
+TRAITS: Final = Traits(has_server=True, needs_user=False, stores_files=False, identity="host key")

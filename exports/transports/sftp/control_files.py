@@ -41,7 +41,7 @@ def deliver_missing_files(
             # apart from the attempt's own uploads, which are numbered from 1.
             file.temporary = make_temporary_name(terms, final, attempt_id, 1_000 + len(case.evidence))
             planned = FileToPublish(temporary="" if directly else file.temporary, final=final, before=before)
-            record = AboutToPublish(files=(planned,), directly=directly, host_key=session.host_key)
+            record = AboutToPublish(files=(planned,), directly=directly, server_identity=session.host_key)
             response = _publish(session, terms, file, partial(record_intent, record))
             temporary = session.inspect(file.temporary, terms.temporary_folder)
             yield PublishedFile(final=final, response=response, after=session.inspect(final), temporary=temporary)

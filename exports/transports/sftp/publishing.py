@@ -317,7 +317,7 @@ class PartnerDelivery:
         record = AboutToPublish(
             files=tuple(planned),
             directly=self._directly,
-            host_key=self._connection.session.host_key,
+            server_identity=self._connection.session.host_key,
             existing_responses=self._existing_responses,
         )
         result = self._recorder.record_intent(record, sends_contacts=sends_contacts)

@@ -91,7 +91,7 @@ class ServerTerms(AccountTerms):
 
     def describe_server(self, evidence: Sequence[Evidence]) -> ServerFacts:
         intents = [record for record in evidence if isinstance(record, AboutToPublish)]
-        keys = list(dict.fromkeys(intent.host_key for intent in intents if intent.host_key))
+        keys = list(dict.fromkeys(intent.server_identity for intent in intents if intent.server_identity))
         facts = {
             "Server": [f"{self.user}@{self.host}:{self.port}"],
             "Folder": [self.folder],

@@ -62,5 +62,5 @@ def test_polling_records_a_new_host_key_on_the_existing_hold(series: ExportSerie
     series.poll()
 
     hold = Hold.objects.get()
-    assert hold.has_new_host_key
+    assert hold.has_new_identity
     assert "host key" in hold.reason

@@ -8,7 +8,7 @@ import pytest
 
 from config.dev.partner import PartnerAccount
 from exports.contacts.store import save_contacts
-from exports.models import AuditEntry
+from exports.models import AuditEntry, ExportAttemptEvent
 from exports.states import Status
 from exports.support import failpoints
 from tests.support.console.pages import EXPORTS, sign_in_as, signed_in, text_of
@@ -74,6 +74,7 @@ def test_receipt_is_unaffected_by_later_contract_changes(
     assert (receipt["server"]["port"], receipt["server"]["folder"]) == (partner.port, "/")
     assert [column["field"] for column in receipt["contract"]["columns"]] == ["external_id", "country"]
     assert [record["kind"] for record in receipt["evidence"]] == ["about_to_publish", "published"]
+    assert ExportAttemptEvent.objects.filter(detail__contains='"host_key":"ssh-').exists(), "REST shows this key."
     download = viewer.get(f"{EXPORTS}{job.id}/receipt/?format=json").json()
     assert download | {"issued_at": None} == receipt | {"issued_at": None}
     assert sha256 in text_of(viewer.get(f"{EXPORTS}{job.id}/receipt/"))

@@ -87,7 +87,7 @@ def _values(call: Call) -> dict[str, Any]:
         "allow_same_user": call.allow_same_user,
         "is_self_approved": False,
         "for_seconds": None,
-        "has_new_host_key": False,
+        "has_new_identity": False,
         "deadline_seconds": call.deadline_seconds,
         "woken_before": WOKEN_BEFORE,
         "file_rows": 1,

@@ -52,7 +52,7 @@ class ConnectError(PartnerUnavailableError):
         self.kind: Final = kind
         self.offered_key: Final = offered_key
         self.is_credential_rejected = kind is ConnectFailure.AUTHENTICATION
-        self.has_new_host_key = kind is ConnectFailure.HOST_KEY
+        self.has_new_identity = kind is ConnectFailure.HOST_KEY
         super().__init__(message)
 
 

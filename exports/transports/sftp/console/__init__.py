@@ -87,7 +87,7 @@ class SftpForm(ConnectionForm):
 
     def _list_offered_keys(self) -> list[str]:
         tests = ConnectionTest.objects.filter(contract=self.draft.versions.latest).order_by("-requested_at")
-        offered = (self.draft.record.offered_host_key, tests.values_list("report__offered_host_key", flat=True).first())
+        offered = (self.draft.record.offered_identity, tests.values_list("report__offered_host_key", flat=True).first())
         return [key for key in offered if key]
 
     def clean(self) -> None:
@@ -141,9 +141,9 @@ class SftpForm(ConnectionForm):
 
         terms = draft.terms
         has_moved = previous_server != (terms["host"], terms["port"])
-        if has_moved or not (terms["host_keys"] or draft.record.offered_host_key):
+        if has_moved or not (terms["host_keys"] or draft.record.offered_identity):
             _offer_host_key(request, draft)
-            if self.is_valid() and draft.record.offered_host_key not in ("", *terms["host_keys"]):
+            if self.is_valid() and draft.record.offered_identity not in ("", *terms["host_keys"]):
                 messages.warning(request, "This server presents a different host key. Verify it below.")
                 return True
         return False
@@ -161,7 +161,7 @@ def _offer_host_key(request: HttpRequest, draft: Draft) -> None:
     except ConnectError as error:
         key = ""
         messages.warning(request, f"The host key could not be fetched. {error}")
-    draft.record.offered_host_key = key
+    draft.record.offered_identity = key
     draft.record.save()
 
 
