@@ -16,7 +16,7 @@ from exports.admin.access import may
 from exports.admin.contacts.imports import PERMISSIONS
 from exports.admin.contacts.syncs import SECRETS_REMOVED, SYNC, ScheduledForm, SyncFormView
 from exports.admin.partners.forms import make_input
-from exports.admin.views import FormPage
+from exports.admin.views import FormPage, Notice
 from exports.conf import get_settings
 from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import get_term, list_problems
@@ -41,10 +41,12 @@ class FileSyncForm(ScheduledForm):
     Attributes:
         choice: The label of this kind of server.
         server_inputs: The inputs that say where the files are.
+        next_step: Set by `read_server()` if the input is valid, but the user must do more before it can be saved.
     """
 
     choice: ClassVar[str]
     server_inputs: ClassVar[tuple[str, ...]]
+    next_step: Notice | None = None
 
     mode = forms.ChoiceField(
         label="Each file holds",
@@ -251,6 +253,9 @@ class FileSyncView(SyncFormView):
         allowed = (choices for target, choices in targets.items() if may(self.request, PERMISSIONS[target]))
         choices = {key: label for each in allowed for key, label in each.items()}
         return super().get_form_kwargs() | {"instance": self.sync, "targets": choices}
+
+    def act(self, form: Any) -> HttpResponse:
+        return self.render(form=form, notice=form.next_step) if form.next_step else super().act(form)
 
 
 class AddFileSyncView(FileSyncView):

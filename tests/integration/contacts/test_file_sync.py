@@ -198,6 +198,8 @@ def test_host_key_is_verified_before_the_credential_is_asked_for(manager: RoleCl
 
     shown = submit_form(manager, f"{NEW}sftp", name="CRM", **values)
 
+    assert (shown.status_code, shown.context["form"].errors) == (200, {}), "It is a step, not a mistake."
+    assert "Verify the server's host key." in text_of(shown)
     assert partner.host_key in shown.content.decode().replace("&#x2B;", "+")
     assert "host_keys" not in fields_of(shown), "The key must not be preselected."
     assert not DatabaseSync.objects.exists()

@@ -7,6 +7,7 @@ from django import forms
 from exports.admin.file_syncs import FolderSyncForm, secret_input
 from exports.admin.forms import SecretTextarea
 from exports.admin.partners.forms import KEY_TEXT, MAX_PASTED_LENGTH
+from exports.admin.views import Notice
 from exports.contracts.checks import check_host
 from exports.support.credentials import Credential, Secret
 from exports.transports.sftp.client.connection import ConnectError
@@ -62,7 +63,8 @@ class SftpSyncForm(FolderSyncForm):
         except (ValueError, ConnectError) as error:
             raise forms.ValidationError({"host": str(error)}) from None
         advice = "Get the fingerprint from the server's operator. If it matches, select it and enter the credential."
-        raise forms.ValidationError({"host_keys": advice})
+        self.next_step = Notice("blue", "Verify the server's host key.", (advice, "Nothing has been saved yet."))
+        return None
 
     def read_credential(self) -> Credential | None:
         secret = super().read_credential()
