@@ -18,8 +18,8 @@ from config.embedded.processes import DevstackError, Process, Processes, sleep_o
 from config.local_installation import SETTINGS_FILE
 
 LOOPBACK = "127.0.0.1"
-STANDARD_PORTS = frozenset({22, 2022, 2222, 5432, 5433, 5671, 5672, 6379, 6380, 8000, 8080, 8443})
-"""Well-known ports, which are left free for other servers."""
+SERVER_PORTS = range(23_000, 25_000)
+"""Above the ports of common servers, and below those that a kernel assigns to connections and to `bind()` with 0."""
 
 CONSOLE_PORTS = range(8000, 8100)
 RESTORING_FILE = "restoring"
@@ -53,11 +53,18 @@ def is_ready(host: str, port: int) -> bool:
 
 
 def find_free_port() -> int:
-    while True:
-        with socket.create_server((LOOPBACK, 0)) as server:
-            port: int = server.getsockname()[1]
-        if port not in STANDARD_PORTS:
+    """Reserve a TCP port until this process ends, for a server that cannot be passed a socket.
+
+    The port must stay free while its server starts or restarts. The kernel assigns none of `SERVER_PORTS`, and other
+    callers, in any process, skip this one because its UDP counterpart is bound.
+    """
+    for port in secrets.SystemRandom().sample(SERVER_PORTS, len(SERVER_PORTS)):
+        with contextlib.suppress(OSError, DevstackError), socket.socket(type=socket.SOCK_DGRAM) as reservation:
+            reservation.bind((LOOPBACK, port))
+            listen_on_free_port([port]).close()
+            reservation.detach()
             return port
+    raise DevstackError(f"No port of {SERVER_PORTS} is free on {LOOPBACK}; stop a server on one of them.")
 
 
 def listen_on_free_port(ports: Iterable[int]) -> socket.socket:
