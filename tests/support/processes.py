@@ -30,14 +30,13 @@ WEB_COMMAND = ("-m", "gunicorn", "config.asgi", "--config", "python:config.gunic
 """The arguments that start the web process as in production, except for `--bind`."""
 
 TIMINGS = {
-    "EXPORT_LEASE_SECONDS": "1.5",
     "EXPORT_RENEW_SECONDS": "0.5",
     "EXPORT_STOP_POLL_SECONDS": "0.1",
     "EXPORT_DRAIN_SECONDS": "10",
     "EXPORT_RECOVER_EVERY_SECONDS": "0.5",
     "EXPORT_RESOLVE_AFTER_SECONDS": "5",
 }
-"""Shorter timeouts and intervals for test processes. They keep roughly the same proportions as in production."""
+"""Shorter intervals for test processes. Leases keep their duration: a short one would expire on a busy machine."""
 
 
 def worker_environment(broker_url: str, spool: Path, role: str = "worker", **extra: str) -> dict[str, str]:

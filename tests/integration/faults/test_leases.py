@@ -42,14 +42,14 @@ if TYPE_CHECKING:
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=[*ALIASES, "proxied_worker"]),
-    pytest.mark.usefixtures("short_leases", "check_invariants"),
+    pytest.mark.usefixtures("short_intervals", "check_invariants"),
 ]
 
 DELIVERED = ["Claimed", "DeliveryAuthorized", "Finished"]
 
 
 @pytest.fixture
-def paused(short_leases: None, settings: Any) -> None:  # noqa: ARG001 - overrides that fixture
+def paused(short_intervals: None, settings: Any) -> None:  # noqa: ARG001 - overrides that fixture
     """Simulate a paused worker by scheduling no renewal. A lease expires only when the test expires it."""
     settings.EXPORTS = replace(settings.EXPORTS, lease_seconds=600.0, renew_seconds=600.0)
 
@@ -57,14 +57,15 @@ def paused(short_leases: None, settings: Any) -> None:  # noqa: ARG001 - overrid
 @pytest.mark.representative
 @pytest.mark.parametrize("point", ["build.after", "delivery.after_close"])
 def test_long_attempt_renews_its_lease_and_delivers_once(
-    point: str, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
+    point: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with paused_at(point) as pause:
-        running = local_worker.start(job, proxied_worker)
+        running = local_worker.start(job)
         pause.wait()
-        renewals = proxy.sent("renew_lease")
-        wait_until(lambda: proxy.sent("renew_lease") >= renewals + 4)  # more than a whole lease
+        for _ in range(2):
+            transitions.expire_lease(job)
+            wait_until(lambda: not is_lease_expired(job))
         assert not any(vars(recover()).values())
         pause.resume()
         assert running.result()
@@ -192,19 +193,20 @@ def test_build_continues_if_lease_renewal_raises_an_error(
 
 @pytest.mark.usefixtures("short_timeouts")
 def test_lease_renewal_is_retried_if_the_query_hangs(
-    proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
-    job = ExportFactory.create(destination=recipient.destination)
+    job = ExportFactory.create(destination=recipient.destination, running=True)
     injected = proxy.inject("renew_lease", Fault.BLACK_HOLE)
-    with paused_at("build.before") as building:
-        running = local_worker.start(job, proxied_worker)
-        injected.wait()
-        wait_until(lambda: proxy.sent("renew_lease") >= 3)
-        assert not is_lease_expired(job)
-        building.resume()
-        running.result()
+    lost = threading.Event()
+    renewer = bind_role(proxied_worker, LeaseRenewer())
+    lease = renewer.start_renewing(job.id, get_attempt_id(job), lost.set, time.monotonic())
+    injected.wait()
+    transitions.expire_lease(job)
 
-    assert get_transitions(job) == DELIVERED
+    wait_until(lambda: not is_lease_expired(job))
+
+    lease.finish()
+    assert not lost.is_set()
 
 
 def test_immediate_lease_renewal_waits_for_the_renewal_in_progress(
@@ -277,7 +279,7 @@ def record_calls(order: list[str], label: str, method: Callable[..., Any]) -> Ca
 def test_lease_is_not_renewed_after_the_attempt_finishes(recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     lost = threading.Event()
-    lease = bind_role("worker", LeaseRenewer()).start_renewing(job.id, job.get_attempt_id(), lost.set, time.monotonic())
+    lease = HeldLease(job.id, job.get_attempt_id(), lost.set, time.monotonic())
     lease.finish()
 
     assert run_as("worker", lease.renew) is None

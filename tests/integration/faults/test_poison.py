@@ -20,6 +20,7 @@ from tests.support.factories import ExportFactory, Recipient
 from tests.support.processes import Process, running_worker, worker_environment
 from tests.support.queries import get_transitions, reload
 from tests.support.roles import run_as
+from tests.support.transitions import expire_lease
 from tests.support.waiting import wait_until
 
 if TYPE_CHECKING:
@@ -52,6 +53,7 @@ class Supervisor:
         """Restart the worker if necessary, then run the recovery job and the dispatcher once each."""
         if self._worker is None or not self._worker.is_running:
             self.crashes += 1
+            expire_lease(*ExportJob.objects.filter(status=Status.RUNNING))
             log = self._directory / f"worker{self.crashes}.log"
             # Use one slot, because a crash also costs every concurrent export an attempt.
             worker = running_worker(self._environment, log, app="tests.support.faults.poisoned_app", slots=1)

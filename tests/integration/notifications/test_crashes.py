@@ -11,6 +11,7 @@ import re
 import time
 import uuid
 from collections import Counter
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -49,8 +50,8 @@ if TYPE_CHECKING:
 pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
 TERMINAL_KINDS = [FeedKind(f"export.{status}") for status in TERMINAL]
 ERROR_RATE = 0.02
-SOAK_COUNT = int(os.environ.get("EXPORT_TEST_EXPORTS", "10000"))
 """The fraction of webhook requests that the receiver rejects."""
+SOAK_COUNT = int(os.environ.get("EXPORT_TEST_EXPORTS", "10000"))
 
 
 class FlakyHandler(_WebhookHandler):
@@ -115,9 +116,10 @@ def is_finished(count: int) -> bool:
     return ended == count and not FeedEvent.objects.filter(number=None).exists() and not waiting.exists()
 
 
-@pytest.mark.usefixtures("short_leases")
 @pytest.mark.parametrize("count", [40, pytest.param(SOAK_COUNT, marks=pytest.mark.soak)])
-def test_subscribers_receive_all_outcomes_despite_crashes(count: int, partner: PartnerAccount) -> None:
+def test_subscribers_receive_all_outcomes_despite_crashes(count: int, partner: PartnerAccount, settings: Any) -> None:
+    # A lease that expires only because the machine is busy is one more fault, and any outcome must be reported.
+    settings.EXPORTS = replace(settings.EXPORTS, lease_seconds=1.5, renew_seconds=0.5, stop_poll_seconds=0.1)
     seed = int(os.environ.get("EXPORT_TEST_SEED", "1"))
     print(f"seed {seed}")  # noqa: T201 - helps to diagnose a failure
     random.seed(seed)

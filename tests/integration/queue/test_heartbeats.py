@@ -34,7 +34,7 @@ def _running_processes(stack: Stack, spool: Path, monkeypatch: pytest.MonkeyPatc
     """Run Celery beat, the dispatcher and a single-threaded worker, with frequent heartbeats."""
     monitored = heartbeats.MAX_AGE_SECONDS.keys() - {"acknowledgments", "bulk", "imports"}  # These need other roles.
     monkeypatch.setattr(heartbeats, "MAX_AGE_SECONDS", dict.fromkeys(monitored, 2.0))
-    timings = {"EXPORT_HEARTBEAT_SECONDS": "0.3", "EXPORT_LEASE_SECONDS": "60"}
+    timings = {"EXPORT_HEARTBEAT_SECONDS": "0.3"}
     environment = worker_environment(stack.broker.url(), spool) | timings
     dispatcher_environment = worker_environment(stack.broker.url(), spool, "dispatcher") | timings
     with (

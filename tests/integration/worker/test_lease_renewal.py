@@ -23,16 +23,17 @@ from tests.support.faults.wire_proxy import Fault
 from tests.support.queries import get_attempt_id, get_lease_expiry, is_lease_expired
 from tests.support.roles import bind_role, run_as
 from tests.support.transitions import expire_lease
-from tests.support.waiting import lock_export_row, other_sessions, wait_until
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS, lock_export_row, other_sessions, wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from tests.support.faults.wire_proxy import WireProxy
+    from tests.support.worker import LocalWorker
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "proxied_worker"]),
-    pytest.mark.usefixtures("short_leases"),
+    pytest.mark.usefixtures("short_intervals"),
 ]
 
 
@@ -78,12 +79,9 @@ def wait_for_renewals(job: ExportJob, count: int) -> None:
 def test_lease_is_renewed_while_the_attempt_is_active(
     status: Status, recipient: Recipient, holder: LeaseHolder
 ) -> None:
-    job = ExportFactory.create(
-        destination=recipient.destination, status=status, lease_seconds=get_settings().lease_seconds
-    )
+    job = ExportFactory.create(destination=recipient.destination, status=status)
     holder.hold(job)
     wait_for_renewals(job, 4)
-    assert not is_lease_expired(job)
     assert holder.lost == []
 
 
@@ -97,29 +95,20 @@ def test_worker_can_renew_its_expired_lease(recipient: Recipient, holder: LeaseH
 
 @pytest.mark.exhaustive
 def test_leases_are_renewed_while_an_unrelated_export_is_locked(recipient: Recipient, holder: LeaseHolder) -> None:
-    held = ExportFactory.create(
-        destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
-    )
-    free = ExportFactory.create(
-        destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
-    )
+    held = ExportFactory.create(destination=recipient.destination, running=True)
+    free = ExportFactory.create(destination=recipient.destination, running=True)
     with lock_export_row(held):
         holder.hold(held)
         holder.hold(free)
         wait_for_renewals(free, 4)
-        assert not is_lease_expired(free)
     wait_for_renewals(held, 1)  # The renewal is retried after its lock timeout.
     assert holder.lost == []
 
 
 @pytest.mark.exhaustive
 def test_losing_one_lease_does_not_stop_the_renewal_of_others(recipient: Recipient, holder: LeaseHolder) -> None:
-    lost = ExportFactory.create(
-        destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
-    )
-    other = ExportFactory.create(
-        destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
-    )
+    lost = ExportFactory.create(destination=recipient.destination, running=True)
+    other = ExportFactory.create(destination=recipient.destination, running=True)
     ExportJob.objects.filter(id=lost.id).update(attempt_id=None, status="Queued")
     holder.hold(lost)
     holder.hold(other)
@@ -130,9 +119,7 @@ def test_losing_one_lease_does_not_stop_the_renewal_of_others(recipient: Recipie
 
 def test_lease_renewer_survives_a_database_outage(proxy: WireProxy, proxied_worker: str, recipient: Recipient) -> None:
     holder = LeaseHolder(proxied_worker)
-    job = ExportFactory.create(
-        destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
-    )
+    job = ExportFactory.create(destination=recipient.destination, running=True)
     holder.hold(job)
     wait_for_renewals(job, 1)
     refused = proxy.accepted
@@ -146,23 +133,18 @@ def test_lease_renewer_survives_a_database_outage(proxy: WireProxy, proxied_work
 
 
 def test_renewed_lease_starts_when_the_worker_sends_the_renewal(
-    proxy: WireProxy, proxied_worker: str, recipient: Recipient
+    proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
 ) -> None:
-    holder = LeaseHolder(proxied_worker)
-    job = ExportFactory.create(
-        destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
-    )
+    job = ExportFactory.create(destination=recipient.destination, running=True)
     injected = proxy.inject("renew_lease", Fault.HOLD_REPLY)
-    lease = holder.hold(job)
+    lease = HeldLease(job.id, get_attempt_id(job), lambda: None, time.monotonic())
+    renewal = local_worker.call(lambda: run_as(proxied_worker, lease.renew), proxied_worker)
     injected.wait()
     applied_at = time.monotonic()  # The renewal is committed, and the proxy holds its response.
-    expires_at = get_lease_expiry(job)
     injected.release()
-    wait_until(lambda: lease.due_at > applied_at)
 
+    assert renewal.result(WAIT_TIMEOUT_SECONDS) is WriteResult.APPLIED
     assert lease.current_until < applied_at + get_settings().lease_seconds
-    assert get_lease_expiry(job) >= expires_at
-    lease.finish()
 
 
 def test_renew_now_returns_whether_the_lease_is_held(recipient: Recipient) -> None:
@@ -207,9 +189,7 @@ def test_finishing_a_lease_waits_for_a_renewal_in_progress(
 
 
 def test_idle_lease_renewer_closes_its_database_connection(recipient: Recipient, holder: LeaseHolder) -> None:
-    job = ExportFactory.create(
-        destination=recipient.destination, running=True, lease_seconds=get_settings().lease_seconds
-    )
+    job = ExportFactory.create(destination=recipient.destination, running=True)
     lease = holder.hold(job)
     wait_for_renewals(job, 1)
     connections["worker"].close()

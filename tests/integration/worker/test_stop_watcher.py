@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "proxied_worker"]),
-    pytest.mark.usefixtures("short_leases"),
+    pytest.mark.usefixtures("short_intervals"),
 ]
 TIMEOUT_SECONDS = 10.0
 

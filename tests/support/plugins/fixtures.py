@@ -147,11 +147,12 @@ def empty_broker(stack: Stack) -> Iterator[redis.Redis]:
 
 
 @pytest.fixture
-def short_leases(settings: Any) -> None:
-    """Shorten the lease duration and the renewal, polling and drain intervals to keep tests fast."""
-    settings.EXPORTS = replace(
-        settings.EXPORTS, lease_seconds=1.5, renew_seconds=0.5, stop_poll_seconds=0.1, drain_seconds=5.0
-    )
+def short_intervals(settings: Any) -> None:
+    """Renew leases and poll for stop requests often.
+
+    Leases keep their duration, because a short one would expire on a busy machine. Use `transitions.expire_lease()`.
+    """
+    settings.EXPORTS = replace(settings.EXPORTS, renew_seconds=0.1, stop_poll_seconds=0.1)
 
 
 @pytest.fixture(autouse=True)
