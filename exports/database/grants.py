@@ -32,7 +32,7 @@ EVENT = "job_id attempt_id kind observed_by detail recorded_at outcome explanati
 WAKE_UP = "message_id kind job_id tenant_id destination_id created_at"
 CONTACT = (
     "external_id originals normalized has_invalid email_hashes phone_hashes postal_hash name_hash search_terms"
-    " full_name_hash family_name_hash address_hash building_hash mailbox_hash relatives_hash near_hashes"
+    " full_name_hash family_name_hash address_hash building_hash mailbox_hash near_hashes"
     " near_phone_hashes row_hash updated_at deleted_at"
 )
 FILE_NAME = "destination_id job_id location pattern name file_time period number"
@@ -185,7 +185,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "list_entries": insert(ALL) | {"DELETE": ALL},
         # Imports run under this role, so unlike a partner's credential, it can read a sync's encrypted password.
         "database_syncs": EDIT,
-        "contact_stores": insert("tenant_id ciphertext revision hashed_revision imported_at")
+        "contact_stores": insert("tenant_id ciphertext revision hashed_revision has_legacy_hashes imported_at")
         | update("revision hashed_revision imported_at"),
         "privacy_requests": insert(
             f"id tenant_id kind reference received_on created_by created_at problem {PRIVACY_PROGRESS}"

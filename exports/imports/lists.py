@@ -12,6 +12,7 @@ from exports.contacts.matching.identifiers import (
     Identifiers,
     counterpart,
     get_hasher,
+    list_near_matches,
     remove_invisible,
 )
 from exports.contacts.normalization import normalize_id
@@ -189,7 +190,7 @@ def _hash_address(person: Identifiers, kind: ListKind) -> _Hashes:
         if person.address_hash is None or person.building_hash is None:
             return _hash_as_written(person, kind), []
         return [person.address_hash], [counterpart(person.building_hash)]
-    variants = [*person.near_hashes, *filter(None, [person.relatives_hash])]
+    variants = list_near_matches(person.near_hashes)
     if person.address_hash is None or person.full_name_hash is None:
         return _hash_as_written(person, kind) or variants[:1], variants
     return [person.full_name_hash ^ person.address_hash], variants

@@ -167,7 +167,7 @@ def _read_subject(line: int, row: Row, report: Report, hasher: Hasher) -> Subjec
         row.external_id, " ".join(emails), "; ".join(phones), row.name, row.given_name, row.family_name
     )
     subject = replace(without_address, **address)
-    if any(address.values()) and not subject.has_usable_address(hasher):
+    if any(address.values()) and not hasher.identify(row.details).has_usable_address:
         report.remark(line, "Ignored a value: the address lacks the street or the postal code.")
         return without_address
     return subject

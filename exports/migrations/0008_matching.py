@@ -66,9 +66,9 @@ class Migration(migrations.Migration):
             ),
         ),
         migrations.AddField(
-            model_name="contact",
-            name="relatives_hash",
-            field=models.BigIntegerField(null=True),
+            model_name="contactstore",
+            name="has_legacy_hashes",
+            field=models.BooleanField(db_default=True),
         ),
         migrations.AddField(
             model_name="contactstore",
@@ -133,7 +133,6 @@ class Migration(migrations.Migration):
             index=django.contrib.postgres.indexes.GinIndex(
                 exports.models.contacts.LookupHashes(
                     models.Func("full_name_hash", "address_hash", arg_joiner=" # ", template="(%(expressions)s)"),
-                    "relatives_hash",
                     "near_hashes",
                 ),
                 gin_pending_list_limit=64,

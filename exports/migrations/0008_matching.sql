@@ -17,7 +17,7 @@ BEGIN
             WHERE kept.hash = ANY (NEW.email_hashes || NEW.phone_hashes)
               AND (SELECT count(DISTINCT holder) < 10 FROM (
                        SELECT coalesce(full_name_hash, id) AS holder FROM public.contacts
-                       WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash) || (full_name_hash # address_hash) || relatives_hash || near_hashes) @> ARRAY[kept.hash]
+                       WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash) || (full_name_hash # address_hash) || near_hashes) @> ARRAY[kept.hash]
                          AND external_id IS NOT NULL AND kept.hash <> ALL (former_email_hashes) LIMIT 200) holders)
         ) THEN
             SELECT revision + 1 INTO STRICT NEW.first_revision FROM public.contact_stores WHERE tenant_id = NEW.tenant_id;
@@ -41,7 +41,7 @@ LANGUAGE sql STABLE SET jit = off SET enable_seqscan = off AS $$
                         FILTER (WHERE external_id IS NOT NULL AND given.hash <> ALL (former_email_hashes)) AS names,
                     array_agg(id) FILTER (WHERE given.is_entered OR given.hash <> ALL (former_email_hashes)) AS numbers
              FROM public.contacts
-             WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash) || (full_name_hash # address_hash) || relatives_hash || near_hashes) @> ARRAY[given.hash]) holders
+             WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash) || (full_name_hash # address_hash) || near_hashes) @> ARRAY[given.hash]) holders
 $$;
 -- Purpose: Lists the fields by which a partner can find a person in the files of one contract version: the contact ID,
 -- the delta key, email addresses and phone numbers, and, in files without the ID, the name and postal address.
@@ -72,7 +72,6 @@ LANGUAGE sql STABLE AS $$
 $$;
 -- Purpose: Lists the contacts that "is not on list" leaves out for a list of postal addresses, with or without names
 -- (I11). A contact has many hashes to compare, which one hash join does far faster than a lookup for each contact.
--- `# 1` is `counterpart()` in exports/contacts/matching/identifiers.py.
 -- A build asks for its waterfall and again for its rows. Both use one snapshot, so the result is kept in a setting
 -- until the transaction ends. A read-only transaction cannot create a temporary table.
 -- Locks: none.
@@ -89,7 +88,7 @@ BEGIN
         listed := ARRAY(
             SELECT DISTINCT contact.id
             FROM (SELECT id, unnest(CASE WHEN with_names
-                                         THEN near_hashes || ARRAY[relatives_hash # 1, full_name_hash # address_hash, name_hash # postal_hash]
+                                         THEN near_hashes || ARRAY[full_name_hash # address_hash, name_hash # postal_hash]
                                          ELSE ARRAY[address_hash, building_hash, postal_hash] END) AS hash
                   FROM public.contacts WHERE tenant_id = tenant AND external_id IS NOT NULL) contact
             JOIN public.list_entries entry ON entry.list_id = list AND entry.hash = contact.hash);

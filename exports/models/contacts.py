@@ -53,6 +53,8 @@ class ContactStore(models.Model):
 
     A process of that release raises only `revision`, so it cannot commit contacts without those hashes.
     """
+    has_legacy_hashes = models.BooleanField(db_default=True)
+    """Whether release 1.0 created the row. Lists, tombstones and requests may then have only that release's hashes."""
     imported_at = models.DateTimeField(null=True)
 
     class Meta:
@@ -126,7 +128,6 @@ class LookupHashes(models.Func):
 # The first migration uses the class without arguments.
 LOOKUP_HASHES: Final = LookupHashes(
     models.Func("full_name_hash", "address_hash", arg_joiner=" # ", template=LookupHashes.template),
-    "relatives_hash",
     "near_hashes",
 )
 
@@ -158,7 +159,7 @@ class Contact(models.Model):
     phone_hashes = ArrayField(models.BigIntegerField(), db_default=[])
     postal_hash = models.BigIntegerField(null=True)
     name_hash = models.BigIntegerField(null=True)
-    """These two are not standardized. They match what only release 1.0 has hashed: lists, tombstones and requests."""
+    """These two are not standardized, and are NULL unless `ContactStore.has_legacy_hashes`."""
     full_name_hash = models.BigIntegerField(null=True)
     family_name_hash = models.BigIntegerField(null=True)
     address_hash = models.BigIntegerField(null=True)
@@ -167,10 +168,8 @@ class Contact(models.Model):
     """With a unit, the `address_hash` without it. Otherwise, the counterpart of `address_hash`."""
     mailbox_hash = models.BigIntegerField(null=True)
     """The whole address, including the city and the country. NULL unless it names one house."""
-    relatives_hash = models.BigIntegerField(null=True)
-    """The start of the family name at this house. It matches only a person whose given name is unknown."""
     near_hashes = ArrayField(models.BigIntegerField(), db_default=[])
-    """Parts of the name with parts of the address. Two people who have one in common are a possible match."""
+    """Parts of the name with parts of the address. `list_near_matches()` says which of them match."""
     near_phone_hashes = ArrayField(models.BigIntegerField(), db_default=[])
     """Parts of the name with a phone number. They have no index, because the number finds the contact."""
     former_email_hashes = ArrayField(models.BigIntegerField(), db_default=[])

@@ -97,21 +97,17 @@ class Subject:
         phones = hasher.hash_phones(self.phone, self.country)
         if self.phone and not phones:
             phones = self._guess_phone(hasher, directory)
-        if (self.street or self.postal_code) and not self.has_usable_address(hasher):
-            raise SubjectError("A postal address needs both a street and a postal code.")
         id_hash = hasher.hash_id(normalize_id(external_id))
-        entered = set(make_record(hasher.identify(self.details, id_hash, emails, phones)).taught)
+        hashes = hasher.identify(self.details, id_hash, emails, phones)
+        if (self.street or self.postal_code) and not hashes.has_usable_address:
+            raise SubjectError("A postal address needs both a street and a postal code.")
+        entered = set(make_record(hashes).taught)
         if not external_id:
             entered.remove((IdentifierKind.ID, id_hash))
         entered.update((IdentifierKind.ID, hasher.hash_id(each)) for each in other_ids)
         if get_kinds(entered) in (set(), {IdentifierKind.NAME}, {IdentifierKind.POSTAL}):
             raise SubjectError("Enter a contact ID, an email address, a phone number, or a name with a postal address.")
         return Person({ENTERED: entered})
-
-    def has_usable_address(self, hasher: Hasher) -> bool:
-        """Return whether the address is whole, or lacks so little that it can still find a similar contact."""
-        hashes = hasher.identify(self.details)
-        return hashes.address_hash is not None or bool(hashes.near_hashes)
 
     def check(self, person: Person, directory: StoredDirectory) -> None:
         """Raise SubjectError if the entered values match too many people. `person` must have been linked."""

@@ -77,7 +77,7 @@ class Street(NamedTuple):
     is_one_house: bool = False
 
 
-@lru_cache(maxsize=16_384)
+@lru_cache(maxsize=8_192)
 def read_street(street: str, house_number: str = "", second_line: str = "") -> Street:
     """Return the parts of lines such as `Flat 4, 12 Mill Road`, or `Mill Rd`, `12` and `#4`."""
     first_line = _join_number(standardize(house_number), standardize(street))
@@ -106,7 +106,6 @@ def read_street(street: str, house_number: str = "", second_line: str = "") -> S
     )
 
 
-@lru_cache(maxsize=16_384)
 def read_postal_code(text: str) -> str:
     """Return a postal code without what national rules make optional, and without the zeros that spreadsheets drop."""
     if not (text.isascii() and text.isdigit()):
@@ -117,7 +116,7 @@ def read_postal_code(text: str) -> str:
     return text.lstrip("0")
 
 
-@lru_cache(maxsize=16_384)
+@lru_cache(maxsize=8_192)
 def read_city(text: str) -> str:
     return _join([word for line in _split_lines(standardize(text)) for word in line])
 
@@ -159,7 +158,7 @@ def _expand_initial(words: _Words) -> _Words:
     return words
 
 
-@lru_cache(maxsize=16_384)
+@lru_cache(maxsize=8_192)
 def _standardize_word(word: str) -> tuple[str, ...]:
     compound = None if word in _STANDARD_FORMS else _COMPOUND.fullmatch(word)
     return tuple(

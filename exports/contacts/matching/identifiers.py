@@ -10,7 +10,7 @@ import re
 import secrets
 import unicodedata
 from collections.abc import Iterable, Mapping, Sequence
-from functools import lru_cache, partial
+from functools import lru_cache
 from hashlib import blake2b
 from typing import Final, NamedTuple
 from uuid import UUID
@@ -40,7 +40,15 @@ _QUOTES: Final = str.maketrans("\u2018\u2019\u201a\u2039\u203a`\u3002", "''''''.
 _NOT_ALPHANUMERIC: Final = re.compile(r"[\W_]+")
 _BETWEEN_DIGITS: Final = re.compile(r"(?<=\d)[\W_]+(?=\d)")
 _STROKED_LETTERS: Final = str.maketrans("øłđħ\u0131", "oldhi")
+_NEAR: Final = IdentifierKind.NEAR.value
 _PURPOSES: Final = (*IdentifierKind, "full name", "family name", "address", "mailbox")
+
+# The two lowest bits of a near hash say what it matches. Without them, it matches an equal hash.
+_SIDE_BITS: Final = 0b11
+_GENERAL: Final = 0b10
+"""The person lacks a detail, such as a given name, and so matches everyone who has the same key."""
+_SPECIFIC: Final = 0b11
+"""The person has that detail, and so matches only those who lack it."""
 
 ADDRESS_PARTS: Final = ("street", "house_number", "address_line_2", "postal_code")
 """The parts of `Details` that a list or a privacy request can give for an address."""
@@ -73,9 +81,13 @@ class Identifiers(NamedTuple):
     address_hash: int | None
     building_hash: int | None
     mailbox_hash: int | None
-    relatives_hash: int | None
     near_hashes: list[int]
     near_phone_hashes: list[int]
+
+    @property
+    def has_usable_address(self) -> bool:
+        """Whether the address is whole, or lacks so little that it can still find a similar contact."""
+        return self.address_hash is not None or bool(self.near_hashes)
 
 
 def counterpart(value: int) -> int:
@@ -86,10 +98,23 @@ def counterpart(value: int) -> int:
     return value ^ 1
 
 
+def list_near_matches(near_hashes: Iterable[int]) -> list[int]:
+    """Return the hashes of which another person must have one to be near the person with `near_hashes`."""
+    matches = []
+    for each in near_hashes:
+        if each & _SIDE_BITS != _SPECIFIC:
+            matches.append(each)
+        if each & _SIDE_BITS:
+            matches.append(counterpart(each))
+    return matches
+
+
 class Hasher:
-    def __init__(self, key: bytes) -> None:
+    """Hashes with one tenant's key. `has_legacy_hashes` is that of its `ContactStore`."""
+
+    def __init__(self, key: bytes, *, has_legacy_hashes: bool = False) -> None:
         self._states = {each: blake2b(key=key, person=each.encode(), digest_size=8) for each in _PURPOSES}
-        self._hash_near_key = partial(self.hash, IdentifierKind.NEAR.value)
+        self._has_legacy_hashes = has_legacy_hashes
 
     def hash(self, kind: str, canonical: str) -> int:
         """Hash a value that is already in its canonical form, such as an E.164 number."""
@@ -111,7 +136,7 @@ class Hasher:
         self, details: Details, id_hash: int = 0, emails: Iterable[int] = (), phones: Iterable[int] = ()
     ) -> Identifiers:
         """Return all hashes of a person. Contacts, list entries and privacy requests are all read by this method."""
-        as_written = self._hash_as_written(details)
+        as_written = self._hash_as_written(details) if self._has_legacy_hashes else (None, None)
         if len("".join(details)) > MAX_LENGTH:
             details = Details._make(each[:MAX_LENGTH] for each in details)
         name = read_name(details.full_name, details.given_name, details.family_name)
@@ -136,43 +161,57 @@ class Hasher:
             address,
             building,
             mailbox,
-            *self._hash_near(name, street, postal_code),
+            self._hash_near(name, street, postal_code),
             self._hash_near_phones(name, phone_hashes),
         )
 
-    def _hash_near(self, name: Name, street: Street, code: str) -> tuple[int | None, list[int]]:
-        """Return `relatives_hash` and `near_hashes`. Each way of leaving one part out is one hash."""
+    def _hash_near(self, name: Name, street: Street, code: str) -> list[int]:
+        """Return one hash for each way of leaving one part out."""
         given, family, number, stem = name.given_stem, name.family_stem, street.number_stem, street.name_stem
-        if not family:
-            return None, []
         home = f"{number}|{stem}|{code}" if number and stem and code else ""
-        relatives = self._hash_near_key(f"family|{family}|{home}") if home else None
+        if not (family and (given or home)):
+            return []
+        relatives = f"family|{family}|{home}"
         if not given:  # The only name may be either one, and stands for anyone of that name at this address.
-            as_given = self._hash_near_key(f"given|{family}|{home}|{street.unit}")
-            return relatives, [] if relatives is None else [as_given, relatives, counterpart(relatives)]
+            return [self._hash_key(f"given|{family}|{home}|{street.unit}"), self._hash_key(relatives, _GENERAL)]
         both = _pair(given, family)
         in_street = f"|{stem}|{code}" if stem and code else ""
         in_town = f"{number}||{code}" if number and code else ""
         anywhere = f"{number}|{stem}|" if number and stem else ""
-        keys = [f"{both}|{place}" for place in (in_street, in_town, anywhere) if place]
+        hashes = [self._hash_key(f"{both}|{place}") for place in (in_street, in_town, anywhere) if place]
         if home:
-            keys += _list_half_names(given, family, home, street.unit)
+            hashes += [self._hash_key(relatives, _SPECIFIC), *self._hash_half_names(given, family, home, street.unit)]
         for other, last in name.other_stems:
             if len(other) == 1 and home:
-                keys += _list_half_names(other, last, home)
+                hashes += self._hash_half_names(other, last, home)
             elif in_street:
-                keys.append(f"{_pair(other, last)}|{in_street}")
-        return relatives, list(map(self._hash_near_key, keys))
+                hashes.append(self._hash_key(f"{_pair(other, last)}|{in_street}"))
+        return hashes
 
     def _hash_near_phones(self, name: Name, phones: list[int]) -> list[int]:
-        if not name.given_stem:
-            return []
+        hashes = []
         stems = name.given_stem, name.family_stem
-        keys = []
-        for phone in phones:
-            keys += _list_half_names(*stems, phone)
-            keys += [f"{_pair(*each)}|{phone}" for each in (stems, *name.other_stems)]
-        return list(map(self._hash_near_key, keys))
+        for phone in map(str, phones if name.given_stem else ()):
+            hashes += self._hash_half_names(*stems, phone)
+            hashes += [self._hash_key(f"{_pair(*each)}|{phone}") for each in (stems, *name.other_stems)]
+        return hashes
+
+    def _hash_half_names(self, given: str, family: str, place: str, unit: str = "") -> list[int]:
+        """Return the hashes for a person with another family name, and for one whose given name has the same initial.
+
+        A large building has many such people. So another family name needs the same unit, and another given name
+        must not come with another unit.
+        """
+        by_initial = f"initial|{given[0]}|{family}|{place}"
+        if len(given) == 1:
+            return [self._hash_key(by_initial, _GENERAL)]
+        by_given = self._hash_key(f"given|{given}|{place}|{unit}")
+        if not unit:
+            return [by_given, self._hash_key(by_initial, _GENERAL)]
+        return [by_given, self._hash_key(by_initial, _SPECIFIC), self._hash_key(f"{by_initial}|{unit}")]
+
+    def _hash_key(self, key: str, side: int = 0) -> int:
+        return self.hash(_NEAR, key) & ~_SIDE_BITS | side
 
     def _hash_as_written(self, details: Details) -> tuple[int | None, int | None]:
         """Return `postal_hash` and `name_hash`. These rules are those of release 1.0, and must never change."""
@@ -252,13 +291,6 @@ def find_emails(text: str) -> list[str]:
     return [f"{match[1]}@{_encode_domain(match[2])}" for match in matches if match]
 
 
-def _list_half_names(given: str, family: str, place: object, unit: str = "") -> list[str]:
-    """Return the keys for a person with another family name, and for one whose given name has the same initial."""
-    by_initial = f"initial|{given[0]}|{family}|{place}"
-    # A large building has many people with one given name, so without the family name the unit must be the same.
-    return [f"given|{given}|{place}|{unit}", by_initial] if len(given) > 1 else [by_initial]
-
-
 def _pair(first: str, second: str) -> str:
     return f"{first}&{second}" if first < second else f"{second}&{first}"
 
@@ -288,7 +320,8 @@ def _encode_domain(domain: str) -> str:
 
 def get_store(tenant_id: UUID) -> ContactStore:
     """Return a tenant's `ContactStore`, creating it with a random hashing key on first use."""
-    store, _ = ContactStore.objects.get_or_create(tenant_id=tenant_id, defaults={"ciphertext": _new_key})
+    defaults = {"ciphertext": _new_key, "has_legacy_hashes": False}
+    store, _ = ContactStore.objects.get_or_create(tenant_id=tenant_id, defaults=defaults)
     return store
 
 
@@ -298,8 +331,9 @@ def get_hasher(tenant_id: UUID) -> Hasher:
     Raises:
         SecretError: The tenant's hash key cannot be decrypted with any key in CREDENTIAL_KEYS.
     """
-    secret = decrypt(bytes(get_store(tenant_id).ciphertext), get_settings().credential_keys)
-    return Hasher(bytes.fromhex(secret.password))
+    store = get_store(tenant_id)
+    secret = decrypt(bytes(store.ciphertext), get_settings().credential_keys)
+    return Hasher(bytes.fromhex(secret.password), has_legacy_hashes=store.has_legacy_hashes)
 
 
 def _new_key() -> bytes:

@@ -19,7 +19,7 @@ from django.db import transaction
 from django.db.models import Max
 
 from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_links, share_store, try_sharing_store, wait_for_lock
-from exports.contacts.matching.identifiers import Identifiers, counterpart, get_store
+from exports.contacts.matching.identifiers import Identifiers, counterpart, get_store, list_near_matches
 from exports.contacts.matching.rules import (
     ENTERED,
     MIN_SHARING_NAMES,
@@ -111,11 +111,9 @@ def make_record(stored: Identifiers) -> Record:
     common = {(IdentifierKind.ID, stored.id_hash)}
     common.update((IdentifierKind.EMAIL, each) for each in stored.email_hashes)
     common.update((IdentifierKind.PHONE, each) for each in stored.phone_hashes)
-    common.update((IdentifierKind.NEAR, each) for each in stored.near_hashes + stored.near_phone_hashes)
-    held, taught = set(common), common
-    if stored.relatives_hash is not None:  # Relatives do not match each other.
-        held.add((IdentifierKind.NEAR, counterpart(stored.relatives_hash)))
-        taught.add((IdentifierKind.NEAR, stored.relatives_hash))
+    near = stored.near_hashes + stored.near_phone_hashes
+    held = common | {(IdentifierKind.NEAR, each) for each in near}
+    taught = common | {(IdentifierKind.NEAR, each) for each in list_near_matches(near)}
     for kind, standardized, as_written in (
         (IdentifierKind.NAME, stored.full_name_hash, stored.name_hash),
         (IdentifierKind.POSTAL, stored.address_hash, stored.postal_hash),
@@ -356,8 +354,7 @@ class Linker:
 
 def _list_hashes(stored: Identifiers) -> list[int]:
     """Return the hashes through which a contact can match. A name matches nothing alone."""
-    relatives = None if stored.relatives_hash is None else counterpart(stored.relatives_hash)
-    optional = (each for each in (stored.postal_hash, stored.address_hash, relatives) if each is not None)
+    optional = (each for each in (stored.postal_hash, stored.address_hash) if each is not None)
     return [stored.id_hash, *stored.email_hashes, *stored.phone_hashes, *stored.near_hashes, *optional]
 
 

@@ -105,7 +105,7 @@ def _assemble(given: tuple[str, ...], family: tuple[str, ...]) -> Name:
     return Name(start + family_name + generation, family_name, given_stem, family_stem, pairs)
 
 
-@lru_cache(maxsize=16_384)
+@lru_cache(maxsize=8_192)
 def _read_given_name(words: tuple[str, ...]) -> tuple[str, str, tuple[str, ...]]:
     """Return the start of `Name.whole`, and the stems."""
     _, given = _cut_titles(words, keep=0)
@@ -120,7 +120,7 @@ def _read_given_name(words: tuple[str, ...]) -> tuple[str, str, tuple[str, ...]]
     return "".join(words if len(given[0]) == 1 else given), stem, tuple(sorted(others)[:MAX_OTHER_STEMS])
 
 
-@lru_cache(maxsize=16_384)
+@lru_cache(maxsize=8_192)
 def _read_family_name(words: tuple[str, ...]) -> tuple[str, str, str]:
     """Return the family name, a generation such as "jr", and the stem."""
     words, suffixes = _cut_suffixes(words)
@@ -128,7 +128,7 @@ def _read_family_name(words: tuple[str, ...]) -> tuple[str, str, str]:
     return "".join(words), "".join(_GENERATIONS.get(each, "") for each in suffixes), get_stem(distinctive, STEM_LENGTH)
 
 
-@lru_cache(maxsize=16_384)
+@lru_cache(maxsize=8_192)
 def _split(text: str) -> tuple[str, ...]:
     text = _HONORIFIC.sub("", standardize(text).strip())
     return tuple(_WORD.findall(text.replace("-", "").replace("&", " and ").replace("+", " and ")))

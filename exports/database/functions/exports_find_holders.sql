@@ -14,5 +14,5 @@ LANGUAGE sql STABLE SET jit = off SET enable_seqscan = off AS $$
                         FILTER (WHERE external_id IS NOT NULL AND given.hash <> ALL (former_email_hashes)) AS names,
                     array_agg(id) FILTER (WHERE given.is_entered OR given.hash <> ALL (former_email_hashes)) AS numbers
              FROM public.contacts
-             WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash) || (full_name_hash # address_hash) || relatives_hash || near_hashes) @> ARRAY[given.hash]) holders
+             WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash) || (full_name_hash # address_hash) || near_hashes) @> ARRAY[given.hash]) holders
 $$;

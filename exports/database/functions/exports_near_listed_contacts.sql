@@ -1,6 +1,5 @@
 -- Purpose: Lists the contacts that "is not on list" leaves out for a list of postal addresses, with or without names
 -- (I11). A contact has many hashes to compare, which one hash join does far faster than a lookup for each contact.
--- `# 1` is `counterpart()` in exports/contacts/matching/identifiers.py.
 -- A build asks for its waterfall and again for its rows. Both use one snapshot, so the result is kept in a setting
 -- until the transaction ends. A read-only transaction cannot create a temporary table.
 -- Locks: none.
@@ -17,7 +16,7 @@ BEGIN
         listed := ARRAY(
             SELECT DISTINCT contact.id
             FROM (SELECT id, unnest(CASE WHEN with_names
-                                         THEN near_hashes || ARRAY[relatives_hash # 1, full_name_hash # address_hash, name_hash # postal_hash]
+                                         THEN near_hashes || ARRAY[full_name_hash # address_hash, name_hash # postal_hash]
                                          ELSE ARRAY[address_hash, building_hash, postal_hash] END) AS hash
                   FROM public.contacts WHERE tenant_id = tenant AND external_id IS NOT NULL) contact
             JOIN public.list_entries entry ON entry.list_id = list AND entry.hash = contact.hash);

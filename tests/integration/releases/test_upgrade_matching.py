@@ -35,7 +35,8 @@ class OldInstallation:
 
     def __init__(self) -> None:
         ((self.tenant_id, ciphertext),) = self.run("SELECT tenant_id, ciphertext FROM contact_stores")
-        self.hasher = Hasher(bytes.fromhex(decrypt(bytes(ciphertext), (dumps.CREDENTIAL_KEY,)).password))
+        key = bytes.fromhex(decrypt(bytes(ciphertext), (dumps.CREDENTIAL_KEY,)).password)
+        self.hasher = Hasher(key, has_legacy_hashes=True)
 
     def run(self, statement: str, *values: Any) -> list[Any]:
         with connection.cursor() as cursor:

@@ -211,6 +211,30 @@ def test_undivided_name_is_near_its_parts(written: str, stored: str) -> None:
     assert IdentifierKind.NEAR in get_kinds(second.taught & first.identifiers)
 
 
+@pytest.mark.parametrize(
+    ("first", "second", "is_near"),
+    [
+        ("John Smith|Flat 4", "Jhon Smith|Flat 4", True),
+        ("John Smith|Flat 4", "Jhon Smith|", True),
+        ("John Smith|Flat 4", "J Smith|Flat 9", True),
+        ("John Smith|Flat 4", "John Smith|Flat 9", True),
+        ("John Smith|Flat 4", "Mr Smith|Flat 9", True),
+        ("John Smith|Flat 4", "Jane Smith|Flat 9", False),
+        ("John Smith|Flat 4", "John Berg|Flat 9", False),
+        ("John Smith|", "Sue Smith|", False),
+    ],
+)
+def test_neighbours_are_near_unless_a_name_and_the_apartment_differ(first: str, second: str, *, is_near: bool) -> None:
+    people = (each.split("|") for each in (first, second))
+    one, other = (
+        make_record(HASHER.identify(Details(name, street=f"1 High St, {unit}", postal_code="12345")))
+        for name, unit in people
+    )
+
+    assert (IdentifierKind.NEAR in get_kinds(one.taught & other.identifiers)) == is_near
+    assert (IdentifierKind.NEAR in get_kinds(other.taught & one.identifiers)) == is_near
+
+
 @given(st.lists(st.text("ab n12#/-,.\n&٣éराßº") | st.sampled_from(["Apt", "5 Rd", "Mr", "van", "jr"]), min_size=9))
 @settings(derandomize=True, max_examples=300, deadline=None)
 def test_any_text_can_be_hashed(texts: list[str]) -> None:
@@ -221,7 +245,8 @@ def test_any_text_can_be_hashed(texts: list[str]) -> None:
 
 def test_hashes_of_release_1_0_never_change() -> None:
     """Lists, tombstones and requests of that release have nothing else. The numbers were computed with its code."""
-    hashes = HASHER.identify(Details("", "Mrs Łucja", "राम", "1/12 Große Str.", postal_code="06457-7792"))
+    hasher = Hasher(b"key", has_legacy_hashes=True)
+    hashes = hasher.identify(Details("", "Mrs Łucja", "राम", "1/12 Große Str.", postal_code="06457-7792"))
 
     assert (hashes.name_hash, hashes.postal_hash) == (-497625206568948334, -8468538723334476604)
 
