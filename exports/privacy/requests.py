@@ -260,12 +260,14 @@ def _link(directory: StoredDirectory, people: Iterable[Person]) -> None:
 
 
 def _decide_automatically(request: PrivacyRequest, person: Person, directory: StoredDirectory) -> Decisions:
-    """Apply rule 4. Near matches stay undecided, and do not keep an only match from being confirmed."""
-    if only := person.find_only_match(directory):
+    """Apply rule 4. Near matches stay undecided. They keep an only match from being erased only if they live there."""
+    is_erasure = request.kind == RequestKind.ERASURE
+    only = person.find_only_match(directory)
+    if only and not (is_erasure and person.may_be_relative(only, directory)):
         return Decisions(confirmed=[only.number])
     if not person.list_exact_matches(directory):
         return Decisions()
-    if request.kind == RequestKind.ERASURE:
+    if is_erasure:
         raise ConfirmationRequiredError(list_matches(person, directory))
     return Decisions(confirms_id=True)
 

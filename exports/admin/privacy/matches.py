@@ -42,6 +42,8 @@ class ContactRow:
     details: list[str]
     state: LinkState | None = None
     reasons: Sequence[str] = ()
+    is_by_name: bool = False
+    """Whether it has the person's name, but neither an ID nor an email address that tells it from a relative."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,7 +82,10 @@ def describe_matches(tenant_id: UUID, matches: list[Match]) -> list[ContactRow]:
     rows = describe_contacts(tenant_id, (each.contact for each in matches))
     rows = [replace(row, state=match.state) for row, match in zip(rows, matches, strict=True)]
     sources = {ENTERED: "entered"} | {row.contact.id_hash: _name_source(row) for row in rows}
-    return [replace(row, reasons=list(_explain(match, sources))) for row, match in zip(rows, matches, strict=True)]
+    return [
+        replace(row, reasons=list(_explain(match, sources)), is_by_name=_is_by_name(match))
+        for row, match in zip(rows, matches, strict=True)
+    ]
 
 
 def ask_about(tenant_id: UUID, rows: Sequence[ContactRow]) -> list[Question]:
@@ -104,6 +109,11 @@ def preselect(matches: list[Match]) -> list[int]:
     if any(len({each.contact.get_normalized(field) for each in likely} - {None}) > 1 for field in fields):
         likely = [each for each in likely if each.state is LinkState.CONFIRMED or IdentifierKind.ID in each.matched_by]
     return [each.contact.id for each in likely]
+
+
+def _is_by_name(match: Match) -> bool:
+    same = match.comparison.same
+    return IdentifierKind.NAME in same and same.keys().isdisjoint({IdentifierKind.ID, IdentifierKind.EMAIL})
 
 
 def _find_birthdays(fields: Mapping[str, ContactField]) -> list[ContactField]:

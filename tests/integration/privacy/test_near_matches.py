@@ -20,7 +20,7 @@ from tests.support.worker import LocalWorker
 pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.usefixtures("check_invariants")]
 
 ANN = "Ann,Adler,,,,12 Mill Road,06457-7792"
-LETTER = {"name": "Ann Adler", "street": "12 Mill Road", "postal_code": "06457"}
+LETTER: dict[str, Any] = {"name": "Ann Adler", "street": "12 Mill Road", "postal_code": "06457"}
 
 
 @pytest.fixture
@@ -91,6 +91,29 @@ def test_duplicate_in_another_spelling_is_left_out_but_not_named_or_learned_from
 
     assert list_states(request) == {"A": "Confirmed", "D": "Possible"}
     assert (crm.send(), crm.named()) == ({"E"}, [{"external_id": "A"}])
+
+
+def test_son_is_not_erased_for_his_father_who_is_stored_under_a_nickname(crm: Crm) -> None:
+    home = "1 High St,12345"
+    crm.upload(f"F,Bob,Stone,,,,{home}", f"S,Robert,Stone,jr@example.org,,,{home}", f"W,Sue,Stone,,,,{home}")
+    letter: dict[str, Any] = {"name": "Robert Stone", "street": "1 High St", "postal_code": "12345"}
+
+    refusal = crm.post(status=409, kind="Erasure", **letter)
+
+    assert (list_states(refusal), list_stored()) == ({"F": "Possible", "S": "Linked"}, {"F", "S", "W"})
+    assert "A parent, child or spouse can have" in text_of(crm.sign_in().post(f"{PAGES}search/", letter))
+    with_email = letter | {"email": "jr@example.org"}
+    assert "A parent, child or spouse can have" not in text_of(crm.sign_in().post(f"{PAGES}search/", with_email))
+    crm.post(kind="Erasure", **with_email)
+    assert list_stored() == {"F", "W"}
+
+
+def test_similar_neighbour_does_not_keep_the_only_match_from_being_erased(crm: Crm) -> None:
+    crm.upload(f"A,{ANN}", "N,Anna,Adler,,,,14 Mill Road,06457")
+
+    crm.post(kind="Erasure", **LETTER)
+
+    assert (list_stored(), crm.send()) == ({"N"}, set())
 
 
 def test_later_contact_with_a_near_name_and_the_same_phone_is_left_out(crm: Crm) -> None:
