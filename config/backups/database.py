@@ -26,7 +26,8 @@ from exports.support.credentials import SecretError, rotate
 # A dump or restore takes as long as the data requires, so these limit only the wait for a server that is gone.
 _TIMEOUTS = {"connect_timeout": 10, "keepalives_idle": 30, "keepalives_interval": 10, "keepalives_count": 6}
 _LOCK_TIMEOUT = "60s"
-_MIGRATE_TIMEOUT_SECONDS = 6 * 3600
+UPGRADE_TIMEOUT_SECONDS = 6 * 3600
+"""An upgrade may rewrite every contact, and starts again from the beginning if it is stopped."""
 
 _MIGRATIONS = "SELECT name FROM django_migrations WHERE app = 'exports' ORDER BY id"
 _CREDENTIAL_TABLES = """
@@ -202,7 +203,7 @@ def _migrate() -> None:
     command = [sys.executable, "manage.py", "migrate", "--no-input", "--skip-checks", "--verbosity=0"]
     environment = os.environ | {"EXPORT_ROLE": "owner"}
     try:
-        subprocess.run(command, cwd=BASE_DIR, env=environment, timeout=_MIGRATE_TIMEOUT_SECONDS, check=True)
+        subprocess.run(command, cwd=BASE_DIR, env=environment, timeout=UPGRADE_TIMEOUT_SECONDS, check=True)
     except subprocess.SubprocessError as error:
         problem = "took too long" if isinstance(error, subprocess.TimeoutExpired) else "failed with the error above"
         raise BackupError(f"The data was restored and is frozen, but `manage.py migrate` {problem}.") from None

@@ -13,6 +13,7 @@ from contextlib import ExitStack, closing
 from pathlib import Path
 from typing import NoReturn
 
+from config.backups.database import UPGRADE_TIMEOUT_SECONDS
 from config.embedded.backups import DailyBackups
 from config.embedded.broker import Broker
 from config.embedded.directory import CONSOLE_PORTS, RESTORING_FILE, StackDirectory, is_ready, listen_on_free_port
@@ -66,8 +67,9 @@ def run_installation(path: Path, report: Report) -> NoReturn:
         write_private(directory.env_file, format_env_file(settings))
 
         processes = directory.processes
-        report("Setting up the database")
-        setup_output = processes.run("setup", [*MANAGE, "setup", "--verbosity=0"], environment=os.environ)
+        report("Setting up the database" if is_new else "Updating the database. After an upgrade, this takes a while.")
+        setup = [*MANAGE, "setup", "--verbosity=0"]
+        setup_output = processes.run("setup", setup, UPGRADE_TIMEOUT_SECONDS, environment=os.environ)
         report("Starting the console and workers")
         service = processes.start("serve", [*MANAGE, "serve"], os.environ)
         try:

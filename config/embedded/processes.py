@@ -145,11 +145,15 @@ class Processes:
             gate.write(b"go\n")
         return self._started[name]
 
-    def run(self, name: str, command: Sequence[str | Path], **options: Any) -> str:
+    def run(
+        self, name: str, command: Sequence[str | Path], timeout_seconds: float | None = None, **options: Any
+    ) -> str:
         """Run a command and return its output. Raise DevstackError if it fails."""
         process = self.start(name, command, **options)
-        wait_until(lambda: not process.is_running(), _COMMAND_TIMEOUT_SECONDS)
+        has_exited = wait_until(lambda: not process.is_running(), timeout_seconds or _COMMAND_TIMEOUT_SECONDS)
         self.stop([name])
+        if not has_exited:
+            raise DevstackError(f"{name} took too long, and was stopped: {process.read_last_lines()}")
         if process.popen.returncode != 0:
             raise DevstackError(f"{name} failed: {process.read_last_lines()}")
         return process.read_output()

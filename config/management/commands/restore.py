@@ -15,7 +15,7 @@ NEXT_STEPS = """\
 Restored the backup of {time:%Y-%m-%d %H:%M:%S} UTC. All exports are frozen until an administrator has reviewed it.
 
 Later changes are missing: exports that were sent or cancelled since are unfinished again, people who were erased since
-are back, and newer objections are unknown. See docs/backups.md.
+are back, and newer objections are unknown. See docs/guides/restore-a-backup.md.
 
 Make sure that the old installation is stopped. Then start this one with `{start}`, and follow the console's banner."""
 
@@ -38,5 +38,5 @@ class Command(ArchiveCommand):
                 restore_directory(directory, archive)
             else:
                 database.restore(archive)
-        start = f"make run RUN_DIR={shlex.quote(str(directory))}" if directory else "manage.py serve"
+        start = f"make run RUN_DIR={shlex.quote(str(directory))}" if directory else "manage.py setup && manage.py serve"
         self.report(NEXT_STEPS.format(time=archive.manifest.created_at.astimezone(UTC), start=start))

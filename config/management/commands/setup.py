@@ -33,13 +33,13 @@ class Command(BaseCommand):
             "PUBLIC_URL": get_settings().public_url,
         }
         if missing := [name for name, value in required.items() if not value]:
-            raise CommandError(f"Set {', '.join(missing)}. See docs/running.md.")
+            raise CommandError(f"Set {', '.join(missing)}. See docs/guides/install-with-your-own-servers.md.")
 
         step_verbosity = max(0, verbosity - 1)
         call_command("provision_roles", reset_passwords=reset_passwords, verbosity=step_verbosity)
         call_command("migrate", interactive=False, verbosity=step_verbosity)
         try:
-            rehash_contacts(self.stdout.write if verbosity else lambda _: None)
+            rehash_contacts(self.stdout.write)  # At any verbosity, because it changes how people are matched.
         except SecretError as error:
             raise CommandError(f"{error} Run setup with the secrets of the installation.") from None
         if verbosity:
