@@ -9,6 +9,7 @@ from django.core.management import call_command
 from django.core.management.base import BaseCommand, CommandError
 
 from exports.conf import get_settings
+from exports.errors import ExportError
 from exports.imports.rehashing import rehash_contacts
 from exports.support.credentials import SecretError
 
@@ -42,6 +43,8 @@ class Command(BaseCommand):
             rehash_contacts(self.stdout.write)  # At any verbosity, because it changes how people are matched.
         except SecretError as error:
             raise CommandError(f"{error} Run setup with the secrets of the installation.") from None
+        except ExportError as error:
+            raise CommandError(str(error)) from None
         if verbosity:
             self.stdout.write("The database is up to date.")
         link = StringIO()
