@@ -82,7 +82,7 @@ def main() -> None:
             load_application(command)
         execute_from_command_line(sys.argv)
     except ImproperlyConfigured as error:
-        sys.stderr.write(f"{error}\nSee docs/running.md for how to start and configure an installation.\n")
+        sys.stderr.write(f"{error}\nSee docs/guides/install.md for how to start and configure an installation.\n")
         sys.exit(EXIT_MISCONFIGURED)
 
 

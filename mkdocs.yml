@@ -39,11 +39,24 @@ nav:
       - reference/lists.md
       - reference/team.md
   - For integrators:
-      - integrating.md
+      - guides/connect-your-crm.md
+      - guides/stop-calling-me.md
+      - guides/one-row-per-vehicle.md
+      - guides/call-the-api.md
+      - guides/receive-events.md
+      - reference/api.md
   - For administrators:
-      - running.md
-      - backups.md
+      - guides/install.md
+      - guides/install-with-your-own-servers.md
+      - guides/kubernetes.md
+      - guides/back-up.md
+      - guides/restore-a-backup.md
+      - guides/upgrade.md
+      - guides/monitor.md
+      - guides/rotate-secrets.md
       - runbook.md
+      - reference/installation.md
+      - reference/backups.md
   - Technical reference:
       - matching.md
       - settings.md

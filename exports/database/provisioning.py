@@ -189,7 +189,7 @@ def _check_same_installation(admin: Connection, urls: ConnectionUrls) -> None:
         if "password authentication failed" in str(error):  # libpq provides no SQLSTATE for connection errors.
             raise ProvisioningError(
                 "This server has an installation with other passwords. Use its MASTER_SECRET, or another server. "
-                "To change the secret, follow docs/running.md and pass --reset-passwords."
+                "To change the secret, follow docs/guides/rotate-secrets.md and pass --reset-passwords."
             ) from None
 
 

@@ -116,7 +116,7 @@ def compare_servers(source: dict[str, str], target: dict[str, str], directory: P
     """Run the guide's commands that list what a restore has lost."""
     path = os.pathsep.join(map(str, (PROJECT, Path(sys.executable).parent, find_postgres_programs(), os.defpath)))
     environment = target | {"OLD_SERVER": source["MIGRATION_DATABASE_URL"], "PATH": path}
-    command = ["/bin/sh", "-ec", get_example("backups.md", "OLD_SERVER", "sh")]
+    command = ["/bin/sh", "-ec", get_example("reference/backups.md", "OLD_SERVER", "sh")]
     return subprocess.run(
         command, cwd=directory, env=environment, stdout=subprocess.PIPE, text=True, check=False, timeout=TIMEOUT_SECONDS
     ).stdout

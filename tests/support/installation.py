@@ -16,6 +16,7 @@ import urllib3
 from config.dev.partner import PartnerAccount
 from config.embedded.processes import PROJECT
 from tests.support.processes import Process
+from tests.support.servers.stack_process import find_processes
 
 TIMEOUT_SECONDS = 180
 CONTACT_COUNT = 25
@@ -52,6 +53,18 @@ def run_service(command: list[str], environment: Mapping[str, str], log: Path) -
         process.wait(TIMEOUT_SECONDS)
 
 
+@contextmanager
+def make_run(directory: Path, port: int, log: Path) -> Iterator[Process]:
+    # --old-file keeps make from reinstalling packages while other tests use them.
+    command = ["make", "--old-file=.venv/.has-demo", "run", f"RUN_DIR={directory}"]
+    environment = {"WEB_BIND": f"127.0.0.1:{port}", "EXPORT_ALLOWED_NETWORKS": "127.0.0.0/8"}
+    environment["XDG_STATE_HOME"] = str(log.parent / "state")
+    with run_service(command, environment, log) as service:
+        service.wait_for("Serving until Ctrl-C.", TIMEOUT_SECONDS)
+        yield service
+    assert find_processes(directory) == []
+
+
 def wait_for(service: Process, condition: Callable[[], object]) -> None:
     """Poll until the condition is true. If the service exits or the wait times out, fail with the service's output."""
     deadline = time.monotonic() + TIMEOUT_SECONDS
@@ -62,11 +75,15 @@ def wait_for(service: Process, condition: Callable[[], object]) -> None:
 
 
 def seed_partner(
-    environment: Mapping[str, str], partner: PartnerAccount, directory: Path, people: Sequence[Mapping[str, Any]] = ()
+    environment: Mapping[str, str],
+    partner: PartnerAccount,
+    directory: Path,
+    people: Sequence[Mapping[str, Any]] = (),
+    name: str = "partner",
 ) -> dict[str, Any]:
     """Create a tenant with contacts, an approved partner and an API client. Return the output of `seed_demo`."""
-    destination = {name: getattr(partner, name) for name in ("host", "port", "host_key", "password", "private_key")}
-    destination |= {"tenant": "acme", "name": "partner", "user": partner.username, "method": "password"}
+    destination = {key: getattr(partner, key) for key in ("host", "port", "host_key", "password", "private_key")}
+    destination |= {"tenant": "acme", "name": name, "user": partner.username, "method": "password"}
     plan = {
         "contacts_per_tenant": CONTACT_COUNT,
         "tenants": {"acme": "Acme"},

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Any
 import psycopg
 from django.db import connections, transaction
 
-from exports.models import ExportJob
-
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
+
+    from exports.models import ExportJob  # `make pictures` uses this module without Django's settings.
 
 WAIT_TIMEOUT_SECONDS = 20.0
 """The default time to wait for a condition. On an idle machine, most waits take only milliseconds."""
@@ -34,7 +34,7 @@ def wait_until(condition: Callable[[], bool], seconds: float = WAIT_TIMEOUT_SECO
 def lock_export_row(job: ExportJob) -> Iterator[int]:
     """Take the row lock used to cancel an export, and yield the PID of the database session."""
     with transaction.atomic(using="api"), connections["api"].cursor() as cursor:
-        ExportJob.objects.db_manager("api").lock_for_cancellation(tenant_id=job.tenant_id, job_id=job.id)
+        type(job).objects.db_manager("api").lock_for_cancellation(tenant_id=job.tenant_id, job_id=job.id)
         cursor.execute("SELECT pg_backend_pid()")
         yield cursor.fetchone()[0]
 

@@ -29,7 +29,7 @@ CONCURRENT_EXPORTS = 32
 ROUND_TRIP_SECONDS = 0.1
 MAX_COST_OF_DISTANCE = 1.3
 MAX_CONNECTIONS = 100
-"""What docs/running.md tells operators to allow."""
+"""What docs/reference/installation.md tells operators to allow."""
 
 # Only a transaction that writes or notifies gets an ID.
 _COUNTERS = """

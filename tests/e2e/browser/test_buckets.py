@@ -8,15 +8,8 @@ from playwright.sync_api import Browser
 
 from config.embedded.directory import find_free_port
 from tests.support.browser.contract_editor import set_up_bucket_partner
-from tests.support.browser.installation import (
-    approve_contract,
-    create_first_user,
-    import_contacts,
-    make_run,
-    navigate,
-    press,
-)
-from tests.support.installation import manage
+from tests.support.browser.installation import approve_contract, create_first_user, import_contacts, navigate, press
+from tests.support.installation import make_run, manage
 from tests.support.s3.partner import Server
 
 pytestmark = [pytest.mark.processes, pytest.mark.soak]

@@ -20,12 +20,11 @@ from tests.support.browser.installation import (
     approve_contract,
     create_first_user,
     import_contacts,
-    make_run,
     navigate,
     press,
 )
 from tests.support.browser.tab import BrowserTab
-from tests.support.installation import manage
+from tests.support.installation import make_run, manage
 from tests.support.totp import generate_totp_code
 
 pytestmark = [pytest.mark.processes, pytest.mark.soak]

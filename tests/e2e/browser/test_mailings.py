@@ -23,13 +23,12 @@ from tests.support.browser.installation import (
     approve_contract,
     create_first_user,
     import_contacts,
-    make_run,
     navigate,
     press,
     send_now,
 )
 from tests.support.browser.tab import BrowserTab
-from tests.support.installation import manage
+from tests.support.installation import make_run, manage
 from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import run_openssh
 

@@ -29,11 +29,10 @@ from config.embedded.postgres import DATABASE, NON_DURABLE_OPTIONS, Postgres
 from config.embedded.processes import PROJECT
 from config.local_installation import read_env_file
 from exports.queue import broker
-from tests.support.browser.installation import make_run
 from tests.support.console.pages import text_of
 from tests.support.constants import PASSWORD
 from tests.support.dependencies import skip_or_fail
-from tests.support.installation import TIMEOUT_SECONDS, manage, run_python, seed_partner, wait_for
+from tests.support.installation import TIMEOUT_SECONDS, make_run, manage, run_python, seed_partner, wait_for
 from tests.support.processes import Process
 from tests.support.rewinds import REVIEW_URL, finish_review, submit_decisions
 from tests.support.roles import RoleClient

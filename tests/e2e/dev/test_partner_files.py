@@ -11,10 +11,9 @@ import requests
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from config.embedded.directory import StackDirectory, find_free_port
-from tests.support.browser.installation import make_run
 from tests.support.constants import ALIASES, PASSWORD
 from tests.support.factories import ExportFactory, RecipientFactory, ScheduleFactory
-from tests.support.installation import TIMEOUT_SECONDS, manage, seed_partner, wait_for
+from tests.support.installation import TIMEOUT_SECONDS, make_run, manage, seed_partner, wait_for
 from tests.support.processes import worker_environment
 from tests.support.worker import LocalWorker
 

@@ -1,4 +1,4 @@
-"""Run the Python examples in docs/integrating.md."""
+"""Run the Python examples in docs/reference/api.md."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def acme(monkeypatch: pytest.MonkeyPatch) -> ModuleType:
 def test_example_policy_can_return_allow_hold_and_reject_decisions(
     acme: ModuleType, recipient: Recipient, settings: Any
 ) -> None:
-    exec(get_example("integrating.md", "class OfficeHours"), acme.__dict__)  # noqa: S102 - runs the documented example
+    exec(get_example("reference/api.md", "class OfficeHours"), acme.__dict__)  # noqa: S102 - runs the documented example
     settings.EXPORTS = replace(get_settings(), policy="acme.OfficeHours")
     rejected = ExportFactory.create(
         destination=DestinationFactory.create(id=OLD_AGENCY, tenant=recipient.tenant, name="old")

@@ -93,12 +93,12 @@ def test_openapi_example_replaces_an_export(
     assert (response.status_code, response.json()["replaces_job_id"]) == (201, str(job.id))
 
 
-def test_documented_shell_example_creates_and_reads_an_export(
+def test_documented_shell_examples_create_read_and_cancel_an_export(
     api_client: ApiTestClient, destination: Destination, settings: Any
 ) -> None:
     require_program("curl")
     settings.MIDDLEWARE = ["tests.support.browser.live_server.ApiRoleMiddleware", *settings.MIDDLEWARE]
-    (lines,) = find_code_blocks(PROJECT / "docs/integrating.md", "sh")
+    lines = "".join(find_code_blocks(PROJECT / "docs/guides/call-the-api.md", "sh"))
     with run_live_server() as address:
         variables = {"ADDRESS": address, "TOKEN": api_client.token, "DESTINATION": str(destination.id), "NO_PROXY": "*"}
         done = subprocess.run(
@@ -111,4 +111,5 @@ def test_documented_shell_example_creates_and_reads_an_export(
         )
 
     assert done.stdout.count('"status":"Queued"') == 2
-    assert ExportJob.objects.get().status == Status.QUEUED
+    assert '"outcome":"CanceledWhileQueued"' in done.stdout
+    assert ExportJob.objects.get().status == Status.CANCELED

@@ -23,7 +23,7 @@ from tests.support.transitions import cancel
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 SECRET = "whsec_c2VjcmV0IHdpdGggYSBudWxsIABieXRl"
-READ_FEED, SEND_TEST = find_code_blocks(PROJECT / "docs/integrating.md", "bash")
+SEND_TEST, READ_FEED = find_code_blocks(PROJECT / "docs/guides/receive-events.md", "bash")
 
 
 def run(script: str, **variables: str) -> str:
@@ -39,7 +39,7 @@ def test_python_example_verifies_webhook_signatures(
     tenant: Tenant, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     guide: dict[str, Any] = {}
-    exec(get_example("integrating.md", "def read_webhook"), guide)  # noqa: S102 - the guide's own example
+    exec(get_example("guides/receive-events.md", "def read_webhook"), guide)  # noqa: S102 - the guide's own example
     sent: list[Any] = []
     monkeypatch.setattr(sending, "post", lambda _url, body, headers: sent.append((headers, body)))
     secret = run_as("api", issue_secret, SubscriptionFactory.create(tenant=tenant, url="https://crm.example.org/"))

@@ -70,7 +70,10 @@ def test_paused_partners_of_one_tenant_use_up_neither_the_connections_nor_the_wo
 
     assert {reload(job).status for job in paused} == {Status.COMPLETED}
     assert len(list((tmp_path / "paused").iterdir())) == 36 * 4
-    assert f"additional worker {neighbours.WORKER_CONNECTIONS}," in (PROJECT / "docs/running.md").read_text()
+    assert (
+        f"additional worker {neighbours.WORKER_CONNECTIONS},"
+        in (PROJECT / "docs/reference/installation.md").read_text()
+    )
     assert 0 < peak.connections <= neighbours.WORKER_CONNECTIONS
 
 

@@ -208,7 +208,7 @@ def test_scheduled_export_is_empty_after_its_contacts_are_deleted(
 
 def test_integration_guide_has_a_working_selection_example(german_partner: GermanPartner) -> None:
     (example,) = (
-        block for block in find_code_blocks(PROJECT / "docs/integrating.md", "json") if '"selection"' in block
+        block for block in find_code_blocks(PROJECT / "docs/reference/api.md", "json") if '"selection"' in block
     )
 
     assert german_partner.receive(german_partner.create(**json.loads(example))) == ["ann"]

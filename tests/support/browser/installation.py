@@ -2,14 +2,10 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from pathlib import Path
 
 from playwright.sync_api import Page
 
 from tests.support.constants import PASSWORD
-from tests.support.installation import TIMEOUT_SECONDS, run_service
-from tests.support.processes import Process
-from tests.support.servers.stack_process import find_processes
 from tests.support.sftp.partner import TestPartner
 from tests.support.totp import generate_totp_code
 
@@ -34,18 +30,6 @@ class ActionCounter:
         self._page.evaluate("sessionStorage.actions = 0")
         yield
         self.counts[task] = self._page.evaluate("Number(sessionStorage.actions)")
-
-
-@contextmanager
-def make_run(directory: Path, port: int, log: Path) -> Iterator[Process]:
-    # --old-file keeps make from reinstalling packages while other tests use them.
-    command = ["make", "--old-file=.venv/.has-demo", "run", f"RUN_DIR={directory}"]
-    environment = {"WEB_BIND": f"127.0.0.1:{port}", "EXPORT_ALLOWED_NETWORKS": "127.0.0.0/8"}
-    environment["XDG_STATE_HOME"] = str(log.parent / "state")
-    with run_service(command, environment, log) as service:
-        service.wait_for("Serving until Ctrl-C.", TIMEOUT_SECONDS)
-        yield service
-    assert find_processes(directory) == []
 
 
 def press(page: Page, name: str) -> None:

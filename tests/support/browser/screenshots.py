@@ -5,6 +5,7 @@ from typing import Final
 from playwright.sync_api import Page, sync_playwright
 
 from config.embedded.processes import PROJECT
+from tests.support.browser.admin_examples import follow_admin_guides
 from tests.support.browser.chromium import find_chromium
 from tests.support.demo import running_demo
 
@@ -39,9 +40,11 @@ def main() -> None:
     chromium = find_chromium()
     if chromium is None:
         raise SystemExit("Install Chromium first.")
-    with running_demo() as demo, sync_playwright() as playwright:
+    with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=chromium, args=["--no-sandbox", "--disable-lcd-text"])
-        take_screenshots(demo.sign_in(browser))
+        with running_demo() as demo:
+            take_screenshots(demo.sign_in(browser))
+        follow_admin_guides(browser)
 
 
 if __name__ == "__main__":

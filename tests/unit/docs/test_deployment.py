@@ -68,7 +68,7 @@ def test_documented_commands_install_a_valid_unit_for_make_run(tmp_path: Path) -
     for name in ("loginctl", "systemctl"):
         (tmp_path / name).symlink_to(require_program("true"))
     environment = {"PATH": f"{tmp_path}:{os.defpath}", "HOME": str(tmp_path), "XDG_RUNTIME_DIR": str(tmp_path)}
-    script = get_example("running.md", "enable-linger", "sh")
+    script = get_example("guides/install.md", "enable-linger", "sh")
     subprocess.run(["/bin/sh", "-ec", script], cwd=PROJECT, env=environment, check=True, timeout=60)
 
     (unit,) = tmp_path.glob(".config/systemd/user/*.service")

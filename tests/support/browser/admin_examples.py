@@ -1,0 +1,142 @@
+"""Follows the guides for administrators and integrators, and saves their pictures.
+
+The demo cannot be backed up and restored, so this starts an installation of its own with `make run`.
+"""
+
+import os
+import re
+import shutil
+import tempfile
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+
+import requests
+from playwright.sync_api import Browser, Page, expect
+
+from config.dev.demo.contacts import make_contacts
+from config.dev.partner import PartnerAccount, PartnerServer
+from config.embedded.directory import StackDirectory, find_free_port
+from tests.support.browser.camera import find_card, save
+from tests.support.browser.steps import navigate, press
+from tests.support.constants import PASSWORD
+from tests.support.docs.pages import get_example
+from tests.support.installation import TIMEOUT_SECONDS, make_run, manage, seed_partner, wait_for
+
+
+def follow_admin_guides(browser: Browser) -> None:
+    port = find_free_port()
+    page = browser.new_page(viewport={"width": 1280, "height": 800}, base_url=f"http://localhost:{port}")
+    with _prepare() as (root, partner):
+        original = {"RUN_DIR": str(root / "original"), "PATH": os.environ["PATH"]}
+        with make_run(root / "original", port, root / "original.log") as service:
+            people = [{"username": "ann", "password": PASSWORD, "group": None}]
+            seeded = seed_partner(original, partner, root, people, "Mailing house")
+            url = f"http://localhost:{port}/api/v1/exports/"
+            headers = {"Authorization": f"Token {seeded['tokens']['crm']}"}
+            tomorrow = (datetime.now(UTC) + timedelta(days=1)).isoformat()
+            body = {"destination_id": seeded["destinations"]["Mailing house"], "not_before": tomorrow}
+            first, _ = (requests.post(url, json=body, headers=headers, timeout=TIMEOUT_SECONDS) for _ in range(2))
+            manage(original, "backup", root / "backup.zip")
+            requests.post(f"{url}{first.json()['id']}/send-now/", json={}, headers=headers, timeout=TIMEOUT_SECONDS)
+            wait_for(service, lambda: list(partner.directory.glob("*.csv")))
+            sign_in(page)
+            show_health(page)
+            add_api_client(page)
+            add_webhook(page)
+            connect_database(page, "database-sync", "CRM", "connect-your-crm.md", "FROM customers")
+            connect_database(page, "vehicle-sync", "Vehicles", "one-row-per-vehicle.md", "FROM vehicles")
+            add_phone_list(page)
+        manage(original | {"RUN_DIR": str(root / "restored")}, "restore", root / "backup.zip")
+        with make_run(root / "restored", port, root / "restored.log"):
+            sign_in(page)
+            review_restore(page)
+
+
+@contextmanager
+def _prepare() -> Iterator[tuple[Path, PartnerAccount]]:
+    root = Path(tempfile.mkdtemp(prefix="contact-exports-pictures-"))
+    root.chmod(0o711)  # PostgreSQL's account must reach the installations.
+    (root / "original").mkdir()
+    (root / "original/settings.env").write_text(f"MASTER_SECRET={'m' * 32}\nEXPORT_SECOND_FACTOR=false\n")
+    try:
+        with closing(StackDirectory(root / "sftp")) as directory:
+            server = PartnerServer(directory)
+            server.start()
+            yield root, server.add_account("mailing")
+    finally:
+        shutil.rmtree(root)
+
+
+def sign_in(page: Page) -> None:
+    page.goto("/admin/")
+    page.get_by_label("Username").fill("ann")
+    page.get_by_label("Password").fill(PASSWORD)
+    press(page, "Sign in")
+    page.wait_for_url("/admin/")
+
+
+def show_health(page: Page) -> None:
+    page.get_by_text("Administration").click()
+    page.get_by_role("link", name="Health", exact=True).click()
+    page.wait_for_load_state()
+    hide_host = "all => all.forEach(each => each.innerText = each.innerText.replace(/.*:/, 'exports:'))"
+    page.locator("code").evaluate_all(hide_host)
+    save(page, "health", *(find_card(page, title) for title in ("Components", "Processes", "Backups")))
+
+
+def add_api_client(page: Page) -> None:
+    navigate(page, "API clients", "Add an API client")
+    page.get_by_label("Name", exact=True).fill("Campaigns")
+    for scope in ("Create exports", "View exports and partners", "Cancel exports"):
+        page.get_by_label(scope).check()
+    save(page, "api-client", page.locator("#action-form"))
+
+
+def add_webhook(page: Page) -> None:
+    navigate(page, "Notifications", "Add a notification")
+    page.get_by_label("Channel").select_option(label="Signed webhook")
+    page.get_by_label("URL").fill("https://crm.example.org/export-events")
+    page.get_by_label("Delivered", exact=True).check()
+    save(page, "webhook", page.locator("#action-form"))
+
+
+def connect_database(page: Page, picture: str, name: str, guide: str, clause: str) -> None:
+    query = get_example(f"guides/{guide}", clause, "sql")
+    navigate(page, "Imports", "Connect a database")
+    page.wait_for_load_state()
+    if "reauthenticate" in page.url:
+        page.get_by_label("Password").fill(PASSWORD)
+        press(page, "Confirm")
+    server = {"Host": "crm.example.org", "Database": "crm", "Username": "contact_sync", "Password": PASSWORD}
+    for label, value in {"Name": name, **server, "Query": query, "Schedule": "0 5 * * *"}.items():
+        page.get_by_label(re.compile(rf"^\s*{label}")).fill(value)
+    page.get_by_label("Query").evaluate("box => box.style.height = `${box.scrollHeight + 2}px`")
+    save(page, picture, page.locator("#action-form"))
+
+
+def add_phone_list(page: Page) -> None:
+    navigate(page, "Lists", "New list")
+    page.get_by_label("Phone number").check()
+    content = f"phone\n{next(make_contacts('acme', 1))['phone']}\n".encode()
+    page.get_by_label("File").set_input_files({"name": "Do not call.csv", "mimeType": "text/csv", "buffer": content})
+    press(page, "Create list")
+    page.get_by_text("Completed").wait_for()
+    save(page, "phone-list", find_card(page, "Details"), find_card(page, "History"))
+
+
+def review_restore(page: Page) -> None:
+    page.get_by_role("link", name="Open the review").click()
+    while page.get_by_role("link", name="Reload").count():
+        page.get_by_role("link", name="Reload").first.click()
+    for found, decision in (("File found", "Do not send"), ("No file now", "Send")):
+        page.get_by_role("row").filter(has_text=found).get_by_role("combobox").select_option(label=decision)
+    save(page, "restore-review", page.locator(".page-header"), page.locator("#finish-form"))
+    press(page, "Save decisions")
+    expect(page.get_by_text("Nothing is left to decide")).to_be_visible()
+    for box in page.get_by_role("checkbox").all():
+        box.check()
+    page.get_by_label("What happened").fill("The disk failed.")
+    press(page, "Finish review and resume exports")
+    expect(page.get_by_text("The review is finished")).to_be_visible()

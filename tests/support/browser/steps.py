@@ -1,0 +1,19 @@
+"""Common steps in the console. They need only a browser, so they also work outside pytest."""
+
+from playwright.sync_api import Page
+
+
+def press(page: Page, name: str) -> None:
+    page.get_by_role("button", name=name, exact=True).click()
+
+
+def navigate(page: Page, section: str, link: str) -> None:
+    page.get_by_role("navigation", name="Console").get_by_role("link", name=section, exact=True).click()
+    page.get_by_role("link", name=link).first.click()
+
+
+def approve_contract(page: Page) -> None:
+    page.get_by_role("button", name="Approve").wait_for()
+    page.get_by_label("Reason").fill("Matches the agreement")
+    press(page, "Approve")
+    page.get_by_text("is in force").wait_for()
