@@ -1,4 +1,4 @@
-"""Lets a sync fetch files, and import them into a list or as objections."""
+"""Let a sync fetch files, and import them into a list or as objections."""
 
 import django.db.models.deletion
 from django.db import migrations, models
@@ -6,7 +6,7 @@ from django.db import migrations, models
 
 class Migration(migrations.Migration):
     dependencies = [
-        ("exports", "0009_partner_files"),
+        ("exports", "0008_partner_files"),
     ]
 
     operations = [

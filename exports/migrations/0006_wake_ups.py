@@ -12,7 +12,7 @@ CREATE INDEX ix_x_outbox_unpublished ON outbox (tenant_id, destination_id, creat
 
 
 class Migration(migrations.Migration):
-    dependencies = [("exports", "0006_file_name_search")]
+    dependencies = [("exports", "0005_file_name_search")]
 
     operations = [
         migrations.AddField(

@@ -1,3 +1,60 @@
+-- Purpose: Clears the former identifiers of deleted contacts that only lapsed files contain. A file lapses when it has
+-- expired and so has a narrowed export or a download of its partner that is no older. No full file may ever replace
+-- its disclosure record, which stays. The rows stay too, so that a file never resolves to a later row's values.
+-- Locks: the rows that it changes.
+-- Role: the caller's.
+-- Returns: nothing.
+CREATE OR REPLACE FUNCTION exports_forget_deleted_contacts() RETURNS void LANGUAGE sql AS $$
+    WITH recorded AS (
+        SELECT f.attempt_id, f.revision, j.destination_id, e.recorded_at,
+               d.kind = 'download' OR f.counts ->> 'before_narrowing' IS NOT NULL AS is_partial,
+               j.status NOT IN ('Queued', 'Running', 'Delivering', 'OutcomeUnknown')
+               AND e.recorded_at < clock_timestamp() - make_interval(days => c.keep_days) AS is_expired
+        FROM public.authorized_files f
+        JOIN public.export_jobs j ON j.id = f.job_id
+        JOIN public.export_attempt_events e ON (e.job_id, e.attempt_id, e.kind) = (j.id, f.attempt_id, 'Claimed')
+        JOIN public.destination_contracts c ON c.id = e.contract_id
+        JOIN public.destinations d ON d.id = j.destination_id),
+    needed AS MATERIALIZED (
+        SELECT attempt_id, revision
+        FROM (SELECT *, bool_or(is_partial AND is_expired)
+                            OVER (PARTITION BY destination_id ORDER BY recorded_at DESC) AS is_followed
+              FROM recorded) files
+        WHERE NOT (is_expired AND is_followed))
+    UPDATE public.former_identifiers i SET external_id = NULL, originals = '{}', normalized = '{}'
+    FROM (SELECT contact_id, last_revision,
+                 lag(last_revision + 1, 1, 0) OVER (PARTITION BY contact_id ORDER BY last_revision) AS first_revision
+          FROM public.former_identifiers) span
+    JOIN public.contacts contact ON contact.id = span.contact_id AND contact.external_id IS NULL
+    WHERE (i.contact_id, i.last_revision) = (span.contact_id, span.last_revision)
+      AND (i.external_id IS NOT NULL OR i.originals <> '{}')
+      AND i.recorded_at < clock_timestamp() - interval '2 days'
+      AND i.contact_id NOT IN (SELECT unnest(contact_ids) FROM public.privacy_notices WHERE closed_at IS NULL)
+      AND NOT EXISTS (
+          SELECT FROM public.exported_contacts l JOIN needed f USING (attempt_id)
+          WHERE l.part = i.contact_id >> 16 AND f.revision BETWEEN span.first_revision AND span.last_revision
+            AND get_bit(l.members, i.contact_id & 65535) = 1)
+$$;
+-- Purpose: Keeps retention from deleting what the review of a restore needs. A restored database looks unchanged until
+-- another role has compared it with the high-water mark, which retention cannot read. A restore from a snapshot or a
+-- base backup restarts the server, so that check must be later than the server's start.
+-- Locks: none.
+-- Role: exports_owner (SECURITY DEFINER), for exports_retention.
+-- Returns: 'frozen', 'unchecked', or NULL if retention may run.
+CREATE OR REPLACE FUNCTION exports_retention_obstacle() RETURNS text
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
+DECLARE
+    is_unchecked boolean;
+BEGIN
+    IF session_user <> 'exports_retention' THEN
+        RAISE EXCEPTION USING ERRCODE = '42501', MESSAGE = format('%s may not run retention', session_user);
+    END IF;
+    -- Read first, because a check commits its freeze together with the new identity.
+    SELECT known.checked_at < pg_postmaster_start_time() OR known.system_identifier <> actual.system_identifier
+           OR known.timeline <> actual.timeline
+    INTO is_unchecked FROM public.database_identity known, public.exports_current_identity() actual;
+    RETURN CASE WHEN public.exports_frozen() THEN 'frozen' WHEN is_unchecked THEN 'unchecked' END;
+END $$;
 -- Purpose: Deletes working data, never history (I7). The periods are fixed here so that the caller cannot shorten them.
 -- Locks: the rows that it deletes.
 -- Role: exports_owner (SECURITY DEFINER), for exports_retention.
@@ -81,7 +138,6 @@ BEGIN
         DELETE FROM holds WHERE cause = 'Full' AND released_at < now() - interval '7 days' RETURNING 1)
     SELECT 'holds', count(*) FROM pruned;
 END $$;
-
 -- Purpose: Deletes history whose retention period has passed (I7). Each event keeps its time and author; evidence loses
 -- its text. The caller has no privilege on the history.
 -- Locks: the rows that it changes.
@@ -150,25 +206,4 @@ BEGIN
           WHERE l.part = i.contact_id >> 16 AND f.revision BETWEEN span.first_revision AND span.last_revision
             AND get_bit(l.members, i.contact_id & 65535) = 1);
     PERFORM public.exports_forget_deleted_contacts();
-END $$;
-
--- Purpose: Keeps retention from deleting what the review of a restore needs. A restored database looks unchanged until
--- another role has compared it with the high-water mark, which retention cannot read. A restore from a snapshot or a
--- base backup restarts the server, so that check must be later than the server's start.
--- Locks: none.
--- Role: exports_owner (SECURITY DEFINER), for exports_retention.
--- Returns: 'frozen', 'unchecked', or NULL if retention may run.
-CREATE OR REPLACE FUNCTION exports_retention_obstacle() RETURNS text
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
-DECLARE
-    is_unchecked boolean;
-BEGIN
-    IF session_user <> 'exports_retention' THEN
-        RAISE EXCEPTION USING ERRCODE = '42501', MESSAGE = format('%s may not run retention', session_user);
-    END IF;
-    -- Read first, because a check commits its freeze together with the new identity.
-    SELECT known.checked_at < pg_postmaster_start_time() OR known.system_identifier <> actual.system_identifier
-           OR known.timeline <> actual.timeline
-    INTO is_unchecked FROM public.database_identity known, public.exports_current_identity() actual;
-    RETURN CASE WHEN public.exports_frozen() THEN 'frozen' WHEN is_unchecked THEN 'unchecked' END;
 END $$;

@@ -18,7 +18,7 @@ UPDATE privacy_requests SET received_on = created_at::date;
 
 class Migration(migrations.Migration):
     dependencies = [
-        ("exports", "0007_wake_ups"),
+        ("exports", "0006_wake_ups"),
     ]
 
     operations = [

@@ -1,4 +1,4 @@
-"""Let retention clear a deleted contact's former identifiers if no full file will replace the files that had it."""
+"""Let retention forget deleted contacts that no full file will replace, and make it wait for rewind detection."""
 
 from pathlib import Path
 

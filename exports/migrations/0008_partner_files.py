@@ -6,7 +6,7 @@ from django.db import migrations, models
 
 
 class Migration(migrations.Migration):
-    dependencies = [("exports", "0008_matching"), migrations.swappable_dependency(settings.AUTH_USER_MODEL)]
+    dependencies = [("exports", "0007_matching"), migrations.swappable_dependency(settings.AUTH_USER_MODEL)]
 
     operations = [
         migrations.AddField(

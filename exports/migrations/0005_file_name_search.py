@@ -1,8 +1,10 @@
+"""Let the console search exports by the start of their file name."""
+
 from django.db import migrations
 
 
 class Migration(migrations.Migration):
-    dependencies = [("exports", "0005_unattended")]
+    dependencies = [("exports", "0004_unattended")]
 
     operations = [
         migrations.RunSQL(

@@ -1,4 +1,4 @@
-"""Adds the time of imported data, stalled sources and default subscriptions."""
+"""Add the time of imported data, stalled sources and default subscriptions."""
 
 from django.conf import settings
 from django.db import migrations, models
@@ -6,7 +6,7 @@ from django.db import migrations, models
 
 class Migration(migrations.Migration):
     dependencies = [
-        ("exports", "0004_retention_waits"),
+        ("exports", "0003_retention"),
         migrations.swappable_dependency(settings.AUTH_USER_MODEL),
     ]
 
