@@ -27,7 +27,7 @@ help:
 	@echo "make soak          Run the long fault-injection tests and drills (several hours)"
 	@echo "make bench         Run the benchmarks (PART=... selects parts, ARGS=--help lists options)"
 	@echo "make docs          Build the documentation in site/"
-	@echo "make pictures      Regenerate the README's screenshots (needs Chromium)"
+	@echo "make pictures      Regenerate the documentation's screenshots (needs Chromium)"
 	@echo "make release-data  Pin the migrations, and keep a sample database for upgrade tests"
 	@echo "make lint          Check formatting, style, types, imports, migrations and deployment settings"
 	@echo "make install       Create or update .venv (BASE_PYTHON=... selects the interpreter)"
@@ -98,7 +98,7 @@ docs: .venv/.has-test
 	@exec $(PYTHON) -m mkdocs build --strict
 
 pictures: .venv/.has-test
-	@exec $(PYTHON) -m tests.support.browser.screenshots
+	@exec $(PYTHON) -m tests.support.browser.screenshots $(ARGS)
 
 release-data: .venv/.has-test
 	@EXPORT_TEST_RECORD_RELEASE=1 exec $(PYTHON) -m pytest -m exhaustive tests/integration/releases/test_upgrades.py

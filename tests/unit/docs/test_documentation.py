@@ -105,9 +105,11 @@ def test_architecture_page_lists_every_compat_module() -> None:
 
 def test_guides_use_the_words_of_the_console() -> None:
     navigation = (PROJECT / "mkdocs.yml").read_text()
-    guides = re.findall(r"\S+\.md", navigation[navigation.index("Tutorial:") : navigation.index("For integrators:")])
+    sections = re.findall(r"(?s)Tutorial:.*For integrators:|Console reference:.*Technical reference:", navigation)
+    guides = re.findall(r"\S+\.md", "".join(sections))
     prose = {name: re.sub(r"```.*?```|`[^`]*`", "", (DOCS / name).read_text(), flags=re.DOTALL) for name in guides}
 
+    assert len(sections) == 2
     assert {name: found for name, text in prose.items() if (found := re.findall(r"(?i)\btenants?\b", text))} == {}
 
 
