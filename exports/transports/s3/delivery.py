@@ -11,20 +11,16 @@ import threading
 import time
 from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import replace
 from functools import partial
 from http import HTTPStatus
 from typing import TYPE_CHECKING, BinaryIO, Final, TypeVar
 
 from exports.delivery.control_files import render_control_file
 from exports.delivery.evidence import (
-    REFUSED_INTENTS,
     AboutToPublish,
     CleanedUp,
-    Evidence,
     FileToPublish,
     Found,
-    FoundByReplacement,
     Interrupted,
     NotPublished,
     NotPublishedReason,
@@ -36,16 +32,14 @@ from exports.delivery.evidence import (
     UploadStarted,
     encode,
 )
-from exports.delivery.facts import ExpectedFile
-from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate, evaluate_file, find_obstacle
+from exports.delivery.proof_rules import Conclusion, evaluate_file
 from exports.errors import BuildInterruptedError, BuildStoppedError
 from exports.files.spool import ExportFile
-from exports.queries.delivery_case import add_earlier_files, build_case
-from exports.states import HoldCause, PublishingResult
+from exports.states import HoldCause
 from exports.support.failpoints import failpoint
 from exports.support.network import before_remote_wait
+from exports.transports.remote.delivery_log import DeliveryLog, open_case
 from exports.transports.remote.readiness import end_obstructed
-from exports.transports.remote.responses import find_earlier_acknowledgment
 from exports.transports.remote.retries import (
     GRACE_SECONDS,
     MAX_DISCONNECTED_SECONDS,
@@ -77,10 +71,8 @@ T = TypeVar("T")
 
 class S3Delivery:
     def __init__(self, attempt: Attempt, file: ExportFile, open_bucket: OpenBucket) -> None:
-        job = attempt.job
-        data = ExpectedFile(attempt.final_name, file.bytes, file.sha256.hex(), file.rows)
-        self._case = attempt.read(lambda: add_earlier_files(job, build_case(job, attempt.contract.proof, data)))
         self._attempt: Final = attempt
+        self._log: Final = DeliveryLog(open_case(attempt, file), attempt)
         self._file: Final = file
         self._open_bucket: Final = open_bucket
         self._bucket: Final = open_bucket(attempt.contract)
@@ -97,9 +89,9 @@ class S3Delivery:
         try:
             harmless_at = self._try_briefly(partial(fence, attempt, self._open_bucket))
             self._wait_unless_stopped(harmless_at - time.monotonic())
-            if (reason := self._find_obstacle(self._try_briefly(self._check_names))) is not None:
-                self._record(NotPublished(reason=reason))
-                end_obstructed(attempt, evaluate(self._case, Evaluator.ATTEMPT))
+            if (reason := self._log.find_obstacle(self._try_briefly(self._check_names))) is not None:
+                self._log.record(NotPublished(reason=reason))
+                end_obstructed(attempt, self._log.verdict)
                 return False
             self._try_briefly(self._create_uploads)
         finally:
@@ -107,7 +99,7 @@ class S3Delivery:
         started = UploadStarted(uploads=tuple(each.upload for each in self._uploads))
         if not attempt.writes.append(encode(started)):
             raise BuildInterruptedError("The uploads could not be recorded.")
-        self._case = self._case.with_evidence(started)
+        self._log.note(started)
         return True
 
     def run(self) -> None:
@@ -117,12 +109,8 @@ class S3Delivery:
         try:
             self._deliver()
         except DeliveryAbortedError as error:
-            is_announced = any(isinstance(each, AboutToPublish) for each in self._case.evidence)
-            reason, text = error.reason, error.text
-            self._record(
-                Interrupted(step=reason, text=text) if is_announced else NotPublished(reason=reason, text=text)
-            )
-        verdict = evaluate(self._case, Evaluator.ATTEMPT)
+            self._log.record_abort(error.reason, error.text)
+        verdict = self._log.verdict
         self._attempt.finish(self._file, verdict, self._last_evidence)
         if self._is_held and verdict.conclusion is Conclusion.COMPLETED:
             self._attempt.end_hold()
@@ -142,7 +130,7 @@ class S3Delivery:
             for each in self._uploads:
                 failpoint("delivery.before_remove")
                 self._bucket.abort(each.upload)
-            is_recorded = any(isinstance(each, UploadStarted) for each in self._case.evidence)
+            is_recorded = any(isinstance(each, UploadStarted) for each in self._log.case.evidence)
             if is_recorded and not any(each.has_unanswered_part for each in self._uploads):
                 self._attempt.append(CleanedUp())
 
@@ -173,24 +161,14 @@ class S3Delivery:
     def _check_names(self) -> dict[str, StatResult]:
         """Return what is under each final name, after looking for an acknowledgment of the original."""
         session = S3Session(self._bucket)
-        observed = {file.name: session.find(file.name) for file in self._case.files}
-        if not self._case.original_acknowledged and (
-            record := find_earlier_acknowledgment(session, self._bucket.terms, self._case)
-        ):
-            self._attempt.append_to_original(record)
-            self._case = replace(self._case, original_acknowledged=True)
+        observed = {file.name: session.find(file.name) for file in self._log.case.files}
+        self._log.check_earlier_acknowledgment(session, self._bucket.terms)
         if session.is_broken:
             raise NoResponseError("The server did not say whether the original was acknowledged.")
         return observed
 
-    def _find_obstacle(self, observed: dict[str, StatResult]) -> NotPublishedReason | None:
-        reason = find_obstacle(self._case, observed)
-        if reason is NotPublishedReason.ORIGINAL_DELIVERED:
-            self._attempt.append_to_original(FoundByReplacement(files=observed))
-        return reason
-
     def _create_uploads(self) -> None:
-        terms, files = self._bucket.terms, self._case.files
+        terms, files = self._bucket.terms, self._log.case.files
         contents = (render_control_file(control.content, files[0]) for control in terms.control_files)
         sources: list[Callable[[], BinaryIO]] = [self._file.open, *(partial(io.BytesIO, each) for each in contents)]
         for file, source in list(zip(files, sources, strict=True))[len(self._uploads) :]:
@@ -209,8 +187,8 @@ class S3Delivery:
             result = PublishedFile(final=upload.expected.name, response=response, after=self._observe(upload, response))
             self._is_publishing = False
             record = Published(files=(result,))
-            self._case = self._case.with_evidence(record)
-            is_proved = evaluate_file(self._case, upload.expected).conclusion is Conclusion.COMPLETED
+            self._log.note(record)
+            is_proved = evaluate_file(self._log.case, upload.expected).conclusion is Conclusion.COMPLETED
             if not is_proved and response.code in (HTTPStatus.FORBIDDEN, HTTPStatus.NOT_IMPLEMENTED):
                 # Every further export would end with an unknown outcome.
                 message = f"The server refuses to publish files. {response.text} Run the connection test."
@@ -241,21 +219,18 @@ class S3Delivery:
         observed = self._check_names() if is_data else {name: session.find(name)}
         responses = {}
         if is_data:
-            if (reason := self._find_obstacle(observed)) is not None:
+            if (reason := self._log.find_obstacle(observed)) is not None:
                 raise DeliveryAbortedError(reason)
-            is_reusable = self._case.terms.has_reusable_name
+            is_reusable = self._log.case.terms.has_reusable_name
             responses = find_existing_responses(session, self._bucket.terms, name, has_reusable_name=is_reusable)
         planned = FileToPublish(temporary="", final=name, before=observed[name])
         intent = AboutToPublish(files=(planned,), existing_responses=responses)
-        overwrites = self._case.may_overwrite and observed[name].found is Found.PRESENT
+        overwrites = self._log.case.may_overwrite and observed[name].found is Found.PRESENT
         return upload.complete(partial(self._record_intent, intent, sends_contacts=is_data), overwrites=overwrites)
 
     def _record_intent(self, intent: AboutToPublish, *, sends_contacts: bool) -> None:
         self._is_publishing = True
-        result = self._attempt.record_intent(intent, sends_contacts=sends_contacts)
-        if result is not PublishingResult.RECORDED:
-            raise DeliveryAbortedError(REFUSED_INTENTS[result].reason, REFUSED_INTENTS[result].text)
-        self._case = self._case.with_evidence(intent)
+        self._log.record_intent(intent, sends_contacts=sends_contacts)
         failpoint("delivery.after_intent")
 
     def _observe(self, upload: OpenUpload, response: ServerResponse) -> StatResult:
@@ -264,7 +239,7 @@ class S3Delivery:
         name = upload.expected.name
         if response.reply is Reply.NOT_SENT:
             return _NOT_OBSERVED
-        if response.reply is Reply.ACCEPTED and not self._case.may_overwrite:
+        if response.reply is Reply.ACCEPTED and not self._log.case.may_overwrite:
             return session.inspect(name)
         self._is_publishing = False
         is_settled = response.reply is Reply.ACCEPTED or response.code is not None or self._bucket.terms.is_write_only
@@ -304,7 +279,3 @@ class S3Delivery:
 
     def _wait(self, seconds: float, text: str) -> None:
         wait_or_abort(seconds, text, deadline=self._deadline, shutdown=self._shutdown)
-
-    def _record(self, record: Evidence) -> None:
-        self._case = self._case.with_evidence(record)
-        self._attempt.append(record)

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from exports.delivery.facts import ExpectedFile
 from exports.files.spool import ExportFile
-from exports.queries.delivery_case import add_earlier_files, build_case
+from exports.transports.remote.delivery_log import open_case
 from exports.transports.remote.readiness import end_obstructed
 from exports.transports.sftp.connections import SessionPool
 from exports.transports.sftp.fencing import begin_fencing
@@ -18,13 +17,10 @@ if TYPE_CHECKING:
 
 class SftpDelivery:
     def __init__(self, attempt: Attempt, file: ExportFile, pool: SessionPool) -> None:
-        job = attempt.job
-        data = ExpectedFile(attempt.final_name, file.bytes, file.sha256.hex(), file.rows)
-        case = attempt.read(lambda: add_earlier_files(job, build_case(job, attempt.contract.proof, data)))
         self._attempt: Final = attempt
         self._file: Final = file
         self._delivery: Final = PartnerDelivery(
-            case,
+            open_case(attempt, file),
             attempt.writes.attempt_id,
             file.open,
             pool=pool,

@@ -4,14 +4,15 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
-from typing import Final, Protocol, TypeVar
+from typing import Final, TypeVar
 
 from exports import metrics
-from exports.delivery.evidence import AboutToPublish, Evidence, Interrupted, NotPublishedReason
-from exports.errors import BuildStoppedError, PartnerUnavailableError
-from exports.states import HoldCause, PublishingResult
+from exports.delivery.evidence import Interrupted, NotPublishedReason
+from exports.errors import BuildStoppedError
+from exports.states import HoldCause
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopSignal
+from exports.transports.remote.delivery_log import DeliveryRecorder
 from exports.transports.remote.retries import (
     GRACE_SECONDS,
     MAX_DISCONNECTED_SECONDS,
@@ -32,40 +33,6 @@ The process manager must wait longer than this before it kills the worker.
 """
 
 T = TypeVar("T")
-
-
-class DeliveryRecorder(Protocol):
-    """The interface through which a delivery stores evidence and puts a partner's exports on hold.
-
-    The methods do not raise an exception if the database is unreachable.
-    """
-
-    def append(self, record: Evidence) -> None:
-        """Store an evidence record about this attempt's delivery."""
-
-    def record_intent(self, record: AboutToPublish, *, sends_contacts: bool) -> PublishingResult:
-        """Record that the worker is about to publish files. Only `RECORDED` allows it to proceed.
-
-        `sends_contacts` is false if the partner already has the data file, so that privacy requests cannot stop it.
-        """
-
-    def append_to_original(self, record: Evidence) -> None:
-        """Store an evidence record about the delivery of the export that this one replaces."""
-
-    def hold(self, cause: HoldCause, message: str) -> None:
-        """Put the partner on hold, so that its other exports wait."""
-
-    def hold_unreachable(self, error: PartnerUnavailableError) -> None:
-        """Put the partner on hold because its server is unreachable.
-
-        The partner's other exports wait until a periodic check finds that the server is working again.
-        """
-
-    def end_hold(self) -> None:
-        """End the hold that began when the partner's server refused a delivery (a `Refused` hold).
-
-        Call this after a successful delivery.
-        """
 
 
 class DeliveryConnection:

@@ -6,10 +6,11 @@ from typing import Final
 
 from exports.delivery.evidence import Found, Interrupted, PublishedFile, Reply, ServerResponse, StatResult
 from exports.support.failpoints import failpoint
+from exports.transports.remote.delivery_log import DeliveryRecorder
 from exports.transports.remote.retries import DeliveryAbortedError, RetryableError
 from exports.transports.sftp.client.packets import PERMISSION_DENIED, UNSUPPORTED
 from exports.transports.sftp.client.upload import Progress
-from exports.transports.sftp.delivery_connection import DeliveryConnection, DeliveryRecorder
+from exports.transports.sftp.delivery_connection import DeliveryConnection
 from exports.transports.sftp.session import SftpSession
 from exports.transports.sftp.temporary_files import (
     MAX_VISIBILITY_DELAY_SECONDS,

@@ -11,21 +11,16 @@ is gone. If the connection breaks, the delivery continues over a new connection.
 
 import time
 from collections.abc import Callable, Sequence
-from dataclasses import replace
 from functools import partial
 from typing import BinaryIO, Final
 from uuid import UUID
 
 from exports import metrics
 from exports.delivery.evidence import (
-    REFUSED_INTENTS,
     AboutToPublish,
     CleanedUp,
-    Evidence,
     FileToPublish,
     Found,
-    FoundByReplacement,
-    Interrupted,
     NotPublished,
     NotPublishedReason,
     Published,
@@ -37,25 +32,22 @@ from exports.delivery.evidence import (
 from exports.delivery.facts import Case, Facts, read_facts
 from exports.delivery.proof_rules import (
     Conclusion,
-    Evaluator,
     Verdict,
     apply_rules,
-    evaluate,
-    find_obstacle,
     is_unpublished,
 )
 from exports.errors import BuildStoppedError, PartnerUnavailableError
-from exports.states import HoldCause, PublishingResult
+from exports.states import HoldCause
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopSignal
-from exports.transports.remote.responses import find_earlier_acknowledgment
+from exports.transports.remote.delivery_log import DeliveryLog, DeliveryRecorder
 from exports.transports.remote.retries import BACKOFF_SECONDS, DeliveryAbortedError, RetryableError
 from exports.transports.remote.reused_names import find_existing_responses
 from exports.transports.sftp.client.connection import ConnectError, ConnectFailure
 from exports.transports.sftp.client.packets import UNSUPPORTED
 from exports.transports.sftp.client.upload import Progress
 from exports.transports.sftp.connections import SessionPool
-from exports.transports.sftp.delivery_connection import SHUTDOWN_TIMEOUT_SECONDS, DeliveryConnection, DeliveryRecorder
+from exports.transports.sftp.delivery_connection import SHUTDOWN_TIMEOUT_SECONDS, DeliveryConnection
 from exports.transports.sftp.final_names import NOT_OBSERVED, FinalNames
 from exports.transports.sftp.preflight import EarlierFile, remove_earlier_files, require_visibility
 from exports.transports.sftp.session import SftpSession
@@ -87,7 +79,7 @@ class PartnerDelivery:
         progress: Progress,
     ) -> None:
         terms = pool.terms
-        self._case = case
+        self._log: Final = DeliveryLog(case, recorder)
         self._terms: Final = terms
         self._directly: Final = terms.publishing is Publishing.DIRECT
         self._recorder: Final = recorder
@@ -174,7 +166,7 @@ class PartnerDelivery:
             self._record_end(NotPublishedReason.FILE_LOST, f"The built file cannot be read: {error}")
         except CollectedOnCloseError:
             self._record_collected_on_close()
-        return evaluate(self._case, Evaluator.ATTEMPT)
+        return self._log.verdict
 
     def run(self) -> Verdict:
         """Upload, verify and publish the files, retrying until there is a verdict on the delivery.
@@ -209,7 +201,7 @@ class PartnerDelivery:
             refusal = None
         else:
             observed, refusal = self._temporaries.create_first(session, self._unpublished)
-        self._check_earlier_acknowledgment(session)
+        self._log.check_earlier_acknowledgment(session, self._terms)
         if session.is_broken:
             return None
         if refusal is not None:
@@ -217,27 +209,12 @@ class PartnerDelivery:
             message = f"The folder {folder} is missing or not writable (“{refusal.text}”)."
             raise PartnerUnavailableError(message)
         self._hash_existing_file(session, observed)
-        require_visibility(self._terms, observed.values(), has_reusable_name=self._case.terms.has_reusable_name)
-        reason = self._find_obstacle(observed)
+        require_visibility(self._terms, observed.values(), has_reusable_name=self._log.case.terms.has_reusable_name)
+        reason = self._log.find_obstacle(observed)
         if reason is None:
             return None
-        self._record(NotPublished(reason=reason))
-        return evaluate(self._case, Evaluator.ATTEMPT)
-
-    def _find_obstacle(self, observed: dict[str, StatResult]) -> NotPublishedReason | None:
-        """Return the reason not to publish, if any. If it is the original's delivery, tell the original's history."""
-        reason = find_obstacle(self._case, observed)
-        if reason is NotPublishedReason.ORIGINAL_DELIVERED:
-            self._recorder.append_to_original(FoundByReplacement(files=observed))
-        return reason
-
-    def _check_earlier_acknowledgment(self, session: SftpSession) -> None:
-        """Record an acknowledgment of the original, whose file the partner may have collected by now."""
-        if not self._case.original_acknowledged and (
-            record := find_earlier_acknowledgment(session, self._terms, self._case)
-        ):
-            self._recorder.append_to_original(record)
-            self._case = replace(self._case, original_acknowledged=True)
+        self._log.record(NotPublished(reason=reason))
+        return self._log.verdict
 
     def _hash_existing_file(self, session: SftpSession, observed: dict[str, StatResult]) -> None:
         """Hash any file on the server that has the same name as the data file.
@@ -245,7 +222,7 @@ class PartnerDelivery:
         The hash is added to `observed`. For a replacement export, it shows whether that file came from the
         original export.
         """
-        data = self._case.files[0].name
+        data = self._log.case.files[0].name
         if data in observed and observed[data].found is Found.PRESENT:
             observed[data] = session.add_hash(data, observed[data])
 
@@ -259,25 +236,25 @@ class PartnerDelivery:
         files = self._unpublished
         before = self._complete(self._connection.connect())
         if not self._finals.before:
-            if (reason := self._find_obstacle(before)) is not None:
+            if (reason := self._log.find_obstacle(before)) is not None:
                 raise DeliveryAbortedError(reason)
             self._finals.before = before
         with self._connection.publishing():
             renamed = [name for name, observed in before.items() if observed.found != self._finals.before[name].found]
             if renamed:
                 # Either a rename without a response has taken effect, or someone else has taken the name.
-                was_refused = read_facts(self._case, files[0].expected).reply is Reply.REFUSED
+                was_refused = read_facts(self._log.case, files[0].expected).reply is Reply.REFUSED
                 reply = Reply.NOT_SENT if was_refused else Reply.NO_RESPONSE
                 responses = dict.fromkeys(renamed, ServerResponse(reply=reply))
             else:
-                self._record_intent(files, before, sends_contacts=files[0].expected == self._case.files[0])
+                self._record_intent(files, before, sends_contacts=files[0].expected == self._log.case.files[0])
                 responses = self._finals.publish(files, self._progress)
             results = self._finals.observe(files, responses)
         for file, result in zip(files, results, strict=True):
             if result.response.reply is Reply.ACCEPTED and result.temporary.found is not Found.PRESENT:
                 self._temporaries.unregister(file)
         record = Published(files=results, seconds=round(time.monotonic() - self._published_at, 3))
-        self._add_to_case(record)
+        self._log.note(record)
         remaining = self._list_remaining()
         if not remaining:
             self.last_evidence = record
@@ -299,9 +276,12 @@ class PartnerDelivery:
         if failures := [each.text for each in observed.values() if each.found is Found.NO_RESPONSE]:
             raise RetryableError("stat", failures[0], is_refusal=not session.is_broken)
         if not self._finals.before:
-            self._check_earlier_acknowledgment(session)
+            self._log.check_earlier_acknowledgment(session, self._terms)
             self._existing_responses = find_existing_responses(
-                session, self._terms, self._case.files[0].name, has_reusable_name=self._case.terms.has_reusable_name
+                session,
+                self._terms,
+                self._log.case.files[0].name,
+                has_reusable_name=self._log.case.terms.has_reusable_name,
             )
         return observed
 
@@ -320,20 +300,17 @@ class PartnerDelivery:
             server_identity=self._connection.session.host_key,
             existing_responses=self._existing_responses,
         )
-        result = self._recorder.record_intent(record, sends_contacts=sends_contacts)
-        if result is not PublishingResult.RECORDED:
-            raise DeliveryAbortedError(REFUSED_INTENTS[result].reason, REFUSED_INTENTS[result].text)
-        self._add_to_case(record)
+        self._log.record_intent(record, sends_contacts=sends_contacts)
         self._published_at = self._published_at or time.monotonic()
         failpoint("delivery.after_intent")
 
     def _list_remaining(self) -> list[Facts]:
         """Remove delivered files from `_unpublished`, and return a `Facts` object for each remaining file."""
-        known = [(file, read_facts(self._case, file.expected)) for file in self._unpublished]
+        known = [(file, read_facts(self._log.case, file.expected)) for file in self._unpublished]
         remaining = [
             (file, facts)
             for file, facts in known
-            if apply_rules(facts, self._case.terms).conclusion is not Conclusion.COMPLETED
+            if apply_rules(facts, self._log.case.terms).conclusion is not Conclusion.COMPLETED
         ]
         self._unpublished = [file for file, _ in remaining]
         return [facts for _, facts in remaining]
@@ -362,23 +339,10 @@ class PartnerDelivery:
 
     # Evidence
 
-    def _record(self, record: Evidence) -> None:
-        self._add_to_case(record)
-        self._recorder.append(record)
-
-    def _add_to_case(self, record: Evidence) -> None:
-        self._case = self._case.with_evidence(record)
-
     def _record_end(self, reason: NotPublishedReason, text: str) -> None:
-        """Add an evidence record with the reason why the delivery was aborted.
-
-        The record is normally `NotPublished`. If the evidence already includes `AboutToPublish`, a file may
-        have reached the partner, so the record is `Interrupted` instead.
-        """
-        is_announced = any(isinstance(each, AboutToPublish) for each in self._case.evidence)
-        if is_announced:
+        if self._log.has_intent:
             metrics.sftp_errors.labels(reason, "interrupted").inc()
-        self._record(Interrupted(step=reason, text=text) if is_announced else NotPublished(reason=reason, text=text))
+        self._log.record_abort(reason, text)
 
     def _record_collected_on_close(self) -> None:
         """Record that the partner downloaded and removed a temporary file before the worker could rename it.
@@ -398,5 +362,5 @@ class PartnerDelivery:
             return
         response = ServerResponse(reply=Reply.NO_RESPONSE, text=message)
         files = [PublishedFile(final=name, response=response, after=NOT_OBSERVED) for name in before]
-        self._record(Published(files=tuple(files), collected_as=collected_as))
+        self._log.record(Published(files=tuple(files), collected_as=collected_as))
         self._recorder.hold(HoldCause.PAUSED, message)

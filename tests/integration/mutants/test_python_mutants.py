@@ -99,7 +99,7 @@ GUARDS = [
         f"{_STALLS}::test_broker_outage_is_not_blamed_on_the_processes",
     ),
     ("health", "~Exists(later), ", "", f"{_STALLS}::test_missed_run_is_reported_until_the_partners_next_export"),
-    ("transports.sftp.publishing", "reason is NotPublishedReason.ORIGINAL_DELIVERED", "False", _CORRECTIONS),
+    ("transports.remote.delivery_log", "reason is NotPublishedReason.ORIGINAL_DELIVERED", "False", _CORRECTIONS),
     ("delivery.proof_rules", "_INCOMPLETE if case.is_incomplete", "_INCOMPLETE if False", _CORRECTIONS),
     ("queue.replacements", "overwrites and contract.proof.control_files", "False", _CORRECTIONS),
     (

@@ -1,0 +1,118 @@
+"""What a delivery to any server records, and the checks on its case that must precede publishing."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final, Protocol
+
+from exports.delivery.evidence import (
+    REFUSED_INTENTS,
+    AboutToPublish,
+    Evidence,
+    FoundByReplacement,
+    Interrupted,
+    NotPublished,
+    NotPublishedReason,
+    StatResult,
+)
+from exports.delivery.facts import Case, ExpectedFile
+from exports.delivery.proof_rules import Evaluator, Verdict, evaluate, find_obstacle
+from exports.errors import PartnerUnavailableError
+from exports.files.spool import ExportFile
+from exports.queries.delivery_case import add_earlier_files, build_case
+from exports.states import HoldCause, PublishingResult
+from exports.transports.remote.responses import find_earlier_acknowledgment
+from exports.transports.remote.retries import DeliveryAbortedError
+from exports.transports.remote.session import RemoteSession
+from exports.transports.remote.terms import RemoteTerms
+
+if TYPE_CHECKING:
+    from exports.worker.attempt import Attempt
+
+
+class DeliveryRecorder(Protocol):
+    """The interface through which a delivery stores evidence and puts a partner's exports on hold.
+
+    The methods do not raise an exception if the database is unreachable.
+    """
+
+    def append(self, record: Evidence) -> None:
+        """Store an evidence record about this attempt's delivery."""
+
+    def record_intent(self, record: AboutToPublish, *, sends_contacts: bool) -> PublishingResult:
+        """Record that the worker is about to publish files. Only `RECORDED` allows it to proceed.
+
+        `sends_contacts` is false if the partner already has the data file, so that privacy requests cannot stop it.
+        """
+
+    def append_to_original(self, record: Evidence) -> None:
+        """Store an evidence record about the delivery of the export that this one replaces."""
+
+    def hold(self, cause: HoldCause, message: str) -> None:
+        """Put the partner on hold, so that its other exports wait."""
+
+    def hold_unreachable(self, error: PartnerUnavailableError) -> None:
+        """Put the partner on hold because its server is unreachable.
+
+        The partner's other exports wait until a periodic check finds that the server is working again.
+        """
+
+    def end_hold(self) -> None:
+        """End the hold that began when the partner's server refused a delivery (a `Refused` hold).
+
+        Call this after a successful delivery.
+        """
+
+
+def open_case(attempt: Attempt, file: ExportFile) -> Case:
+    job = attempt.job
+    data = ExpectedFile(attempt.final_name, file.bytes, file.sha256.hex(), file.rows)
+    return attempt.read(lambda: add_earlier_files(job, build_case(job, attempt.contract.proof, data)))
+
+
+class DeliveryLog:
+    """Keeps a delivery's `case` in step with the evidence that it stores."""
+
+    def __init__(self, case: Case, recorder: DeliveryRecorder) -> None:
+        self.case = case
+        self._recorder: Final = recorder
+
+    @property
+    def verdict(self) -> Verdict:
+        return evaluate(self.case, Evaluator.ATTEMPT)
+
+    @property
+    def has_intent(self) -> bool:
+        return any(isinstance(each, AboutToPublish) for each in self.case.evidence)
+
+    def note(self, record: Evidence) -> None:
+        """Add a record to the case. Storing it is left to the caller."""
+        self.case = self.case.with_evidence(record)
+
+    def record(self, record: Evidence) -> None:
+        self.note(record)
+        self._recorder.append(record)
+
+    def record_intent(self, intent: AboutToPublish, *, sends_contacts: bool) -> None:
+        """Store the intent to publish, or raise DeliveryAbortedError if publishing is no longer allowed."""
+        result = self._recorder.record_intent(intent, sends_contacts=sends_contacts)
+        if result is not PublishingResult.RECORDED:
+            raise DeliveryAbortedError(REFUSED_INTENTS[result].reason, REFUSED_INTENTS[result].text)
+        self.note(intent)
+
+    def record_abort(self, reason: NotPublishedReason, text: str = "") -> None:
+        """Record why the delivery ends early. After an intent, a file may have arrived, so it claims no more."""
+        self.record(Interrupted(step=reason, text=text) if self.has_intent else NotPublished(reason=reason, text=text))
+
+    def check_earlier_acknowledgment(self, session: RemoteSession, terms: RemoteTerms) -> None:
+        """Record an acknowledgment of the original, whose file the partner may have collected by now."""
+        if not self.case.original_acknowledged and (record := find_earlier_acknowledgment(session, terms, self.case)):
+            self._recorder.append_to_original(record)
+            self.case = replace(self.case, original_acknowledged=True)
+
+    def find_obstacle(self, observed: dict[str, StatResult]) -> NotPublishedReason | None:
+        """Return the reason not to publish, if any. If it is the original's delivery, tell the original's history."""
+        reason = find_obstacle(self.case, observed)
+        if reason is NotPublishedReason.ORIGINAL_DELIVERED:
+            self._recorder.append_to_original(FoundByReplacement(files=observed))
+        return reason
