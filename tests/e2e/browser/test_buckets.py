@@ -1,6 +1,9 @@
-"""Set up a partner with a bucket in the browser, in a new installation, and deliver to it."""
+"""In the browser and a new installation, fetch a nightly file from OpenSSH, and deliver its contacts to MinIO."""
 
+import os
 import re
+from contextlib import closing
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -8,35 +11,76 @@ from playwright.sync_api import Browser
 
 from config.embedded.directory import find_free_port
 from tests.support.browser.contract_editor import set_up_bucket_partner
-from tests.support.browser.installation import approve_contract, create_first_user, import_contacts, navigate, press
+from tests.support.browser.installation import approve_contract, create_first_user, navigate, press
+from tests.support.browser.tab import BrowserTab
 from tests.support.installation import make_run, manage
 from tests.support.s3.partner import Server
+from tests.support.sftp.partner import TestPartner
+from tests.support.sftp.servers import run_openssh
+from tests.support.totp import generate_totp_code
 
 pytestmark = [pytest.mark.processes, pytest.mark.soak]
 
+OLDER_FILE = b"ID;Last name;Postal code\r\n3;Lang;80331\r\n"
+NIGHTLY_FILE = "ID;Last name;Postal code\r\n1;Özil;10115\r\n2;Müller;01067\r\n".encode()
+DELIVERED_FILE = "family_name,postal_code\nÖzil,10115\nMüller,01067\n".encode()
 
-def test_new_installation_delivers_to_a_bucket(
+
+def fetch_contacts(tab: BrowserTab, crm: TestPartner, totp_secret: str) -> None:
+    page = tab.page
+    navigate(page, "Imports", "Fetch files")
+    page.get_by_label("SFTP server").check()
+    press(page, "Continue")
+    page.get_by_role("textbox", name="Code").fill(generate_totp_code(totp_secret))
+    press(page, "Confirm")
+    schedule = f"0 5 * * {(datetime.now(UTC) + timedelta(days=3)).isoweekday()}"  # Never due during the test.
+    server = {"Host": crm.terms.host, "Port": str(crm.terms.port), "User": crm.terms.user, "Folder": str(crm.root)}
+    for label, value in (server | {"Name": "CRM", "File name": "contacts-*.csv", "Schedule": schedule}).items():
+        page.get_by_label(re.compile(rf"^\s*{label}")).fill(value)
+    press(page, "Save")
+
+    page.get_by_text("Verify the server's host key.").wait_for()
+    tab.check_accessibility("host key")
+    page.get_by_label("SHA256:").check()
+    page.get_by_label("Private key").fill(crm.secret.private_key)
+    press(page, "Save")
+
+    page.get_by_role("link", name="Map columns").click()
+    press(page, "Preview")
+    press(page, "Confirm import")
+    page.get_by_text("Completed", exact=True).first.wait_for()
+
+
+def test_nightly_file_is_fetched_over_sftp_and_delivered_to_a_bucket(
     chromium: Browser, minio: Server, directory: Path, tmp_path: Path
 ) -> None:
     minio.client.create_bucket(Bucket="mailing-house")
     port = find_free_port()
     with (
-        chromium.new_page(base_url=f"http://localhost:{port}") as page,
+        run_openssh(tmp_path / "sshd") as crm,
+        closing(chromium.new_context(base_url=f"http://localhost:{port}")) as context,
         make_run(directory, port, tmp_path / "run.log") as service,
     ):
+        for day, content in enumerate((OLDER_FILE, NIGHTLY_FILE), start=1):
+            (path := crm.root / f"contacts-{day}.csv").write_bytes(content)
+            os.utime(path, (10**9, 10**9 + day * 86_400))
+        tab = BrowserTab(context)
+        page = tab.open(re.findall(r"http://\S+/setup/\S+", service.read_output())[0])
         page.set_default_timeout(60_000)
-        page.goto(re.findall(r"http://\S+/setup/\S+", service.read_output())[0])
-        create_first_user(page)
+        totp_secret = create_first_user(page)
         page.goto("/")
-        import_contacts(page, "ID;Last name;Postal code\n1;Özil;10115\n2;Müller;01067\n")
+
+        fetch_contacts(tab, crm, totp_secret)
         set_up_bucket_partner(page, minio.account, bucket="mailing-house", columns=["Family name", "Postal code"])
         approve_contract(page)
         navigate(page, "Exports", "New export")
         press(page, "Start the export")
         press(page, "Send now")
         page.get_by_text("Delivered.").first.wait_for()
+
         assert manage({"RUN_DIR": str(directory)}, "audit_exports") == "violations: 0\n"
+        assert (tab.errors, tab.violations) == ([], [])
 
     (listed,) = minio.client.list_objects_v2(Bucket="mailing-house")["Contents"]
-    content = minio.client.get_object(Bucket="mailing-house", Key=listed["Key"])["Body"].read()
-    assert content.decode().splitlines() == ["family_name,postal_code", "Özil,10115", "Müller,01067"]
+    assert minio.client.get_object(Bucket="mailing-house", Key=listed["Key"])["Body"].read() == DELIVERED_FILE
+    assert {each.read_bytes() for each in crm.root.iterdir()} == {OLDER_FILE, NIGHTLY_FILE}
