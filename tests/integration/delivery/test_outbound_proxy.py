@@ -1,4 +1,4 @@
-"""Tests for SFTP and webhook connections through real SOCKS5 and HTTP proxies."""
+"""Tests for SFTP, S3 and webhook connections through real SOCKS5 and HTTP proxies."""
 
 import base64
 import socket
@@ -15,9 +15,11 @@ import pytest
 from config.dev.demo.receivers import WebhookReceiver
 from config.embedded.directory import find_free_port
 from exports.notifications.connections import NotificationError, post
+from exports.states import Status
 from exports.support.proxy import parse_proxy
 from exports.transports.sftp.client.connection import ConnectError
 from tests.support.dependencies import require_program
+from tests.support.s3.partner import FILE, MakePartner
 from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 from tests.support.sftp.servers import run_openssh
 from tests.support.subscriptions import enable_tls
@@ -65,6 +67,20 @@ def test_file_is_delivered_through_the_proxy(tmp_path: Path) -> None:
         export = DeliveryAttempt(partner)
         export.deliver_completely()
     assert (partner.root / export.file.name).read_bytes() == export.content
+
+
+@pytest.mark.representative
+@pytest.mark.django_db(transaction=True, databases="__all__")
+@pytest.mark.usefixtures("proxy_url")
+def test_every_request_to_a_bucket_goes_through_the_proxy(
+    make_bucket_partner: MakePartner, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    partner = make_bucket_partner(has_gateway=True)
+    monkeypatch.setenv("SSL_CERT_FILE", partner.gateway.enable_tls(tmp_path))
+    partner.change_contract(endpoint=partner.gateway.endpoint)
+
+    assert (partner.run().status, list(partner.read_files().values())) == (Status.COMPLETED, [FILE])
+    assert {call.peer for call in partner.gateway.calls} == {PROXY_ADDRESS}
 
 
 @pytest.mark.usefixtures("proxy_url")

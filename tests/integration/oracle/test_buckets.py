@@ -14,6 +14,7 @@ from tests.support.s3.partner import Server
 pytestmark = [pytest.mark.django_db(transaction=True, databases="__all__"), pytest.mark.soak]
 
 
+@pytest.mark.usefixtures("instead_of_waiting")
 def test_invariants_hold_with_buckets(servers: Servers, moto: Server, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(clean_up, "GRACE_SECONDS", -3_600)
     for bucket in BUCKETS:
@@ -29,3 +30,4 @@ def test_invariants_hold_with_buckets(servers: Servers, moto: Server, monkeypatc
     print(dict(sorted(counts.items())))  # noqa: T201 - shown with -s
     assert counts["rows"]
     assert counts["notices"]
+    assert counts["unknown_lost"]

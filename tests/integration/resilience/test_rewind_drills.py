@@ -29,6 +29,7 @@ from tests.support.factories import (
 from tests.support.queries import reload
 from tests.support.rewinds import REVIEW_URL, finish_review, submit_decisions
 from tests.support.roles import RoleClient, run_as
+from tests.support.s3.partner import FILE, MakePartner
 from tests.support.servers.clusters import Cluster, run_program, use_cluster
 from tests.support.services import Services
 from tests.support.waiting import wait_until
@@ -158,6 +159,38 @@ def test_failover_does_not_publish_any_file_twice(
     worker.until(lambda: count_completed() == 1 and Schedule.objects.filter(next_run_at__gt=Now()).exists())
     assert ExportJob.objects.get() == new
     assert count_publications(stack, recipient) == {"people-001.csv": 1, "people-002.csv": 1}
+    assert services.manage("auditor", "audit_exports")[0] == 0
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("s3_server", ["minio"], indirect=True)
+def test_failover_does_not_publish_any_object_twice(
+    cluster: Cluster, make_bucket_partner: MakePartner, services: Services, tmp_path: Path
+) -> None:
+    readable = make_bucket_partner(file_name="people-{nnn}.csv")
+    write_only = make_bucket_partner(is_write_only=True)
+    for partner in (readable, write_only):
+        partner.create_export()
+    restore = lagging_replica(cluster, tmp_path)
+    worker = services.start("worker", "dispatcher", "beat", "bulk", "partners")
+    worker.until(lambda: count_completed() == 2)
+
+    restore()
+
+    worker.until(lambda: RewindScan.objects.filter(files=["people-001.csv"]).exists())
+    administrator = signed_in(UserFactory.create(is_superuser=True))
+    worker.until(lambda: "The bucket is write-only" in text_of(administrator.get(REVIEW_URL)))
+    for partner in (readable, write_only):
+        partner.collect()  # The names no longer prevent a second file.
+    lost = list(ExportJob.objects.values_list("id", flat=True))
+    new = readable.create_export()
+    submit_decisions(administrator, {**dict.fromkeys(lost, "drop"), new.id: "send", "others": "drop"})
+    assert finish_review(administrator).status_code == 302
+
+    worker.until(lambda: reload(new).status == Status.COMPLETED)
+    assert (readable.collected, readable.read_files()) == ([("people-001.csv", FILE)], {"people-002.csv": FILE})
+    assert (len(write_only.collected), write_only.read_files()) == (1, {})
+    assert not ExportJob.objects.filter(status=Status.QUEUED).exists()
     assert services.manage("auditor", "audit_exports")[0] == 0
 
 

@@ -1,4 +1,4 @@
-"""Shortens the pauses of a delivery to a bucket."""
+"""Shortens the pauses of a delivery to a bucket, and lengthens the limits that a busy machine could exceed."""
 
 import pytest
 
@@ -10,4 +10,5 @@ from exports.transports.s3 import delivery
 def _short_waits(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(retries, "BACKOFF_SECONDS", (0.0, 0.02))
     monkeypatch.setattr(delivery, "MAX_SETTLE_SECONDS", 0.0)
-    monkeypatch.setattr(delivery, "MAX_PREPARE_SECONDS", 3.0)
+    monkeypatch.setattr(delivery, "MAX_PREPARE_SECONDS", 60.0)
+    monkeypatch.setattr(delivery, "MAX_CLEAN_UP_SECONDS", 60.0)

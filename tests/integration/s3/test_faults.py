@@ -2,9 +2,10 @@
 
 import random
 import signal
-import threading
+import time
 from collections import Counter
 from collections.abc import Callable
+from types import SimpleNamespace
 
 import pytest
 
@@ -17,6 +18,7 @@ from exports.queries.evidence_text import failure_detail
 from exports.queue.replacements import CANNOT_OVERWRITE, find_replacement_conflict
 from exports.states import FailureReason, HoldCause, Status
 from exports.transports.remote import clean_up
+from exports.transports.s3 import channel
 from exports.worker.process import Drain
 from tests.support import decisions, transitions
 from tests.support.faults.child_processes import run_in_child
@@ -116,11 +118,12 @@ def test_empty_response_does_not_show_that_a_name_is_free(make_bucket_partner: M
 @pytest.mark.exhaustive
 @BUCKET_TYPES
 @pytest.mark.parametrize("action", ["kill", "stop"])
+@pytest.mark.usefixtures("instead_of_waiting")
 def test_interrupted_worker_and_its_replacement_never_both_publish(
     make_bucket_partner: MakePartner, action: str, *, is_write_only: bool
 ) -> None:
     """The partner is asked, and truthfully says that it has no file, before an export is replaced."""
-    partner = make_collector(make_bucket_partner, is_write_only=is_write_only, timeout_seconds=1)
+    partner = make_collector(make_bucket_partner, is_write_only=is_write_only)
     for step in STEPS:
         partner.collected.clear()
         jobs = [partner.create_export()]
@@ -142,10 +145,11 @@ def test_interrupted_worker_and_its_replacement_never_both_publish(
 
 
 @BUCKET_TYPES
+@pytest.mark.usefixtures("instead_of_waiting")
 def test_complete_that_is_delayed_in_the_network_is_fenced(
     make_bucket_partner: MakePartner, *, is_write_only: bool
 ) -> None:
-    partner = make_collector(make_bucket_partner, is_write_only=is_write_only, timeout_seconds=1)
+    partner = make_collector(make_bucket_partner, is_write_only=is_write_only)
     delayed: list[Call] = []
     partner.gateway.inject("complete", delayed.append)
     original = partner.run()
@@ -157,20 +161,17 @@ def test_complete_that_is_delayed_in_the_network_is_fenced(
     assert (replacement.status, [content for _, content in partner.collected]) == (Status.COMPLETED, [FILE])
 
 
-def test_replacement_waits_for_a_complete_that_the_server_has_begun(make_bucket_partner: MakePartner) -> None:
-    partner = make_bucket_partner(has_gateway=True, timeout_seconds=2)
+def test_replacement_waits_for_a_complete_that_the_server_has_begun(
+    make_bucket_partner: MakePartner, instead_of_waiting: list[Callable[[], object]]
+) -> None:
+    partner = make_bucket_partner(has_gateway=True)
     delayed: list[Call] = []
     partner.gateway.inject("complete", delayed.append)
     original = partner.run()
-    late = threading.Timer(0.2, delayed[0].forward)
+    partner.gateway.inject("abort", lambda _: Answer(204))
+    instead_of_waiting.append(delayed[0].forward)
 
-    def abort_too_late(_: Call) -> Answer:
-        late.start()
-        return Answer(204)
-
-    partner.gateway.inject("abort", abort_too_late)
     replacement = partner.run(replace(original))
-    late.join()
 
     assert (replacement.failure_reason, partner.gateway.count("complete")) == (FailureReason.ORIGINAL_DELIVERED, 1)
 
@@ -189,8 +190,9 @@ def test_replacement_sends_nothing_while_it_cannot_fence(make_bucket_partner: Ma
     assert (reload(replacement).status, partner.gateway.count("create")) == (Status.STOPPED, 1)
 
 
+@pytest.mark.usefixtures("instead_of_waiting")
 def test_confirmation_after_a_fence_proves_nothing(make_bucket_partner: MakePartner) -> None:
-    partner = make_collector(make_bucket_partner, is_write_only=True, timeout_seconds=1)
+    partner = make_collector(make_bucket_partner, is_write_only=True)
     original = partner.create_export()
     with paused_at("delivery.after_publish") as pause:
         confirmation = b"<CompleteMultipartUploadResult><ETag>1</ETag></CompleteMultipartUploadResult>"
@@ -207,10 +209,13 @@ def test_confirmation_after_a_fence_proves_nothing(make_bucket_partner: MakePart
     assert evaluate(case, Evaluator.USER).conclusion is Conclusion.OUTCOME_UNKNOWN
 
 
-def test_worker_that_wakes_after_its_timeout_sends_no_complete(make_bucket_partner: MakePartner) -> None:
-    partner = make_bucket_partner(has_gateway=True, timeout_seconds=1)
+def test_worker_that_wakes_after_its_timeout_sends_no_complete(
+    make_bucket_partner: MakePartner, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    partner = make_bucket_partner(has_gateway=True, timeout_seconds=60)
+    later = SimpleNamespace(monotonic=lambda: time.monotonic() + 61)
 
-    with armed("delivery.after_intent", lambda: threading.Event().wait(1.05)):
+    with armed("delivery.after_intent", lambda: monkeypatch.setattr(channel, "time", later)):
         job = partner.run()
 
     assert (job.failure_reason, partner.gateway.count("complete")) == (FailureReason.NOT_DELIVERED, 0)

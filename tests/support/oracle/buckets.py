@@ -97,7 +97,6 @@ class BucketDriver(Driver):
             "bucket": bucket,
             "prefix": prefix,
             "credential_id": DestinationSecretFactory.create(destination=destination, secret=AccessKey("a", "b")).id,
-            "timeout_seconds": 2,  # Fencing waits this long.
             "notices_to": f"/{destination.id}/notices",
             "rejection_name": "{name}.rejected" if terms.may_reject else "",
         }

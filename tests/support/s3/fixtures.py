@@ -1,7 +1,7 @@
 """The S3 servers of the tests: moto, MinIO, and a bucket of your own if the environment names one."""
 
 import os
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from typing import Any
 
@@ -9,6 +9,7 @@ import pytest
 
 from config.dev.bucket_server import BucketAccount, start_moto
 from config.dev.stack import Stack
+from exports.transports.s3.delivery import S3Delivery
 from tests.support.s3.gateway import Gateway
 from tests.support.s3.partner import BucketPartner, MakePartner, Server
 from tests.support.s3.servers import OWN_BUCKET, run_minio
@@ -57,3 +58,21 @@ def make_bucket_partner(s3_server: Server, request: pytest.FixtureRequest) -> It
             return BucketPartner(s3_server, request.getfixturevalue("local_worker"), gateway, terms)
 
         yield make
+
+
+@pytest.fixture
+def instead_of_waiting(monkeypatch: pytest.MonkeyPatch) -> list[Callable[[], object]]:
+    """Skip the wait for a fenced Complete, and call the functions in the returned list in its place.
+
+    The wait is one response timeout. If a test shortened that, a busy machine could exceed it in any request.
+    """
+    events: list[Callable[[], object]] = []
+    wait = S3Delivery._wait_unless_stopped
+
+    def skip(delivery: S3Delivery, seconds: float) -> None:
+        while seconds > 1 and events:
+            events.pop(0)()
+        wait(delivery, 0)
+
+    monkeypatch.setattr(S3Delivery, "_wait_unless_stopped", skip)
+    return events

@@ -26,6 +26,7 @@ class Call:
     """One request. `forward()` passes it to the server."""
 
     operation: str
+    peer: str
     target: str
     headers: dict[str, str]
     body: bytes
@@ -138,7 +139,7 @@ class _Handler(BaseHTTPRequestHandler):
             return answer
 
         headers = {name.lower(): value for name, value in self.headers.items()}
-        call = Call(self._name_operation(), self.path, headers, body, forward)
+        call = Call(self._name_operation(), self.client_address[0], self.path, headers, body, forward)
         if (answer := gateway.answer(call)) is None:
             return
         length = {} if self.command == "HEAD" else {"content-length": str(len(answer.body))}
