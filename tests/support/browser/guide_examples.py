@@ -310,7 +310,7 @@ def add_bucket_partner(page: Page) -> None:
     submit(page, "Continue")
     page.get_by_label("Bucket", exact=True).fill("acme-inbox")
     fill(page, {"Prefix": "incoming/crm", "Region": "eu-west-2", "Bucket owner": "123456789012"})
-    save(page, "bucket", find_top(page), find_card(page, "Authentication"))
+    save(page, "bucket", find_top(page), find_card(page, "Bucket"))
 
 
 def resolve_problems(demo: Demo, browser: Browser) -> None:
