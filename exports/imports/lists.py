@@ -176,30 +176,19 @@ def _hash_row(row: Row, kind: ListKind, hasher: Hasher) -> _Hashes:
     if kind is ListKind.ID:
         external_id = remove_invisible(row.external_id).strip()
         return [hasher.hash_id(normalize_id(external_id))] if external_id else [], []
-    person = hasher.identify(row.details)
-    hashes, variants = _hash_address(person, kind)
-    # During an upgrade, a worker of release 1.0 knows only this hash. It stands for the street column alone.
-    if not (row.house_number or row.address_line_2):
-        variants += _hash_as_written(person, kind)
-    return hashes, variants
+    return _hash_address(hasher.identify(row.details), kind)
 
 
 def _hash_address(person: Identifiers, kind: ListKind) -> _Hashes:
     """Return the hashes that `exports_near_listed_contacts` compares with those of contacts."""
     if kind is ListKind.POSTAL:
         if person.address_hash is None or person.building_hash is None:
-            return _hash_as_written(person, kind), []
+            return [], []
         return [person.address_hash], [counterpart(person.building_hash)]
     variants = list_near_matches(person.near_hashes)
     if person.address_hash is None or person.full_name_hash is None:
-        return _hash_as_written(person, kind) or variants[:1], variants
+        return variants[:1], variants
     return [person.full_name_hash ^ person.address_hash], variants
-
-
-def _hash_as_written(person: Identifiers, kind: ListKind) -> list[int]:
-    if kind is ListKind.POSTAL or person.postal_hash is None:
-        return [] if person.postal_hash is None else [person.postal_hash]
-    return [] if person.name_hash is None else [person.name_hash ^ person.postal_hash]
 
 
 def import_recipients(

@@ -15,9 +15,9 @@ from exports.contacts.normalization import DEFAULT_OPTIONS
 from exports.contacts.store import BATCH_SIZE, Change, ContactWriter, changing_contacts
 from exports.errors import ExportError
 from exports.imports.mapping import suggest_role
-from exports.models import Contact, ContactStore, ProcessHeartbeat
+from exports.models import Contact, ContactStore, IdentifierList, ProcessHeartbeat
 from exports.models.base import ClockTimestamp
-from exports.states import FieldRole, FieldType
+from exports.states import FieldRole, FieldType, ListKind
 
 _NEW_ROLES = (FieldRole.FULL_NAME, FieldRole.HOUSE_NUMBER, FieldRole.ADDRESS_LINE_2)
 _SILENT_SECONDS = 12
@@ -41,6 +41,9 @@ def rehash_contacts(report: Callable[[str], object]) -> None:
         report(f"Hashing the contacts of {store.tenant} again. This takes a few minutes for each million.")
         with changing_contacts(store.tenant_id) as linker:
             _assign_new_roles(store.tenant_id, report)
+            # Here and not in the migration, after which a process of release 1.0 may still have filled a list.
+            lists = IdentifierList.objects.filter(tenant_id=store.tenant_id, size__gt=0)
+            lists.filter(kind__in=(ListKind.POSTAL, ListKind.NAME_POSTAL)).update(has_unstandardized_entries=True)
             writer = ContactWriter(store.tenant_id, DEFAULT_OPTIONS, linker)
             contacts = Contact.objects.filter(tenant_id=store.tenant_id).order_by("external_id")
             after = ""

@@ -10,11 +10,6 @@ from django.db import migrations, models
 import exports.models.base
 import exports.models.contacts
 
-EXISTING_ROWS = """
-UPDATE lists SET has_unstandardized_entries = true WHERE kind IN ('postal', 'name_postal') AND size > 0;
-UPDATE privacy_requests SET received_on = created_at::date;
-"""
-
 
 class Migration(migrations.Migration):
     dependencies = [
@@ -147,5 +142,5 @@ class Migration(migrations.Migration):
             ),
         ),
         migrations.RunSQL(Path(__file__).with_suffix(".sql").read_text(encoding="utf-8")),
-        migrations.RunSQL(EXISTING_ROWS),
+        migrations.RunSQL("UPDATE privacy_requests SET received_on = created_at::date"),
     ]

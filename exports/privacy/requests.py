@@ -260,10 +260,10 @@ def _link(directory: StoredDirectory, people: Iterable[Person]) -> None:
 
 
 def _decide_automatically(request: PrivacyRequest, person: Person, directory: StoredDirectory) -> Decisions:
-    """Apply rule 4. Near matches stay undecided. They keep an only match from being erased only if they live there."""
+    """Apply rule 4. Near matches stay undecided. They only keep a contact from being erased by its name alone."""
     is_erasure = request.kind == RequestKind.ERASURE
     only = person.find_only_match(directory)
-    if only and not (is_erasure and person.may_be_relative(only, directory)):
+    if only and not (is_erasure and person.may_be_namesake(only, directory)):
         return Decisions(confirmed=[only.number])
     if not person.list_exact_matches(directory):
         return Decisions()

@@ -98,7 +98,7 @@ def read_street(street: str, house_number: str = "", second_line: str = "") -> S
         number=number or rest,
         name=_join(name),
         # Sorted, so that "2nd floor" is "floor 2".
-        unit=_join(sorted(unit, key=_UNIT_WORDS.__contains__)),
+        unit=_join(sorted((word.lstrip("0") or word for word in unit), key=_UNIT_WORDS.__contains__)),
         rest=rest,
         number_stem=number.rstrip(ascii_lowercase) or rest,
         name_stem=_get_name_stem(name),

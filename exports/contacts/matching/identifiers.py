@@ -206,7 +206,7 @@ class Hasher:
         if len(given) == 1:
             return [self._hash_key(by_initial, _GENERAL)]
         by_given = self._hash_key(f"given|{given}|{place}|{unit}")
-        if not unit:
+        if not unit.isdigit():  # "Flat 2, Block A" may be "2nd floor, Flat 2", so only plain numbers can differ.
             return [by_given, self._hash_key(by_initial, _GENERAL)]
         return [by_given, self._hash_key(by_initial, _SPECIFIC), self._hash_key(f"{by_initial}|{unit}")]
 

@@ -202,20 +202,16 @@ class Person:
         is_phone_alone = get_kinds(self.sources[ENTERED]) == {IdentifierKind.PHONE}
         return matches[0] if self._is(matches[0].number, LinkState.LINKED) or is_phone_alone else None
 
-    def may_be_relative(self, record: Record, directory: Directory) -> bool:
-        """Return whether a similar contact at the address of a match may be the person instead (rule 4).
+    def may_be_namesake(self, record: Record, directory: Directory) -> bool:
+        """Return whether a match rests on the name, while another contact is similar to what was entered (rule 4).
 
         An example is a son who has his father's name, while the father is stored under a nickname.
         """
         entered = self.sources[ENTERED]
         if get_kinds(entered & record.identifiers) & {IdentifierKind.ID, IdentifierKind.EMAIL}:
             return False
-        address = record.get(IdentifierKind.POSTAL)
         others = (directory.records[number] for number in self.links if number != record.number)
-        return any(
-            address & each.identifiers and IdentifierKind.NEAR in get_kinds(entered & each.identifiers)
-            for each in others
-        )
+        return any(IdentifierKind.NEAR in get_kinds(entered & each.identifiers) for each in others)
 
     def list_likely_matches(self, directory: Directory) -> set[int]:
         """Return the contacts to suggest: those confirmed, an only match, and those linked by ID or email address.

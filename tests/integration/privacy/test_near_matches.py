@@ -95,7 +95,9 @@ def test_duplicate_in_another_spelling_is_left_out_but_not_named_or_learned_from
 
 def test_son_is_not_erased_for_his_father_who_is_stored_under_a_nickname(crm: Crm) -> None:
     home = "1 High St,12345"
-    crm.upload(f"F,Bob,Stone,,,,{home}", f"S,Robert,Stone,jr@example.org,,,{home}", f"W,Sue,Stone,,,,{home}")
+    crm.upload(
+        "F,Bob,Stone,,,,1 High St Flat 1,12345", f"S,Robert,Stone,jr@example.org,,,{home}", f"W,Sue,Stone,,,,{home}"
+    )
     letter: dict[str, Any] = {"name": "Robert Stone", "street": "1 High St", "postal_code": "12345"}
 
     refusal = crm.post(status=409, kind="Erasure", **letter)
@@ -108,12 +110,10 @@ def test_son_is_not_erased_for_his_father_who_is_stored_under_a_nickname(crm: Cr
     assert list_stored() == {"F", "W"}
 
 
-def test_similar_neighbour_does_not_keep_the_only_match_from_being_erased(crm: Crm) -> None:
+def test_similar_contact_does_not_keep_an_objection_from_being_confirmed(crm: Crm) -> None:
     crm.upload(f"A,{ANN}", "N,Anna,Adler,,,,14 Mill Road,06457")
 
-    crm.post(kind="Erasure", **LETTER)
-
-    assert (list_stored(), crm.send()) == ({"N"}, set())
+    assert list_states(crm.object(**LETTER)) == {"A": "Confirmed", "N": "Possible"}
 
 
 def test_later_contact_with_a_near_name_and_the_same_phone_is_left_out(crm: Crm) -> None:

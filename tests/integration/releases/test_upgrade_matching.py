@@ -18,7 +18,7 @@ from exports.contacts.matching.identifiers import Details, Hasher
 from exports.contacts.store import Outcome, save_contacts
 from exports.database.schema import find_mismatch
 from exports.files.source import ContactQuery
-from exports.models import Contact, Tenant
+from exports.models import Contact, IdentifierList, Tenant
 from exports.privacy.subjects import Subject, search_person
 from exports.support.credentials import decrypt
 from tests.support.audit import find_violations
@@ -132,11 +132,11 @@ def test_nobody_who_was_left_out_is_selected_after_the_upgrade(stack: Stack, adm
         old.add_request("Erasure", erased, "erased", old.add_contact("erased", erased, is_deleted=True))
         old.add_request("Objection", absent)
         old.add_contact("listed", listed)
-        old.add_list(listed)
         tombstone = old.add_contact("deleted", deleted, is_deleted=True)
         old.add_contact("stranger", "Sam,Roe,1 High St,12345")
 
         manage(database, "migrate")
+        old.add_list(listed)  # Its processes may still be running.
         with psycopg.connect(database.environment["MIGRATION_DATABASE_URL"], autocommit=True) as session:
             assert "Run `manage.py setup`" in find_mismatch(session)
             with send_heartbeats(session):
@@ -151,6 +151,7 @@ def test_nobody_who_was_left_out_is_selected_after_the_upgrade(stack: Stack, adm
             with pytest.raises(psycopg.errors.CheckViolation):  # what a process of release 1.0 does after an import
                 session.execute("UPDATE contact_stores SET revision = revision + 1")
 
+        assert IdentifierList.objects.get(name="Old").has_unstandardized_entries
         assert select(old.tenant_id) == {"stranger"}
         people = {"objector": objector, "new-1": erased, "erased": erased, "new-2": absent, "new-3": listed}
         saved = save_contacts(

@@ -216,6 +216,9 @@ def test_undivided_name_is_near_its_parts(written: str, stored: str) -> None:
     [
         ("John Smith|Flat 4", "Jhon Smith|Flat 4", True),
         ("John Smith|Flat 4", "Jhon Smith|", True),
+        ("Tom Smith|Flat 2", "Thomas Smith|2nd floor, Flat 2", True),
+        ("Tom Smith|Flat 2", "Thomas Smith|Flat 2, Block A", True),
+        ("Tom Smith|Flat 1", "Thomas Smith|Flat 01", True),
         ("John Smith|Flat 4", "J Smith|Flat 9", True),
         ("John Smith|Flat 4", "John Smith|Flat 9", True),
         ("John Smith|Flat 4", "Mr Smith|Flat 9", True),
