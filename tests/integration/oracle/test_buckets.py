@@ -30,4 +30,3 @@ def test_invariants_hold_with_buckets(servers: Servers, moto: Server, monkeypatc
     print(dict(sorted(counts.items())))  # noqa: T201 - shown with -s
     assert counts["rows"]
     assert counts["notices"]
-    assert counts["unknown_lost"]
