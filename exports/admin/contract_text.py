@@ -103,7 +103,7 @@ def describe_rule(rule: OneRowPer, fields: Fields) -> str:
 
 def describe_preference(key: str, fields: Fields) -> str:
     if key not in fields:
-        return key or "the oldest contact"
+        return key or "the contact added first"
     return f"the {TYPES[fields[key].type].superlative} {fields[key].label}"
 
 

@@ -83,7 +83,7 @@ class OneRowPerSerializer(StrictSerializer):
     prefer = serializers.CharField(
         required=False,
         max_length=200,
-        help_text="A number or date field whose greatest value wins. Then the oldest contact wins.",
+        help_text="A number or date field whose greatest value wins. Then the contact added first wins.",
     )
 
     def validate(self, attrs: dict[str, Any]) -> OneRowPer:

@@ -20,7 +20,16 @@ from exports.models import Contact, ContactField
 from exports.sql import execute
 
 PAGE_SIZE: Final = 25
+MAX_LISTED_MEMBERS: Final = 5
 MAX_LISTED_GROUPS: Final = 5
+
+
+@dataclass(frozen=True, slots=True)
+class Group:
+    """Contacts that get one row. `names` has some of them by contact number, starting with the one that is sent."""
+
+    names: dict[int, str]
+    size: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,8 +48,7 @@ class Review:
     """A warning about the columns that are mostly empty, if there are any."""
     idle_exclusions: list[str]
     """Warnings about conditions that leave nobody out."""
-    largest_groups: list[tuple[ContactReference, int]]
-    """The contacts that are sent in place of the most others, each with the size of its group."""
+    largest_groups: list[Group]
 
     @property
     def first_row(self) -> int:
@@ -70,8 +78,15 @@ def review_file(query: ContactQuery, destination_id: UUID, page: int = 1) -> Rev
         unencodable_contacts=query.find_unencodable(MAX_LISTED_CONTACTS),
         empty_columns=query.describe_empty_columns(),
         idle_exclusions=list(describe_idle_exclusions([*contract.filters, *query.conditions], query.fields)),
-        largest_groups=query.find_largest_groups(MAX_LISTED_GROUPS),
+        largest_groups=_list_largest_groups(query),
     )
+
+
+def _list_largest_groups(query: ContactQuery) -> list[Group]:
+    groups = query.find_largest_groups(MAX_LISTED_GROUPS, MAX_LISTED_MEMBERS)
+    contacts = Contact.all_objects.in_bulk([number for numbers, _ in groups for number in numbers])
+    fields = query.fields.values()
+    return [Group({each: contacts[each].get_title(fields) for each in numbers}, size) for numbers, size in groups]
 
 
 def count_file(query: ContactQuery, destination_id: UUID) -> BuildCounts:

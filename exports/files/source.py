@@ -65,7 +65,8 @@ FROM (SELECT id, external_id FROM ({judged}) judged WHERE step IS NULL ORDER BY 
      LATERAL (SELECT * FROM contacts WHERE id = winner.id OFFSET 0) contact
 WHERE true""")
 _LARGEST_GROUPS: Final = sql.SQL("""
-SELECT min(external_id) FILTER (WHERE id = winner), winner, count(*) FROM ({judged}) judged WHERE winner IS NOT NULL
+SELECT winner || (array_remove(array_agg(id), winner))[:{others}], count(*)
+FROM ({judged}) judged WHERE winner IS NOT NULL
 GROUP BY winner HAVING count(*) > 1 ORDER BY count(*) DESC, winner LIMIT {limit}""")
 _STATISTICS: Final = sql.SQL("""
 SELECT jsonb_strip_nulls(jsonb_build_object(
@@ -244,14 +245,15 @@ class ContactQuery:
         query = sql.SQL("SELECT {} FROM contacts contact WHERE {} AND {}")
         return _find_contacts(query.format(_REFERENCE, self._is_live(), self._is_unmatched_invalid()), limit)
 
-    def find_largest_groups(self, limit: int) -> list[tuple[ContactReference, int]]:
-        """Return the contacts that "one row per" sends in place of the most others, each with the size of its group."""
+    def find_largest_groups(self, limit: int, members: int) -> list[tuple[list[int], int]]:
+        """Return the groups that "one row per" merges most, as (the numbers of some members, the group's size).
+
+        The first member is the one that is sent.
+        """
         if not self.rule:
             return []
-        query = _LARGEST_GROUPS.format(judged=self.judge(sql.SQL("true")), limit=limit)
-        return [
-            (ContactReference(name, number), size) for name, number, size in execute(query.as_string(), prepare=False)
-        ]
+        query = _LARGEST_GROUPS.format(judged=self.judge(sql.SQL("true")), limit=limit, others=members - 1)
+        return [(numbers, size) for numbers, size in execute(query.as_string(), prepare=False)]
 
     def find_unencodable(self, limit: int) -> list[ContactReference]:
         """Return up to `limit` selected contacts whose data cannot be written in the contract's character encoding."""

@@ -29,7 +29,7 @@ from exports.admin.partners.base import (
 from exports.admin.partners.effect import describe_effect, list_idle_exclusions
 from exports.admin.partners.forms import ConnectionForm, FileForm, SelectionStepForm, StepForm, get_connection_form
 from exports.admin.partners.formsets import parse_header_row
-from exports.admin.partners.mailing import has_addresses, suggest_mailing
+from exports.admin.partners.mailing import describe_suggestion, has_addresses, suggest_mailing
 from exports.admin.views import reject_null_characters
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contracts.contract import ContentTerms, Contract, list_problems
@@ -221,9 +221,7 @@ class SelectionStep(StepView):
         elif "suggest" in self.request.POST and has_addresses(self.contact_fields):
             filled = suggest_mailing(self.contact_fields)
             filled["filters"] = [*form.terms["filters"], *filled["filters"]]
-            messages.warning(
-                self.request, "This is a suggestion. Check that it leaves out everyone who must not get mail."
-            )
+            messages.warning(self.request, describe_suggestion(self.contact_fields))
         self.draft.save(form.terms | filled)
         return bool(filled)
 

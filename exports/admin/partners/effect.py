@@ -43,6 +43,8 @@ def describe_effect(
     except OperationalError:  # a statement timeout must not make approval impossible
         counts = "The contacts could not be counted in time"
     parts = [counts]
+    if show_counts and after.one_row_per:
+        parts.append("Some of them may share a row")
 
     old = _get_formats(before, fields) if before else {}
     new = _get_formats(after, fields)

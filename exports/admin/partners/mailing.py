@@ -18,7 +18,7 @@ _ADDRESS: Final = (FieldRole.STREET, FieldRole.POSTAL_CODE)
 _FORBIDS_MAIL: Final = re.compile(
     r"(^no|donot|dont|block|stop|suppress)(direct|postal)?(mail|post|contact|solicit)"
     r"|((?<!e)mail(ing)?|post(al)?)(opt(ed)?out|block|stop)|opt(ed)?out(direct|postal)?(mail|post)"
-    r"|deceased|badaddress|goneaway"
+    r"|^opt(ed)?out$|deceased|badaddress|goneaway"
 )
 _ALLOWS_MAIL: Final = re.compile(r"((?<!e)mail(ing)?|post(al)?)(consent|optin)")
 
@@ -43,6 +43,12 @@ def suggest_mailing(fields: Fields) -> dict[str, Any]:
         "columns": [each for each, empty in zip(columns, empty_counts, strict=True) if empty < total or not total],
         "one_row_per": {"field": HOUSEHOLD},
     }
+
+
+def describe_suggestion(fields: Fields) -> str:
+    if any(_suggest_opt_outs(fields)):
+        return "This is a suggestion. Check that it leaves out everyone who must not get mail."
+    return "This is a suggestion. It found no field for people who must not get mail. If you have one, add a condition."
 
 
 def _suggest_opt_outs(fields: Fields) -> Iterator[Row]:

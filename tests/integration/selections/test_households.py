@@ -1,12 +1,15 @@
 """One row per household or address merges only what is certainly the same: two letters harm less than none."""
 
+from uuid import uuid4
+
 import pytest
 
+from exports.admin.partners.mailing import describe_suggestion, suggest_mailing
 from exports.contacts.fields import get_fields
 from exports.contracts.presets import load_presets
 from exports.files.review import review_file
 from exports.files.source import ContactQuery
-from exports.models import AuthorizedFile
+from exports.models import AuthorizedFile, Contact
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text
 from tests.support.contracts import make_contract
@@ -45,7 +48,9 @@ def test_only_the_same_home_is_merged_and_an_empty_value_loses(
 
     contract = make_contract(one_row_per={"field": rule, "prefer": "spende"})
     review = review_file(ContactQuery.load(german_partner.tenant.id, contract), job.destination_id)
-    assert [(contact.external_id, size) for contact, size in review.largest_groups] == [("a2", 1 + len(merged.split()))]
+    (group,) = review.largest_groups
+    sent, *others = (str(Contact.objects.get(id=number)) for number in group.names)
+    assert (sent, sorted(others), group.size) == ("a2", merged.split(), 1 + len(others))
 
 
 def test_key_keeps_its_case_and_a_placeholder_merges_nobody(german_partner: GermanPartner) -> None:
@@ -66,3 +71,18 @@ def test_postal_preset_has_every_part_of_the_name_and_address(german_partner: Ge
     load(german_partner, VILLAGES)
 
     assert list_fields() - before == {"name", "hausnummer", "adresszusatz"}
+
+
+@pytest.mark.parametrize(("header", "letters"), [("Opt Out", {"b", "c"}), ("Email opt-out", {"a", "b", "c"})])
+def test_suggested_mailing_heeds_an_opt_out_or_says_that_it_found_none(
+    german_partner: GermanPartner, header: str, letters: set[str]
+) -> None:
+    rows = "a,Adler,Weg 1,01234,yes\nb,Berg,Weg 2,01234,no\nc,Cole,Weg 3,01234,\n"
+    load(german_partner, f"id,family_name,street,postal_code,{header}\n{rows}")
+    fields = get_fields(german_partner.tenant.id)
+
+    contract = make_contract(columns=["external_id"], filters=suggest_mailing(fields)["filters"])
+
+    review = review_file(ContactQuery.load(german_partner.tenant.id, contract), uuid4())
+    assert {external_id for (external_id,) in review.rows} == letters
+    assert ("found no field" in describe_suggestion(fields)) == ("a" in letters)
