@@ -92,7 +92,9 @@ def ask_about(tenant_id: UUID, rows: Sequence[ContactRow]) -> list[Question]:
     """Return a question for each undecided row of one request, which sets it beside the person's own contact."""
     fields = [each for each in get_fields(tenant_id).values() if each.role or each.type in _TELLING_TYPES]
     live = [each for each in rows if not each.contact.deleted_at]
-    certain = [each for state in (LinkState.CONFIRMED, LinkState.LINKED) for each in live if each.state is state]
+    # Once the person's own contact is known, a linked one may be a relative, even if the former has been erased.
+    state = LinkState.CONFIRMED if any(each.state is LinkState.CONFIRMED for each in rows) else LinkState.LINKED
+    certain = [each for each in live if each.state is state]
     questions = []
     for row in rows:
         if row.state and row.state.is_undecided:

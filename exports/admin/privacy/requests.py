@@ -5,6 +5,7 @@ from operator import attrgetter
 from typing import Any, Final
 
 from django import forms
+from django.contrib import messages
 from django.core.exceptions import BadRequest, ValidationError
 from django.db.models import prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
@@ -90,6 +91,9 @@ class RequestView(Page[PrivacyRequest]):
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
         shown = self.record
         if "download" in request.POST:
+            if not shown.lifted_at and any(LinkState(each.state).is_undecided for each in shown.links.all()):
+                messages.error(request, "Decide the possible matches first. The list would lack their recipients.")
+                return redirect(request.path)
             audit(request, "Downloaded disclosure records", shown)
             return download_disclosures(shown.tenant_id, find_confirmed_disclosures(shown))
         require_permission(request, "change_privacyrequest")

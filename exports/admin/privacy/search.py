@@ -167,9 +167,9 @@ class SearchView(FormPage[Any]):
             return self.render(form=form, asks_about_shared=bool(shared), status=400)
         confirmation = ConfirmationForm(self.request.POST if "request_id" in self.request.POST else None)
         if confirmation.is_valid():
-            if not confirmation.cleaned_data["kind"]:
-                return self._download(found, confirmation.cleaned_data["contacts"])
             try:
+                if not confirmation.cleaned_data["kind"]:
+                    return self._download(found, confirmation.cleaned_data["contacts"])
                 return self._record(found, **confirmation.cleaned_data)
             except (SubjectError, RequestIdReusedError) as error:
                 confirmation.add_error(None, str(error))
@@ -249,6 +249,8 @@ class SearchView(FormPage[Any]):
         wanted = self.request.POST.get("download")
         findings = next((each for each in found if str(each.tenant.id) == wanted), found[0])
         selected = [each for each in findings.numbers if each in contacts]
+        if not selected:  # An empty list would say that no partner has the data.
+            raise SubjectError("Select the contacts that are this person, and then download the list.")
         self._audit("Downloaded disclosure records", findings.tenant, selected)
         return download_disclosures(findings.tenant.id, find_disclosures(findings.tenant.id, selected))
 

@@ -116,6 +116,31 @@ def test_similar_contact_does_not_keep_an_objection_from_being_confirmed(crm: Cr
     assert list_states(crm.object(**LETTER)) == {"A": "Confirmed", "N": "Possible"}
 
 
+def test_disclosure_list_is_not_empty_merely_because_nobody_is_confirmed(crm: Crm) -> None:
+    crm.upload(f"A,{ANN}")
+    crm.send()
+    letter = LETTER | {"name": "Mrs A Adler"}
+    officer = crm.sign_in()
+    request = crm.object(**letter)
+    page = f"{PAGES}{request['id']}/"
+
+    assert "Select the contacts" in text_of(officer.post(f"{PAGES}search/", letter | {"request_id": uuid4()}))
+    assert "Decide the possible matches first" in text_of(officer.post(page, {"download": "yes"}, follow=True))
+    crm.decide(request, "A", is_same_person=True)
+    assert crm.recipient.destination.name in officer.post(page, {"download": "yes"}).content.decode()
+
+
+def test_duplicate_of_an_erased_father_is_not_compared_with_his_son(crm: Crm) -> None:
+    home = "1 High St,12345"
+    crm.upload(f"F,Robert,Stone,,,,{home}", f"S,Robert,Stone,jr@example.org,,,{home}", f"D,Bob,Stone,,,,{home}")
+    request = crm.post(kind="Erasure", external_id="F", contacts=[get_number("F")])
+
+    page = text_of(crm.sign_in().get(f"{PAGES}{request['id']}/"))
+
+    assert "Bob Stone" in page
+    assert "Differs in" not in page
+
+
 def test_later_contact_with_a_near_name_and_the_same_phone_is_left_out(crm: Crm) -> None:
     crm.upload("A,Robert,Stone,,,+5511987654321")
     crm.object(external_id="A")
