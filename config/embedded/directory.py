@@ -52,19 +52,25 @@ def is_ready(host: str, port: int) -> bool:
     return False
 
 
-def find_free_port() -> int:
-    """Reserve a TCP port until this process ends, for a server that cannot be passed a socket.
+def find_free_port(count: int = 1) -> int:
+    """Reserve `count` consecutive TCP ports until this process ends, and return the first.
 
-    The port must stay free while its server starts or restarts. The kernel assigns none of `SERVER_PORTS`, and other
-    callers, in any process, skip this one because its UDP counterpart is bound.
+    A port must stay free while its server starts or restarts. The kernel assigns none of `SERVER_PORTS`, and other
+    callers, in any process, skip a port whose UDP counterpart is bound.
     """
-    for port in secrets.SystemRandom().sample(SERVER_PORTS, len(SERVER_PORTS)):
-        with contextlib.suppress(OSError, DevstackError), socket.socket(type=socket.SOCK_DGRAM) as reservation:
-            reservation.bind((LOOPBACK, port))
-            listen_on_free_port([port]).close()
-            reservation.detach()
-            return port
+    for first in secrets.SystemRandom().sample(SERVER_PORTS, len(SERVER_PORTS)):
+        with contextlib.suppress(OSError, DevstackError):
+            for port in range(first, first + count):
+                _reserve(port)
+            return first
     raise DevstackError(f"No port of {SERVER_PORTS} is free on {LOOPBACK}; stop a server on one of them.")
+
+
+def _reserve(port: int) -> None:
+    with socket.socket(type=socket.SOCK_DGRAM) as reservation:
+        reservation.bind((LOOPBACK, port))
+        listen_on_free_port([port]).close()
+        reservation.detach()
 
 
 def listen_on_free_port(ports: Iterable[int]) -> socket.socket:

@@ -114,7 +114,7 @@ def installation(servers: Stack) -> Iterator[Installation]:
     assert "https://exports.example.org/" in manage(environment, "setup")
 
     port = find_free_port()
-    metrics_port = find_free_port()
+    metrics_port = find_free_port(len(PROCESSES))
     environment |= {
         "WEB_BIND": f"127.0.0.1:{port}",
         "EXPORT_ALLOWED_NETWORKS": "127.0.0.0/8",

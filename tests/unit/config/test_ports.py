@@ -12,7 +12,7 @@ from config.embedded.processes import PROJECT, DevstackError
 
 
 def test_port_is_reserved_against_other_processes_before_its_server_starts() -> None:
-    port = find_free_port()
+    port = find_free_port(count=2) + 1
     script = f"from config.embedded import directory; directory.SERVER_PORTS = [{port}]; directory.find_free_port()"
 
     other = subprocess.run(
