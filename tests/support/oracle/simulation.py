@@ -203,7 +203,14 @@ class Company:
             partner.check_disclosures(records, ids)
 
     def finish(self) -> None:
-        """End the history. Few erasures complete by themselves, so the officer stops waiting for one's removal rows."""
+        """End the history with sequences that random steps seldom produce.
+
+        Few erasures complete by themselves, so the officer stops waiting for one's removal rows.
+        """
+        if self.partners[0].terms.is_delta:
+            self._move_between_deltas()
+        if self.partners[-1].terms.is_download:
+            self._object_before_download()
         self.send_notices()
         self.check_disclosures()
         for request in [each for each in self.store.requests if each.is_erasure][:1]:
@@ -263,6 +270,17 @@ class Company:
             new = replace(new, is_delta=index == 0)
         if old.is_download:
             new = replace(new, **DOWNLOAD_TERMS)
+        self._agree_on(index, new)
+
+    def _move_between_deltas(self) -> None:
+        """Send a delta, change nothing but the partner's account, and send the next."""
+        terms = self.partners[0].terms
+        self._export_to(0)
+        self._agree_on(0, replace(terms, account=1 - terms.account))
+        self._export_to(0)
+
+    def _agree_on(self, index: int, new: Terms) -> None:
+        old = self.partners[index].terms
         is_new_list = (new.account, new.folder) != (old.account, old.folder) and self.rng.random() < 0.5
         changes = {name: value for name, value in vars(new).items() if value != getattr(old, name)}
         self.log(f"partner {index}: {changes}{', new list' * is_new_list}")
@@ -303,7 +321,9 @@ class Company:
     # Exports
 
     def export(self) -> None:
-        index = self._choose_partner()
+        self._export_to(self._choose_partner())
+
+    def _export_to(self, index: int) -> None:
         mailing = self._draw_mailing(self.partners[index].terms)
         self._run(index, self.product.create_export(index, mailing), mailing)
 
@@ -530,9 +550,19 @@ class Company:
         partner.exports.append(export)
 
     def download(self) -> None:
-        """Ask for a recent file. It must arrive if, and only if, nothing has happened that forbids it."""
-        file = self.rng.choice(self.files[-2:])
-        export, is_recipient = file.export, self.rng.random() < 0.9
+        self._download(self.rng.choice(self.files[-2:]), is_recipient=self.rng.random() < 0.9)
+
+    def _object_before_download(self) -> None:
+        """Store a file, let one of its people object, and ask for it."""
+        earlier = len(self.files)
+        self.store_file()
+        for file in self.files[earlier:]:
+            self.store.record_objection({record.person for record in file.export.records})
+            self._download(file, is_recipient=True)
+
+    def _download(self, file: StoredFile, *, is_recipient: bool) -> None:
+        """Ask for a file. It must arrive if, and only if, nothing has happened that forbids it."""
+        export = file.export
         is_erased = self.product.erasures > file.erasures
         assert not (is_erased and export.id in self.product.list_stored_files()), "I11: a file survived an erasure"
         content = self.product.download(export.id, is_recipient=is_recipient)

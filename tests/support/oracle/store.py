@@ -108,6 +108,11 @@ class Store:
         (record,) = self.rng.choices(candidates, weights)
         self._record(record, is_erasure=record.person not in self.crm.crowd and self.rng.random() < 0.45)
 
+    def record_objection(self, people: set[Person]) -> None:
+        """Let one of the people object, unless all have made a request already."""
+        if candidates := [each for each in self.live.values() if each.person in people - self.requesters]:
+            self._record(self.rng.choice(candidates), is_erasure=False)
+
     def ask_for_erasure(self, objection: Request) -> None:
         """Let an objector ask for erasure too. The officer turns the objection into one, or records a new request."""
         own = [each for each in self.latest.values() if each.person is objection.person]
