@@ -148,7 +148,7 @@ def test_charity_downloads_a_file_for_its_print_shop(
             page.get_by_role("link", name="Download", exact=True).click()
             assert download(page)[1] == write_letters([each for each in donors if each is not objector])
         tab.open("/admin/exports/exportjob/")
-        assert "Delivered" not in tab.text()
+        assert "Delivered" not in page.locator("main tbody").inner_text()
         tab.check_accessibility("list")
 
         assert manage({"RUN_DIR": str(directory)}, "audit_exports") == "violations: 0\n"

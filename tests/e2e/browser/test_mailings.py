@@ -154,7 +154,7 @@ def select_appeal(page: Page) -> None:
         row.get_by_label("Field").select_option(label=field)
         row.get_by_label("Comparison").select_option(label=comparison)
         row.get_by_label("Value").fill(value)
-    page.get_by_label("One row per").select_option(label="Postal address")
+    page.get_by_label("One row per").select_option(label="Postal address, which can be a whole building")
     page.get_by_label("preferring").select_option(label="the highest Total given")
 
 

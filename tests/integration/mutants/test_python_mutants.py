@@ -109,7 +109,7 @@ GUARDS = [
         "delivery/test_real_deliveries.py::test_file_that_appears_just_before_the_rename_is_not_overwritten",
     ),
     ("actions.change_contract", "pg_advisory_xact_lock", "", _APPROVAL),
-    ("actions.change_contract", "is_approval and _overlaps(", "False and _overlaps(", _APPROVAL),
+    ("actions.change_contract", "if _overlaps(", "if False and _overlaps(", _APPROVAL),
     (
         "transports.remote.readiness",
         "not attempt.read(partial(was_approved_untested, attempt.contract_id))",
