@@ -4,9 +4,7 @@ import ast
 import importlib
 import inspect
 import os
-from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
 
 import pytest
 
@@ -166,23 +164,26 @@ def read_source(module: str) -> str:
     return inspect.getsource(importlib.import_module(module))
 
 
-def make_mutants(module: str) -> Iterator[Any]:
-    """Yield a parameter set for each operand of `and` and `or`, which it disables: `a and b` becomes `a and True`."""
-    source = read_source(module)
-    count = sum(len(node.values) for node in ast.walk(ast.parse(source)) if isinstance(node, ast.BoolOp))
-    for number in range(count):
-        tree = ast.parse(source)
-        parts = [(node, part) for node in ast.walk(tree) if isinstance(node, ast.BoolOp) for part in node.values]
-        node, part = parts[number]
-        node.values[node.values.index(part)] = ast.Constant(isinstance(node.op, ast.And))
-        name = f"{module.rpartition('.')[2]}:{part.lineno}: {ast.unparse(part)}"
-        yield pytest.param(module, ast.unparse(ast.fix_missing_locations(tree)), id=name)
+def list_operands(tree: ast.AST) -> list[tuple[ast.BoolOp, ast.expr]]:
+    return [(node, part) for node in ast.walk(tree) if isinstance(node, ast.BoolOp) for part in node.values]
 
 
-@pytest.mark.parametrize(("module", "source"), [mutant for module in RULES for mutant in make_mutants(module)])
-def test_removing_any_condition_fails_the_unit_tests(module: str, source: str, tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    ("module", "number"),
+    [
+        pytest.param(module, number, id=f"{module.rpartition('.')[2]}:{part.lineno}: {ast.unparse(part)}")
+        for module in RULES
+        for number, (_, part) in enumerate(list_operands(ast.parse(read_source(module))))
+    ],
+)
+def test_removing_any_condition_fails_the_unit_tests(module: str, number: int, tmp_path: Path) -> None:
+    """Disable one operand of an `and` or an `or`: `a and b` becomes `a and True`."""
+    tree = ast.parse(read_source(module))
+    node, part = list_operands(tree)[number]
+    node.values[node.values.index(part)] = ast.Constant(isinstance(node.op, ast.And))
+
     without_django = ("-c", os.devnull, "--noconftest", "--disable-plugin-autoload")
-    assert_detected(module, source, tmp_path, *without_django, RULES[module])
+    assert_detected(module, ast.unparse(tree), tmp_path, *without_django, RULES[module])
 
 
 @pytest.mark.parametrize(("module", "guard", "mutation", "tests"), GUARDS, ids=[guard for _, guard, *_ in GUARDS])
