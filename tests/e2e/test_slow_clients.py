@@ -133,6 +133,7 @@ def test_unfinished_requests_delay_neither_cancellations_nor_uploads(
     assert list(map(hash_stored_file, ContactImport.objects.all())) == [hashlib.sha256(CONTACTS).hexdigest()] * 2
 
 
+@pytest.mark.exhaustive
 def test_uploads_of_a_crafted_workbook_do_not_delay_a_cancellation(web_port: int, tenant: Tenant) -> None:
     job = ExportFactory.create(destination__tenant=tenant)
     crm = ApiTestClientFactory.create(tenants=[tenant], scopes=["cancel"])

@@ -56,6 +56,7 @@ def test_attention_list_shows_the_oldest_export_first(operator: RoleClient, appr
     assert "Needs attention 2 Exports" in text_of(operator.get("/admin/"))
 
 
+@pytest.mark.exhaustive
 def test_attention_list_omits_dismissed_and_replaced_exports(
     operator: RoleClient, approved_destination: Destination
 ) -> None:

@@ -192,6 +192,7 @@ def test_failures_dismissed_in_bulk_no_longer_need_attention(operator: RoleClien
     assert list_export_ids(operator, attention="yes") == []
 
 
+@pytest.mark.exhaustive
 def test_resumed_bulk_replacement_creates_no_duplicates(destination: Destination, tenant: Tenant) -> None:
     ruth = sign_in_as("Export replacement approvers", tenant, username="ruth")
     jobs = [ExportFactory.create(destination=destination, failed=True) for _ in range(2)]

@@ -223,7 +223,7 @@ def test_bulk_reconciliation_is_denied_to_operators(operator: RoleClient, approv
     assert (sent.status_code, BulkAction.objects.count()) == (403, 0)
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("has_hash", [True, False])
 def test_replacement_file_does_not_prove_that_the_original_arrived(
     partner: PartnerAccount, local_worker: LocalWorker, *, has_hash: bool

@@ -132,6 +132,7 @@ def test_submitting_the_cancellation_form_twice_records_one_request(
     assert "You have already made this request." in text_of(back)
 
 
+@pytest.mark.exhaustive
 def test_user_can_submit_a_second_cancellation_request(
     operator: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:

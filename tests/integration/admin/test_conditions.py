@@ -64,6 +64,7 @@ def test_empty_values_are_not_counted_without_access_to_contacts(user: RoleClien
         assert "Include them" not in text_of(submit_form(user, url, preview="yes", **harmless))
 
 
+@pytest.mark.exhaustive
 def test_previewing_a_schedule_does_not_save_it(user: RoleClient, approved_destination: Destination) -> None:
     response = submit_form(user, "/admin/exports/schedule/add/", preview="yes", **condition())
 

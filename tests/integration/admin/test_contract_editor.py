@@ -215,6 +215,7 @@ def test_contract_editor_preserves_unedited_terms(ann: RoleClient, destination: 
     assert (version.created_by, version.connection_tests.count(), ContractDraft.objects.count()) == ("user:ann", 1, 0)
 
 
+@pytest.mark.exhaustive
 def test_contract_editor_can_move_add_and_remove_columns(ann: RoleClient, destination: Destination) -> None:
     activate(destination, columns=("email", "city", "phone"))
     page = ann.get(url(destination, "selection"))
@@ -430,6 +431,7 @@ def test_new_credential_is_sent_only_to_its_intended_server(
     assert not submit(bob, destination).connection_tests.exists()
 
 
+@pytest.mark.exhaustive
 def test_generated_ssh_key_becomes_active_only_after_approval(ann: RoleClient, destination: Destination) -> None:
     contract = activate(destination)
     assert "This is a public key" in text_of(submit_form(ann, url(destination), private_key=OTHER_KEY))
@@ -447,6 +449,7 @@ def test_generated_ssh_key_becomes_active_only_after_approval(ann: RoleClient, d
     assert public_key in text_of(ann.get(partner_page))
 
 
+@pytest.mark.exhaustive
 def test_putty_key_is_rejected_with_conversion_instructions(ann: RoleClient, destination: Destination) -> None:
     response = submit_form(
         ann, url(destination), private_key="PuTTY-User-Key-File-3: ssh-ed25519\r\nEncryption: none\r\n"
@@ -474,6 +477,7 @@ def test_host_key_can_be_pasted_in_the_rfc_4716_format(ann: RoleClient, destinat
     assert OTHER_KEY in fields_of(ann.get(url(destination)))["host_keys"]
 
 
+@pytest.mark.exhaustive
 def test_file_name_follows_compression_and_encryption(ann: RoleClient, destination: Destination) -> None:
     activate(destination)
     key = str(Tsk.generate("files@partner.example").extract_certificate())
@@ -490,6 +494,7 @@ def test_file_name_follows_compression_and_encryption(ann: RoleClient, destinati
         assert fields_of(ann.get(step))["file_name"] == expected
 
 
+@pytest.mark.exhaustive
 def test_option_is_hidden_and_reset_when_it_does_not_apply(ann: RoleClient, destination: Destination) -> None:
     activate(destination, acknowledgment_name="{name}.ok", acknowledgment_completes=True, acknowledgment_hours=48)
     step = url(destination, "file")
@@ -514,6 +519,7 @@ def test_download_partner_is_not_offered_changes_or_schedules(ann: RoleClient, t
     assert form.inapplicable >= {"only_changes", "key_column", "cancellation_seconds"}
 
 
+@pytest.mark.exhaustive
 def test_only_a_first_contract_takes_the_time_zone_of_its_author(ann: RoleClient, destination: Destination) -> None:
     ann.cookies["timezone"] = "Europe/London"
     assert fields_of(ann.get(url(destination, "file")))["time_zone"] == "Europe/London"
@@ -624,6 +630,7 @@ def test_editor_prefills_a_declined_first_contract_only_for_its_author(
     assert [fields_of(web_client.get(url(destination)))["folder"] for web_client in (ann, bob)] == ["/typo", ""]
 
 
+@pytest.mark.exhaustive
 def test_editor_explains_that_a_reusable_name_forbids_selections(ann: RoleClient, destination: Destination) -> None:
     activate(destination)
 

@@ -166,6 +166,7 @@ def test_csv_download_is_refused_if_it_exceeds_the_row_limit(
     assert "Choose a shorter date range." in text_of(viewer.get(f"{EXPORTS}download/", follow=True))
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("model_name", ["destination", "tenant"])
 def test_export_list_can_be_filtered_by_values_missing_from_the_dropdown(
     viewer: RoleClient, destination: Destination, monkeypatch: pytest.MonkeyPatch, model_name: str

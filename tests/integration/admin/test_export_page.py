@@ -276,7 +276,7 @@ def test_missing_field_offers_to_edit_the_contract_until_it_exists(
     assert list_offers() == [{"Replace"}] * 3
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_scheduled", [False, True])
 def test_build_that_fails_on_its_own_selection_does_not_offer_a_replacement(
     partner: PartnerAccount, local_worker: LocalWorker, *, is_scheduled: bool

@@ -40,6 +40,7 @@ def overview(web_client: RoleClient) -> str:
     return text_of(web_client.get("/admin/")).partition("Times in UTC")[2]
 
 
+@pytest.mark.exhaustive
 def test_overview_reports_failed_exports_but_not_healthy_ones(
     viewer: RoleClient, approved_destination: Destination
 ) -> None:

@@ -63,6 +63,7 @@ def test_new_download_contract_suits_a_spreadsheet(owner: RoleClient, download: 
     assert row.startswith('"1","Zoë","\'=1+1",'.encode())
 
 
+@pytest.mark.exhaustive
 def test_suggested_mailing_has_the_presets_columns_that_contacts_fill(owner: RoleClient, download: Destination) -> None:
     rows = ["1,Ann,Lee,1 Maple Ave,45402,Dayton", "2,Cy,Ivy,,45402,Dayton"]
     import_text(download.tenant, "\n".join(["ID,FirstName,LastName,Street,Zip,City", *rows]))

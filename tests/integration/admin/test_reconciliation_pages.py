@@ -158,7 +158,7 @@ def test_reconciliation_requires_an_evidence_reference_if_the_outcome_is_unprove
     assert status_of(job) == Status.COMPLETED
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("size_identifies", [True, False])
 def test_form_explains_which_evidence_a_correction_requires(
     staff: RoleClient, tenant: Tenant, *, size_identifies: bool
@@ -216,6 +216,7 @@ def test_unconfirmed_account_and_its_inviter_cannot_correct_each_other(
     assert ExportAttemptEvent.objects.get(job_id=job.id, kind=EventKind.CORRECTED).is_self_approved
 
 
+@pytest.mark.exhaustive
 def test_form_rejects_a_second_correction_and_by_default_a_self_correction(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
@@ -239,6 +240,7 @@ def test_form_rejects_a_second_correction_and_by_default_a_self_correction(
     assert status_of(mine) == Status.FAILED
 
 
+@pytest.mark.exhaustive
 def test_cannot_change_a_failed_export_to_delivered_without_proof(
     staff: RoleClient, approved_destination: Destination
 ) -> None:

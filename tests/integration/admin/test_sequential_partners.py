@@ -37,6 +37,7 @@ def propose_change(series: ExportSeries, **changes: Any) -> str:
     return version_url(propose(series.recipient.destination, contract=contract))
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("choice", "marker"), [(BaselineChoice.SAME_LIST, ",changed"), (BaselineChoice.NEW_LIST, ",new")]
 )
@@ -65,6 +66,7 @@ def test_changing_the_key_column_requires_a_new_delta_baseline(series: ExportSer
     assert series.path(series.deliver()).read_text() == ""
 
 
+@pytest.mark.exhaustive
 def test_approval_page_warns_if_delivery_order_is_not_guaranteed(series: ExportSeries) -> None:
     approver = sign_in_as("Export administrators", series.recipient.tenant)
     warning = "order of files is not guaranteed"

@@ -84,6 +84,7 @@ def submit_conflicting(operator: RoleClient, job: ExportJob, review_page: Any) -
     return text_of(response)
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("same_target", [False, True])
 def test_moving_an_export_fails_if_another_user_moved_it_first(
     operator: RoleClient, destination: Destination, other_destination: Destination, *, same_target: bool

@@ -31,6 +31,7 @@ def post_in_its_own_thread(api_client: ApiTestClient, body: dict[str, str], read
         connections.close_all()
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("_round", range(5))
 def test_identical_concurrent_requests_create_one_export(
     api_client: ApiTestClient, destination: Destination, _round: int

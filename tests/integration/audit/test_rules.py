@@ -507,6 +507,7 @@ def changed_schema(admin_url: str, statement: str, undo: str) -> Iterator[None]:
             admin.execute(undo.encode())
 
 
+@pytest.mark.representative
 @pytest.mark.usefixtures("exports")
 @pytest.mark.parametrize("rule", SCHEMA_VIOLATIONS)
 def test_audit_detects_each_schema_violation(rule: str, admin_url: str) -> None:

@@ -71,6 +71,7 @@ def _explain(superuser: psycopg.Connection, statement: str) -> str:
     return "\n".join(line for (line,) in plan)
 
 
+@pytest.mark.exhaustive
 def test_previous_file_is_found_without_sorting_the_export_history(superuser: psycopg.Connection) -> None:
     """The query must avoid sorting even if PostgreSQL cached its plan when there were few exports."""
     superuser.execute("""

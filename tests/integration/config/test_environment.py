@@ -69,6 +69,7 @@ def test_command_help_works_without_a_configured_installation(tmp_path: Path) ->
     assert "--tenant" in manage({"RUN_DIR": str(tmp_path)}, "import_contacts", "--help")
 
 
+@pytest.mark.exhaustive
 def test_clean_command_refuses_to_delete_a_real_installation(tmp_path: Path) -> None:
     (tmp_path / "passwords-and-ports.json").write_text("{}")
     (tmp_path / "settings.env").touch()

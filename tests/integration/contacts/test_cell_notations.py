@@ -28,6 +28,7 @@ def centre(partner: PartnerAccount, local_worker: LocalWorker) -> CallCentre:
     return CallCentre(partner, local_worker)
 
 
+@pytest.mark.exhaustive
 def test_exclusion_finds_a_tag_in_any_notation_and_source(centre: CallCentre) -> None:
     cells = {
         "mailchimp": '"Donor","Do not mail"',
@@ -73,6 +74,7 @@ def test_contact_that_is_stored_with_its_wrapper_keeps_its_id(tenant: Tenant) ->
     assert read_values(tenant, "city") == {"'81": "Rome", "82": "Oslo"}
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     "columns",
     [
@@ -120,6 +122,7 @@ def test_ambiguous_amounts_are_invalid_until_their_format_is_known(tenant: Tenan
     assert read_values(tenant, "gift", normalized=True) == {"1": "1000", "2": "2500", "3": "40", "4": "12.5"}
 
 
+@pytest.mark.exhaustive
 def test_mapping_page_asks_for_an_ambiguous_number_format(manager: RoleClient, tenant: Tenant) -> None:
     submit_form(manager, "/admin/imports/new/", file=SimpleUploadedFile("gifts.csv", AMOUNTS.encode()))
     url = f"/admin/imports/{ContactImport.objects.get().id}/"
@@ -141,6 +144,7 @@ def test_put_reads_a_json_number_but_asks_for_the_format_of_an_amount(centre: Ca
     assert [put(1.234), put("1.000 €"), put("1.000 €", "?decimal_separator=,")] == ["1.234", None, "1000"]
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("last", "ids"), [("My report,", {"7"}), ("Donors,", {"7"}), ("8,", {"7", "8"}), ("K8,", {"7", "K8"})]
 )
@@ -150,6 +154,7 @@ def test_name_of_a_report_below_the_rows_is_no_contact(tenant: Tenant, last: str
     assert read_values(tenant, "city").keys() == ids
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(("encoding", "max_length"), [("utf-8", 4), ("latin-1", None)])
 def test_combining_accent_survives_a_cut_and_a_one_byte_encoding(
     centre: CallCentre, encoding: str, max_length: int | None

@@ -66,6 +66,7 @@ def test_column_mapping_recognizes_british_headers(manager: RoleClient) -> None:
     assert [suggested[f"column_{n}"] for n in (1, 2, 3)] == ["street", "new:phone", "new:text"]
 
 
+@pytest.mark.exhaustive
 def test_column_that_is_chosen_as_the_id_does_not_also_become_a_field(manager: RoleClient, tenant: Tenant) -> None:
     before = get_fields(tenant.id).keys()
 
@@ -212,6 +213,7 @@ def test_deleting_a_field_removes_its_values_permanently(manager: RoleClient, te
     assert "Ignored columns: nickname" in import_text(tenant, content, "--full", "--add-fields")
 
 
+@pytest.mark.exhaustive
 def test_cannot_delete_a_field_that_is_in_use(manager: RoleClient, tenant: Tenant) -> None:
     import_text(tenant, "id,city\n1,Bonn\n")
     url = f"/admin/fields/{get_fields(tenant.id)['city'].id}/delete/"
@@ -355,6 +357,7 @@ def test_preview_warns_if_a_previously_imported_column_is_missing(
     assert read_values(tenant, "city") == {"1": "Ulm"}, "the warning does not prevent the import"
 
 
+@pytest.mark.exhaustive
 def test_uploaded_workbook_is_mapped_previewed_and_imported(manager: RoleClient, tenant: Tenant) -> None:
     content = samples.xlsx_file([["ID", "Birthday", "Score"], [1, date(2007, 6, 5), 1.5]])
     response = manager.post("/admin/imports/new/", {"file": SimpleUploadedFile("crm.xlsx", content), "mode": "merge"})
@@ -365,6 +368,7 @@ def test_uploaded_workbook_is_mapped_previewed_and_imported(manager: RoleClient,
     assert [read_values(tenant, key, normalized=True)["1"] for key in ("birthday", "score")] == ["2007-06-05", "1.5"]
 
 
+@pytest.mark.exhaustive
 def test_preview_offers_its_problem_rows_their_fix_and_the_contacts_to_delete(
     manager: RoleClient, tenant: Tenant
 ) -> None:
@@ -407,6 +411,7 @@ def test_id_column_is_suggested_from_unique_values(manager: RoleClient, content:
     assert fields_of(manager.get(f"{upload(manager, content)}mapping/"))["id_column"] == suggested
 
 
+@pytest.mark.exhaustive
 def test_repeated_ids_are_counted_and_lead_back_to_the_mapping(manager: RoleClient, tenant: Tenant) -> None:
     url = upload(manager, "id,email\n" + "".join(f"{n // 3},p{n}@example.org\n" for n in range(6)))
     submit_form(manager, f"{url}mapping/")

@@ -63,6 +63,7 @@ def test_import_is_idempotent(api_client: ApiTestClient, tenant: Tenant) -> None
     assert call(api_client, "GET imports/").json()["results"] == [result]
 
 
+@pytest.mark.exhaustive
 def test_full_json_import_clears_omitted_fields(api_client: ApiTestClient, tenant: Tenant) -> None:
     first = '{"id": 1, "consent": true}\n{"id": 2, "consent": true}\nnot json\n{"id": 3, "consent": []}\n'
     second = '{"id": 1}\n{"id": 2, "consent": null}\n'
@@ -124,6 +125,7 @@ def test_contact_endpoint_supports_put_get_and_delete(api_client: ApiTestClient)
     assert [call(api_client, f"{method} contacts/a/1/").status_code for method in ("DELETE", "GET")] == [204, 404]
 
 
+@pytest.mark.exhaustive
 def test_contacts_can_be_edited_while_an_import_scans_its_file(api_client: ApiTestClient, tenant: Tenant) -> None:
     import_body(api_client, "id,city\n1,Bonn\n2,Bonn\n3,Bonn\n")
     statuses: list[int] = []

@@ -318,7 +318,7 @@ def run_on_schedule() -> ContactImport:
     return ContactImport.objects.latest("created_at")
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 def test_exports_are_held_until_a_changed_sync_has_caught_up(manager: RoleClient, crm: CrmDatabase) -> None:
     holding = ContactImport.objects.filter(holds_exports=True)
     crm.execute("UPDATE people SET consent = true")

@@ -118,6 +118,7 @@ def test_full_sync_imports_the_newest_file_once_and_reports_a_missing_one(
     assert STALLED not in read_attention(manager)
 
 
+@pytest.mark.exhaustive
 def test_merge_sync_imports_every_file_in_order_and_stops_at_a_broken_one(
     manager: RoleClient, tenant: Tenant, partner: PartnerAccount
 ) -> None:
@@ -143,6 +144,7 @@ def test_merge_sync_imports_every_file_in_order_and_stops_at_a_broken_one(
     assert not holds_exports()
 
 
+@pytest.mark.exhaustive
 def test_later_merge_does_not_make_up_for_a_failed_file(manager: RoleClient, partner: PartnerAccount) -> None:
     put(partner, "crm-1.csv", notes(a="1"), hours_ago=9)
     preview_and_confirm(manager, set_up(manager, "sftp", mode="merge", **describe_folder(partner)))
@@ -155,6 +157,7 @@ def test_later_merge_does_not_make_up_for_a_failed_file(manager: RoleClient, par
     assert (run_on_schedule().status, holds_exports()) == ("Completed", True)
 
 
+@pytest.mark.exhaustive
 def test_file_that_is_being_written_is_left_for_the_next_run(
     manager: RoleClient, tenant: Tenant, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -176,6 +179,7 @@ def test_file_that_is_being_written_is_left_for_the_next_run(
     assert read_values(tenant, "notes") == {"a": "2", "b": "2"}
 
 
+@pytest.mark.exhaustive
 def test_import_checks_apply_and_a_cancelled_file_is_skipped(
     manager: RoleClient, tenant: Tenant, partner: PartnerAccount
 ) -> None:
@@ -205,6 +209,7 @@ def test_host_key_is_verified_before_the_credential_is_asked_for(manager: RoleCl
     assert not DatabaseSync.objects.exists()
 
 
+@pytest.mark.exhaustive
 def test_unreachable_server_holds_exports_until_it_answers(manager: RoleClient, partner: PartnerAccount) -> None:
     put(partner, "crm-1.csv", notes(a="1"), hours_ago=9)
     preview_and_confirm(manager, set_up(manager, "sftp", **describe_folder(partner)))
@@ -225,6 +230,7 @@ def run_during_outage() -> None:
     DatabaseSync.objects.update(location=location)
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("is_kept", "written", "is_held"),
     [
@@ -251,6 +257,7 @@ def test_outage_of_a_merge_ends_only_if_no_file_was_missed(
         assert holds_exports() == is_held
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(("hours_ago", "is_held"), [(None, False), (5, True)])
 def test_broken_download_is_made_up_for_only_by_the_same_file(
     *,
@@ -275,6 +282,7 @@ def test_broken_download_is_made_up_for_only_by_the_same_file(
     assert (run_on_schedule().status, holds_exports()) == ("Completed", is_held)
 
 
+@pytest.mark.exhaustive
 def test_next_days_objections_do_not_make_up_for_a_failed_fetch(owner: RoleClient, site: FileServer) -> None:
     site.publish("/optouts.csv", sunday := "email\nann@example.org\n")
     confirm(owner, set_up(owner, "https", into="objections", url=f"{site.url}/optouts.csv"))
@@ -289,6 +297,7 @@ def test_next_days_objections_do_not_make_up_for_a_failed_fetch(owner: RoleClien
     assert "may have missed a file" in text_of(owner.get(f"/admin/imports/{failed.id}/"))
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("operation", ["list", "get"])
 def test_stalled_server_does_not_keep_the_import_thread(
     operation: str, manager: RoleClient, moto: Server, monkeypatch: pytest.MonkeyPatch
@@ -311,6 +320,7 @@ def test_stalled_server_does_not_keep_the_import_thread(
     assert ContactImport.objects.get().status == "Failed"
 
 
+@pytest.mark.exhaustive
 def test_query_of_an_address_is_stored_like_a_credential(manager: RoleClient, site: FileServer) -> None:
     site.publish("/all.csv?key=s3cret", notes(a="1"))
     preview_and_confirm(manager, set_up(manager, "https", url=f"{site.url}/all.csv?key=s3cret"))
@@ -414,6 +424,7 @@ def test_register_is_fetched_over_https_with_the_confirmed_mapping(
     assert "filled by the sync" in text_of(submit_form(manager, f"/admin/lists/{register.id}/delete/"))
 
 
+@pytest.mark.exhaustive
 def test_https_failures_name_their_cause_and_change_nothing(
     manager: RoleClient, tenant: Tenant, site: FileServer, settings: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:

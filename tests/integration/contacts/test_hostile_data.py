@@ -63,7 +63,7 @@ def test_crafted_workbook_fails_in_a_child_of_the_worker(manager: RoleClient, ro
     assert message in text_of(manager.get(url))
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("content", [make_workbook(HEADER), gzip.compress(b"id\n1\n")], ids=["workbook", "archive"])
 def test_upload_request_does_not_open_a_workbook_or_an_archive(
     manager: RoleClient, content: bytes, monkeypatch: pytest.MonkeyPatch
@@ -78,6 +78,7 @@ def test_upload_request_does_not_open_a_workbook_or_an_archive(
     assert ContactImport.objects.get().status == "Completed"
 
 
+@pytest.mark.exhaustive
 def test_no_parser_subprocess_remains_while_a_workbook_waits_for_its_mapping(manager: RoleClient) -> None:
     upload(manager, make_workbook(HEADER + "<row><c><v>1</v></c></row>" * 20_000))
     run_imports()

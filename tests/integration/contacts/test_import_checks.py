@@ -183,6 +183,7 @@ WRONG_FILES: dict[str, tuple[Callable[[list[Person]], list[Person]], str]] = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("size", [10, pytest.param(200, marks=pytest.mark.soak)])
 def test_wrong_files_wait_for_confirmation(recipient: Recipient, size: int) -> None:
     people = Crm(size).people
@@ -208,6 +209,7 @@ def test_wrong_merge_waits_although_it_is_small_beside_the_tenant(recipient: Rec
     assert "6 changed" in import_text(recipient.tenant, "id,Opt out\n" + "1,\n2,\n3,\n11,\n12,\n13,\n", "--confirm")
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("moved", "step", "reason"),
     [
@@ -400,6 +402,7 @@ def test_failed_merge_holds_exports_until_the_same_one_is_repeated(
     assert (findings, recipient.file_path(job).read_text().split()[1:]) == ([], ["10", "6"])
 
 
+@pytest.mark.exhaustive
 def test_waiting_merge_is_superseded_only_by_its_repetition(tenant: Tenant) -> None:
     import_text(tenant, "id,city\n1,Bonn\n2,Ulm\n3,Kiel\n")
     emptying = "id,city\n1,\n2,\n3,\n"

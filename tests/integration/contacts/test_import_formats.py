@@ -43,6 +43,7 @@ LAYOUTS: dict[str, tuple[str | bytes, list[int]]] = {
 }
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("layout", LAYOUTS)
 def test_import_detects_the_file_layout_and_reports_skipped_lines(tenant: Tenant, layout: str) -> None:
     content, skipped_lines = LAYOUTS[layout]
@@ -55,6 +56,7 @@ def test_import_detects_the_file_layout_and_reports_skipped_lines(tenant: Tenant
     assert (record.skipped, record.unreadable) == (len(skipped_lines), 0)
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("content", ["id,name\nC 1,\n", "id\nC 1\n", "last name,id\nTotal,C 1\n"])
 def test_import_does_not_mistake_a_sparse_last_row_for_a_footer(tenant: Tenant, content: str) -> None:
     import_text(tenant, content)
@@ -163,6 +165,7 @@ def test_zip_bomb_is_rejected_before_extraction(tenant: Tenant) -> None:
         import_text(tenant, content)
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("row", "message"),
     [
@@ -199,6 +202,7 @@ REJECTED: dict[str, str | bytes] = {
 }
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("message", REJECTED)
 def test_importing_a_malformed_file_fails_and_changes_nothing(tenant: Tenant, message: str) -> None:
     with pytest.raises(CommandError, match=message):
@@ -226,6 +230,7 @@ REPORT_FOOTER = [
 ]
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("layout", ["csv", "padded csv", "xlsx"])
 def test_import_skips_a_footer_with_a_title_and_company_name(tenant: Tenant, layout: str) -> None:
     rows = [["id", "email"], ["1", "a@b.example"], ["2", ""], [], *([text] for text in REPORT_FOOTER)]
@@ -244,6 +249,7 @@ def test_import_skips_a_footer_with_a_title_and_company_name(tenant: Tenant, lay
     assert record.unreadable == 0
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     "rows", ["1,x\n2,\nTotal: 2,\n", '1,"x\ny"\n2,\nTotal: 2,\n', "1,x\n\n2,\n,\n", "1,x\n,call him back\n2,\n"]
 )

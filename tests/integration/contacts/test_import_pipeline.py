@@ -126,6 +126,7 @@ def test_small_merge_loads_only_the_hashes_of_its_own_contacts(tenant: Tenant) -
     assert (len(stored.numbers), stored.total) == (1, 5)
 
 
+@pytest.mark.exhaustive
 def test_import_reuses_the_previous_settings(tenant: Tenant) -> None:
     content = "Nr,Born\n1,05.06.2007\n"
     assert "Born -> birthday: 1 invalid (line 2)" in import_text(
@@ -160,6 +161,7 @@ def test_invalid_values_are_counted_on_every_import(tenant: Tenant) -> None:
         assert (get_latest().invalid, column["invalid"], column["invalid_lines"]) == (2_100, 2_100, [*range(2, 102)])
 
 
+@pytest.mark.exhaustive
 def test_deleted_contact_keeps_its_internal_id_when_it_is_imported_again(tenant: Tenant, settings: Any) -> None:
     other = ContactFactory.create()
     import_text(tenant, make_csv("12345"))
@@ -215,6 +217,7 @@ def test_new_import_supersedes_an_unconfirmed_import(tenant: Tenant) -> None:
     assert not ContactImport.objects.filter(finished_at=None).exists()
 
 
+@pytest.mark.exhaustive
 def test_import_detects_a_stale_preview_even_if_the_counts_are_unchanged(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     queue(tenant, make_csv("1"), mode="full")

@@ -80,6 +80,7 @@ def test_messy_contacts_are_filtered_and_normalized_on_export(
     assert ["Suppressed" in page for page in (sent, suppressed)] == [False, True]
 
 
+@pytest.mark.exhaustive
 def test_deletion_by_full_import_appears_in_the_delta_file(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     columns = ["external_id", {"header": "change", "format": "change", "value": "new/changed/gone"}]
     recipient = RecipientFactory.create(
@@ -112,6 +113,7 @@ def test_erasure_deletes_uploaded_files_and_blocks_reimport(partner: PartnerAcco
     assert export(recipient, local_worker) == ["2", "3"]
 
 
+@pytest.mark.exhaustive
 def test_disclosure_record_omits_fields_added_after_the_export(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:

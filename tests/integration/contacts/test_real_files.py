@@ -72,7 +72,7 @@ def test_hidden_sheets_and_rows_are_not_imported_but_reported(tenant: Tenant) ->
         import_text(tenant, save(workbook), "--sheet=New")
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("cell", "properties"),
     [
@@ -122,7 +122,7 @@ def test_workbook_numbers_are_read_as_displayed(tenant: Tenant) -> None:
     assert read_values(tenant, "postal_code") == {str(n): shown for n, (_, _, shown) in enumerate(cases)}
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("text", "encoding"),
     [("Łódź", "windows-1250"), ("Москва", "windows-1251"), ("東京都", "cp932"), ("Köln São Tomé", "windows-1252")],
@@ -170,6 +170,7 @@ def test_encoding_can_be_declared_by_any_of_its_names(tenant: Tenant) -> None:
     assert post(tenant, PLAIN, "text/csv; charset=klingon").status_code == 400
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("rows", "cities", "report"),
     [
@@ -252,6 +253,7 @@ OTHER_FORMATS = {
 }
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("message", OTHER_FORMATS)
 def test_error_names_the_real_format(tenant: Tenant, message: str) -> None:
     with pytest.raises(CommandError, match=message):
@@ -275,6 +277,7 @@ def test_null_marker_is_offered_as_empty_and_remembered(manager: RoleClient, ten
     assert read_values(tenant, "family_name") == {"1": "Null", "2": "Null"}
 
 
+@pytest.mark.exhaustive
 def test_null_marker_below_the_sample_is_reported_in_the_preview(manager: RoleClient) -> None:
     rows = "".join(f"{number},NULLARBOR\n" for number in range(150))
     urls = [upload(manager, f"id,city\n{rows}{last}".encode()) for last in ("", "150,NULL\n")]
@@ -310,6 +313,7 @@ def test_columns_are_matched_by_role_and_type_and_new_fields_get_vacant_roles(te
     assert get_roles(get_fields(tenant.id))[FieldRole.POSTAL_CODE].key == "plz"
 
 
+@pytest.mark.exhaustive
 def test_spreadsheet_error_is_invalid_in_any_field(tenant: Tenant) -> None:
     error = '<c t="e"><f>VLOOKUP(A1,B:C,2)</f><v>#N/A</v></c>'
 

@@ -164,6 +164,7 @@ WRONG = {
 }
 
 
+@pytest.mark.exhaustive
 def test_provisioning_reports_and_repairs_misconfigurations(provisioned: ConnectionUrls) -> None:
     for statement in WRONG:
         execute_as_admin(provisioned, statement)
@@ -172,6 +173,7 @@ def test_provisioning_reports_and_repairs_misconfigurations(provisioned: Connect
     assert check(provisioned) == []
 
 
+@pytest.mark.exhaustive
 def test_provisioning_revokes_a_membership_granted_by_another_role(provisioned: ConnectionUrls) -> None:
     execute_as_admin(
         provisioned, f"CREATE ROLE {MANAGER} CREATEROLE; GRANT exports_owner TO {MANAGER} WITH ADMIN OPTION"
@@ -271,6 +273,7 @@ def test_setup_reports_a_missing_createrole_privilege(urls: ConnectionUrls) -> N
     assert value(urls.admin_url, f"SELECT count(*) FROM pg_database WHERE datname = '{DATABASE}'") == 0
 
 
+@pytest.mark.exhaustive
 def test_provisioning_works_without_access_to_postgres_database(urls: ConnectionUrls) -> None:
     managed = as_manager(urls, "CREATEROLE CREATEDB")
     execute_as_admin(urls, "REVOKE CONNECT ON DATABASE postgres FROM PUBLIC")
@@ -281,7 +284,7 @@ def test_provisioning_works_without_access_to_postgres_database(urls: Connection
         execute_as_admin(urls, "GRANT CONNECT ON DATABASE postgres TO PUBLIC")
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("attributes", ["CREATEROLE", "CREATEROLE CREATEDB"])
 @pytest.mark.parametrize(
     "schema",
@@ -305,6 +308,7 @@ def test_provisioning_works_on_a_managed_database(urls: ConnectionUrls, attribut
     assert provision(managed) == []
 
 
+@pytest.mark.exhaustive
 def test_schema_permission_error_suggests_a_working_fix(urls: ConnectionUrls) -> None:
     managed = as_manager(urls, "CREATEROLE CREATEDB")
     execute_as_admin(urls, f"CREATE DATABASE {DATABASE} OWNER {MANAGER}")
@@ -350,6 +354,7 @@ def test_error_lists_the_required_settings_if_the_database_url_is_missing(
         replace(urls, **missing)
 
 
+@pytest.mark.exhaustive
 def test_provisioning_check_detects_a_misconfigured_role(provisioned: ConnectionUrls, settings: Any) -> None:
     settings.ADMIN_DATABASE_URL = provisioned.admin_url
     settings.ROLE_DATABASE_URLS = {role.removeprefix("exports_"): url for role, url in provisioned.role_urls.items()}

@@ -62,7 +62,7 @@ KILLS = {
 """Maps each moment to the number of records, and of bytes that have left."""
 
 
-@pytest.mark.representative("download.before_chunk=kill:2")
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("action", KILLS)
 def test_killed_web_process_has_sent_no_byte_without_its_record(
     shop: PrintShop, local_worker: LocalWorker, tmp_path: Path, action: str
@@ -96,6 +96,7 @@ def test_file_is_stored_once_despite_a_lost_connection(shop: PrintShop, local_wo
     assert shop.download(shop.store(local_worker)) == CONTENT
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(("point", "records"), [("download.before", 0), ("download.after", 1)])
 def test_lost_response_releases_the_file_only_if_it_was_recorded(
     shop: PrintShop, local_worker: LocalWorker, point: str, records: int

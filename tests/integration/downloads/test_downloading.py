@@ -237,6 +237,7 @@ def test_erasure_deletes_the_stored_files(shop: PrintShop, local_worker: LocalWo
     assert "Deleted by an erasure, never downloaded" in shop.read_page(job)
 
 
+@pytest.mark.representative
 @pytest.mark.usefixtures("check_invariants")
 @pytest.mark.parametrize("address", ["privacy@shop.example", ""])
 def test_notice_covers_only_downloaded_files(local_worker: LocalWorker, address: str) -> None:
@@ -269,6 +270,7 @@ def test_retention_keeps_download_records_but_no_deleted_values(shop: PrintShop,
     assert set(ExportedContacts.objects.values_list("attempt_id", flat=True)) == {first.attempt_id, last.attempt_id}
 
 
+@pytest.mark.exhaustive
 def test_rewind_deletes_all_files_and_counts_recent_ones_as_downloaded(
     shop: PrintShop, local_worker: LocalWorker
 ) -> None:
@@ -299,6 +301,7 @@ def test_storing_that_a_rewind_interrupted_may_have_been_downloaded(shop: PrintS
     assert reload(job).status == Status.OUTCOME_UNKNOWN
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("is_downloaded", [False, True])
 def test_archiving_ends_downloads(shop: PrintShop, local_worker: LocalWorker, *, is_downloaded: bool) -> None:
     job = shop.store(local_worker)
@@ -336,6 +339,7 @@ def test_file_over_the_limit_fails_with_advice(
     assert "Compress it" in shop.read_page(job)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("check_invariants")
 def test_spool_file_that_changed_is_not_stored(shop: PrintShop, local_worker: LocalWorker, spool: Any) -> None:
     job = shop.start()

@@ -194,6 +194,7 @@ def test_download_sees_what_happened_while_it_waited(
     assert (received, Download.objects.count()) == ((CONTENT, 1) if leaks else (None, 0))
 
 
+@pytest.mark.representative
 @pytest.mark.usefixtures("check_invariants")
 @pytest.mark.parametrize("cause", ["erasure", "expiry"])
 def test_deletion_cuts_off_a_download_that_still_counts(shop: PrintShop, local_worker: LocalWorker, cause: str) -> None:
@@ -213,7 +214,7 @@ def test_deletion_cuts_off_a_download_that_still_counts(shop: PrintShop, local_w
     assert PrivacyNotice.objects.get().export_ids == [job.id]
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @guarded_or(lambda: patch.object(transport, "share_links", lambda _: None))
 def test_erasure_waits_for_a_file_that_is_being_stored(
     shop: PrintShop, local_worker: LocalWorker, mutation: Mutation, *, leaks: bool

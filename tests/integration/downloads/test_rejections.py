@@ -78,6 +78,7 @@ def test_download_cannot_be_scheduled(shop: PrintShop, local_worker: LocalWorker
     assert "Only a user in the console" in shop.read_page(job)
 
 
+@pytest.mark.exhaustive
 def test_export_cannot_change_partner_in_either_direction(shop: PrintShop) -> None:
     tenant = shop.destination.tenant
     server, other_server = DestinationFactory.create_batch(2, tenant=tenant, approved=True)

@@ -118,6 +118,7 @@ def test_worker_abandons_an_export_after_recovery_requeues_it(
     assert recipient.list_files() == []
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("paused")
 def test_superseded_attempt_does_not_affect_the_next_attempt(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)

@@ -19,6 +19,7 @@ pytestmark = [
 SAME_SIZE = b"x" * len(CONTENT)
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("may_read", "size_identifies", "content", "reason"),
     [

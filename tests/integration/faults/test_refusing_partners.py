@@ -116,6 +116,7 @@ def test_failed_sftp_login_does_not_count_as_an_attempt(
         assert [path.name for path in server.root.iterdir()] == [recipient.file_path(job).name]
 
 
+@pytest.mark.exhaustive
 def test_exports_wait_until_a_missing_folder_is_restored(
     tmp_path: Path, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -140,6 +141,7 @@ def test_exports_wait_until_a_missing_folder_is_restored(
         assert {path.name for path in server.root.iterdir()} == {recipient.file_path(job).name for job in jobs}
 
 
+@pytest.mark.exhaustive
 def test_hold_ends_even_if_the_probe_file_cannot_be_deleted(tmp_path: Path, partner: PartnerAccount) -> None:
     with run_openssh(tmp_path, "ForceCommand internal-sftp -P remove") as server:
         job = ExportFactory.create(destination=create_recipient(server, partner).destination)

@@ -123,6 +123,7 @@ def test_repeated_build_does_not_overwrite_the_existing_export_file(tenant: Tena
     assert first.path.exists()
 
 
+@pytest.mark.exhaustive
 def test_build_fails_and_leaves_no_file_if_disk_is_full(tenant: Tenant, small_disk: Path) -> None:
     samples.load(tenant, samples.edge_case_rows(20_000))
 

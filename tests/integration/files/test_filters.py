@@ -174,6 +174,7 @@ def test_suppressed_count_excludes_contacts_that_are_filtered_out(tenant: Tenant
     assert (counts.selected, counts.exclusions[-1].count, counts.unmatched_invalid) == (1, 1, 0)
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("today", "condition", "expected"),
     [

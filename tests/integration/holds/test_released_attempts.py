@@ -95,6 +95,7 @@ def test_empty_export_is_sent_if_contract_allows_it(local_worker: LocalWorker, p
     assert reload(job).status == Status.COMPLETED
 
 
+@pytest.mark.exhaustive
 def test_released_export_is_held_again_for_a_new_problem(local_worker: LocalWorker, partner: PartnerAccount) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=30, terms={"max_contacts": 20})
     job = ExportFactory.create(destination=recipient.destination)

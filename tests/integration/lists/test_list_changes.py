@@ -33,6 +33,7 @@ def numbers(count: int) -> str:
     return "".join(f"+49305550{number:03}\n" for number in range(count))
 
 
+@pytest.mark.exhaustive
 def test_replacement_that_lacks_over_a_tenth_waits_and_every_change_is_audited(centre: CallCentre) -> None:
     path = centre.add_list("Register", "phone", numbers(100))
     assert centre.run_import(f"{path}imports/?mode=full", numbers(90))["status"] == "Completed"
@@ -86,11 +87,13 @@ def test_file_without_a_header_keeps_its_first_line_after_confirmation(centre: C
     assert "bob" not in str(list(ContactImport.objects.values()))
 
 
+@pytest.mark.exhaustive
 def test_every_column_of_phone_numbers_is_listed(centre: CallCentre) -> None:
     centre.add_list("Register", "phone", "Phone,Cell\n+49 30 1111111,+49 30 2222222\n")
     assert centre.receive_where(not_on("Register")) == ["cy"]
 
 
+@pytest.mark.exhaustive
 def test_workbook_with_many_hidden_entries_waits(centre: CallCentre) -> None:
     centre.add_list("Register", "phone")
     hidden = text_row("+49 30 1111111").replace("<row>", '<row hidden="1">')

@@ -90,6 +90,7 @@ def test_list_cannot_widen_a_contract(filters: list[object]) -> None:
         make_contract(filters=filters)
 
 
+@pytest.mark.exhaustive
 def test_selection_must_name_a_list_of_its_tenant_and_kind(centre: CallCentre) -> None:
     centre.add_list("Register", "phone", "+49303333333\n")
     ListFactory.create(name="Foreign")
@@ -120,6 +121,7 @@ def test_file_is_rebuilt_if_its_list_changes_before_authorization(centre: CallCe
     assert AuthorizedFile.objects.get().counts["lists"][0]["version"] == 2
 
 
+@pytest.mark.exhaustive
 def test_delta_removes_a_listed_contact_and_adds_it_again_without_notices(centre: CallCentre) -> None:
     path = centre.add_list("Register", "phone", "+49309999999\n")
     terms: dict[str, Any] = {
@@ -142,6 +144,7 @@ def test_delta_removes_a_listed_contact_and_adds_it_again_without_notices(centre
     assert centre.call("post", f"{path}recipients/", {"export": str(delta.id)}).json()["code"] == "NoRecipients"
 
 
+@pytest.mark.exhaustive
 def test_unfilled_outdated_or_failed_list_holds_only_the_exports_that_use_it(centre: CallCentre) -> None:
     def find_reasons() -> list[str]:
         job = centre.create(selection={"conditions": [not_on("Register")]})
@@ -215,6 +218,7 @@ def test_waiting_upload_does_not_end_the_hold_of_a_waiting_api_import(centre: Ca
     assert centre.receive_where(not_on("Register")) == ["ann", "cy"]
 
 
+@pytest.mark.exhaustive
 def test_waterfall_shows_a_changed_label_in_the_next_export(centre: CallCentre) -> None:
     def read_label() -> str:
         counts = centre.call("get", f"exports/{centre.deliver().id}/receipt/").json()["file"]["counts"]

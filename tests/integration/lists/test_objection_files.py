@@ -65,6 +65,7 @@ def test_file_leaves_out_the_person_that_its_author_means(centre: CallCentre, co
     assert centre.receive(centre.create()) == ["ann", "cy"]
 
 
+@pytest.mark.exhaustive
 def test_shared_value_does_not_void_a_row_that_identifies_the_person(centre: CallCentre) -> None:
     staff = {f"p{number}": {"email": "none@example.org", "country": "DE"} for number in range(10)}
     save_contacts(centre.tenant.id, staff)
@@ -75,7 +76,7 @@ def test_shared_value_does_not_void_a_row_that_identifies_the_person(centre: Cal
     assert set(centre.receive(centre.create())) == {"ann", "bob", "cy", *staff} - {"p0"}
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_list", [False, True])
 def test_failed_addition_holds_exports_until_the_same_file_is_repeated(centre: CallCentre, *, is_list: bool) -> None:
     path = "objection-files/"

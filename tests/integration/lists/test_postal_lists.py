@@ -47,6 +47,7 @@ def test_list_selects_the_same_address_and_leaves_out_near_ones_too(
     assert centre.call("get", path).json()["size"] == content.count("\n")
 
 
+@pytest.mark.exhaustive
 def test_replacement_removes_the_near_matches_of_a_removed_entry(centre: CallCentre) -> None:
     centre.change_contract(check_size_change=False)
     kept = "".join(f"Kept Person,{number} Far Way,99999\n" for number in range(1, 20))

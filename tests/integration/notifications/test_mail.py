@@ -207,6 +207,7 @@ def test_reactivated_subscription_does_not_receive_missed_events(
     assert "1 export to" in server.mails[0].get_content()
 
 
+@pytest.mark.exhaustive
 def test_default_subscription_reports_imports_that_need_attention(server: MailServer, tenant: Tenant) -> None:
     viewer = sign_in_as("Export viewers", tenant, email="vera@example.org")
     kinds = viewer.get("/admin/exports/subscription/add/").context["form"]["kinds"].value()
@@ -255,6 +256,7 @@ def test_owners_and_administrators_are_told_of_problems_until_they_unsubscribe(
     assert [mail["To"] for mail in mails[2:]] == ["admin@example.org"]
 
 
+@pytest.mark.exhaustive
 def test_overview_warns_if_nobody_can_be_reached(tenant: Tenant, settings: Any) -> None:
     administrator = sign_in_as("Export administrators", tenant, email="admin@example.org")
 
@@ -272,6 +274,7 @@ def test_overview_warns_if_nobody_can_be_reached(tenant: Tenant, settings: Any) 
     assert not is_warned()
 
 
+@pytest.mark.exhaustive
 def test_rewind_expiring_key_and_unsent_notice_are_each_mailed_once(
     configured_server: MailServer, partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -263,6 +263,7 @@ def test_webhook_sends_later_events_after_one_is_refused(tenant: Tenant, destina
         assert receiver.events[-1] == (str(poison.id), False)
 
 
+@pytest.mark.exhaustive
 def test_webhook_events_are_not_lost_when_the_retry_queue_is_full(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -381,6 +382,7 @@ def test_webhook_redelivery_resends_only_the_requested_event(
 SENDER = "from exports.notifications.sending import run; run()"
 
 
+@pytest.mark.exhaustive
 def test_webhook_is_resent_if_the_sender_crashes_before_recording_success(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination, stack: Stack, tmp_path: Path
 ) -> None:

@@ -74,6 +74,7 @@ def test_records_are_kept_for_the_retention_period_in_the_contract() -> None:
     assert set(map(describe_evidence, records)) == {"Deleted after the retention period."}
 
 
+@pytest.mark.exhaustive
 def test_audit_accepts_the_evidence_that_retention_keeps() -> None:
     job = ExportFactory.create(destination__terms={"keep_days": 30}, completed=True)
     append_evidence(job, CleanedUp(), Acknowledged(binding=Binding.KEY, accepted=False))

@@ -78,7 +78,7 @@ def read_tracebacks(caplog: pytest.LogCaptureFixture) -> str:
     return caplog.text
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("work", CREATE_WORK)
 def test_work_is_reported_after_two_minutes_and_only_to_its_tenant(
     work: str, approved_destination: Destination
@@ -298,6 +298,7 @@ def test_exception_before_the_claim_is_recorded_on_its_export(
     assert "wake_up_failed" in read_tracebacks(caplog)
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("daily_backups", "hours", "is_overdue"), [(7, 28, True), (7, 26, False), (0, 1_000, False), (7, None, False)]
 )
@@ -316,6 +317,7 @@ def test_backup_is_overdue_only_if_daily_backups_are_on(
     assert float(age) / 3600 == pytest.approx(hours or math.inf, abs=0.1)
 
 
+@pytest.mark.exhaustive
 def test_overdue_backup_fires_only_its_alert(settings: Any, tmp_path: Path) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, daily_backups=7)
     BackgroundJobFactory.create(name="backup", seconds_ago=30 * 3600)

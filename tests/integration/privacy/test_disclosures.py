@@ -108,6 +108,7 @@ def read_ids(content: str) -> set[str]:
     return {row["external_id"] for row in csv.DictReader(io.StringIO(content))}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("count", [30, pytest.param(200, marks=pytest.mark.soak)])
 def test_disclosure_records_match_the_delivered_files(
     recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount, count: int
@@ -146,6 +147,7 @@ def test_disclosure_record_is_kept_while_the_partner_has_the_data(
     assert not FormerIdentifiers.objects.exists()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("began_with_a_full_file", [False, True])
 def test_deleted_contact_is_forgotten_although_its_partner_gets_only_narrowed_exports(
     partner: PartnerAccount, local_worker: LocalWorker, *, began_with_a_full_file: bool

@@ -198,6 +198,7 @@ def test_erasure_completes_once_the_pending_removal_is_dismissed(
     assert find_in_dump(stack) == set()
 
 
+@pytest.mark.exhaustive
 def test_erasure_removes_personal_values_from_contract_drafts(recipient: Recipient, partner: PartnerAccount) -> None:
     import_person(recipient)
     phones = {"field": "phone", "operator": "one_of", "values": [PERSON["phone"], "+49 30 1234567"]}

@@ -52,6 +52,7 @@ def test_objection_matches_any_spelling_and_a_second_address(crm: Crm) -> None:
     assert crm.send() == {"H"}
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("merge", "is_sent"),
     [
@@ -69,6 +70,7 @@ def test_second_address_survives_a_merge_that_says_nothing_about_it(crm: Crm, me
     assert crm.send() == ({"A"} if is_sent else set())
 
 
+@pytest.mark.exhaustive
 def test_second_address_survives_an_update_of_other_fields(crm: Crm) -> None:
     crm.upload("D,Di,Day,d@example.org,d@work.example")
     save_contacts(crm.recipient.tenant.id, {"D": {"city": "Bonn"}})
@@ -86,7 +88,7 @@ def test_objection_follows_a_merge_and_then_a_new_address(crm: Crm) -> None:
     assert crm.send() == {"N"}
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("kept", ["+49301234567,2 Low Rd,999", ",1 High St,12345"])
 def test_objection_follows_a_name_with_a_phone_number_or_postal_address(crm: Crm, kept: str) -> None:
     crm.upload("A,Pat,Lee,,,+49301234567,1 High St,12345")
@@ -115,6 +117,7 @@ def test_erasing_an_objector_after_a_merge_asks_again_and_erases_the_new_contact
     )
 
 
+@pytest.mark.exhaustive
 def test_erasure_after_a_merge_notifies_the_partner_of_the_deleted_contact(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     crm.send()
@@ -127,6 +130,7 @@ def test_erasure_after_a_merge_notifies_the_partner_of_the_deleted_contact(crm: 
     assert crm.named() == [{"external_id": "A", "email": "p@example.org"}]
 
 
+@pytest.mark.exhaustive
 def test_import_skips_a_person_who_was_erased_after_the_crm_deleted_them(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     crm.upload()
@@ -153,6 +157,7 @@ def test_placeholder_address_links_and_names_no_one(crm: Crm, name: str) -> None
     assert crm.send() == set()
 
 
+@pytest.mark.exhaustive
 def test_objector_with_a_placeholder_address_is_the_only_removal_row(crm: Crm, partner: PartnerAccount) -> None:
     columns = ["external_id", {"format": "change", "header": "op", "value": "a/c/r"}]
     terms = TERMS | {"only_changes": True, "key_column": "external_id", "columns": columns}
@@ -163,6 +168,7 @@ def test_objector_with_a_placeholder_address_is_the_only_removal_row(crm: Crm, p
     assert crm.recipient.file_path(deliver(crm.recipient, crm.worker)).read_text() == "external_id,op\nP0,r\n"
 
 
+@pytest.mark.exhaustive
 def test_possible_matches_are_released_while_their_address_is_shared(crm: Crm) -> None:
     rows = [f"P{number},Person,{number},office@example.org" for number in range(10)]
     crm.upload(*rows[:9])
@@ -174,6 +180,7 @@ def test_possible_matches_are_released_while_their_address_is_shared(crm: Crm) -
     assert crm.send() == set()
 
 
+@pytest.mark.exhaustive
 def test_erasure_does_not_skip_a_file_full_of_its_placeholder(crm: Crm) -> None:
     crm.upload("A,,,none@example.org")
     crm.post(kind="Erasure", external_id="A")
@@ -306,6 +313,7 @@ def test_placeholder_does_not_make_the_earlier_holder_of_an_id_the_same_person(c
     assert crm.named() == []
 
 
+@pytest.mark.exhaustive
 def test_only_match_is_not_erased_if_it_has_another_id_than_was_entered(crm: Crm) -> None:
     crm.upload("S,Sam,Lee,p@example.org")
     crm.post(status=409, kind="Erasure", external_id="A", email="p@example.org")
@@ -329,6 +337,7 @@ def test_chain_of_referrals_ends_after_twenty_links(crm: Crm) -> None:
     assert "no more contacts are linked" in text_of(crm.sign_in().get(f"{PAGES}{request['id']}/"))
 
 
+@pytest.mark.exhaustive
 def test_possible_match_ends_when_its_deleted_id_returns_with_other_values(crm: Crm) -> None:
     crm.upload(f"A,{PAT}", "S,Sam,Lee,p@example.org", "D,Di,Day")
     crm.object(external_id="A")
@@ -376,6 +385,7 @@ def test_batch_of_objections_records_the_valid_ones_once(crm: Crm) -> None:
     assert sorted(each["external_id"] for each in crm.named()) == ["A", "C"]
 
 
+@pytest.mark.exhaustive
 def test_search_by_name_tells_namesakes_apart(crm: Crm) -> None:
     crm.upload("A,Pat,Lee,,,,1 High St,SW1A 1AA", "N,Pat,Lee,n@example.org,,,2 Low Rd,12345")
     officer = crm.sign_in()

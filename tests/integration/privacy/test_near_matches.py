@@ -65,6 +65,7 @@ def test_file_of_objections_leaves_out_other_spellings_and_lists_its_doubts(crm:
     assert "possible match to decide under Privacy requests: 10." in output
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     "content",
     [
@@ -141,6 +142,7 @@ def test_duplicate_of_an_erased_father_is_not_compared_with_his_son(crm: Crm) ->
     assert "Differs in" not in page
 
 
+@pytest.mark.exhaustive
 def test_later_contact_with_a_near_name_and_the_same_phone_is_left_out(crm: Crm) -> None:
     crm.upload("A,Robert,Stone,,,+5511987654321")
     crm.object(external_id="A")
@@ -150,6 +152,7 @@ def test_later_contact_with_a_near_name_and_the_same_phone_is_left_out(crm: Crm)
     assert crm.send() == {"S"}
 
 
+@pytest.mark.exhaustive
 def test_switchboard_makes_no_near_match_and_does_not_void_a_mobile_number(crm: Crm) -> None:
     staff = {f"P{number}": f"John,Miller{number},,,+49301234567" for number in range(10)}
     crm.upload("A,John,Quill,,,+49301234567", "M,Mo,Bile,,,+491712345678", *map(",".join, staff.items()))
@@ -160,6 +163,7 @@ def test_switchboard_makes_no_near_match_and_does_not_void_a_mobile_number(crm: 
     assert crm.send() == set(staff)
 
 
+@pytest.mark.exhaustive
 def test_objector_who_keeps_only_her_id_stays_left_out(crm: Crm) -> None:
     crm.upload(f"A,{ANN}")
     request = crm.object(external_id="A")
@@ -169,6 +173,7 @@ def test_objector_who_keeps_only_her_id_stays_left_out(crm: Crm) -> None:
     assert (crm.send(), crm.read(request)["status"]) == (set(), "NeedsAttention")
 
 
+@pytest.mark.exhaustive
 def test_erasure_neither_erases_nor_skips_a_relative_in_another_script(crm: Crm) -> None:
     relative = "R,रमा,शर्मा,,,,12 गांधी मार्ग,110001"
     crm.upload(relative)
@@ -180,7 +185,7 @@ def test_erasure_neither_erases_nor_skips_a_relative_in_another_script(crm: Crm)
     assert list_stored() == {"S"}
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("email", ["p@example.org", "unknown@example.org"])
 def test_id_of_another_system_names_no_stranger(crm: Crm, email: str) -> None:
     crm.upload("17,Sam,Roe,sam@example.org", "A,Pat,Lee,p@example.org", "D,Sam,Roe,sam@example.org")
@@ -216,6 +221,7 @@ def test_father_is_not_preselected_and_his_new_record_is_imported(crm: Crm) -> N
     assert list_stored() == {"F2"}
 
 
+@pytest.mark.exhaustive
 def test_notice_names_the_person_beside_a_shared_landline(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     crm = Crm.create(partner, local_worker, columns=["given_name", "family_name", "phone", "city"])
     crm.upload("A,Ann,Adler,,,+49301234567", "M,Mark,Adler,,,+49301234567")
@@ -263,6 +269,7 @@ def test_matches_of_many_requests_are_decided_on_one_page(crm: Crm) -> None:
     assert (crm.send(), crm.named()) == ({"2", "3"}, [{"external_id": "1"}])
 
 
+@pytest.mark.exhaustive
 def test_unfinished_request_needs_attention_a_month_after_it_was_received(crm: Crm) -> None:
     crm.upload(f"A,{ANN}")
     today = timezone.localdate()
@@ -278,6 +285,7 @@ def test_unfinished_request_needs_attention_a_month_after_it_was_received(crm: C
     assert PrivacyRequest(received_on=date(2027, 12, 5)).due_on == date(2028, 1, 5)
 
 
+@pytest.mark.exhaustive
 def test_erasure_is_recorded_in_each_of_the_officers_tenants_that_holds_the_person() -> None:
     brand, vehicles, foreign = TenantFactory.create_batch(3)
     ann = {"given_name": "Ann", "family_name": "Adler", "email": "ann@example.org"}

@@ -77,6 +77,7 @@ def test_privacy_notice_lists_identifiers_exactly_as_they_were_exported(
     assert collect_notices(recipient) == []
 
 
+@pytest.mark.exhaustive
 def test_postal_privacy_notice_requires_a_name_and_street(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     postal = {"family_name": "Weiß", "street": "Hof 1", "city": "Ulm"}
     recipient = RecipientFactory.create(
@@ -90,6 +91,7 @@ def test_postal_privacy_notice_requires_a_name_and_street(partner: PartnerAccoun
     assert "Contact the partner" in vague.notices.get().problem
 
 
+@pytest.mark.exhaustive
 def test_privacy_notice_is_sent_after_an_export_is_corrected_to_delivered(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -245,7 +247,7 @@ def test_privacy_notice_is_sent_again_after_an_outcome_is_corrected(
     assert [each["identifiers"] for each in collect_notices(recipient)] == [[{"email": "new@example.org"}]]
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("cause", ["lifted", "address passed on"])
 def test_delta_export_resends_an_email_address_that_is_no_longer_suppressed(
     partner: PartnerAccount, local_worker: LocalWorker, cause: str
@@ -272,6 +274,7 @@ def test_delta_export_resends_an_email_address_that_is_no_longer_suppressed(
     assert files == [f"email\n{ADDRESS}\n", "email\n"]
 
 
+@pytest.mark.exhaustive
 def test_privacy_notice_omits_an_email_address_that_many_contacts_share(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:

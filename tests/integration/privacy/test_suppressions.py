@@ -80,6 +80,7 @@ def test_suppressions_still_apply_after_secrets_are_rotated(
     assert get_left_out(recipient, local_worker) == {"later", "upper"}
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(("placeholder", "count"), [("n/a", 2), ("none@example.org", 10)])
 def test_placeholder_email_address_matches_no_contact(
     recipient: Recipient, local_worker: LocalWorker, placeholder: str, count: int

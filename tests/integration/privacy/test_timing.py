@@ -83,6 +83,7 @@ def test_file_is_rebuilt_if_a_contact_changes_before_authorization(
     assert recipient.list_files() == [job.expected_file_name]
 
 
+@pytest.mark.exhaustive
 def test_busy_crm_delays_an_export_by_three_rebuilds(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"columns": ["external_id", "notes"]})
     edits = count(1)
@@ -135,6 +136,7 @@ def test_notice_waits_for_the_delivery_under_way(
     assert collect_notices(recipient) == [{"identifiers": [{"email": ADDRESS}], "files": files}]
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("may_remove", "point", "is_received"),
     [

@@ -75,6 +75,7 @@ def test_file_that_a_replacement_finds_proves_the_correction_of_the_original(ser
     assert reload(original).status == Status.COMPLETED
 
 
+@pytest.mark.exhaustive
 def test_evidence_that_retention_has_deleted_proves_nothing(series: ExportSeries) -> None:
     job = series.deliver()
     ExportAttemptEvent.objects.filter(kind=EventKind.CLAIMED).update(
@@ -126,6 +127,7 @@ def test_replacement_sends_nothing_if_the_collected_original_was_acknowledged(
     assert "The records prove that it arrived." in text_of(page)
 
 
+@pytest.mark.exhaustive
 def test_acknowledgment_of_other_bytes_does_not_stop_a_replacement(series: ExportSeries) -> None:
     original, replacement = fail_and_replace(series)
     series.path(original, ".ack").write_text("0" * 64)
@@ -133,6 +135,7 @@ def test_acknowledgment_of_other_bytes_does_not_stop_a_replacement(series: Expor
     assert series.path(series.deliver(replacement)).exists()
 
 
+@pytest.mark.exhaustive
 def test_acknowledgment_that_predates_the_original_does_not_stop_a_replacement(series: ExportSeries) -> None:
     series.change_contract(acknowledgment_name="{name}.ack", file_name="c_{nnn}.csv")
     (series.account.directory / "c_001.csv.ack").touch()

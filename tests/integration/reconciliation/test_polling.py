@@ -114,6 +114,7 @@ def test_partner_is_polled_every_minute_only_from_delivery_to_acknowledgment(par
     assert find_due() == []
 
 
+@pytest.mark.exhaustive
 def test_least_recently_polled_destination_is_polled_first(partner: PartnerAccount) -> None:
     destinations = [DestinationFactory.create(write_only=True, contract__account=partner) for _ in range(4)]
     for destination in destinations:
@@ -176,6 +177,7 @@ def test_hold_ends_when_the_server_accepts_files_again(partner: PartnerAccount) 
     assert list((partner.directory / "in").iterdir()) == []
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(("user", "expected"), [(None, [15, 45, 45]), ("nobody", [15, 55, 900])])
 def test_reconnection_delay_is_longer_after_an_authentication_failure(
     partner: PartnerAccount, user: str | None, expected: list[int]

@@ -102,6 +102,7 @@ def test_every_document_is_stored_with_its_version(german: GermanPartner) -> Non
     assert ["schema_version" in json.loads(text) for text in stored] == [True] * 6
 
 
+@pytest.mark.exhaustive
 def test_later_release_applies_its_upgrades_in_order(german: GermanPartner, monkeypatch: pytest.MonkeyPatch) -> None:
     job = german.create(selection=IN_BERLIN)
 
@@ -212,6 +213,7 @@ def test_next_file_of_a_sequence_waits_for_an_attempt_that_it_cannot_fence(
     assert Hold.objects.get().cause == HoldCause.NEWER_DATA
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     "changes", [NEWER, {"conditions": [{"field": "city", "operator": "near", "values": ["Bonn"]}]}]
 )
@@ -228,6 +230,7 @@ def test_newer_selection_is_neither_rejected_nor_ignored(german: GermanPartner, 
     assert german.receive(job) == ["ann", "cy"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("changes", [NEWER, {"watermark": True}])
 def test_editor_does_not_overwrite_a_newer_draft(german: GermanPartner, changes: Document) -> None:
     client = sign_in_with_all_roles(german.tenant)
@@ -261,6 +264,7 @@ def test_field_is_not_renamed_while_a_selection_cannot_be_read(german: GermanPar
         run_as("api", rename_field, ContactField.objects.get(tenant=german.tenant, key="city"), "town")
 
 
+@pytest.mark.exhaustive
 def test_notice_waits_for_a_newer_contract(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"notices_to": "/privacy"})
     deliver(recipient, local_worker)

@@ -168,6 +168,7 @@ def test_released_database_is_upgraded_audited_and_delivers(stack: Stack, admin_
     check_upgrade(admin_url, dumps.add_account(stack), dumps.RELEASES / f"{version}.sql")
 
 
+@pytest.mark.exhaustive
 def test_safety_hold_from_1_0_waits_for_an_operator(stack: Stack, admin_url: str) -> None:
     with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "1.0.0.sql") as database:
         with connection.cursor() as cursor:

@@ -78,7 +78,7 @@ def test_paused_partners_of_one_tenant_use_up_neither_the_connections_nor_the_wo
 
 
 @pytest.mark.processes
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("file_name", ["contacts-{key}.csv", "contacts.csv"], ids=["own name", "reused name"])
 def test_server_that_hangs_after_sign_in_is_reported_after_one_timeout(
     file_name: str, services: Services, tmp_path: Path
@@ -101,6 +101,7 @@ def test_server_that_hangs_after_sign_in_is_reported_after_one_timeout(
     assert len(sessions) == 1
 
 
+@pytest.mark.exhaustive
 def test_worker_opens_only_a_few_sessions_at_once_to_a_partner_with_a_high_limit(local_worker: LocalWorker) -> None:
     worker = local_worker.worker()
     with SilentServer() as silent:

@@ -157,6 +157,7 @@ def test_export_recreated_after_a_database_rewind_is_not_delivered_twice(
     assert [file.read_bytes() for file in recipient.inbox.iterdir()] == [b"", b""]
 
 
+@pytest.mark.exhaustive
 def test_export_cannot_be_resent_if_a_scan_found_its_file(recipient: Recipient, administrator: RoleClient) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     rewind_and_scan()
@@ -249,6 +250,7 @@ def test_scan_after_a_restore_ignores_old_unused_contracts(recipient: Recipient,
     assert RewindScan.objects.get().files == ["active-1.csv", recipient.file_path(running).name, "proposed-1.csv"]
 
 
+@pytest.mark.exhaustive
 def test_unapproved_server_is_not_scanned_after_a_database_rewind(
     recipient: Recipient,
 ) -> None:
@@ -396,6 +398,7 @@ def test_console_shows_possible_data_loss_after_a_restore(recipient: Recipient, 
     assert f"Possibly disclosed {recipient.destination.name}: {name}" in text_of(page)
 
 
+@pytest.mark.exhaustive
 def test_worker_exports_the_correct_field_after_fields_are_recreated_in_another_order(
     recipient: Recipient, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:

@@ -71,6 +71,7 @@ def read_hold(partner: BucketPartner) -> str:
     return Hold.objects.get(cause=HoldCause.UNREACHABLE, ended_at=None).reason
 
 
+@pytest.mark.exhaustive
 def test_botocore_is_imported_only_when_a_bucket_is_used() -> None:
     code = (
         "import sys, django; django.setup(); import config.urls, exports.transports.s3.transport; "
@@ -95,6 +96,7 @@ def test_role_signs_every_request_to_the_bucket(amazon: BucketPartner, monkeypat
     assert len({each["x-amz-security-token"] for each in calls}) == len(calls), "expired keys are renewed"
 
 
+@pytest.mark.representative
 @ONLY_MOTO
 @pytest.mark.parametrize(
     ("fault", "message"),
@@ -213,6 +215,7 @@ def test_connection_test_catches_a_server_that_ignores_conditions(make_bucket_pa
     assert "published twice" in run_test(partner).problem
 
 
+@pytest.mark.exhaustive
 @ONLY_MOTO
 def test_server_that_rejects_conditions_works_with_the_suggested_term(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True)

@@ -97,6 +97,7 @@ def test_no_faulty_response_causes_a_duplicate_or_a_false_outcome(
                 assert job.status == (Status.OUTCOME_UNKNOWN if operation == "complete" else Status.COMPLETED), name
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("fault", ["lost_response", "false_412"])
 def test_metadata_proves_a_delivery_whose_response_is_lost(make_bucket_partner: MakePartner, fault: str) -> None:
     partner = make_bucket_partner(has_gateway=True)
@@ -144,6 +145,7 @@ def test_interrupted_worker_and_its_replacement_never_both_publish(
         assert sum(reload(job).status == Status.COMPLETED for job in jobs) <= 1, step
 
 
+@pytest.mark.representative
 @BUCKET_TYPES
 @pytest.mark.usefixtures("instead_of_waiting")
 def test_complete_that_is_delayed_in_the_network_is_fenced(
@@ -222,6 +224,7 @@ def test_worker_that_wakes_after_its_timeout_sends_no_complete(
     assert (partner.list_upload_sizes(), is_cleaned_up(job)) == ([], True)
 
 
+@pytest.mark.exhaustive
 def test_parts_count_as_received_until_the_poll_if_one_went_unanswered(
     make_bucket_partner: MakePartner, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -275,6 +278,7 @@ def test_refused_part_holds_the_partner_until_it_is_accepted(make_bucket_partner
     assert Hold.objects.get(cause=HoldCause.REFUSED).ended_at is not None
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(("operation", "status"), [("part", Status.FAILED), ("complete", Status.COMPLETED)])
 def test_shutdown_interrupts_a_part_but_not_a_complete(
     make_bucket_partner: MakePartner, monkeypatch: pytest.MonkeyPatch, operation: str, status: Status
@@ -307,6 +311,7 @@ def test_refusal_to_publish_pauses_the_partner(make_bucket_partner: MakePartner)
     assert "AccessDenied" in failure_detail(first)
 
 
+@pytest.mark.exhaustive
 def test_control_file_follows_only_a_proved_file_and_can_be_sent_later(make_bucket_partner: MakePartner) -> None:
     partner = make_collector(make_bucket_partner, file_name="c_{n}.csv", control_files=[{"suffix": ".done"}])
     partner.gateway.inject("complete", FAULTS["lost_response"])

@@ -31,6 +31,7 @@ def list_responses(job: ExportJob) -> list[tuple[Binding, bool]]:
     return [(each.binding, each.accepted) for each in load_evidence(job) if isinstance(each, Acknowledged)]
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("is_write_only", [False, True])
 def test_file_arrives_with_its_control_files(make_bucket_partner: MakePartner, *, is_write_only: bool) -> None:
     controls = [{"suffix": ".sha256", "content": "checksum"}, {"suffix": ".done"}]
@@ -70,6 +71,7 @@ def test_taken_name_is_left_alone(make_bucket_partner: MakePartner) -> None:
     assert (partner.read_files()[f"contacts-{taken.delivery_key}.csv"], partner.list_upload_sizes()) == (b"theirs", [])
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("is_write_only", [False, True])
 def test_foreign_object_of_the_same_size_is_neither_overwritten_nor_proof(
     make_bucket_partner: MakePartner, *, is_write_only: bool
@@ -83,6 +85,7 @@ def test_foreign_object_of_the_same_size_is_neither_overwritten_nor_proof(
     assert (job.status, partner.read_files()) == (Status.OUTCOME_UNKNOWN, {"c_1.csv": foreign})
 
 
+@pytest.mark.exhaustive
 def test_reusable_name_waits_until_the_partner_has_collected(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(file_name="contacts.csv")
     partner.run()
@@ -96,6 +99,7 @@ def test_reusable_name_waits_until_the_partner_has_collected(make_bucket_partner
     assert (partner.run(waiting).status, partner.read_files()) == (Status.COMPLETED, {"contacts.csv": FILE})
 
 
+@pytest.mark.exhaustive
 def test_file_is_overwritten_by_agreement(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(file_name="contacts.csv", if_name_taken="overwrite", overwrite_agreement="Pia")
     partner.put("contacts.csv", b"old")
@@ -120,6 +124,7 @@ def test_deltas_arrive_in_order(make_bucket_partner: MakePartner) -> None:
     }
 
 
+@pytest.mark.exhaustive
 def test_poll_reads_new_responses_but_not_a_stale_one(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(file_name="c_{n}.csv", acknowledgment_name="done/{name}", rejection_name="{name}.bad")
     partner.put("done/c_3.csv", b"left over")
@@ -160,6 +165,7 @@ def test_scan_of_a_write_only_bucket_is_incomplete(make_bucket_partner: MakePart
     assert "write-only" in run_as("acknowledger", partner.transport.scan, [])[1]
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("is_write_only", [False, True])
 def test_connection_test_passes_and_leaves_nothing(make_bucket_partner: MakePartner, *, is_write_only: bool) -> None:
     partner = make_bucket_partner(is_write_only=is_write_only)

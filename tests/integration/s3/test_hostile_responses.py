@@ -56,6 +56,7 @@ def test_object_may_have_any_content_but_its_error_may_not(hostile: BucketPartne
             list(session.stream("a"))
 
 
+@pytest.mark.exhaustive
 def test_endless_listing_ends(hostile: BucketPartner) -> None:
     with closing(open_session(hostile)) as session:
         hostile.gateway.default = lambda _: Answer(200, ENDLESS.encode())

@@ -61,6 +61,7 @@ def test_email_field_cannot_change_while_a_suppression_depends_on_it(
     assert confirm_change(manager, submit_form(manager, url, type="text").url).status == ImportStatus.COMPLETED
 
 
+@pytest.mark.exhaustive
 def test_role_moves_to_another_field_and_then_identifies_people(
     german_partner: GermanPartner, manager: RoleClient
 ) -> None:
@@ -140,6 +141,7 @@ def test_contact_field_deletion_fails_if_another_field_takes_over_its_key(
     assert read_values(german_partner.tenant, "city")["ann"] == "ann@example.org"
 
 
+@pytest.mark.exhaustive
 def test_erasure_does_not_remove_a_placeholder_email_from_filters(
     german_partner: GermanPartner,
 ) -> None:

@@ -99,6 +99,7 @@ def test_client_must_send_the_same_selection_when_it_retries(german_partner: Ger
     assert Selection.objects.count() == 1
 
 
+@pytest.mark.exhaustive
 def test_replacement_export_inherits_the_contact_selection(german_partner: GermanPartner) -> None:
     original = german_partner.run_and_lose_file(german_partner.create(selection={"external_ids": ["bob"]}))
 
@@ -109,7 +110,7 @@ def test_replacement_export_inherits_the_contact_selection(german_partner: Germa
     assert german_partner.api_client.get(f"{result.job.id}/receipt/").json()["selection"]["listed_count"] == 1
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("terms", [{"file_name": "people.csv"}, {"only_changes": True, "key_column": "external_id"}])
 def test_sequential_destination_rejects_one_off_selections(
     german_partner: GermanPartner, operator: RoleClient, terms: dict[str, Any]

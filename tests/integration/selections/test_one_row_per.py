@@ -113,6 +113,7 @@ def test_contacts_with_an_empty_or_invalid_key_are_not_merged(german_partner: Ge
     assert german_partner.receive(job) == ["ann", "bob", "cy", "e2", "e3", "e4", "e5"]
 
 
+@pytest.mark.exhaustive
 def test_export_cannot_change_the_rule_of_its_contract(shop: GermanPartner) -> None:
     by_email = {"one_row_per": {"field": "email"}}
     queued = shop.create(selection=by_email)

@@ -52,6 +52,7 @@ def test_pages_of_the_review_add_up_to_the_delivered_file(german_partner: German
     assert reviewer.post(START, fields | {"page": "0"}).status_code == 400
 
 
+@pytest.mark.exhaustive
 def test_review_of_a_delta_shows_the_real_changes(german_partner: GermanPartner, reviewer: RoleClient) -> None:
     german_partner.change_contract(**DELTAS)
     german_partner.deliver()
@@ -91,6 +92,7 @@ def test_review_of_a_delta_shows_the_real_changes(german_partner: GermanPartner,
         assert answer["step"] == step
 
 
+@pytest.mark.exhaustive
 def test_delta_without_removals_counts_those_whom_the_partner_keeps(
     german_partner: GermanPartner, reviewer: RoleClient
 ) -> None:

@@ -69,6 +69,7 @@ def test_export_is_enqueued_once_when_its_start_time_arrives(german_partner: Ger
     assert german_partner.receive(job) == ["ann", "bob", "cy"]
 
 
+@pytest.mark.exhaustive
 def test_console_exports_have_their_own_cancellation_window(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
@@ -98,6 +99,7 @@ def test_canceling_within_the_cancellation_window_sends_no_file(
     assert not Hold.objects.filter(released_at=None).exists()
 
 
+@pytest.mark.exhaustive
 def test_user_can_send_an_export_before_its_start_time(german_partner: GermanPartner, operator: RoleClient) -> None:
     job = german_partner.run(start(operator))
 
@@ -135,6 +137,7 @@ def test_export_keeps_its_start_time_if_its_destination_changes(german_partner: 
     german_partner.deliver(job)
 
 
+@pytest.mark.exhaustive
 def test_export_uses_no_concurrency_slot_before_its_start_time(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:

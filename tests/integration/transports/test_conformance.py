@@ -86,6 +86,7 @@ def test_partner_never_changes_its_kind(counterpart: Counterpart) -> None:
         Destination.objects.using("api").filter(id=counterpart.destination.id).update(kind="other")
 
 
+@pytest.mark.representative
 def test_console_shows_the_partner_its_contract_and_a_delivery(
     counterpart: Counterpart, job: ExportJob, local_worker: LocalWorker
 ) -> None:
@@ -163,6 +164,7 @@ def test_attempt_that_was_taken_over_publishes_nothing(
     assert (reload(job).failure_reason, counterpart.receive()) == (FailureReason.NOT_DELIVERED, [])
 
 
+@pytest.mark.representative
 def test_background_work_changes_nothing_at_the_partner(
     counterpart: Counterpart, job: ExportJob, local_worker: LocalWorker
 ) -> None:
@@ -179,6 +181,7 @@ def test_background_work_changes_nothing_at_the_partner(
     assert counterpart.receive() == [FILE]
 
 
+@pytest.mark.representative
 def test_poll_ends_an_outage(counterpart: Counterpart, job: ExportJob, local_worker: LocalWorker) -> None:
     destination = counterpart.destination
     HoldFactory.create(
@@ -194,6 +197,7 @@ def test_poll_ends_an_outage(counterpart: Counterpart, job: ExportJob, local_wor
     assert counterpart.receive() == [FILE]
 
 
+@pytest.mark.representative
 def test_scan_finds_the_file_or_says_that_it_cannot(
     counterpart: Counterpart, job: ExportJob, local_worker: LocalWorker
 ) -> None:
@@ -208,6 +212,7 @@ def test_scan_finds_the_file_or_says_that_it_cannot(
         assert problem
 
 
+@pytest.mark.representative
 def test_crash_leaves_no_contact_data_behind_after_a_poll(
     counterpart: Counterpart, job: ExportJob, monkeypatch: pytest.MonkeyPatch
 ) -> None:

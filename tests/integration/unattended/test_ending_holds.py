@@ -159,6 +159,7 @@ def test_hold_that_ended_by_itself_accepts_nothing(dealer: Dealer) -> None:
     assert list_checks(job) == [Check.SIZE_CHANGED]
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("released", [0, 1])
 def test_hold_waits_for_a_person_once_another_export_was_sent_instead(released: int, dealer: Dealer) -> None:
     cause(Check.SIZE_CHANGED, dealer)
@@ -177,6 +178,7 @@ def test_hold_waits_for_a_person_once_another_export_was_sent_instead(released: 
     assert dealer.receive(job) == IDS[30:]
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(("created_by", "expected"), [("user:olga", [Check.NO_CONTACTS]), ("client:crm", [])])
 def test_hold_waits_for_a_person_who_started_another_export(
     created_by: str, expected: list[Check], dealer: Dealer
@@ -191,6 +193,7 @@ def test_hold_waits_for_a_person_who_started_another_export(
     assert list_checks(job) == expected
 
 
+@pytest.mark.exhaustive
 def test_hold_states_the_cause_that_remains(dealer: Dealer) -> None:
     cause(Check.IMPORT_WAITING, dealer)
     job = dealer.hold()
@@ -222,6 +225,7 @@ def without(city: str) -> dict[str, Any]:
     return {"conditions": [{"field": "city", "operator": "is_not", "values": [city]}]}
 
 
+@pytest.mark.exhaustive
 def test_step_is_compared_with_the_previous_file_that_has_it(dealer: Dealer) -> None:
     dealer.deliver(dealer.create(selection=without("Bonn")))
     assert dealer.receive(dealer.create(selection=without("Jena"))) == IDS, "Another value makes it another step."

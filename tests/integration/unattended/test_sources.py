@@ -80,6 +80,7 @@ def test_usual_pause_is_learned(tenant: Tenant, days_ago: list[int], quiet_days:
     assert count_reports() == is_reported
 
 
+@pytest.mark.exhaustive
 def test_retired_source_is_dismissed_for_good(tenant: Tenant) -> None:
     add_history(tenant, range(1, 10))
     post(tenant, range(5))

@@ -173,7 +173,7 @@ def test_delta_rows_are_sent_again_after_an_unknown_outcome(series: ExportSeries
     assert export(series) == ["brief,,gone", "000001,new@example.org,changed"]
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("cause", ["rejection", "correction"])
 def test_rows_of_an_unsuccessful_delta_are_sent_again(series: ExportSeries, cause: str) -> None:
     series.change_contract(rejection_name="{name}.nak")
@@ -205,6 +205,7 @@ def test_correcting_a_failed_delta_to_completed_updates_the_baseline(series: Exp
     assert export(series) == ["000002,,gone"]
 
 
+@pytest.mark.exhaustive
 def test_delta_is_rebuilt_if_its_key_format_changes_during_the_build(series: ExportSeries) -> None:
     series.change_contract(columns=("email", MARKER), key_column="email")
     export(series)

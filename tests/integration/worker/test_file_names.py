@@ -191,6 +191,7 @@ def test_sequence_number_never_decreases(series: ExportSeries) -> None:
     assert series.deliver().expected_file_name == "c_08.csv"
 
 
+@pytest.mark.exhaustive
 def test_replacement_keeps_the_file_name_even_if_the_sftp_account_changes(
     series: ExportSeries, other_account: PartnerAccount
 ) -> None:

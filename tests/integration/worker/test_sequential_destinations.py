@@ -89,6 +89,7 @@ def test_export_is_held_if_a_conflicting_file_appears_before_delivery(series: Ex
     assert (list_waiting(), series.recipient.list_files()) == ([job.id], ["people.csv"])
 
 
+@pytest.mark.exhaustive
 def test_file_name_conflict_does_not_block_exports_with_other_names(series: ExportSeries) -> None:
     series.change_contract(file_name="c_{yyyy}{mm}{dd}.csv")
     first = ExportFactory.create(destination=series.recipient.destination)
@@ -245,6 +246,7 @@ def test_identical_file_from_another_export_does_not_prove_delivery(
     assert conclude(frozen) is Conclusion.OUTCOME_UNKNOWN
 
 
+@pytest.mark.exhaustive
 def test_fenced_attempt_never_publishes_its_marker_file(series: ExportSeries, monkeypatch: pytest.MonkeyPatch) -> None:
     series.change_contract(**DELTAS, **MARKER)
     with series.freeze("delivery.after_publish") as frozen:
@@ -284,6 +286,7 @@ def test_preexisting_acknowledgment_must_contain_the_file_hash(series: ExportSer
     assert reload(job).status == Status.COMPLETED
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(("has_hash", "status"), [(False, Status.OUTCOME_UNKNOWN), (True, Status.COMPLETED)])
 def test_acknowledgment_must_contain_the_hash_if_exports_share_a_file_name(
     series: ExportSeries, status: Status, *, has_hash: bool
@@ -321,6 +324,7 @@ def test_acknowledgment_is_ignored_if_it_is_in_another_folder(series: ExportSeri
     assert reload(job).status == Status.OUTCOME_UNKNOWN
 
 
+@pytest.mark.exhaustive
 def test_rejection_of_an_acknowledged_export_is_reported_once(series: ExportSeries) -> None:
     series.change_contract(rejection_name="{name}.nak", **ACKNOWLEDGED)
     series.path(series.deliver()).unlink()
