@@ -19,7 +19,7 @@ help:
 	@echo "make restore       Restore the archive FROM=... into an empty RUN_DIR, frozen for review"
 	@echo "make demo          Run the demo with sample data (ONCE=1 exits after the sample exports)"
 	@echo "make test          Test every feature against real servers (ARGS=... is passed to pytest)"
-	@echo "make test-all      Also run the exhaustive tests: products of cases, drills and browser jobs"
+	@echo "make test-all      Also run the exhaustive tests: further cases, drills and browser jobs"
 	@echo "make test-unit     Run the tests that need no servers"
 	@echo "make test-image    Build the image with Docker or Podman, and deliver one export with it"
 	@echo "make coverage      Run all tests and report branch coverage"

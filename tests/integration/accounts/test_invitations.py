@@ -81,7 +81,7 @@ def test_email_addresses_and_usernames_are_unique_ignoring_case(administrator: U
     assert accept(invite(administrator, tenant).context["link"], "ADA").status_code == 400
 
 
-@pytest.mark.representative("expired", "revoked")
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("cause", ["expired", "revoked", "replaced", "deactivated", "demoted", "removed", "taken"])
 def test_invalidated_invitation_link_returns_404(administrator: User, tenant: Tenant, cause: str) -> None:
     page = invite(administrator, tenant)
@@ -113,6 +113,7 @@ def test_only_the_inviter_sees_the_invitation_link(owner: User, administrator: U
     assert "vera@" not in text_of(outsider.get("/admin/team/"))
 
 
+@pytest.mark.exhaustive
 def test_account_has_no_email_address_if_its_invitation_link_was_copied(
     administrator: User, tenant: Tenant, mail_server: MailServer
 ) -> None:
@@ -191,7 +192,7 @@ def approve_as(username: str, version: Any) -> Any:
     )
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("administrator")
 @pytest.mark.django_db(transaction=True, databases="__all__")
 @pytest.mark.parametrize(("author", "approver"), [("ada", "bea"), ("bea", "ada"), ("bea", "cleo"), ("ada", "dora")])
@@ -211,6 +212,7 @@ def test_accounts_that_one_person_may_control_cannot_approve_for_each_other(
     assert ContractDecision.objects.get().is_self_approved
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("administrator")
 @pytest.mark.django_db(transaction=True, databases="__all__")
 def test_confirmed_account_can_approve_for_its_inviter(owner: User, tenant: Tenant, destination: Destination) -> None:

@@ -140,6 +140,7 @@ def test_administrator_cannot_remove_an_owner(administrator: User, owner: User, 
     assert owner.memberships.get().tenant == tenant
 
 
+@pytest.mark.exhaustive
 def test_access_changes_require_reauthentication(owner: User, tenant: Tenant, settings: Any) -> None:
     settings.ACCOUNT_REAUTHENTICATION_TIMEOUT = 0
     web_client = signed_in(owner)

@@ -92,7 +92,7 @@ def assert_waits(job: ExportJob, seconds: int) -> None:
     assert timedelta(seconds=seconds - 30) < held.until - timezone.now() <= timedelta(seconds=seconds)
 
 
-@pytest.mark.representative("600-3600")
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("earlier_delay", "wait"), [(0, 3_600), (600, 3_600), (7_200, 7_200)])
 def test_export_moved_by_the_api_waits_for_the_new_partners_window(
     approved_destination: Destination, earlier_delay: int, wait: int

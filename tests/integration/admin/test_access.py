@@ -265,6 +265,7 @@ def test_anonymous_requests_redirect_to_sign_in(web_client: RoleClient) -> None:
     assert count_rows() == before
 
 
+@pytest.mark.exhaustive
 def test_user_without_a_role_sees_only_the_overview() -> None:
     records = create_tenant_pages()
     web_client = signed_in(UserFactory.create(tenants=[records.tenant]))
@@ -298,6 +299,7 @@ def test_forms_require_csrf_token() -> None:
     assert count_rows() == before
 
 
+@pytest.mark.exhaustive
 def test_builtin_admin_forms_cannot_modify_records() -> None:
     keys = create_tenant_pages().records()
     web_client = signed_in(UserFactory.create(is_superuser=True))

@@ -147,6 +147,7 @@ def test_export_that_is_authorized_during_archiving_keeps_its_credential(
     assert not destination.secrets.exists()
 
 
+@pytest.mark.exhaustive
 def test_unknown_outcome_can_be_reconciled_but_not_replaced(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = deliver_unknown(recipient, local_worker)
     web_client = sign_in_with_all_roles(recipient.tenant)
@@ -237,7 +238,7 @@ def test_notice_that_needed_the_credential_becomes_a_task(partner: PartnerAccoun
     assert "archived, so the notice cannot be uploaded. Contact the partner." in request.notices.get().problem
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_downloaded", [True, False])
 def test_deletion_request_needs_a_download(local_worker: LocalWorker, *, is_downloaded: bool) -> None:
     shop = PrintShop.create()

@@ -101,6 +101,7 @@ def test_bulk_reconciliation_requires_all_exports_to_have_the_same_partner(
     assert not BulkActionItem.objects.exclude(proposal={}).exists()
 
 
+@pytest.mark.exhaustive
 def test_bulk_reconciliation_skips_exports_whose_files_are_indistinguishable(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
@@ -119,6 +120,7 @@ def test_bulk_reconciliation_skips_exports_whose_files_are_indistinguishable(
     assert outcomes(*twins, distinct) == ["Skipped", "Skipped", "Completed"]
 
 
+@pytest.mark.exhaustive
 def test_undelivered_exports_can_be_marked_as_failed_in_bulk(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
@@ -147,7 +149,7 @@ def test_bulk_reconciliation_skips_an_export_that_changed_after_the_preview(
     assert reload(job).status == Status.OUTCOME_UNKNOWN
 
 
-@pytest.mark.representative("decision.after")
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("point", ["user_evidence.after", "decision.after", "bulk.item.after"])
 def test_bulk_reconciliation_resumes_after_worker_crash(
     staff: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch, point: str

@@ -81,6 +81,7 @@ def test_fields_are_offered_in_alphabetical_order(user: RoleClient, tenant: Tena
     assert options[:4] == ["Choose a field", "ärzte", "Birthday", "BlockMail"]
 
 
+@pytest.mark.exhaustive
 def test_contacts_are_filtered_page_by_page(user: RoleClient, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("exports.admin.contacts.contacts.PAGE_SIZE", 3)
 
@@ -102,6 +103,7 @@ def test_invalid_filter_lists_no_contacts(user: RoleClient) -> None:
     assert user.post(CONTACTS, condition() | {"start": "-1"}).status_code == 400
 
 
+@pytest.mark.exhaustive
 def test_suggested_mailing_honors_postal_opt_outs_only(user: RoleClient, tenant: Tenant) -> None:
     for label in ("DoNotEmail", "Email opt-out", "Do not mail", "Deceased", "Postal consent", "Email consent"):
         ContactFieldFactory.create(tenant=tenant, key=re.sub(r"\W", "_", label.lower()), label=label, type="boolean")

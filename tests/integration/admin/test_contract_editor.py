@@ -131,6 +131,7 @@ def test_new_partner_cannot_reuse_the_id_of_an_existing_partner(ann: RoleClient,
     assert (Destination.objects.count(), ContractDraft.objects.count()) == (2, 0)
 
 
+@pytest.mark.exhaustive
 def test_user_can_paste_a_host_key_if_the_server_is_unreachable(ann: RoleClient) -> None:
     submit_form(ann, ADD, name="Post", host="away.example")
     destination = Destination.objects.get()
@@ -235,6 +236,7 @@ def test_preview_counts_contacts_excluded_for_invalid_values(ann: RoleClient, de
     assert "1 contact is left out because" in text_of(ann.get(url(destination, "selection")))
 
 
+@pytest.mark.exhaustive
 def test_preview_shows_which_contacts_are_excluded_because_of_invalid_values(
     ann: RoleClient, destination: Destination
 ) -> None:
@@ -295,6 +297,7 @@ def test_contract_editor_prefills_columns_from_a_header_row_or_preset(
     assert (contract.columns[0].format, contract.delimiter, len(contract.filters)) == ("sha256_gmail", ",", 1)
 
 
+@pytest.mark.exhaustive
 def test_pasted_header_row_of_a_mailing_needs_no_further_input(destination: Destination) -> None:
     activate(destination)
     ContactFactory.create(
@@ -344,6 +347,7 @@ def test_previewing_real_contacts_requires_permission(destination: Destination) 
     assert not ContractDraft.objects.exists()
 
 
+@pytest.mark.exhaustive
 def test_empty_preview_explains_how_filters_treat_empty_values(ann: RoleClient, destination: Destination) -> None:
     allow_counting("ann")
     ContactFactory.create(tenant=destination.tenant, country="")

@@ -200,7 +200,7 @@ def test_export_list_shows_the_status_of_each_export(viewer: RoleClient, destina
     assert f"Stopping {destination.name} By ann: wrong list" in text
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("path", [EXPORTS, "/admin/exports/exportattemptevent/", "/admin/exports/outboxmessage/"])
 def test_export_event_and_outbox_lists_run_a_fixed_number_of_queries(
     viewer: RoleClient, destination: Destination, path: str

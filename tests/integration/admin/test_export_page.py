@@ -436,6 +436,7 @@ def test_queued_export_shows_why_it_is_waiting(viewer: RoleClient, approved_dest
     assert state(viewer, job).endswith("It will be rejected: The partner is disabled.")
 
 
+@pytest.mark.exhaustive
 def test_page_shows_the_stages_that_an_export_reached(viewer: RoleClient, destination: Destination) -> None:
     expected = {
         _canceled(destination): ["Cancelled"],

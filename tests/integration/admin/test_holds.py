@@ -126,6 +126,7 @@ def test_freezing_all_exports_requires_membership_of_every_active_tenant(adminis
     )
 
 
+@pytest.mark.exhaustive
 def test_timeline_shows_the_release_of_a_safety_hold(operator: RoleClient, tenant: Tenant) -> None:
     job = ExportFactory.create(destination=DestinationFactory.create(approved=True, tenant=tenant))
     run_as("worker", hold_for_review, job, [Finding(check=Check.NO_CONTACTS)], "worker-1")

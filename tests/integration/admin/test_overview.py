@@ -152,6 +152,7 @@ def test_overview_shows_the_setup_checklist_until_the_first_delivery(viewer: Rol
     assert "Get started" not in overview(viewer)
 
 
+@pytest.mark.exhaustive
 def test_proposed_contract_is_listed_until_it_is_approved(viewer: RoleClient, destination: Destination) -> None:
     version = propose(destination)
     backdate_creation(ExportFactory.create(destination=destination), seconds=60)

@@ -134,6 +134,7 @@ def test_evidence_references_are_not_truncated_at_semicolons(
     assert [each["detail"] for each in events[-2:]] == details
 
 
+@pytest.mark.exhaustive
 def test_reconciling_a_proven_outcome_requires_no_explanation(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
@@ -144,6 +145,7 @@ def test_reconciling_a_proven_outcome_requires_no_explanation(
     assert status_of(job) == Status.COMPLETED
 
 
+@pytest.mark.exhaustive
 def test_reconciliation_requires_an_evidence_reference_if_the_outcome_is_unproven(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
@@ -195,7 +197,7 @@ def test_pages_show_the_old_and_new_status_of_a_corrected_export(
         ), path
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("inviter", "invited"), [("rita", "rosa"), ("rosa", "rita")])
 def test_unconfirmed_account_and_its_inviter_cannot_correct_each_other(
     staff: RoleClient, approved_destination: Destination, inviter: str, invited: str
@@ -383,6 +385,7 @@ def test_reporting_a_missing_control_file_triggers_a_poll(staff: RoleClient, app
     assert "The partner said that only the control file is missing" in text_of(staff.get(get_url(job)))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("kind", "record"), [("revoked", seen.AccessRevoked), ("document", seen.Document)])
 def test_user_can_add_evidence_to_a_completed_export(
     staff: RoleClient, approved_destination: Destination, kind: str, record: type
@@ -417,6 +420,7 @@ def test_reconciliation_urls_require_a_configured_reconciler_role(*, has_role: b
     assert names.isdisjoint({"reconcile", "correct", "evidence"}) is not has_role
 
 
+@pytest.mark.exhaustive
 def test_reconciliation_uses_the_reconciler_database_role(staff: RoleClient, tenant: Tenant) -> None:
     job = ExportFactory.create(destination=DestinationFactory.create(approved=True, tenant=tenant), unknown=True)
     with session("default") as owner:

@@ -114,6 +114,7 @@ def doubtful(failed: ExportJob) -> ExportJob:
     return failed
 
 
+@pytest.mark.exhaustive
 def test_no_deduplication_needs_a_justification_but_no_source(approver: RoleClient, doubtful: ExportJob) -> None:
     answers = REPLACEMENT_ANSWERS | {"deduplicates": "no", "deduplicates_source": ""}
 
@@ -134,7 +135,7 @@ def test_replacement_form_rejects_incomplete_answers(approver: RoleClient, doubt
     assert f'id="{anchor}"' in response.content.decode()
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("question", "against"), [("may_still_upload", "yes"), ("was_tried", "no"), ("deduplicates", "no")]
 )
@@ -161,6 +162,7 @@ def test_risky_replacement_requires_a_justification(
     assert "nobody can settle it" in str(created.replacement_reason)
 
 
+@pytest.mark.exhaustive
 def test_replacement_requires_a_justification_if_the_outcome_is_unknown(
     approver: RoleClient, destination: Destination
 ) -> None:
@@ -173,6 +175,7 @@ def test_replacement_requires_a_justification_if_the_outcome_is_unknown(
     assert submit_form(approver, get_url(job), **REPLACEMENT_ANSWERS, why_nevertheless="no answer").status_code == 302
 
 
+@pytest.mark.exhaustive
 def test_form_rejects_a_second_replacement_while_the_first_is_queued(
     approver: RoleClient, failed: ExportJob, tenant: Tenant
 ) -> None:
@@ -190,6 +193,7 @@ def test_form_rejects_a_second_replacement_while_the_first_is_queued(
     assert replacements_of(failed) == [live]
 
 
+@pytest.mark.exhaustive
 def test_delivered_export_cannot_be_replaced(approver: RoleClient, destination: Destination, failed: ExportJob) -> None:
     ended = ExportFactory.create(destination=destination, completed=True)
     form = fields_of(approver.get(get_url(failed)))
@@ -202,6 +206,7 @@ def test_delivered_export_cannot_be_replaced(approver: RoleClient, destination: 
     assert replacements_of(ended) == []
 
 
+@pytest.mark.exhaustive
 def test_rejected_replacement_can_be_retried(approver: RoleClient, failed: ExportJob) -> None:
     submit_form(approver, get_url(failed), **REPLACEMENT_ANSWERS)
     (first,) = replacements_of(failed)

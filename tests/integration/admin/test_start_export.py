@@ -103,6 +103,7 @@ def test_preview_failure_does_not_block_the_export(operator: RoleClient, approve
     assert shown.status_code == 302
 
 
+@pytest.mark.exhaustive
 def test_user_cannot_choose_a_disabled_or_inaccessible_partner(
     operator: RoleClient, approved_destination: Destination
 ) -> None:

@@ -84,7 +84,7 @@ def submit_conflicting(operator: RoleClient, job: ExportJob, review_page: Any) -
     return text_of(response)
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("same_target", [False, True])
 def test_moving_an_export_fails_if_another_user_moved_it_first(
     operator: RoleClient, destination: Destination, other_destination: Destination, *, same_target: bool
@@ -103,6 +103,7 @@ def test_moving_an_export_fails_if_another_user_moved_it_first(
     assert reload(job).destination_id == target.id
 
 
+@pytest.mark.exhaustive
 def test_partner_cannot_be_changed_after_export_leaves_the_queue(
     operator: RoleClient, destination: Destination, other_destination: Destination
 ) -> None:

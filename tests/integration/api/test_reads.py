@@ -312,6 +312,7 @@ def test_filtering_by_delivery_key_includes_replacements(api_client: ApiTestClie
     assert not [each.text for each in captured if '"export_jobs"."delivery_key" =' in each.text]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("_short_pages")
 def test_reading_exports_through_the_api_causes_no_full_table_scans(
     api_client: ApiTestClient, destination: Destination

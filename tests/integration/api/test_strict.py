@@ -106,6 +106,7 @@ def test_schema_endpoint_rejects_unknown_query_parameters(web_client: RoleClient
     assert web_client.get("/api/v1/schema/?colour=red").status_code == 400
 
 
+@pytest.mark.exhaustive
 def test_unknown_body_field_is_rejected_by_every_operation(document: Any, destination: Destination) -> None:
     tenant = destination.tenant
     headers = ApiTestClientFactory.create(tenants=[tenant], scopes=ClientScope.values).headers

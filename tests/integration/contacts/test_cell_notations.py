@@ -110,6 +110,7 @@ def test_change_of_only_the_calling_code_is_imported(tenant: Tenant) -> None:
     assert read_values(tenant, "phone") == {"1": "+44 2079460101"}
 
 
+@pytest.mark.exhaustive
 def test_ambiguous_amounts_are_invalid_until_their_format_is_known(tenant: Tenant) -> None:
     ContactFieldFactory.create(tenant=tenant, key="gift", type="number")
     import_text(tenant, "id;gift\n3;39.5\n")

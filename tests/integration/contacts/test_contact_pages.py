@@ -76,7 +76,7 @@ def test_column_that_is_chosen_as_the_id_does_not_also_become_a_field(manager: R
     assert read_values(tenant, "pet") == {"007": "Rex"}
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("text", "country", "problem"),
     [

@@ -230,7 +230,7 @@ def run_during_outage() -> None:
     DatabaseSync.objects.update(location=location)
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("is_kept", "written", "is_held"),
     [
@@ -257,7 +257,7 @@ def test_outage_of_a_merge_ends_only_if_no_file_was_missed(
         assert holds_exports() == is_held
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("hours_ago", "is_held"), [(None, False), (5, True)])
 def test_broken_download_is_made_up_for_only_by_the_same_file(
     *,
@@ -297,7 +297,7 @@ def test_next_days_objections_do_not_make_up_for_a_failed_fetch(owner: RoleClien
     assert "may have missed a file" in text_of(owner.get(f"/admin/imports/{failed.id}/"))
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("operation", ["list", "get"])
 def test_stalled_server_does_not_keep_the_import_thread(
     operation: str, manager: RoleClient, moto: Server, monkeypatch: pytest.MonkeyPatch

@@ -242,6 +242,7 @@ def test_renamed_tag_that_only_a_schedule_tests_is_noticed(destination: Destinat
     assert f"A schedule for {destination.name} depends on this field" in import_waiting(tenant, write("no mail"))
 
 
+@pytest.mark.exhaustive
 def test_id_that_lost_its_zeros_is_noticed(tenant: Tenant) -> None:
     import_text(tenant, "id,city\n00123,Bonn\n7,Rome\n007,Oslo\n")
 
@@ -280,6 +281,7 @@ def test_plausible_daily_files_need_no_confirmation(
     assert ContactImport.objects.filter(changed__gt=0).count() > days * 0.9
 
 
+@pytest.mark.exhaustive
 def test_preferred_address_does_not_depend_on_the_order_of_columns(tenant: Tenant) -> None:
     import_text(tenant, "id,email_work,email_home\n1,work@example.org,private@example.org\n")
 
@@ -290,7 +292,7 @@ def test_preferred_address_does_not_depend_on_the_order_of_columns(tenant: Tenan
     assert read_values(tenant, "email") == {"1": "work@example.org", "2": "work2@example.org"}
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("content", "reason"),
     [

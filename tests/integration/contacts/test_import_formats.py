@@ -64,7 +64,7 @@ def test_import_does_not_mistake_a_sparse_last_row_for_a_footer(tenant: Tenant, 
     assert Contact.objects.get().external_id == "C 1"
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("delimiter", [",", ";", "\t", "|"])
 def test_special_characters_are_stored_verbatim(tenant: Tenant, delimiter: str) -> None:
     rows = [*samples.edge_case_rows(200), ("long", *[""] * 6, "x" * 200_000)]
@@ -141,6 +141,7 @@ def test_import_recognizes_column_headers_from_common_applications(tenant: Tenan
     assert contact.external_id == ("1" if has_id else address.lower())
 
 
+@pytest.mark.exhaustive
 def test_xlsx_dates_booleans_and_numbers_are_parsed(tenant: Tenant) -> None:
     workbook = openpyxl.Workbook()
     sheet = workbook.worksheets[0]

@@ -181,7 +181,7 @@ def test_deleted_contact_keeps_its_internal_id_when_it_is_imported_again(tenant:
     assert Contact.objects.filter(id=other.id).exists()
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("before", "content", "reason", "after"),
     [
@@ -206,6 +206,7 @@ def test_import_with_risky_deletions_requires_confirmation(
     assert (get_latest().sample, ContactImportChunk.objects.count()) == ([], 0)
 
 
+@pytest.mark.exhaustive
 def test_new_import_supersedes_an_unconfirmed_import(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     with pytest.raises(CommandError):
@@ -234,6 +235,7 @@ def test_import_detects_a_stale_preview_even_if_the_counts_are_unchanged(tenant:
     assert get_ids(tenant) == "1"
 
 
+@pytest.mark.exhaustive
 def test_import_fails_if_a_mapped_column_is_missing(tenant: Tenant) -> None:
     import_text(tenant, "id,Opt Out\n1,no\n", "--full", "--map=Opt Out=opt_out:boolean")
 
@@ -256,6 +258,7 @@ def test_import_command_saves_nothing_in_check_mode(tenant: Tenant) -> None:
     assert "consent" not in get_fields(tenant.id)
 
 
+@pytest.mark.exhaustive
 def test_running_import_can_be_canceled_before_it_commits(tenant: Tenant) -> None:
     visible = []
 
@@ -292,6 +295,7 @@ def test_second_import_keeps_waiting_after_a_lock_timeout(tenant: Tenant) -> Non
     assert (second.result().added, second.result().changed) == (0, 1)
 
 
+@pytest.mark.exhaustive
 def test_erasing_a_contact_makes_a_running_import_fail(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     is_saving = threading.Event()
@@ -313,6 +317,7 @@ def test_erasing_a_contact_makes_a_running_import_fail(tenant: Tenant) -> None:
     assert get_ids(tenant) == "2"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("rows", [("old", "new"), ("new", "old")])
 def test_unchanged_row_does_not_hide_a_duplicate_id(tenant: Tenant, rows: tuple[str, str]) -> None:
     import_text(tenant, "id,notes\n1,old\n")
@@ -324,6 +329,7 @@ def test_unchanged_row_does_not_hide_a_duplicate_id(tenant: Tenant, rows: tuple[
     assert read_values(tenant, "notes") == {"1": "old"}
 
 
+@pytest.mark.exhaustive
 def test_repeated_id_is_judged_by_the_file_even_if_its_contact_changes_after_the_scan(tenant: Tenant) -> None:
     import_text(tenant, "id,notes\n1,old\n")
     scan = Pipeline.scan
@@ -422,6 +428,7 @@ def test_phone_number_is_parsed_again_even_if_the_new_country_is_the_default(
 NATIONAL_PHONES = "id,phone,country\n" + "".join(f"{number},0171 234567{number},Germany\n" for number in range(8))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("country", "invalid"), [("Austria", 0), ("France", 8)])
 def test_import_waits_if_new_countries_change_many_phone_numbers(tenant: Tenant, country: str, invalid: int) -> None:
     import_text(tenant, NATIONAL_PHONES)
@@ -452,6 +459,7 @@ def test_first_invalid_lines_include_changed_rows(tenant: Tenant) -> None:
     assert get_latest().columns[0]["invalid_lines"] == [*range(2, 102)]
 
 
+@pytest.mark.exhaustive
 def test_deletion_gets_a_new_preview_if_its_contact_has_changed(tenant: Tenant) -> None:
     import_text(tenant, "id,notes\n1,a\n2,b\n")
     queue(tenant, "id,notes\n1,a\n", mode="full")

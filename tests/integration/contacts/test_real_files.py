@@ -100,6 +100,7 @@ def test_workbook_text_is_decoded_despite_faulty_styles(tenant: Tenant) -> None:
     assert read_values(tenant, "notes") == {"1": "a\r\n_x0041_"}
 
 
+@pytest.mark.exhaustive
 def test_workbook_numbers_are_read_as_displayed(tenant: Tenant) -> None:
     cases = [
         ("2134.0", "00000", "02134"),
@@ -161,6 +162,7 @@ def test_amounts_do_not_mislead_the_guess_of_the_encoding(
     assert "set the encoding in the format options" in output
 
 
+@pytest.mark.exhaustive
 def test_encoding_can_be_declared_by_any_of_its_names(tenant: Tenant) -> None:
     import_text(tenant, "id,city\n1,Łódź\n".encode("cp852"), "--encoding=IBM852")
     assert post(tenant, "id,city\n2,Śląsk\n".encode("latin2"), "text/csv; charset=latin2").status_code == 201
@@ -233,6 +235,7 @@ def test_archives_are_unpacked(tenant: Tenant, content: bytes) -> None:
     assert read_values(tenant, "city") == {"1": "Bonn"}
 
 
+@pytest.mark.exhaustive
 def test_request_body_can_be_compressed_with_gzip(tenant: Tenant) -> None:
     assert post(tenant, PLAIN, "text/csv", **{"Content-Encoding": "br"}).status_code == 415
     post(tenant, gzip.compress(PLAIN), "text/csv", **{"Content-Encoding": "gzip"})

@@ -134,7 +134,7 @@ def test_concurrent_requests_propose_one_version(api: Api) -> None:
     assert get_latest().version == 1
 
 
-@pytest.mark.representative("delimter", "emial")
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("old", "new", "message"),
     [

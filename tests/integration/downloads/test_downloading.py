@@ -197,6 +197,7 @@ def test_file_with_an_objector_is_not_shown_as_ready(shop: PrintShop, local_work
     assert "Ready to download" not in page
 
 
+@pytest.mark.exhaustive
 def test_download_resumes_when_its_obstacles_are_gone(shop: PrintShop, local_worker: LocalWorker) -> None:
     job = shop.store(local_worker)
     ContactFactory.create(tenant=job.tenant, external_id="later")
@@ -210,6 +211,7 @@ def test_download_resumes_when_its_obstacles_are_gone(shop: PrintShop, local_wor
     assert shop.download(job) == CONTENT
 
 
+@pytest.mark.exhaustive
 def test_privacy_job_deletes_a_file_when_it_expires(shop: PrintShop, local_worker: LocalWorker) -> None:
     expired, current = shop.store(local_worker), shop.store(local_worker)
     assert (
@@ -237,7 +239,7 @@ def test_erasure_deletes_the_stored_files(shop: PrintShop, local_worker: LocalWo
     assert "Deleted by an erasure, never downloaded" in shop.read_page(job)
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("check_invariants")
 @pytest.mark.parametrize("address", ["privacy@shop.example", ""])
 def test_notice_covers_only_downloaded_files(local_worker: LocalWorker, address: str) -> None:
@@ -256,6 +258,7 @@ def test_notice_covers_only_downloaded_files(local_worker: LocalWorker, address:
     assert "Not downloaded" in text_of(contact)
 
 
+@pytest.mark.exhaustive
 def test_retention_keeps_download_records_but_no_deleted_values(shop: PrintShop, local_worker: LocalWorker) -> None:
     first, never, last = (shop.store(local_worker) for _ in range(3))
     shop.download(first)

@@ -141,7 +141,7 @@ def test_file_of_objections_waits_for_a_download_that_has_passed_its_checks(
     assert was_file_first == leaks
 
 
-@pytest.mark.representative("guarded-Objection")
+@pytest.mark.exhaustive
 @both_kinds
 @guarded_or(lambda: without_checks("f.deleted_at", "public.exports_is_objected_to"))
 def test_download_waits_for_a_request_that_is_being_recorded(
@@ -194,7 +194,7 @@ def test_download_sees_what_happened_while_it_waited(
     assert (received, Download.objects.count()) == ((CONTENT, 1) if leaks else (None, 0))
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("check_invariants")
 @pytest.mark.parametrize("cause", ["erasure", "expiry"])
 def test_deletion_cuts_off_a_download_that_still_counts(shop: PrintShop, local_worker: LocalWorker, cause: str) -> None:

@@ -62,6 +62,7 @@ def test_api_client_cannot_start_a_download(shop: PrintShop) -> None:
     assert not ExportJob.objects.exists()
 
 
+@pytest.mark.exhaustive
 def test_download_cannot_be_scheduled(shop: PrintShop, local_worker: LocalWorker) -> None:
     administrator = sign_in_with_all_roles(shop.destination.tenant)
 
@@ -105,6 +106,7 @@ def test_failed_download_is_not_replaced(shop: PrintShop) -> None:
     assert ExportJob.objects.get() == job
 
 
+@pytest.mark.exhaustive
 def test_download_is_not_corrected(shop: PrintShop, local_worker: LocalWorker) -> None:
     job = shop.store(local_worker)
     user = sign_in_with_all_roles(job.tenant)

@@ -288,6 +288,7 @@ def test_lease_is_not_renewed_after_the_attempt_finishes(recipient: Recipient) -
     assert not lost.is_set()
 
 
+@pytest.mark.exhaustive
 def test_losing_a_lease_runs_the_callback_once(recipient: Recipient) -> None:
     job = ExportFactory.create(destination=recipient.destination, running=True)
     losses: list[Any] = []

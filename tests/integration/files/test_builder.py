@@ -70,6 +70,7 @@ def test_single_byte_encodings_match_python_codecs(tenant: Tenant, encoding: str
     assert read(build_file(tenant, encoding=encoding)) == samples.csv_file(rows).encode(python_name)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("header", [True, False])
 def test_unencodable_character_is_reported_with_its_row_number(tenant: Tenant, *, header: bool) -> None:
     rows = [(f"{index:05}", "e", "", "", "", "", "", 'two\n"lines"\n') for index in range(5_000)]

@@ -140,6 +140,7 @@ def has_ended(superuser_connection: psycopg.Connection[Any], pid: int) -> bool:
     return not superuser_connection.execute("SELECT 1 FROM pg_stat_activity WHERE pid = %s", [pid]).fetchall()
 
 
+@pytest.mark.exhaustive
 def test_stopping_a_build_also_ends_its_database_session(tenant: Tenant, spool: Path, admin_url: str) -> None:
     load_large_contacts(tenant)
     running = RunningBuild(tenant)

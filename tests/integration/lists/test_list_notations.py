@@ -72,6 +72,7 @@ def test_objection_whose_id_lost_its_zeros_confirms_nobody(centre: CallCentre) -
     assert list(PrivacyLink.objects.values_list("contact__external_id", "state")) == [("00123", "Possible")]
 
 
+@pytest.mark.exhaustive
 def test_guessed_column_does_not_hide_the_failure_of_the_named_one(centre: CallCentre) -> None:
     path = centre.add_list("Register", "phone")
 
@@ -97,6 +98,7 @@ def test_change_list_deletes_entries_once_its_column_is_confirmed(centre: CallCe
     assert centre.call("get", path).json()["size"] == 21
 
 
+@pytest.mark.exhaustive
 def test_deletion_row_records_no_objection(centre: CallCentre) -> None:
     content = "email,action\nann@example.org,add\nbob@example.org,delete\n"
 

@@ -231,6 +231,7 @@ def configured_server(server: MailServer, settings: Any) -> MailServer:
     return server
 
 
+@pytest.mark.exhaustive
 def test_owners_and_administrators_are_told_of_problems_until_they_unsubscribe(
     configured_server: MailServer, destination: Destination, web_client: RoleClient
 ) -> None:

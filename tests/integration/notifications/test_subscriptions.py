@@ -97,6 +97,7 @@ def test_cannot_redeliver_an_unsent_event(administrator: RoleClient, tenant: Ten
     assert not webhook.refused.exists(), "sending event 2 first would move the cursor past event 1"
 
 
+@pytest.mark.exhaustive
 def test_invalid_subscription_shows_error_message(administrator: RoleClient, tenant: Tenant, settings: Any) -> None:
     inaccessible = DestinationFactory.create()
     settings.EXPORTS = type(settings.EXPORTS)(second_factor=False)
@@ -120,6 +121,7 @@ def test_email_subscription_requires_email_address(tenant: Tenant) -> None:
     assert "Your account has no email address." in text_of(response)
 
 
+@pytest.mark.exhaustive
 def test_inaccessible_subscriptions_return_404(viewer: RoleClient, administrator: RoleClient, tenant: Tenant) -> None:
     other_tenant = TenantFactory.create()
     FeedEventFactory.create(tenant=tenant, kind=FeedKind.FAILED, number=1)

@@ -226,6 +226,7 @@ class SelectiveHandler(BaseHTTPRequestHandler):
         self.end_headers()
 
 
+@pytest.mark.exhaustive
 def test_webhook_sends_later_events_after_one_is_refused(tenant: Tenant, destination: Destination) -> None:
     first, poison, last = (ExportFactory.create(destination=destination) for _ in range(3))
     SelectiveHandler.refused = {str(poison.id)}

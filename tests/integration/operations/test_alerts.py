@@ -89,7 +89,7 @@ def test_alert_fires_if_a_partner_is_intermittently_unreachable(scrape: Scrape, 
     check_firing(tmp_path, [(held, 5), (without, 40)], set())
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("counter", "increase", "alerts"),
     [
@@ -148,7 +148,7 @@ def test_partner_error_gauge_includes_the_server_message(scrape: Scrape) -> None
     assert 'error="No space left on device"} 1' in scrape()
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("create_problem", "alert"),
     [

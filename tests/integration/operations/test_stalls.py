@@ -224,6 +224,7 @@ def test_exception_is_recorded_on_its_item_and_logged(
     assert module.__file__ in read_tracebacks(caplog)
 
 
+@pytest.mark.exhaustive
 def test_job_that_keeps_raising_is_reported_until_it_succeeds(tenant: Tenant) -> None:
     with patch("exports.queue.sweeper.run", side_effect=ValueError):
         run_as("worker", jobs.run, find_job("exports.sweep"))
@@ -284,6 +285,7 @@ def test_exception_of_a_takeover_is_recorded_on_it_and_stops_no_other(caplog: py
     assert "takeover_failed" in read_tracebacks(caplog)
 
 
+@pytest.mark.exhaustive
 def test_exception_before_the_claim_is_recorded_on_its_export(
     local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -298,7 +300,7 @@ def test_exception_before_the_claim_is_recorded_on_its_export(
     assert "wake_up_failed" in read_tracebacks(caplog)
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("daily_backups", "hours", "is_overdue"), [(7, 28, True), (7, 26, False), (0, 1_000, False), (7, None, False)]
 )

@@ -142,6 +142,7 @@ def test_privacy_objection_can_be_converted_to_an_erasure_request(
     assert text_of(officer.get(LIST)).count("Completed") == 2
 
 
+@pytest.mark.exhaustive
 def test_lifting_suppression_requires_a_reason(
     recipient: Recipient, local_worker: LocalWorker, officer: RoleClient
 ) -> None:

@@ -78,6 +78,7 @@ def test_second_address_survives_an_update_of_other_fields(crm: Crm) -> None:
     assert crm.send() == set()
 
 
+@pytest.mark.exhaustive
 def test_objection_follows_a_merge_and_then_a_new_address(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     crm.object(external_id="A")
@@ -141,7 +142,7 @@ def test_import_skips_a_person_who_was_erased_after_the_crm_deleted_them(crm: Cr
     assert crm.send() == list_stored() == {"N"}
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["Person,{}", ","])
 def test_placeholder_address_links_and_names_no_one(crm: Crm, name: str) -> None:
     ids = {f"P{number}" for number in range(40)}

@@ -232,6 +232,7 @@ def test_notice_names_the_person_beside_a_shared_landline(partner: PartnerAccoun
     assert crm.named() == [{"given_name": "Ann", "family_name": "Adler", "phone": "+49301234567"}]
 
 
+@pytest.mark.exhaustive
 def test_request_without_a_match_says_so_and_offers_a_namesake(crm: Crm) -> None:
     crm.upload("A,Ann,Adler,,,,40 Sea View,99501", "S,Sam,Roe")
     request = crm.object(**LETTER)

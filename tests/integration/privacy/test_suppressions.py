@@ -92,6 +92,7 @@ def test_placeholder_email_address_matches_no_contact(
     assert get_left_out(recipient, local_worker) == {"P0"}
 
 
+@pytest.mark.exhaustive
 def test_erasure_keeps_other_contacts_with_the_same_placeholder_email(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
@@ -113,7 +114,7 @@ def lose_address_before_it_is_suppressed(tenant: Tenant) -> None:
     record_request(PrivacyRequest(tenant=tenant, kind="Objection"), Subject(email=ADDRESS))
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "change",
     [

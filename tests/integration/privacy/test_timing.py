@@ -115,7 +115,7 @@ def test_privacy_request_after_authorization_stops_the_publication(
     assert collect_notices(recipient) == []
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("point", "arrives"), [("delivery.before_write", False), ("delivery.before_publish", True)])
 def test_notice_waits_for_the_delivery_under_way(
     partner: PartnerAccount, local_worker: LocalWorker, point: str, *, arrives: bool
@@ -206,6 +206,7 @@ def test_each_account_is_notified_only_of_what_it_received(
     assert named == {ADDRESS, "person4@example.org"}
 
 
+@pytest.mark.exhaustive
 def test_notice_is_complete_when_it_appears_and_can_be_repeated(
     partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -163,6 +163,7 @@ def test_backlog_does_not_delay_other_tenants_when_a_throttled_dispatcher_resume
     assert job.id in get_queued_job_ids(empty_broker)[depth - 4 :][:2]
 
 
+@pytest.mark.exhaustive
 def test_concurrent_dispatchers_publish_each_message_once(
     recipient: Recipient, empty_broker: redis.Redis, local_worker: LocalWorker
 ) -> None:

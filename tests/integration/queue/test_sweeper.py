@@ -227,6 +227,7 @@ def test_sweep_stops_after_current_batch_when_time_runs_out(destination: Destina
     assert sweep(batch=2).woken == 3
 
 
+@pytest.mark.exhaustive
 def test_concurrent_sweeps_re_enqueue_each_export_once(destination: Destination) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(40)]
     backdate_wake_up(*jobs, seconds=31 * MINUTE)

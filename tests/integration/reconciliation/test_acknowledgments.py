@@ -110,6 +110,7 @@ def test_partner_can_acknowledge_a_file_by_moving_it(server: AcknowledgingServer
     assert "example.org" not in str(list(detail))  # No contact data is stored.
 
 
+@pytest.mark.exhaustive
 def test_removal_of_a_published_marker_counts_as_acknowledgment(
     server: AcknowledgingServer,
 ) -> None:
@@ -190,6 +191,7 @@ def test_completion_by_acknowledgment_can_be_disabled(server: AcknowledgingServe
     assert get_responses(job) == [(Binding.ATTEMPT, True)]
 
 
+@pytest.mark.exhaustive
 def test_polling_ignores_acknowledgment_files_after_the_deadline(
     server: AcknowledgingServer,
 ) -> None:
@@ -207,6 +209,7 @@ def test_polling_ignores_acknowledgment_files_after_the_deadline(
     assert [len(get_responses(job)) for job in (fresh, late, rejected)] == [1, 0, 1]
 
 
+@pytest.mark.exhaustive
 def test_rejection_is_found_even_if_its_deadline_passed_during_an_outage(server: AcknowledgingServer) -> None:
     job = ExportFactory.create(destination=server.create_destination(), completed=True)
     server.write(f"{job.expected_file_name}.nak")
@@ -246,6 +249,7 @@ def test_ambiguous_acknowledgment_does_not_complete_any_export(
     assert [get_responses(job) for job in (original, replacement)] == [[(Binding.KEY, True)]] * 2
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("matches_original", [True, False])
 def test_acknowledgment_is_matched_to_its_export_by_hash(
     server: AcknowledgingServer, *, matches_original: bool
@@ -266,6 +270,7 @@ def test_acknowledgment_is_matched_to_its_export_by_hash(
     assert get_responses(other) == [(Binding.ORIGINAL if matches_original else Binding.KEY, True)]
 
 
+@pytest.mark.exhaustive
 def test_acknowledgment_of_a_failed_original_becomes_its_evidence(server: AcknowledgingServer) -> None:
     original = ExportFactory.create(destination=server.create_destination(), publish_timed_out=True)
     decisions.reconcile(original, Status.FAILED)
@@ -301,6 +306,7 @@ def test_next_poll_completes_the_export_if_evidence_arrives_during_polling(
 # Contract changes
 
 
+@pytest.mark.exhaustive
 def test_acknowledgments_are_still_read_from_the_previous_sftp_account(
     server: AcknowledgingServer, stack: Stack, partner: PartnerAccount
 ) -> None:

@@ -161,6 +161,7 @@ def test_decision_is_rejected_if_new_evidence_has_arrived(action: str) -> None:
     assert reload(job).status == job.status
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("action", ["reconcile", "correct"])
 def test_outcome_decision_is_refused_if_evidence_is_added_concurrently(action: str) -> None:
     job, decide = prepare_decision(action)

@@ -249,6 +249,7 @@ def test_no_transaction_is_open_while_recovery_checks_the_partner_server(
     assert recovering.result().waiting == 1
 
 
+@pytest.mark.exhaustive
 def test_recovery_opens_one_connection_per_destination(
     reachable: Destination, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -330,6 +331,7 @@ def test_recovery_continues_with_other_exports_after_a_permanent_error(
     assert (recovered.failed, recovered.requeued, recovered.unfinished) == (1, 1, 0)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("point", ["recover.requeued.before", "recover.requeued.after"])
 def test_recovery_resumes_after_a_lost_database_connection(
     destination: Destination, admin_url: str, point: str

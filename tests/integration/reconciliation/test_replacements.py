@@ -229,6 +229,7 @@ def test_another_user_cannot_repeat_a_replacement_request() -> None:
 # Correction and replacement, in both orders
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("building", [False, True])
 def test_replacement_is_blocked_if_a_correction_marks_the_original_as_completed(*, building: bool) -> None:
     destination = DestinationFactory.create(approved=True)

@@ -295,6 +295,7 @@ def test_export_fails_after_five_crashed_attempts(destination: Destination) -> N
     assert len(get_wake_up_ids(job)) == 5  # one at creation, and one for each of four requeues
 
 
+@pytest.mark.exhaustive
 def test_releasing_a_lease_does_not_use_up_an_attempt(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(7):

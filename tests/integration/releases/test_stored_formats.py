@@ -137,6 +137,7 @@ def test_recovery_reads_older_evidence(german: GermanPartner, monkeypatch: pytes
     assert recover().completed == 1
 
 
+@pytest.mark.exhaustive
 def test_contract_that_breaks_todays_rules_still_delivers_and_can_be_corrected(german: GermanPartner) -> None:
     header = "h" * 300
     columns = [{"field": "external_id", "header": header}]
@@ -184,6 +185,7 @@ def test_newer_contract_holds_the_partner_until_the_upgrade(german: GermanPartne
     assert german.receive(job) == ["ann", "bob", "cy"]
 
 
+@pytest.mark.exhaustive
 def test_newer_evidence_is_left_to_the_newer_release(german: GermanPartner) -> None:
     job = ExportFactory.create(destination=german.destination, delivering=True)
     transitions.append_evidence(job, transitions.about_to_publish(job), json.dumps({"kind": "published", **NEWER}))
@@ -213,7 +215,7 @@ def test_next_file_of_a_sequence_waits_for_an_attempt_that_it_cannot_fence(
     assert Hold.objects.get().cause == HoldCause.NEWER_DATA
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "changes", [NEWER, {"conditions": [{"field": "city", "operator": "near", "values": ["Bonn"]}]}]
 )

@@ -303,6 +303,7 @@ def test_scan_after_a_database_rewind_always_reports_files_with_fixed_names(
     assert (reload(job).status, RewindScan.objects.get().files) == (Status.COMPLETED, ["people.csv"])
 
 
+@pytest.mark.exhaustive
 def test_rewind_review_cannot_finish_before_servers_are_checked(
     partner: PartnerAccount, administrator: RoleClient
 ) -> None:
@@ -316,6 +317,7 @@ def test_rewind_review_cannot_finish_before_servers_are_checked(
     assert finish_review(administrator).status_code == 302
 
 
+@pytest.mark.exhaustive
 def test_rewind_review_cannot_finish_while_exports_are_running(administrator: RoleClient) -> None:
     job = ExportFactory.create(running=True)
     ExportFactory.create(delivering=True)
@@ -426,6 +428,7 @@ def test_replacement_requires_justification_if_the_original_predates_a_database_
     assert isinstance(decisions.request_replacement(create_failed(), answers=None), Created)
 
 
+@pytest.mark.exhaustive
 def test_erasure_warns_of_a_possible_disclosure_after_a_database_rewind(
     recipient: Recipient,
 ) -> None:

@@ -140,6 +140,7 @@ def test_public_endpoint_needs_tls(make_bucket_partner: MakePartner) -> None:
     assert "must start with https://" in read_hold(make_bucket_partner(endpoint="http://93.184.216.34"))
 
 
+@pytest.mark.exhaustive
 def test_certificate_is_verified_and_the_hold_ends_once_it_is_valid(
     make_bucket_partner: MakePartner, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -158,6 +159,7 @@ def test_certificate_is_verified_and_the_hold_ends_once_it_is_valid(
     assert (partner.run().status, list(partner.read_files().values())) == (Status.COMPLETED, [FILE])
 
 
+@pytest.mark.exhaustive
 @ONLY_MOTO
 def test_redirect_is_explained_and_not_followed(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True)
@@ -204,6 +206,7 @@ def ignore_condition(call: Call) -> Answer:
     return call.forward()
 
 
+@pytest.mark.exhaustive
 @ONLY_MOTO
 def test_connection_test_catches_a_server_that_ignores_conditions(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True)

@@ -163,6 +163,7 @@ def test_complete_that_is_delayed_in_the_network_is_fenced(
     assert (replacement.status, [content for _, content in partner.collected]) == (Status.COMPLETED, [FILE])
 
 
+@pytest.mark.exhaustive
 def test_replacement_waits_for_a_complete_that_the_server_has_begun(
     make_bucket_partner: MakePartner, instead_of_waiting: list[Callable[[], object]]
 ) -> None:
@@ -178,6 +179,7 @@ def test_replacement_waits_for_a_complete_that_the_server_has_begun(
     assert (replacement.failure_reason, partner.gateway.count("complete")) == (FailureReason.ORIGINAL_DELIVERED, 1)
 
 
+@pytest.mark.exhaustive
 def test_replacement_sends_nothing_while_it_cannot_fence(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True)
     partner.gateway.inject("complete", FAULTS["lost_request"])
@@ -192,6 +194,7 @@ def test_replacement_sends_nothing_while_it_cannot_fence(make_bucket_partner: Ma
     assert (reload(replacement).status, partner.gateway.count("create")) == (Status.STOPPED, 1)
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("instead_of_waiting")
 def test_confirmation_after_a_fence_proves_nothing(make_bucket_partner: MakePartner) -> None:
     partner = make_collector(make_bucket_partner, is_write_only=True)
@@ -244,6 +247,7 @@ def test_parts_count_as_received_until_the_poll_if_one_went_unanswered(
     assert is_cleaned_up(job)
 
 
+@pytest.mark.exhaustive
 def test_upload_of_an_unknown_outcome_stays_until_it_is_reconciled(
     make_bucket_partner: MakePartner, monkeypatch: pytest.MonkeyPatch
 ) -> None:

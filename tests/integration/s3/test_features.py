@@ -71,7 +71,7 @@ def test_taken_name_is_left_alone(make_bucket_partner: MakePartner) -> None:
     assert (partner.read_files()[f"contacts-{taken.delivery_key}.csv"], partner.list_upload_sizes()) == (b"theirs", [])
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_write_only", [False, True])
 def test_foreign_object_of_the_same_size_is_neither_overwritten_nor_proof(
     make_bucket_partner: MakePartner, *, is_write_only: bool
@@ -109,6 +109,7 @@ def test_file_is_overwritten_by_agreement(make_bucket_partner: MakePartner) -> N
     assert ({changed.status, identical.status}, partner.read_files()) == ({Status.COMPLETED}, {"contacts.csv": FILE})
 
 
+@pytest.mark.exhaustive
 def test_deltas_arrive_in_order(make_bucket_partner: MakePartner) -> None:
     marker = {"value": "added/changed/removed", "header": "STATUS", "format": "change"}
     terms = {"only_changes": True, "key_column": "external_id", "columns": ["external_id", marker]}
@@ -144,6 +145,7 @@ def test_poll_reads_new_responses_but_not_a_stale_one(make_bucket_partner: MakeP
     ]
 
 
+@pytest.mark.exhaustive
 def test_privacy_notice_is_put_once(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(is_write_only=True)
     partner.change_contract(notices_to=f"/{partner.prefix}/privacy")

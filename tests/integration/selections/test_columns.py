@@ -165,6 +165,7 @@ def test_ids_email_addresses_and_phone_numbers_are_never_cut(german_partner: Ger
                 ContactQuery.load(german_partner.tenant.id, contract).validate()
 
 
+@pytest.mark.exhaustive
 def test_entered_value_is_validated_and_compared_on_a_retry(german_partner: GermanPartner) -> None:
     german_partner.change_contract(columns=["external_id", CAMPAIGN])
     invalid = [{"Campaign": text} for text in ("", "-1", "=A1", "a b", "a@b.de", "É", "x" * 61)]
@@ -180,6 +181,7 @@ def test_entered_value_is_validated_and_compared_on_a_retry(german_partner: Germ
     assert read_rows(german_partner, german_partner.create(column_values={"Campaign": "SUM27"}))[0] == ["ann", "SUM27"]
 
 
+@pytest.mark.exhaustive
 def test_replacement_inherits_the_name_and_entered_values(german_partner: GermanPartner) -> None:
     german_partner.change_contract(columns=["external_id", CAMPAIGN])
     original = german_partner.run_and_lose_file(german_partner.create(column_values=SPRING, name="Spring"))
@@ -206,6 +208,7 @@ def test_export_is_rejected_if_its_values_no_longer_match_the_contract(german_pa
     assert all("Campaign" in reasons[0] for reasons in ExportRejection.objects.values_list("reasons", flat=True))
 
 
+@pytest.mark.exhaustive
 def test_export_with_entered_values_cannot_change_partner(german_partner: GermanPartner) -> None:
     other = DestinationFactory.create(tenant=german_partner.tenant)
     plain = german_partner.create()

@@ -77,6 +77,7 @@ def test_unknown_contact_ids_are_listed_in_the_response(german_partner: GermanPa
     assert german_partner.receive(ExportJob.objects.get()) == []
 
 
+@pytest.mark.exhaustive
 def test_empty_or_invalid_selection_creates_nothing(german_partner: GermanPartner) -> None:
     changes: list[Any] = [{"field": "town"}, {"values": []}, {"operator": "before"}, {"negate": True}]
     selections: list[Any] = [None, {}, {"conditions": []}, {"external_ids": []}, {"ids": ["ann"]}]
@@ -215,6 +216,7 @@ def test_integration_guide_has_a_working_selection_example(german_partner: Germa
     assert german_partner.receive(german_partner.create(**json.loads(example))) == ["ann"]
 
 
+@pytest.mark.exhaustive
 def test_erasure_removes_contact_identifiers_from_an_export_selection(german_partner: GermanPartner) -> None:
     addresses = ["ann@example.org", "CY@Example.org", "stranger@example.org"]
     by_email = {"field": "email", "operator": "one_of", "values": addresses}

@@ -93,6 +93,7 @@ def test_waterfall_adds_up_and_is_kept_with_the_file(shop: GermanPartner) -> Non
         )
 
 
+@pytest.mark.exhaustive
 def test_waterfall_of_a_contract_without_conditions_counts_all_contacts(shop: GermanPartner) -> None:
     shop.change_contract(filters=[])
     job = shop.deliver()

@@ -167,6 +167,7 @@ def test_idempotent_retry_must_use_the_same_start_time(german_partner: GermanPar
     assert Hold.objects.filter(cause=HoldCause.DELAYED).count() == 1
 
 
+@pytest.mark.exhaustive
 def test_ambiguous_or_implausible_start_time_is_rejected(german_partner: GermanPartner, operator: RoleClient) -> None:
     for not_before in (f"{TOMORROW:%Y-%m-%dT%H:%M}", "2999-01-01T00:00:00Z", None):
         assert list(german_partner.post(not_before=not_before).json()["fields"]) == ["not_before"]
@@ -175,6 +176,7 @@ def test_ambiguous_or_implausible_start_time_is_rejected(german_partner: GermanP
     )
 
 
+@pytest.mark.exhaustive
 def test_console_interprets_the_start_time_in_the_current_time_zone(operator: RoleClient) -> None:
     operator.cookies["timezone"] = "Asia/Tokyo"
     review = submit_form(operator, START, not_before=f"{TOMORROW:%Y-%m-%dT%H:%M}")

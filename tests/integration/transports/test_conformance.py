@@ -164,7 +164,7 @@ def test_attempt_that_was_taken_over_publishes_nothing(
     assert (reload(job).failure_reason, counterpart.receive()) == (FailureReason.NOT_DELIVERED, [])
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 def test_background_work_changes_nothing_at_the_partner(
     counterpart: Counterpart, job: ExportJob, local_worker: LocalWorker
 ) -> None:
@@ -181,7 +181,7 @@ def test_background_work_changes_nothing_at_the_partner(
     assert counterpart.receive() == [FILE]
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 def test_poll_ends_an_outage(counterpart: Counterpart, job: ExportJob, local_worker: LocalWorker) -> None:
     destination = counterpart.destination
     HoldFactory.create(
@@ -212,7 +212,7 @@ def test_scan_finds_the_file_or_says_that_it_cannot(
         assert problem
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 def test_crash_leaves_no_contact_data_behind_after_a_poll(
     counterpart: Counterpart, job: ExportJob, monkeypatch: pytest.MonkeyPatch
 ) -> None:

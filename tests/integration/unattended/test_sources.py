@@ -95,6 +95,7 @@ def test_retired_source_is_dismissed_for_good(tenant: Tenant) -> None:
     assert (count_reports(), is_shown(tenant)) == (0, False)
 
 
+@pytest.mark.exhaustive
 def test_sync_and_list_are_reported_by_name_while_they_are_in_use(tenant: Tenant) -> None:
     stalled = {"stalls_at": timezone.now() - timedelta(days=1)}
     sync = SyncFactory.create(tenant=tenant, name="Dynamics", next_run_at=timezone.now() + timedelta(days=1))

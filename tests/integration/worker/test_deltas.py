@@ -105,6 +105,7 @@ def test_suppressed_contact_is_sent_once_as_a_removal_row(series: ExportSeries) 
     assert export(series) == []
 
 
+@pytest.mark.exhaustive
 def test_delta_identifies_a_removed_contact_only_by_its_key(series: ExportSeries) -> None:
     columns = (
         {"value": "acme", "header": "Source", "format": "constant"},
@@ -158,6 +159,7 @@ def test_delta_is_held_if_it_would_remove_all_contacts(series: ExportSeries) -> 
     assert export(series) == []
 
 
+@pytest.mark.exhaustive
 def test_delta_rows_are_sent_again_after_an_unknown_outcome(series: ExportSeries) -> None:
     save(series, ONE, email="new@example.org")
     save(series, TWO, email="two@example.org")
@@ -223,6 +225,7 @@ def test_delta_is_rebuilt_if_its_key_format_changes_during_the_build(series: Exp
     assert find_violations() == []
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("choice", "expected"),
     [
@@ -264,6 +267,7 @@ def test_late_commit_is_included_in_the_next_delta(series: ExportSeries) -> None
     assert export(series) == ["000000,late@example.org,changed"]
 
 
+@pytest.mark.exhaustive
 def test_retention_deletes_unneeded_rows_from_the_delta_baseline(series: ExportSeries) -> None:
     for number in range(4):
         save(series, ONE, email=f"{number}@example.org")
@@ -278,6 +282,7 @@ def test_retention_deletes_unneeded_rows_from_the_delta_baseline(series: ExportS
     assert (DeltaRow.objects.count(), DeltaFile.objects.count()) == (0, 0)
 
 
+@pytest.mark.exhaustive
 def test_baseline_keeps_an_erased_contact_until_the_partner_acknowledges_removal(
     series: ExportSeries,
 ) -> None:
@@ -341,6 +346,7 @@ def test_deltas_keep_the_partner_in_sync_despite_random_failures(series: ExportS
             assert decisions.reconcile(reload(job), status) is DecisionResult.RECORDED
 
 
+@pytest.mark.exhaustive
 def test_delta_is_resent_if_its_rejection_is_discovered_late(
     series: ExportSeries,
 ) -> None:

@@ -131,6 +131,7 @@ def test_shutdown_honors_a_pending_stop_request(
     assert reload(job).status == Status.STOPPED
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("point", ["build.after", "connect.after"])
 def test_delivery_is_not_authorized_after_the_drain_timeout(
     point: str, short_drain: Path, recipient: Recipient, local_worker: LocalWorker

@@ -86,6 +86,7 @@ def test_numbering_restarts_daily_if_file_names_include_the_date(series: ExportS
     assert names == ["c_20260131_001.csv", "c_20260201_001.csv", "c_20260131_002.csv"]
 
 
+@pytest.mark.exhaustive
 def test_contract_change_does_not_restart_file_numbering(series: ExportSeries, other_account: PartnerAccount) -> None:
     series.change_contract(file_name=DAILY)
     assert deliver_created_at(series) == "c_20260131_001.csv"
@@ -126,6 +127,7 @@ def test_scheduled_export_uses_its_due_time_in_the_file_name(series: ExportSerie
     assert series.recipient.list_files() == [f"c_{int(due_at.timestamp())}.csv"]
 
 
+@pytest.mark.exhaustive
 def test_concurrent_exports_get_consecutive_sequence_numbers(series: ExportSeries) -> None:
     jobs = [ExportFactory.create(destination=series.recipient.destination) for _ in range(4)]
     workers = [series.local_worker.start(job) for job in jobs]
@@ -134,6 +136,7 @@ def test_concurrent_exports_get_consecutive_sequence_numbers(series: ExportSerie
     assert series.recipient.list_files() == ["c_01.csv", "c_02.csv", "c_03.csv", "c_04.csv"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("pattern", ["c_{nn}.csv", "c_0{n}.csv"])
 def test_destinations_use_distinct_file_names_in_a_shared_folder(series: ExportSeries, pattern: str) -> None:
     other = DestinationFactory.create(tenant=series.recipient.tenant)
@@ -204,7 +207,7 @@ def test_replacement_keeps_the_file_name_even_if_the_sftp_account_changes(
     assert find_violations() == []
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("change", "reason"),
     [

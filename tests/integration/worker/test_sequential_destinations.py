@@ -114,6 +114,7 @@ def test_agreed_overwrite_replaces_the_previous_file(series: ExportSeries) -> No
     assert (identical.overwrite_agreement_ref, series.recipient.list_files()) == (None, ["people.csv"])
 
 
+@pytest.mark.exhaustive
 def test_stalled_worker_cannot_publish_after_a_contract_change(series: ExportSeries) -> None:
     with series.freeze():
         series.change_contract(file_name="contacts-{key}.csv")
@@ -131,6 +132,7 @@ def test_non_sequential_destination_allows_two_concurrent_exports(series: Export
     assert series.path(frozen).exists()
 
 
+@pytest.mark.exhaustive
 def test_sequence_numbers_follow_delivery_order_without_gaps(series: ExportSeries) -> None:
     series.change_contract(**DELTAS)
     stopped, *jobs = (ExportFactory.create(destination=series.recipient.destination) for _ in range(9))
@@ -191,6 +193,7 @@ def test_fencing_stops_a_suspended_worker_from_renaming_its_file(
     assert find_violations() == []
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("next_name", ["people.csv", "contacts-{key}.csv"])
 def test_suspended_worker_would_deliver_out_of_order_without_fencing(
     series: ExportSeries, next_name: str, monkeypatch: pytest.MonkeyPatch
@@ -218,7 +221,7 @@ def test_fencing_works_after_the_delivery_folder_changes(series: ExportSeries) -
     assert series.recipient.list_files() == ["new"]
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("terms", [{"may_remove": False}, {"publishing": "direct"}], ids=["no removal", "direct"])
 def test_export_waits_if_an_earlier_attempt_cannot_be_fenced(series: ExportSeries, terms: dict[str, Any]) -> None:
     series.change_contract(**DELTAS, **terms)
@@ -302,6 +305,7 @@ def test_acknowledgment_must_contain_the_hash_if_exports_share_a_file_name(
     assert (reload(first).status, reload(second).status) == (Status.OUTCOME_UNKNOWN, status)
 
 
+@pytest.mark.exhaustive
 def test_acknowledgment_completes_an_export_that_overwrote_an_existing_file(series: ExportSeries) -> None:
     series.change_contract(may_read=False, **OVERWRITE, **ACKNOWLEDGED)
     for status in (Status.COMPLETED, Status.OUTCOME_UNKNOWN, Status.OUTCOME_UNKNOWN):
