@@ -69,7 +69,7 @@ BULK_ACTION_TYPES = {"cancel": OPERATORS, "dismiss": OPERATORS, "replace": APPRO
 LIST_PAGES = {"start", "many", "bulk", "bulk_table", "download"}
 HOLD_PAGES = {"pause", "freeze", "end"}
 ADMINISTRATOR_LISTS = {"client"}
-"""The list pages that are restricted to administrators."""
+"""The list pages that are restricted to administrators and auditors."""
 PER_USER_MODELS = {"subscription"}
 """The models whose console permissions are tested separately, in tests/integration/notifications."""
 INVALID_DATA = {"reason": "x", "confirmed": "yes"}
@@ -148,7 +148,7 @@ def test_model_pages_enforce_role_and_tenant(group: str) -> None:
     assert set(own) | PER_USER_MODELS == {str(model._meta.model_name) for model in MODEL_ADMINS}
 
     for name, key in own.items():
-        is_allowed = group == ADMINISTRATORS or name not in ADMINISTRATOR_LISTS
+        is_allowed = group in {ADMINISTRATORS, "Export auditors"} or name not in ADMINISTRATOR_LISTS
         listed = web_client.get(reverse(f"admin:exports_{name}_changelist"), {"q": str(own["exportjob"])})
         assert listed.status_code == (200 if is_allowed else 403), name
         assert get_url(name, inaccessible[name]) not in listed.content.decode(), name
