@@ -62,7 +62,10 @@ def run(bench: Bench) -> Iterator[Figure]:
             )
             filters = [not_on(RETURNS, "name_postal")]
             rows = count - 2 * len(objectors)
-            postal_builds = [worker.submit(_time_build, tenant.id, filters, rows).result() for _ in plain_builds]
+            postal_builds = []
+            for _ in plain_builds:
+                vacuum(bench)  # as before every other build
+                postal_builds.append(worker.submit(_time_build, tenant.id, filters, rows).result())
             recordings = list(_time_recordings(tenant, count))
         finally:
             _remove_requests(bench)
