@@ -268,10 +268,12 @@ def test_worker_renews_its_lease_until_the_outcome_is_recorded(
 
 
 def record_calls(order: list[str], label: str, method: Callable[..., Any]) -> Callable[..., Any]:
-    """Wrap a method so that each call appends `label` to `order`."""
+    """Wrap a method so that each call by the attempt appends `label` to `order`."""
 
     def wrapper(*args: Any) -> Any:
-        order.append(label)
+        # The renewer also finishes a lease, if a renewal happens to follow the last write.
+        if threading.current_thread().name != "lease-renewer":
+            order.append(label)
         return method(*args)
 
     return wrapper
