@@ -43,6 +43,8 @@ MAX_REMOVED_PERCENT: Final = 10
 """The share of a list's entries that a replacement may lack without confirmation."""
 MAX_COUNTED_ADDITIONS: Final = 2_000_000
 """The planner has no statistics on uncommitted entries, so a count could load all of them into memory."""
+MAX_COUNTED_CONTACTS: Final = 250_000
+"""Comparing addresses takes seconds for each million contacts, and a timeout would fail the whole import."""
 BATCH_SIZE: Final = 5_000
 
 _OPTIONAL_PARTS: Final = frozenset({"name", "house_number", "address_line_2", "country"})
@@ -122,7 +124,8 @@ class ListImporter(Importer):
 
 
 def _describe_matches(target: IdentifierList, added: int) -> str:
-    if added > MAX_COUNTED_ADDITIONS:
+    beyond_limit = Contact.objects.filter(tenant_id=target.tenant_id)[MAX_COUNTED_CONTACTS:]
+    if added > MAX_COUNTED_ADDITIONS or ("street" in PARTS[ListKind(target.kind)] and beyond_limit.exists()):
         return "The page of the list says how many of your contacts it matches."
     matched = count_on_list(target)
     advice = "" if matched else " If you expected some, check the columns and the kind of list."

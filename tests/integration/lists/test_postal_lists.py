@@ -4,6 +4,7 @@ import pytest
 
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text
+from tests.support.factories import ListFactory, TenantFactory
 from tests.support.lists import CallCentre, not_on, on
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -58,3 +59,17 @@ def test_replacement_removes_the_near_matches_of_a_removed_entry(centre: CallCen
 
     assert (result["unchanged"], result["deleted"]) == (19, 1)
     assert centre.receive_where(not_on("Returns", "name_postal")) == ["ann", "bob", "cy"]
+
+
+@pytest.mark.parametrize(("limit", "note"), [(1, "matches 1 of your contacts"), (0, "The page of the list says")])
+def test_import_does_not_compare_the_addresses_of_very_many_contacts(
+    monkeypatch: pytest.MonkeyPatch, limit: int, note: str
+) -> None:
+    monkeypatch.setattr("exports.imports.lists.MAX_COUNTED_CONTACTS", limit)
+    tenant = TenantFactory.create()
+    import_text(tenant, "id,street,postal_code\nA,12 Mill Road,06457\n")
+    ListFactory.create(tenant=tenant, name="Returns", kind="postal")
+
+    output = import_text(tenant, "street,postal_code\n12 Mill Rd,06457\n", "--list", "Returns", command="import_list")
+
+    assert note in output
