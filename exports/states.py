@@ -304,6 +304,10 @@ class ListKind(StrEnum):
             ListKind.ID: "Contact ID",
         }[self]
 
+    @property
+    def is_postal(self) -> bool:
+        return self in {ListKind.POSTAL, ListKind.NAME_POSTAL}
+
 
 class LinkState(StrEnum):
     """How a contact relates to the person in a privacy request (invariants I15, I16)."""

@@ -110,7 +110,7 @@ def count_on_list(target: IdentifierList, limit: int | None = None) -> int:
 
 
 def _compose_may_be_listed(target: IdentifierList) -> sql.Composed:
-    if target.kind not in _UNSTANDARDIZED_HASHES:
+    if not ListKind(target.kind).is_postal:
         return _compose_is_listed(target)
     return _IS_NEAR.format(target.tenant_id, target.id, target.kind == ListKind.NAME_POSTAL)
 

@@ -125,7 +125,7 @@ class ListImporter(Importer):
 
 def _describe_matches(target: IdentifierList, added: int) -> str:
     beyond_limit = Contact.objects.filter(tenant_id=target.tenant_id)[MAX_COUNTED_CONTACTS:]
-    if added > MAX_COUNTED_ADDITIONS or ("street" in PARTS[ListKind(target.kind)] and beyond_limit.exists()):
+    if added > MAX_COUNTED_ADDITIONS or (ListKind(target.kind).is_postal and beyond_limit.exists()):
         return "The page of the list says how many of your contacts it matches."
     matched = count_on_list(target)
     advice = "" if matched else " If you expected some, check the columns and the kind of list."
@@ -156,7 +156,7 @@ class ListFileImporter(IdentifierImporter, ListImporter):
 
     def delete_row(self, line: int, row: Row, report: Report) -> None:
         kind = ListKind(self._list.kind)
-        if "street" in PARTS[kind]:  # several people's entries can have a hash in common
+        if kind.is_postal:  # several people's entries can have a hash in common
             report.reject(line, "a postal address cannot be deleted by itself; replace the list instead")
         else:
             self._entries.remove(_hash_row(row, kind, self._hasher)[0])

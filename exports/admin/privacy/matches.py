@@ -9,7 +9,7 @@ from django import forms
 from django.utils.text import get_text_list
 
 from exports.contacts.fields import get_fields, get_summary_fields
-from exports.contacts.matching.rules import ENTERED
+from exports.contacts.matching.rules import ENTERED, PERSONAL
 from exports.imports.reading.aliases import ALIASES, simplify
 from exports.models import Contact, ContactField
 from exports.privacy.subjects import Match
@@ -115,7 +115,7 @@ def preselect(matches: list[Match]) -> list[int]:
 
 def _is_by_name(match: Match) -> bool:
     same = match.comparison.same
-    return IdentifierKind.NAME in same and same.keys().isdisjoint({IdentifierKind.ID, IdentifierKind.EMAIL})
+    return IdentifierKind.NAME in same and same.keys().isdisjoint(PERSONAL)
 
 
 def _find_birthdays(fields: Mapping[str, ContactField]) -> list[ContactField]:

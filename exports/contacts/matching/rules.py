@@ -20,6 +20,8 @@ ENTERED: Final = 0
 """The source of the identifiers that a user entered. Any other source is the ID hash of a record."""
 SHAREABLE: Final = frozenset({IdentifierKind.EMAIL, IdentifierKind.PHONE})
 DISTINCTIVE: Final = SHAREABLE | {IdentifierKind.ID}
+PERSONAL: Final = frozenset({IdentifierKind.ID, IdentifierKind.EMAIL})
+"""What tells a person from a relative, who may have the same name, address and phone number."""
 
 Identifier = tuple[IdentifierKind, int]
 
@@ -208,7 +210,7 @@ class Person:
         An example is a son who has his father's name, while the father is stored under a nickname.
         """
         entered = self.sources[ENTERED]
-        if get_kinds(entered & record.identifiers) & {IdentifierKind.ID, IdentifierKind.EMAIL}:
+        if get_kinds(entered & record.identifiers) & PERSONAL:
             return False
         others = (directory.records[number] for number in self.links if number != record.number)
         return any(IdentifierKind.NEAR in get_kinds(entered & each.identifiers) for each in others)
@@ -229,7 +231,7 @@ class Person:
                 each
                 for each in linked
                 if each.number not in likely
-                and get_kinds(known & each.identifiers) & {IdentifierKind.ID, IdentifierKind.EMAIL}
+                and get_kinds(known & each.identifiers) & PERSONAL
                 and (len(sources) > 1 or not self.is_contradicted(each, directory))
             ]
             if not found:
