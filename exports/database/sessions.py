@@ -5,14 +5,15 @@ write could commit later. To find out whether the write was applied, the caller 
 session of the lost connection. Only then may the caller read the row again (invariant I6).
 """
 
-from contextlib import closing
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 from weakref import WeakKeyDictionary
 
 import psycopg
-from django.db import OperationalError, connections
+from django.db import DEFAULT_DB_ALIAS, OperationalError, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 
 from exports.compat.driver_connection import open_driver_connection
@@ -63,6 +64,8 @@ class DatabaseSession:
     server_started: datetime
     pid: int
     backend_start: datetime
+    statement_seconds: float
+    """The session's default `statement_timeout`."""
 
 
 _sessions: WeakKeyDictionary[BaseDatabaseWrapper, DatabaseSession] = WeakKeyDictionary()
@@ -77,15 +80,16 @@ def prepare_session(connection: BaseDatabaseWrapper, **_: object) -> None:
     """
     raw = open_driver_connection(connection)
     try:
-        apply_response_timeout(raw, FIRST_QUERY_TIMEOUT_SECONDS)
+        _apply_response_timeout(raw, FIRST_QUERY_TIMEOUT_SECONDS)
         with connection.cursor() as cursor:  # not execute(): Django also opens connections that have no alias
             cursor.execute(_IDENTITY, [ISOLATION_LEVEL, notifier.SETTING])
-            *identity, statement_seconds, initial_level, _new_default, _setting = cursor.fetchone()
+            *identity, initial_level, _new_default, _setting = cursor.fetchone()
         if initial_level != ISOLATION_LEVEL:
             _check_isolation_level(raw)
-        apply_response_timeout(raw, statement_seconds)
+        session = DatabaseSession(*identity)
+        _apply_response_timeout(raw, session.statement_seconds)
         notifier.install(connection)
-        _sessions[connection] = DatabaseSession(*identity)
+        _sessions[connection] = session
     except BaseException:
         connection.close()
         raise
@@ -97,13 +101,26 @@ def _check_isolation_level(connection: psycopg.Connection) -> None:
         raise OperationalError(f"The session uses {level} and cannot be set to {ISOLATION_LEVEL}. Connect directly.")
 
 
-def apply_response_timeout(connection: psycopg.Connection, statement_seconds: float) -> None:
+def _apply_response_timeout(connection: psycopg.Connection, statement_seconds: float) -> None:
     """Limit how long `connection` waits for a response from the database.
 
     The limit is slightly longer than `statement_seconds`, the server's statement timeout. If `statement_seconds`
     is zero, there is no limit.
     """
     set_response_timeout(connection, statement_seconds + RESPONSE_MARGIN_SECONDS if statement_seconds else None)
+
+
+@contextmanager
+def waiting_longer(statement_seconds: float) -> Iterator[None]:
+    """Extend this thread's response timeout for a block that raises `statement_timeout` to `statement_seconds`."""
+    connection = connections[DEFAULT_DB_ALIAS]
+    raw = open_driver_connection(connection)
+    default_seconds = _sessions[connection].statement_seconds
+    _apply_response_timeout(raw, statement_seconds)
+    try:
+        yield
+    finally:
+        _apply_response_timeout(raw, default_seconds)
 
 
 def get_session(using: str) -> DatabaseSession | None:

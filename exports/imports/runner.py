@@ -19,6 +19,7 @@ from django.db import Error, close_old_connections, transaction
 from exports.contacts.fields import ContactDataError, MappingError
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, is_lock_timeout, lock_fields, wait_for_lock
 from exports.contacts.matching.identifiers import get_hasher, get_store
+from exports.database.sessions import waiting_longer
 from exports.errors import NewerDataError, NoSpaceError, redact
 from exports.files.temporary import open_temporary
 from exports.imports.contacts import ContactImporter, FieldImporter
@@ -39,10 +40,14 @@ from exports.models import ContactImport, IdentifierList, ImportMode, ImportSour
 from exports.sql import execute
 from exports.support.credentials import SecretError
 
+TIMEOUT_SECONDS: Final = 60
+"""How long one statement of an import, or a pause between two, may take."""
+
 # Statistics lag behind a table that grows inside this transaction, and would make every batch scan all of it.
 _CONFIGURE: Final = """
 SELECT set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true),
-       set_config('statement_timeout', '60s', true), set_config('idle_in_transaction_session_timeout', '60s', true)
+       set_config('statement_timeout', %(timeout)s, true),
+       set_config('idle_in_transaction_session_timeout', %(timeout)s, true)
 """
 _OUTDATED: Final = Risk("The data changed after the preview, so it was computed again.")
 
@@ -187,9 +192,9 @@ def _run(importer: Importer, file: IO[bytes] | None, lease: ImportLease) -> None
 def _import_transaction(importer: Importer) -> Iterator[None]:
     tenant_id = importer.record.tenant_id
     get_store(tenant_id)  # created outside the transaction, because other writers would wait for an uncommitted row
-    with transaction.atomic():
+    with waiting_longer(TIMEOUT_SECONDS), transaction.atomic():
         wait_for_lock(lock_fields, tenant_id, MAX_IMPORT_WAIT_SECONDS, importer.check_stop)
-        execute(_CONFIGURE, {})
+        execute(_CONFIGURE, {"timeout": f"{TIMEOUT_SECONDS}s"})
         yield
 
 

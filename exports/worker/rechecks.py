@@ -7,18 +7,17 @@ A hold waits for a person instead once another export may have taken the place o
 """
 
 import time
-from contextlib import closing, suppress
+from contextlib import suppress
 from datetime import timedelta
 from typing import Final, cast
 from uuid import UUID
 
-from django.db import connection, transaction
+from django.db import transaction
 from django.db.models import F, Q
 from django.db.models.functions import Coalesce
 
-from exports.compat.driver_connection import open_driver_connection
 from exports.contracts.versions import find_contract
-from exports.database.sessions import apply_response_timeout
+from exports.database.sessions import waiting_longer
 from exports.errors import NewerDataError, SelectionError
 from exports.files import builder, deltas
 from exports.files.review import count_file
@@ -49,8 +48,7 @@ def run() -> None:
     if not (holds := list(SAFETY_HOLDS.find_due()[:MAX_HOLDS_PER_RUN])):
         return
     deadline = time.monotonic() + MAX_RUN_SECONDS
-    with closing(connection):  # Other jobs must not inherit the long timeout.
-        apply_response_timeout(open_driver_connection(connection), MAX_COUNT_SECONDS)
+    with waiting_longer(MAX_COUNT_SECONDS):
         for hold in holds:
             if (started_at := time.monotonic()) > deadline:
                 return

@@ -10,6 +10,7 @@ import sys
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 from dataclasses import replace
 from datetime import timedelta
 from functools import partial
@@ -18,13 +19,14 @@ from unittest.mock import patch
 
 import pytest
 from django.core.management import CommandError, call_command
-from django.db import connection, connections
+from django.db import OperationalError, connection, connections
 from django.utils import timezone
 from tqdm import tqdm
 
 from exports.contacts import store
 from exports.contacts.fields import get_fields
 from exports.contacts.matching.identifiers import get_hasher
+from exports.database import sessions
 from exports.imports.lease import Progress
 from exports.imports.lifecycle import cancel_import, confirm_import
 from exports.imports.pipeline import Pipeline
@@ -33,6 +35,7 @@ from exports.imports.runner import import_file
 from exports.management import import_command
 from exports.models import Contact, ContactImport, ContactImportChunk, ContactStore, FeedEvent, Tenant
 from exports.notifications.messages import summarize_events
+from exports.sql import execute
 from exports.support.credentials import new_key
 from tests.support.contacts import delete, import_text, queue, read_values, run_imports
 from tests.support.factories import ContactFactory
@@ -86,6 +89,24 @@ def test_merge_preserves_data_that_is_not_in_the_file(tenant: Tenant) -> None:
     assert read_values(tenant, "email")["1"] == "1@example.org"
     assert read_values(other.tenant, "email") == {"1": "other@example.org"}
     assert ContactStore.objects.get(tenant=tenant).imported_at is not None
+
+
+@pytest.mark.exhaustive
+def test_statement_of_an_import_may_take_longer_than_one_of_a_request(
+    tenant: Tenant, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def wait(*_: int) -> None:
+        execute("SELECT pg_sleep(1.2)")
+
+    monkeypatch.setattr(sessions, "RESPONSE_MARGIN_SECONDS", 0.1)
+    with role("api"), closing(connection):
+        monkeypatch.setitem(connection.settings_dict["OPTIONS"], "options", "-c statement_timeout=1s")
+        connection.close()
+        record = import_file(tenant.id, io.BytesIO(make_csv("1").encode()), created_by="user:ann", on_progress=wait)
+        assert record.added == 1
+        execute("SET statement_timeout = 0", prepare=False)
+        with pytest.raises(OperationalError):  # The client's own limit applies again.
+            wait()
 
 
 def test_import_parses_only_changed_rows(tenant: Tenant) -> None:
