@@ -82,6 +82,9 @@ SELECT jsonb_strip_nulls(jsonb_build_object(
     'revision', (SELECT revision FROM contact_stores WHERE tenant_id = {tenant}))) AS statistics
 FROM ({judged}) judged""")
 
+# Not "= ANY (ARRAY(...))": a lossy bitmap scan would search the whole array for each contact.
+_IS_EXCEPTION: Final = sql.SQL("""
+contact.id IN (SELECT id FROM contacts WHERE tenant_id = {tenant} AND has_invalid UNION ALL {suppressed})""")
 _EXCLUSION: Final = sql.SQL("""
 jsonb_build_object('step', {0}, 'label', {1}, 'count', count(*) FILTER (WHERE step = {2}),
                    'invalid', nullif(count(*) FILTER (WHERE step = {2} AND tests_invalid[{2} + 1]), 0))""")
@@ -274,7 +277,7 @@ class ContactQuery:
         have invalid values, through indexes. `selected` is then missing, unless `count_selected` is true.
         """
         is_scan = count_selected or len(self.steps) > 1
-        exceptions = sql.SQL("contact.has_invalid OR contact.id = ANY (ARRAY({}))").format(self._suppressed())
+        exceptions = _IS_EXCEPTION.format(tenant=self.tenant_id, suppressed=self._suppressed())
         columns = self.contract.columns
         sent = {key: get_field(key, self.fields) for column in columns for key in column.field_keys}
         formatted = {column.field for column in columns if column.format is not ColumnFormat.AS_STORED}

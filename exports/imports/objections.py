@@ -26,7 +26,7 @@ MIN_CHECKED_EXCLUSIONS: Final = 20
 
 _COUNT_EXCLUDED: Final = """
 SELECT count(*) FROM contacts
-WHERE id = ANY (ARRAY(SELECT exports_suppressed_contacts(%(tenant)s))) AND external_id IS NOT NULL
+WHERE id IN (SELECT exports_suppressed_contacts(%(tenant)s)) AND external_id IS NOT NULL
 """
 
 

@@ -7,12 +7,16 @@ import psycopg
 import pytest
 from django.db import connections
 from django.test.utils import CaptureQueriesContext
+from psycopg import sql
 
 from config.dev.stack import Stack
 from exports.conf import get_settings
+from exports.files.source import ContactQuery
 from exports.sql import PARAMETER, STATEMENTS
 from exports.worker.file_checks import PREVIOUS_FILES
 from reconciliation.recovery import find_expired_attempts
+from tests.support.contracts import make_contract
+from tests.support.factories import ContactFactory
 from tests.support.factories.export_history import fill_jobs
 from tests.support.roles import run_as
 
@@ -106,3 +110,12 @@ def test_expired_lease_query_uses_an_index() -> None:
         plan = "\n".join(row[0] for row in cursor.fetchall())
     assert re.search("ix_export_jobs_lease|ix_x_export_jobs_running", plan)
     assert "Seq Scan on export_jobs" not in plan
+
+
+def test_waterfall_does_not_search_an_array_of_all_objectors_for_each_contact(superuser: psycopg.Connection) -> None:
+    """With 100,000 objectors among a million contacts, such a plan made a build 25 times as slow."""
+    query = ContactQuery.load(ContactFactory.create().tenant_id, make_contract())
+
+    plan = superuser.execute(sql.SQL("EXPLAIN {}").format(query.statistics(count_selected=False))).fetchall()
+
+    assert [line for (line,) in plan if re.search(r"\bid = ANY", line)] == []
