@@ -14,6 +14,8 @@ from django.db.models import Exists, F, OuterRef, Q
 
 from exports.contacts.conditions import Stored, find_list_conditions, read_stored
 from exports.contacts.fields import ContactDataError
+from exports.contacts.list_matches import match_all_contacts
+from exports.contacts.locks import share_store
 from exports.models import (
     AuditEntry,
     CreationRequest,
@@ -22,6 +24,7 @@ from exports.models import (
     IdentifierList,
     ImportStatus,
     ListEntry,
+    ListMatch,
     Schedule,
     Selection,
 )
@@ -125,7 +128,7 @@ def delete_list(target: IdentifierList, actor: str) -> None:
 
     Raises:
         ContactDataError: The list is in use.
-        OperationalError: A running import kept the list locked.
+        OperationalError: A running import kept the list or the contacts locked.
     """
     with transaction.atomic():
         locked = IdentifierList.objects.select_for_update().filter(id=target.id).first()
@@ -134,6 +137,9 @@ def delete_list(target: IdentifierList, actor: str) -> None:
         _require_unused(locked)
         locked.imports.all().finish(ImportStatus.CANCELED, detail="The list was deleted.")
         locked.imports.filter(status=ImportStatus.FAILED).update(is_dismissed=True)
+        if ListKind(locked.kind).is_postal:
+            share_store(locked.tenant_id)  # A writer of contacts would add matches.
+            ListMatch.objects.filter(list=locked).delete()
         for _, first, last in _list_ranges():
             ListEntry.objects.filter(list=locked, hash__range=(first, last)).delete()
         AuditEntry.objects.record(actor, "Deleted list", locked, f"Entries: {locked.size:,}.")
@@ -187,6 +193,8 @@ class NewEntries:
             deleted += len(stored - entries)
             self.has_changes |= (entries, variants) != (stored, stored_variants)
             checkpoint()
+        if self.has_changes and ListKind(target.kind).is_postal:
+            match_all_contacts(target, checkpoint)
         return Difference(added, unchanged, deleted)
 
 

@@ -17,6 +17,7 @@ from pydantic_core import to_json
 
 from exports.contacts.field_types import get_parser
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
+from exports.contacts.list_matches import find_postal_lists, match_contacts
 from exports.contacts.locks import lock_store
 from exports.contacts.matching.identifiers import IdentifierReader, Identifiers, get_hasher
 from exports.contacts.matching.links import Linker
@@ -159,6 +160,7 @@ class ContactWriter:
         self._tenant_id = tenant_id
         self._options = options
         self._hasher = get_hasher(tenant_id)
+        self._postal_lists = find_postal_lists(tenant_id)
         all_fields = get_fields(tenant_id)
         self._reader = IdentifierReader(self._hasher, all_fields)
         fields = {each.position - 1: each for each in all_fields.values() if each.key != EXTERNAL_ID}
@@ -215,13 +217,19 @@ class ContactWriter:
         if inserts := [row for row in rows if row["id"] is None]:
             for external_id, number in self._execute(_INSERT, rows=to_json(inserts).decode()):
                 results[external_id].number = number
+        self._match_lists([each.number for each in results.values() if each.number])
         return list(results.values())
 
     def delete(self, numbers: Collection[int]) -> int:
         """Clear contacts' data, and return how many were live. A tombstone with their identifiers' hashes remains."""
         deleted = [Identifiers(*row) for row in self._execute(_DELETE, numbers=list(numbers))]
         self._linker.note_deletions(deleted)
+        self._match_lists(numbers)
         return len(deleted)
+
+    def _match_lists(self, numbers: Collection[int]) -> None:
+        for each in self._postal_lists:
+            match_contacts(each, numbers)
 
     def _prepare(self, change: Change, stored: Stored) -> tuple[Saved, _ContactRow, Identifiers]:
         """Compute a contact's new values from `change`, without saving them.

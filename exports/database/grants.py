@@ -183,6 +183,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         | update("max_age_days version size filled_at has_unstandardized_entries")
         | {"DELETE": ALL},
         "list_entries": insert(ALL) | {"DELETE": ALL},
+        "list_matches": insert(ALL) | {"DELETE": ALL},
         # Imports run under this role, so unlike a partner's credential, it can read a sync's encrypted password.
         "database_syncs": EDIT,
         "contact_stores": insert("tenant_id ciphertext revision hashed_revision has_legacy_hashes imported_at")
@@ -255,6 +256,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "database_syncs": {"SELECT": "id name next_run_at"},
         "lists": READ,
         "list_entries": READ,
+        "list_matches": READ,
         "privacy_requests": update("process_at problem planned_at"),
         "privacy_identifiers": READ,
         "privacy_links": READ,

@@ -32,8 +32,7 @@ _UNSTANDARDIZED_HASHES: Final = {
     ListKind.POSTAL: "contact.postal_hash",
     ListKind.NAME_POSTAL: "(contact.name_hash # contact.postal_hash)",
 }
-# The planner expects few rows from a function, so it always puts them in a hash table.
-_IS_NEAR: Final = sql.SQL("contact.id IN (SELECT exports_near_listed_contacts({}, {}, {}))")
+_IS_MATCH: Final = sql.SQL("EXISTS (SELECT FROM list_matches WHERE list_id = {} AND contact_id = contact.id)")
 _ARRAYS: Final = {ListKind.EMAIL: "email_hashes", ListKind.PHONE: "phone_hashes"}
 _FIELD_TYPES: Final = {ListKind.EMAIL: FieldType.EMAIL, ListKind.PHONE: FieldType.PHONE}
 _NAME_PARTS: Final = (FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME)
@@ -110,9 +109,7 @@ def count_on_list(target: IdentifierList, limit: int | None = None) -> int:
 
 
 def _compose_may_be_listed(target: IdentifierList) -> sql.Composed:
-    if not ListKind(target.kind).is_postal:
-        return _compose_is_listed(target)
-    return _IS_NEAR.format(target.tenant_id, target.id, target.kind == ListKind.NAME_POSTAL)
+    return _IS_MATCH.format(target.id) if ListKind(target.kind).is_postal else _compose_is_listed(target)
 
 
 def _compose_is_listed(target: IdentifierList) -> sql.Composed:

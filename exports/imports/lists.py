@@ -43,8 +43,6 @@ MAX_REMOVED_PERCENT: Final = 10
 """The share of a list's entries that a replacement may lack without confirmation."""
 MAX_COUNTED_ADDITIONS: Final = 2_000_000
 """The planner has no statistics on uncommitted entries, so a count could load all of them into memory."""
-MAX_COUNTED_CONTACTS: Final = 250_000
-"""Comparing addresses takes seconds for each million contacts, and a timeout would fail the whole import."""
 BATCH_SIZE: Final = 5_000
 
 _OPTIONAL_PARTS: Final = frozenset({"name", "house_number", "address_line_2", "country"})
@@ -124,8 +122,7 @@ class ListImporter(Importer):
 
 
 def _describe_matches(target: IdentifierList, added: int) -> str:
-    beyond_limit = Contact.objects.filter(tenant_id=target.tenant_id)[MAX_COUNTED_CONTACTS:]
-    if added > MAX_COUNTED_ADDITIONS or (ListKind(target.kind).is_postal and beyond_limit.exists()):
+    if added > MAX_COUNTED_ADDITIONS:
         return "The page of the list says how many of your contacts it matches."
     matched = count_on_list(target)
     advice = "" if matched else " If you expected some, check the columns and the kind of list."
@@ -183,7 +180,7 @@ def _hash_row(row: Row, kind: ListKind, hasher: Hasher) -> _Hashes:
 
 
 def _hash_address(person: Identifiers, kind: ListKind) -> _Hashes:
-    """Return the hashes that `exports_near_listed_contacts` compares with those of contacts."""
+    """Return the hashes that `exports.contacts.list_matches` compares with those of contacts."""
     if kind is ListKind.POSTAL:
         if person.address_hash is None or person.building_hash is None:
             return [], []

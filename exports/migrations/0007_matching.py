@@ -80,6 +80,37 @@ class Migration(migrations.Migration):
             name="is_variant",
             field=models.BooleanField(db_default=False),
         ),
+        migrations.CreateModel(
+            name="ListMatch",
+            fields=[
+                (
+                    "pk",
+                    models.CompositePrimaryKey(
+                        "list", "contact", blank=True, editable=False, primary_key=True, serialize=False
+                    ),
+                ),
+                (
+                    "list",
+                    models.ForeignKey(
+                        "exports.identifierlist",
+                        models.DO_NOTHING,
+                        related_name="+",
+                        db_constraint=False,
+                        db_index=False,
+                    ),
+                ),
+                (
+                    "contact",
+                    models.ForeignKey(
+                        "exports.contact", models.DO_NOTHING, related_name="+", db_constraint=False, db_index=False
+                    ),
+                ),
+            ],
+            options={
+                "db_table": "list_matches",
+                "default_permissions": (),
+            },
+        ),
         migrations.AddField(
             model_name="privacyrequest",
             name="received_on",

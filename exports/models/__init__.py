@@ -40,7 +40,7 @@ from exports.models.imports import (
     ImportTarget,
     TlsMode,
 )
-from exports.models.lists import IdentifierList, ListEntry
+from exports.models.lists import IdentifierList, ListEntry, ListMatch
 from exports.models.notifications import Channel, FeedEvent, Interval, RefusedEvent, Subscription, SubscriptionSecret
 from exports.models.operations import AttemptProgress, BackgroundJob, Hold, ProcessHeartbeat
 from exports.models.privacy import (
@@ -108,6 +108,7 @@ __all__ = [
     "Interval",
     "Invitation",
     "ListEntry",
+    "ListMatch",
     "Membership",
     "OutboxMessage",
     "OverwriteAgreement",

@@ -64,3 +64,18 @@ class ListEntry(models.Model):
 
     def __str__(self) -> str:
         return f"Entry of list {self.list_id}"
+
+
+class ListMatch(models.Model):
+    """A contact that "is not on list" leaves out for a postal list. See `exports.contacts.list_matches`."""
+
+    pk = models.CompositePrimaryKey("list", "contact")
+    list = unconstrained_foreign_key("exports.IdentifierList")
+    contact = unconstrained_foreign_key("exports.Contact")
+
+    class Meta:
+        db_table = "list_matches"
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"Match of list {self.list_id}"

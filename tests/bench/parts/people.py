@@ -54,22 +54,22 @@ def run(bench: Bench) -> Iterator[Figure]:
             objectors = range(0, count, OBJECTOR_STEP)
             seconds = measure_seconds(_record_objections, tenant, objectors)
             list_seconds = _import_register(tenant, count)
-            _import_returns(tenant, get_crm_file(bench.directory, count, day=0))
+            postal_seconds = measure_seconds(_import_returns, tenant, get_crm_file(bench.directory, count, day=0))
             with bench.session() as admin:
-                admin.execute("VACUUM ANALYZE privacy_requests, privacy_identifiers, privacy_links, list_entries")
+                admin.execute("VACUUM ANALYZE privacy_requests, privacy_identifiers, privacy_links")
+                admin.execute("VACUUM ANALYZE list_entries, list_matches")
             builds, imports = _time_daily_work(
                 bench, tenant, worker, [not_on(REGISTER)], rows=count - 2 * len(objectors)
             )
             filters = [not_on(RETURNS, "name_postal")]
-            rows = count - 2 * len(objectors)
-            postal_builds = []
-            for _ in plain_builds:
-                vacuum(bench)  # as before every other build
-                postal_builds.append(worker.submit(_time_build, tenant.id, filters, rows).result())
+            postal_builds = _time_builds(bench, tenant, worker, filters, rows=count - 2 * len(objectors))
+            unfiltered_builds = _time_builds(bench, tenant, worker, [], rows=count - len(objectors))
             recordings = list(_time_recordings(tenant, count))
         finally:
             _remove_requests(bench)
     with_requests = f"with {len(objectors):,} requests and a list of {count:,} numbers"
+    rounds = list(zip(unfiltered_builds, plain_builds, strict=True))
+    yield compare(f"build with {len(objectors):,} requests", "times as long", rounds, at_most=MAX_BUILD_RATIO)
     rounds = list(zip(builds, plain_builds, strict=True))
     yield compare(f"build {with_requests}", "times as long", rounds, at_most=MAX_BUILD_RATIO)
     rounds = list(zip(postal_builds, plain_builds, strict=True))
@@ -80,6 +80,7 @@ def run(bench: Bench) -> Iterator[Figure]:
     yield Figure("recording a request, slowest", max(recordings), "s", at_most=MAX_RECORDING_SECONDS)
     yield Figure("recording objections in batches", len(objectors) / seconds, "per second", detail=f"{seconds:.1f} s")
     yield Figure("importing a list", count / list_seconds, "numbers per second", detail=f"{list_seconds:.1f} s")
+    yield Figure("importing and matching the list of names and addresses", postal_seconds, "s")
 
 
 def _import_register(tenant: Tenant, count: int) -> float:
@@ -122,6 +123,14 @@ def _time_daily_work(
     return builds, imports
 
 
+def _time_builds(bench: Bench, tenant: Tenant, worker: Executor, filters: list[Any], rows: int) -> list[float]:
+    builds = []
+    for _ in range(bench.rounds):
+        vacuum(bench)  # as before every other build
+        builds.append(worker.submit(_time_build, tenant.id, filters, rows).result())
+    return builds
+
+
 def _time_build(tenant_id: UUID, filters: list[Any], rows: int) -> float:
     start = time.monotonic()
     file = run_as(
@@ -162,5 +171,5 @@ def _time_recordings(tenant: Tenant, count: int) -> Iterator[float]:
 
 def _remove_requests(bench: Bench) -> None:
     with bench.session() as admin:
-        admin.execute("TRUNCATE privacy_requests, list_entries CASCADE")
+        admin.execute("TRUNCATE privacy_requests, list_entries, list_matches CASCADE")
         admin.execute("DELETE FROM contact_imports WHERE target = 'list'; DELETE FROM lists")

@@ -122,6 +122,7 @@ VIOLATIONS: dict[str, list[tuple[History, str]]] = {
         ),
     ],
     "suppressed_contact_sent": [(valid_histories.delivering, privacy_request("Objection"))],
+    "list_matches_outdated": [(valid_histories.running, "INSERT INTO list_matches VALUES (%(job)s, 1)")],
     "notice_missing": [(valid_histories.delivering, privacy_request("Objection"))],
     "person_not_followed": [(valid_histories.delivering, privacy_request("Objection", KNOWN_ADDRESS))],
     "unconfirmed_contact_named": [(valid_histories.delivering, privacy_request("Objection", NOTICE))],

@@ -1,11 +1,19 @@
 """Lists of postal addresses leave out generously, and select exactly."""
 
-import pytest
+from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+from django.db import connections, transaction
+
+from exports.contacts import list_matches
+from exports.contacts.store import save_contacts
+from exports.models import ListMatch
+from exports.sql import execute
 from tests.support.constants import ALIASES
-from tests.support.contacts import import_text
-from tests.support.factories import ListFactory, TenantFactory
+from tests.support.contacts import delete, import_text
 from tests.support.lists import CallCentre, not_on, on
+from tests.support.roles import role
+from tests.support.waiting import blocked_by, wait_until
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -20,6 +28,11 @@ no-flat,Hal,Hart,Oak Avenue,3,,02134,DE
 no-given,,Ito,Elm Street,7,,60601,DE
 """
 EVERYONE = {line.partition(",")[0] for line in CONTACTS.splitlines()[1:]}
+
+
+@pytest.fixture(autouse=True)
+def small_pages(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(list_matches, "PAGE_SIZE", 2)
 
 
 @pytest.mark.representative("Apt", "Bob")
@@ -61,15 +74,40 @@ def test_replacement_removes_the_near_matches_of_a_removed_entry(centre: CallCen
     assert centre.receive_where(not_on("Returns", "name_postal")) == ["ann", "bob", "cy"]
 
 
-@pytest.mark.parametrize(("limit", "note"), [(1, "matches 1 of your contacts"), (0, "The page of the list says")])
-def test_import_does_not_compare_the_addresses_of_very_many_contacts(
-    monkeypatch: pytest.MonkeyPatch, limit: int, note: str
-) -> None:
-    monkeypatch.setattr("exports.imports.lists.MAX_COUNTED_CONTACTS", limit)
-    tenant = TenantFactory.create()
-    import_text(tenant, "id,street,postal_code\nA,12 Mill Road,06457\n")
-    ListFactory.create(tenant=tenant, name="Returns", kind="postal")
+@pytest.mark.usefixtures("check_invariants")
+@pytest.mark.parametrize("kind", ["postal", "name_postal"])
+def test_list_follows_contacts_that_change_after_its_import(centre: CallCentre, kind: str) -> None:
+    centre.change_contract(check_size_change=False)
+    path = centre.add_list("Returns", kind, "name,street,postal_code\nCy Lang,Kai 3,20457\nAnn Öst,Pier 9,18055\n")
+    assert centre.receive_where(not_on("Returns", kind)) == ["ann", "bob"]
 
-    output = import_text(tenant, "street,postal_code\n12 Mill Rd,06457\n", "--list", "Returns", command="import_list")
+    moves = "ann,Ann,Öst,Pier 9,18055\ncy,Cy,Lang,Weg 1,80331\nnew,Cy,Lang,Kai 3,20457\n"
+    import_text(centre.tenant, f"id,given_name,family_name,street,postal_code\n{moves}", "--confirm")
+    assert centre.receive_where(not_on("Returns", kind)) == ["bob", "cy"]
 
-    assert note in output
+    delete(centre.tenant, "ann")
+    assert ListMatch.objects.get().contact.external_id == "new"
+    assert centre.call("delete", path).status_code == 204
+    assert not ListMatch.objects.exists()
+
+
+def test_contact_that_moves_while_the_list_is_imported_is_left_out(centre: CallCentre) -> None:
+    centre.change_contract(check_size_change=False)
+    centre.add_list("Returns", "postal")
+
+    def fill_list() -> None:
+        try:
+            import_text(centre.tenant, "street,postal_code\nPier 9,18055\n", "--list", "Returns", command="import_list")
+        finally:
+            connections.close_all()
+
+    with ThreadPoolExecutor(1) as pool:
+        with role("api"), transaction.atomic():
+            save_contacts(centre.tenant.id, {"ann": {"street": "Pier 9", "postal_code": "18055"}})
+            ((pid,),) = execute("SELECT pg_backend_pid()")
+            filling = pool.submit(fill_list)
+            with role("default"):
+                wait_until(lambda: filling.done() or bool(blocked_by(pid)))
+        filling.result()
+
+    assert centre.receive_where(not_on("Returns", "postal")) == ["bob", "cy"]

@@ -33,7 +33,15 @@ _DOWNLOAD_RACES = "downloads/test_races.py"
 _DOWNLOAD_REJECTIONS = "downloads/test_rejections.py"
 _BUCKETS = "s3/test_faults.py::test_"
 _FAULTY_RESPONSES = f"{_BUCKETS}no_faulty_response_causes_a_duplicate_or_a_false_outcome"
+_POSTAL_LISTS = "lists/test_postal_lists.py"
 GUARDS = [
+    (
+        "contacts.list_matches",
+        "wait_for_lock(share_store,",
+        "wait_for_lock(bool,",
+        _POSTAL_LISTS,
+    ),
+    ("contacts.store", "in self._postal_lists:", "in []:", _POSTAL_LISTS),
     (
         "transports.s3.abandoned_uploads",
         "if each.intents]",
