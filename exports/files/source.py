@@ -39,6 +39,7 @@ from exports.files.conditions import (
 from exports.files.counts import StepKind
 from exports.files.list_conditions import compose_is_invalid, compose_versions
 from exports.sql import execute
+from exports.states import FieldRole
 
 SUPPRESSED: Final = sql.SQL("SELECT exports_suppressed_contacts({tenant})")
 """An SQL query that returns the primary keys of a tenant's suppressed contacts."""
@@ -238,7 +239,9 @@ class ContactQuery:
         empty = [
             f"{column.title} ({count:,})"
             for index, column in enumerate(self.contract.columns)
-            if column.has_contact_data and 2 * (count := sum(not row[index] for row in rows)) > len(rows)
+            if column.has_contact_data
+            and get_field(column.field, self.fields).role != FieldRole.ADDRESS_LINE_2  # which most addresses lack
+            and 2 * (count := sum(not row[index] for row in rows)) > len(rows)
         ]
         scope = f"the first {len(rows):,}" if len(rows) == MAX_INSPECTED_ROWS else f"the {len(rows):,}"
         return f"These columns are empty for most of {scope} selected contacts: {', '.join(empty)}." if empty else ""

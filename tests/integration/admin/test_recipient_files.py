@@ -8,14 +8,16 @@ import pytest
 from django.urls import reverse
 from pysequoia import Tsk
 
+from exports.contacts.fields import get_fields
 from exports.contracts.contract import Contract
 from exports.contracts.pgp import check_keys
+from exports.files.source import ContactQuery
 from exports.models import Destination, Tenant
 from tests.support.builds import build_file, read
 from tests.support.console.pages import signed_in, submit_form, text_of
 from tests.support.contacts import import_text
 from tests.support.contracts import make_contract
-from tests.support.factories import ContactFactory, UserFactory
+from tests.support.factories import ContactFactory, TenantFactory, UserFactory
 from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
@@ -103,6 +105,16 @@ def test_editor_warns_about_mostly_empty_columns(owner: RoleClient, download: De
 
     text = text_of(owner.get(url(download, "selection")))
     assert "These columns are empty for most of the 2 selected contacts: Phone (2), Country (2)." in text
+
+
+def test_empty_second_address_line_is_no_reason_for_a_warning() -> None:
+    tenant = TenantFactory.create()
+    import_text(tenant, "id,Street,Address 2,City\n1,12 Mill Road,,\n", "--add-fields")
+    columns = [each.key for each in get_fields(tenant.id).values() if each.role in {"street", "address_line_2", "city"}]
+
+    warning = ContactQuery.load(tenant.id, make_contract(columns=columns)).describe_empty_columns()
+
+    assert (len(columns), warning) == (3, "These columns are empty for most of the 1 selected contacts: city (1).")
 
 
 @pytest.mark.parametrize("code", ["", "us", "USA", "XX"])
