@@ -21,7 +21,7 @@ from exports.contacts.matching.links import (
 from exports.contacts.matching.rules import ENTERED, Identifier, Person, get_kinds
 from exports.contacts.spreadsheets import IdSpellings
 from exports.errors import ExportError
-from exports.models import AuditEntry, Destination, PrivacyRequest, RequestKind
+from exports.models import AuditEntry, Destination, PrivacyNotice, PrivacyRequest, RequestKind
 from exports.models.base import ClockTimestamp
 from exports.privacy.erasure import erase_contacts, erasing
 from exports.privacy.notices import close_notice, get_content
@@ -320,17 +320,13 @@ def lift_request(request: PrivacyRequest, actor: str, reason: str) -> None:
             AuditEntry.objects.record(actor, "Lifted suppression", request, detail=reason)
 
 
-def dismiss_notices(request: PrivacyRequest, destination: Destination, actor: str, reason: str) -> None:
-    """Dismiss a privacy request's unsent notices to the given partner.
-
-    An operator usually does this after informing the partner in another way.
-    """
+def dismiss_notice(notice: PrivacyNotice, actor: str, reason: str) -> None:
+    """Close a notice without sending it, usually after informing the partner in another way."""
     with transaction.atomic():
-        PrivacyRequest.objects.filter(id=request.id, lifted_at=None).update(process_at=ClockTimestamp())
-        unsent = request.notices.filter(destination=destination, closed_at=None)
-        closed = [close_notice(each, get_content(each), dismissed_by=actor, dismissed_reason=reason) for each in unsent]
-        if any(closed):
-            AuditEntry.objects.record(actor, "Dismissed notice", request, detail=f"{destination}: {reason}")
+        PrivacyRequest.objects.filter(id=notice.request_id, lifted_at=None).update(process_at=ClockTimestamp())
+        if close_notice(notice, get_content(notice), dismissed_by=actor, dismissed_reason=reason):
+            detail = f"{notice.destination}: {reason}"
+            AuditEntry.objects.record(actor, "Dismissed notice", notice.request, detail=detail)
 
 
 def dismiss_removal(request: PrivacyRequest, destination: Destination, actor: str, reason: str) -> None:

@@ -27,6 +27,7 @@ from exports.admin.views import (
 from exports.models import (
     Destination,
     DestinationContract,
+    PrivacyNotice,
     PrivacyRequest,
     RequestKind,
 )
@@ -170,39 +171,35 @@ class EraseView(ActionView):
         return redirect("admin:privacy_request", erasure.id)
 
 
-class DismissView(ActionView):
-    """The base class for pages that dismiss a pending step of a privacy request.
-
-    Each step, such as sending a notice, applies to one partner.
-    """
-
-    title = "{page.submit_label}: {page.destination}"
-
-    @cached_property
-    def destination(self) -> Destination:
-        """The partner identified by the URL. Raises Http404 unless it belongs to the privacy request's tenant."""
-        return get_object_or_404(Destination, tenant=self.record.tenant_id, id=self.kwargs["destination_id"])
-
-
-class DismissNoticeView(DismissView):
+class DismissNoticeView(ActionView):
+    title = "Dismiss notice: {page.notice.destination}"
     submit_label = "Dismiss notice"
     effect = (
         "The notice will not be sent. Inform the partner first: after an erasure, we can no longer name the person."
     )
 
+    @cached_property
+    def notice(self) -> PrivacyNotice:
+        return get_object_or_404(self.record.notices, id=self.kwargs["notice_id"])
+
     def act(self, form: ReasonForm) -> None:
-        requests.dismiss_notices(self.record, self.destination, self.actor, form.cleaned_data["reason"])
+        requests.dismiss_notice(self.notice, self.actor, form.cleaned_data["reason"])
 
 
-class DismissRemovalView(DismissView):
+class DismissRemovalView(ActionView):
     """The page for completing an erasure without waiting for a partner.
 
     Normally, an erasure waits until the partner has received a delta file that removes the person from the
     partner's contact list.
     """
 
+    title = "Dismiss removal row: {page.destination}"
     submit_label = "Dismiss removal row"
     effect = "The person's key is deleted, so no later file will remove the person from this partner's list."
+
+    @cached_property
+    def destination(self) -> Destination:
+        return get_object_or_404(Destination, tenant=self.record.tenant_id, id=self.kwargs["destination_id"])
 
     def act(self, form: ReasonForm) -> None:
         requests.dismiss_removal(self.record, self.destination, self.actor, form.cleaned_data["reason"])

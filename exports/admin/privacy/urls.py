@@ -4,14 +4,18 @@ from typing import Final
 
 from exports.admin.privacy import decisions, requests, search
 
-_PARTNER: Final = "privacy-requests/<uuid:pk>/partners/<uuid:destination_id>"
+_REQUEST: Final = "privacy-requests/<uuid:pk>"
 PRIVACY_ROUTES: Final = (
     ("privacy-requests/", requests.RequestListView, "privacy_requests"),
     ("privacy-requests/search/", search.SearchView, "privacy_search"),
     ("privacy-requests/matches/", decisions.DecisionsView, "privacy_decisions"),
-    ("privacy-requests/<uuid:pk>/", requests.RequestView, "privacy_request"),
-    ("privacy-requests/<uuid:pk>/erase/", requests.EraseView, "privacy_erase"),
-    ("privacy-requests/<uuid:pk>/lift/", requests.LiftView, "privacy_lift"),
-    (f"{_PARTNER}/dismiss-notice/", requests.DismissNoticeView, "privacy_dismiss_notice"),
-    (f"{_PARTNER}/dismiss-removal/", requests.DismissRemovalView, "privacy_dismiss_removal"),
+    (f"{_REQUEST}/", requests.RequestView, "privacy_request"),
+    (f"{_REQUEST}/erase/", requests.EraseView, "privacy_erase"),
+    (f"{_REQUEST}/lift/", requests.LiftView, "privacy_lift"),
+    (f"{_REQUEST}/notices/<uuid:notice_id>/dismiss/", requests.DismissNoticeView, "privacy_dismiss_notice"),
+    (
+        f"{_REQUEST}/partners/<uuid:destination_id>/dismiss-removal/",
+        requests.DismissRemovalView,
+        "privacy_dismiss_removal",
+    ),
 )

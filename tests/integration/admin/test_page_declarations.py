@@ -15,7 +15,7 @@ from exports.admin import navigation
 from exports.admin.checks import check_urls, flatten_urls
 from exports.admin.contacts.lists import LIST
 from exports.admin.views import Page, build_urls
-from exports.models import CancellationRequest, ClientToken, ExportJob
+from exports.models import CancellationRequest, ClientToken, ExportJob, PrivacyNotice
 from tests.support.console.crawler import list_pages, resolve_url
 from tests.support.console.page_data import PageData
 from tests.support.console.pages import sign_in_with_all_roles
@@ -76,7 +76,7 @@ def test_no_console_url_accepts_the_ids_of_another_tenant() -> None:
     job = ExportJob.objects.filter(tenant=theirs.tenant).latest("created_at")
     request = suppress(tenant, external_id=uuid.uuid4().hex)
     second_ids: dict[str, list[Any]] = {
-        "privacy_dismiss_notice": [request.id, theirs.destination.id],
+        "privacy_dismiss_notice": [request.id, PrivacyNotice.objects.filter(request__tenant=theirs.tenant)[0].id],
         "privacy_dismiss_removal": [request.id, theirs.destination.id],
         "exports_client_revoke": [
             ApiTestClientFactory.create(tenants=[tenant]).client.id,

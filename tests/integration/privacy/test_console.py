@@ -7,13 +7,14 @@ import pytest
 from django.contrib.auth.models import Permission
 
 from config.dev.partner import PartnerAccount
-from exports.models import AuditEntry, Contact
+from exports.models import AuditEntry, Contact, PrivacyNotice
 from tests.support.console.pages import signed_in, text_of
 from tests.support.contacts import delete
 from tests.support.factories import (
     ContactFactory,
     ContractFactory,
     DestinationFactory,
+    PrivacyNoticeFactory,
     Recipient,
     TenantFactory,
     UserFactory,
@@ -130,9 +131,13 @@ def test_privacy_objection_can_be_converted_to_an_erasure_request(
     assert "identifiers are kept until" in page
     assert ADDRESS in page
 
-    dismiss = f"{objection}partners/{recipient.destination.id}/dismiss-notice/"
+    shown = PrivacyNotice.objects.get(request__kind="Objection")
+    dismiss = f"{objection}notices/{shown.id}/dismiss/"
+    later = PrivacyNoticeFactory.create(request=shown.request, destination=recipient.destination)
     assert officer.post(dismiss).status_code == 400
     officer.post(dismiss, {"reason": "Superseded"})
+    assert shown.request.notices.get(closed_at=None) == later
+    later.delete()
     ContractFactory.create(
         destination=recipient.destination, account=partner, active=True, terms={"notices_to": "/privacy"}
     )
@@ -162,11 +167,11 @@ def test_privacy_pages_enforce_permissions_and_tenant_isolation(recipient: Recip
     outsider = signed_in(UserFactory.create(tenants=[other], role="Privacy officers"))
     erasure = {"external_id": ID, "request_id": uuid.uuid4(), "kind": "Erasure", "confirms_erasure": "on"}
     assert reader.post(SEARCH, erasure).status_code == 403
-    dismiss = f"partners/{recipient.destination.id}/dismiss"
-    for action in ("", "lift/", "erase/", f"{dismiss}-notice/", f"{dismiss}-removal/"):
+    dismissals = f"notices/{uuid.uuid4()}/dismiss/", f"partners/{recipient.destination.id}/dismiss-removal/"
+    for action in ("", "lift/", "erase/", *dismissals):
         assert reader.post(page + action, {"reason": "x"}).status_code == 403
         assert outsider.post(page + action, {"reason": "x"}).status_code == 404
     assert (
-        officer.get(f"{page}partners/{DestinationFactory.create(tenant=other).id}/dismiss-notice/").status_code == 404
+        officer.get(f"{page}partners/{DestinationFactory.create(tenant=other).id}/dismiss-removal/").status_code == 404
     )
     assert "No requests yet" in text_of(outsider.get(LIST))

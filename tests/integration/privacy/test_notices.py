@@ -24,7 +24,7 @@ from exports.contacts.store import save_contacts
 from exports.models import PrivacyNotice, PrivacyRequest
 from exports.models.base import ClockTimestamp
 from exports.notifications.subscribe import issue_secret
-from exports.privacy.requests import dismiss_notices, lift_request
+from exports.privacy.requests import dismiss_notice, lift_request
 from exports.states import Status
 from tests.support import decisions
 from tests.support.factories import ContractFactory, RecipientFactory, SubscriptionFactory
@@ -238,7 +238,7 @@ def test_privacy_notice_is_sent_again_after_an_outcome_is_corrected(
     process_requests()  # fails, because the partner has no folder for notices yet
     decisions.reconcile(job, Status.FAILED)
     if is_dismissed:
-        run_as("api", dismiss_notices, request, recipient.destination, OFFICER, "Informed by telephone")
+        run_as("api", dismiss_notice, request.notices.get(), OFFICER, "Informed by telephone")
     PrivacyNotice.objects.update(due_at=ClockTimestamp())
     assert "new@example.org" not in str(collect_notices(recipient))
 

@@ -28,6 +28,7 @@ from exports.models import (
     Hold,
     IdentifierList,
     OutboxMessage,
+    PrivacyNotice,
     PrivacyRequest,
     Schedule,
     Subscription,
@@ -218,8 +219,9 @@ def _privacy(tenant: Tenant) -> Iterator[tuple[str, str]]:
         destination = Destination.objects.filter(tenant=tenant)[0]
         for name in ("privacy_request", "privacy_lift", "privacy_erase"):
             yield name, reverse(f"admin:{name}", args=[request.id])
-        for name in ("privacy_dismiss_notice", "privacy_dismiss_removal"):
-            yield name, reverse(f"admin:{name}", args=[request.id, destination.id])
+        yield "privacy_dismiss_removal", reverse("admin:privacy_dismiss_removal", args=[request.id, destination.id])
+    if notice := PrivacyNotice.objects.filter(request__tenant=tenant).first():
+        yield "privacy_dismiss_notice", reverse("admin:privacy_dismiss_notice", args=[notice.request_id, notice.id])
 
 
 def _contacts(tenant: Tenant) -> Iterator[tuple[str, str]]:

@@ -22,6 +22,7 @@ from tests.support.factories import (
     HoldFactory,
     ImportFactory,
     ListFactory,
+    PrivacyNoticeFactory,
     ScheduleFactory,
     SubscriptionFactory,
     SyncFactory,
@@ -76,7 +77,8 @@ class PageData:
         ScheduleFactory.create(destination=self.destination)
         run_as("api", run_schedules.run)
         ContactFactory.create(tenant=self.tenant, external_id=uuid.uuid4().hex)
-        suppress(self.tenant, external_id=uuid.uuid4().hex)
+        request = suppress(self.tenant, external_id=uuid.uuid4().hex)
+        PrivacyNoticeFactory.create(request=request, destination=self.destination)
         SyncFactory.create(
             tenant=self.tenant, engine="https", location={"url": "https://crm.example/all.csv", "user": ""}
         )

@@ -19,6 +19,7 @@ from tests.support.factories.contacts import (
     ContactFieldFactory,
     ImportFactory,
     ListFactory,
+    PrivacyNoticeFactory,
     SyncFactory,
 )
 from tests.support.factories.destinations import (
@@ -74,6 +75,7 @@ __all__ = [
     "ListFactory",
     "MembershipFactory",
     "OverwriteAgreementFactory",
+    "PrivacyNoticeFactory",
     "Recipient",
     "RecipientFactory",
     "RefusedEventFactory",

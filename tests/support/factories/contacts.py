@@ -17,6 +17,7 @@ from exports.models import (
     DatabaseSync,
     IdentifierList,
     ImportTarget,
+    PrivacyNotice,
 )
 from exports.states import FieldType, ListKind
 from tests.support.factories.accounts import TenantFactory
@@ -112,3 +113,12 @@ class SyncFactory(DjangoModelFactory[DatabaseSync]):
     query = "SELECT id, email FROM people"
     mode = "full"
     time_zone = "UTC"
+
+
+class PrivacyNoticeFactory(DjangoModelFactory[PrivacyNotice]):
+    """An unsent notice that covers no export. Pass its `request` and `destination`."""
+
+    class Meta:
+        model = PrivacyNotice
+
+    export_ids = factory.LazyFunction(list)
