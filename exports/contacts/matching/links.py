@@ -248,6 +248,7 @@ class Linker:
         self._last_number = Contact.all_objects.aggregate(last=Max("id"))["last"] or 0
         self._touched: set[Identifier] = set()  # changed identifiers that some request knows
         self._created: set[int] = set()  # ID hashes, because a revived tombstone has an old number
+        self._revived: set[int] = set()  # contact numbers
         self._shared: set[int] = set()
         self._skipped: dict[UUID, dict[int, AbstractSet[Identifier]]] = defaultdict(dict)
 
@@ -298,13 +299,18 @@ class Linker:
             for request_id, person in people.items():
                 for id_hash, identifiers in self._skipped.get(request_id, {}).items():
                     person.learn(id_hash, identifiers)
-            StoredDirectory(self._tenant_id).link(people.values(), self._is_new)
+            directory = StoredDirectory(self._tenant_id)
+            if self._revived:
+                for erasure in self._in_force.filter(id__in=batch, kind=RequestKind.ERASURE).only("id"):
+                    people[erasure.id].doubt(self._revived, directory.revision)
+            directory.link(people.values(), self._is_new)
             save_people(people, stored)
 
     def _note_revivals(self, id_hashes: list[int]) -> None:
         """Note the identifiers of the deleted contacts whose IDs return. A match through one of them may end."""
         if id_hashes:
             rows = _query(_FIND_RECORDS, tenant_id=self._tenant_id, numbers=[], ids=id_hashes)
+            self._revived.update(number for number, *_ in rows)
             self.note_deletions(Identifiers(*hashes) for _number, _former, _revision, _is_live, *hashes in rows)
 
     def _is_new(self, record: Record) -> bool:

@@ -284,6 +284,12 @@ class Person:
             }
         self.sources = {source: self.sources[source] for source in kept}
 
+    def doubt(self, numbers: AbstractSet[int], revision: int) -> None:
+        """Withdraw the confirmation of erased contacts that have values again, so that a user decides (rule 8)."""
+        for number in numbers & self.links.keys():
+            if self._is(number, LinkState.CONFIRMED):
+                self.links[number] = self.links[number]._replace(state=LinkState.POSSIBLE, last_revision=revision)
+
     def compare(self, record: Record, directory: Directory) -> Comparison:
         """Compare a contact with what is known about the person from other sources.
 

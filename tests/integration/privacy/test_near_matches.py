@@ -142,6 +142,21 @@ def test_duplicate_of_an_erased_father_is_not_compared_with_his_son(crm: Crm) ->
     assert "Differs in" not in page
 
 
+@pytest.mark.usefixtures("check_invariants")
+def test_erased_id_that_returns_with_only_a_namesakes_address_needs_a_new_decision(crm: Crm) -> None:
+    home = "1 High St,12345"
+    daughter = f"D,Ann,Stone,jr@example.org,,,{home}"
+    crm.upload(f"M,Ann,Stone,,,,{home}", daughter)
+    request = crm.post(kind="Erasure", external_id="M", contacts=[get_number("M")])
+    crm.decide(request, "D", is_same_person=False)
+
+    crm.upload(f"M,Ann,Adler,,,,{home}", daughter)
+
+    assert (crm.send(), list_stored()) == ({"D"}, {"D", "M"})
+    crm.decide(request, "M", is_same_person=True)
+    assert list_stored() == {"D"}
+
+
 @pytest.mark.exhaustive
 def test_later_contact_with_a_near_name_and_the_same_phone_is_left_out(crm: Crm) -> None:
     crm.upload("A,Robert,Stone,,,+5511987654321")
