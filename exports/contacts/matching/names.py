@@ -113,7 +113,7 @@ def _read_given_name(words: tuple[str, ...]) -> tuple[str, str, tuple[str, ...]]
     if is_couple or not given:  # "Mr and Mrs John Adler" is either of them.
         return "".join(words), "", ()
     names = [each for each in given if len(each) > 1 and each not in _CONJUNCTIONS | _TITLES]
-    names += [full for each in names for full in _get_nicknames().canonicals_of(each)]
+    names += [full for each in names for full in _list_formal_names(each)]
     stem = get_stem(given[0], STEM_LENGTH)
     others = {get_stem(each, STEM_LENGTH) for each in names if each[0] != stem[0]}
     # With only an initial, the title is all that tells Mr A Adler from Mrs A Adler.
@@ -150,6 +150,15 @@ def _cut_suffixes(words: tuple[str, ...]) -> tuple[tuple[str, ...], tuple[str, .
     while end > 1 and words[end - 1] in _SUFFIXES:
         end -= 1
     return words[:end], words[end:]
+
+
+def _list_formal_names(name: str) -> list[str]:
+    """Return the names that `name` can be short for.
+
+    The data set has some pairs in both directions. Robert and William would then both stand for Bill.
+    """
+    find = _get_nicknames().canonicals_of
+    return [each for each in find(name) if len(each) >= len(name) or name not in find(each)]
 
 
 @cache

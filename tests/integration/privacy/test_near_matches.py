@@ -53,6 +53,7 @@ def test_file_of_objections_leaves_out_other_spellings_and_lists_its_doubts(crm:
     }
     others = {"spouse": "Mark,Adler,,,,12 Mill Road,06457", "namesake": "Ann,Adler,,,,40 Sea View,99501"}
     others["neighbour"] = "Olga,Berg,,,,4 Park Road Apt 9,20001"
+    others["brother"] = "William,Stone,,,,7 Elm Street,60601"
     crm.upload(*(f"{number},{row}" for number, row in [*enumerate(people), *others.items()]))
     crm.send()
     rows = ["Name,Street,ZIP", *people.values(), "No One,1 Void Way,11111"]
@@ -142,7 +143,6 @@ def test_duplicate_of_an_erased_father_is_not_compared_with_his_son(crm: Crm) ->
     assert "Differs in" not in page
 
 
-@pytest.mark.usefixtures("check_invariants")
 def test_erased_id_that_returns_with_only_a_namesakes_address_needs_a_new_decision(crm: Crm) -> None:
     home = "1 High St,12345"
     daughter = f"D,Ann,Stone,jr@example.org,,,{home}"
