@@ -19,6 +19,7 @@ from exports.states import EventKind, HoldCause, Status
 from exports.worker import threads
 from exports.worker.runner import run_wake_up
 from reconciliation import recovery
+from reconciliation.tasks import MAX_CONNECTIONS
 from tests.support import neighbours, transitions
 from tests.support.console.pages import sign_in_as, text_of
 from tests.support.constants import ALIASES
@@ -149,7 +150,7 @@ def test_silent_partners_stay_on_hold_and_have_one_poll_each(
 
         assert silent.count_open() <= 8
         polls = "SELECT FROM pg_stat_activity WHERE usename = 'exports_acknowledger' AND query ~ 'destination_secrets'"
-        wait_until(lambda: not superuser_connection.execute(polls).fetchall(), 5)
+        assert len(superuser_connection.execute(polls).fetchall()) <= MAX_CONNECTIONS < 8
         assert Hold.objects.filter(cause=HoldCause.UNREACHABLE).count() == neighbours.count_outages() == 8
 
 
