@@ -53,6 +53,7 @@ class Export:
     copies: dict[str, Copy] = field(default_factory=dict, repr=False)
     removed: set[str] = field(default_factory=set)
     contract_size: int = 0
+    largest_step: int = 0
     has_arrived: bool = False
     is_left_behind: bool = False
     is_only_stored: bool = False

@@ -389,6 +389,7 @@ class Company:
         result = self.product.run_export(index, job_id, outcome, self._make_hooks(run, partner, mailing))
         export = Export(job_id, result.delivery_key, partner.terms, mailing, result.status)
         export.contract_size = run.builds[-1].contract_size if run.builds else 0
+        export.largest_step = max((each.largest_step for each in run.builds), default=0)
         if result.content is None:
             is_replacement = any(each.delivery_key == export.delivery_key for each in partner.exports)
             assert result.status in ("Failed", "Rejected"), f"I14: nothing was sent, but the export is {result.status}"
@@ -489,7 +490,10 @@ class Company:
             or (terms.too_long == "hold" and bool(terms.count_cut_values(export.records)))
             or (has_many_removals and is_list_certain)
         )
-        is_allowed = is_required or has_many_invalid or (bool(export.removed) and not is_list_certain)
+        # A step that once left out ten records may now leave out suspiciously few. Other tests check when exactly.
+        may_have_weakened = any(each.largest_step >= 10 for each in partner.exports if each is not export)
+        may_remove_many = bool(export.removed) and not is_list_certain
+        is_allowed = is_required or has_many_invalid or may_have_weakened or may_remove_many
         assert was_held or not is_required, "I13: a suspicious file was sent without a release"
         assert is_allowed or not was_held, "I13: an ordinary file was held"
         self.counts["holds"] += was_held
@@ -533,7 +537,7 @@ class Company:
         result = self.product.store_file(job_id, self._make_hooks(run, partner, mailing))
         selection = run.builds[-1]
         export = Export(job_id, result.delivery_key, partner.terms, mailing, result.status, is_only_stored=True)
-        export.contract_size = selection.contract_size
+        export.contract_size, export.largest_step = selection.contract_size, selection.largest_step
         export.copies = {key: Copy(*each, export) for key, each in selection.rows.items()}
         _check_counts(result.counts, selection, partner.terms, export.records)
         _check_authorization(export.records, run)

@@ -434,6 +434,11 @@ class Selection:
     contract_size: int
     waterfall: list[tuple[str, int]]
 
+    @property
+    def largest_step(self) -> int:
+        """The most records that one step leaves out."""
+        return max((count for _, count in self.waterfall), default=0)
+
 
 def select(records: Iterable[Record], excluded: set[str], lists: Lists, terms: Terms, mailing: Mailing) -> Selection:
     """Apply a contract to records, which are ordered from the oldest contact to the newest."""
