@@ -68,6 +68,8 @@ def _measure(name: str, bench: Bench) -> PartResult:
     start = time.monotonic()
     try:
         bench.delete_exports()
+        with bench.session() as admin:  # Processes would work through those that an earlier part recorded.
+            admin.execute("TRUNCATE privacy_requests CASCADE")
         if name == parts.CONSOLE:  # its data set starts as a copy of this database
             bench.delete_tenants()
         result.figures.extend(import_module(f"tests.bench.parts.{name}").run(bench))
