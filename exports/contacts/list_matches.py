@@ -31,7 +31,7 @@ SELECT %(list)s, id FROM contacts
 WHERE id = ANY (%(numbers)b::bigint[]) AND external_id IS NOT NULL
   AND EXISTS (SELECT FROM list_entries WHERE list_id = %(list)s AND hash = ANY ({hashes}) OFFSET 0)
 """
-# For all contacts, a hash join is five times as fast as those index lookups.
+# For all contacts, a hash join is three times as fast as those index lookups.
 _INSERT_PAGE: Final = """
 WITH page AS (
     SELECT id, external_id, {hashes} AS hashes FROM contacts
