@@ -9,7 +9,15 @@ from functools import lru_cache
 from string import ascii_lowercase
 from typing import Final, NamedTuple
 
-from exports.contacts.matching.text import LETTER, get_stem, index_spellings, load_words, squeeze, standardize
+from exports.contacts.matching.text import (
+    LETTER,
+    fold_digraphs,
+    get_stem,
+    index_spellings,
+    load_words,
+    squeeze,
+    standardize,
+)
 
 STEM_LENGTH: Final = 4
 MAX_RANGE: Final = 10
@@ -20,6 +28,8 @@ _TABLES: Final = ("final_street_types", "other_street_types", "directions", "uni
 _STANDARD_FORMS: Final = index_spellings(*(_WORDS[each] for each in _TABLES))
 _FINAL_TYPES: Final = frozenset(_WORDS["final_street_types"])
 _TYPES: Final = _FINAL_TYPES | frozenset(_WORDS["other_street_types"])
+_FRENCH_TYPES: Final = frozenset(_WORDS["french_street_types"])
+_OPTIONAL: Final = frozenset(["#", *_WORDS["optional_words"]])
 _DIRECTIONS: Final = frozenset(_WORDS["directions"])
 _UNIT_WORDS: Final = frozenset(_WORDS["unit_words"])
 _UNIT_SIGNS: Final = frozenset(_WORDS["unit_signs"])
@@ -29,9 +39,19 @@ _GENERIC: Final = _TYPES | _DIRECTIONS | frozenset(_WORDS["articles"])
 _PHRASES: Final = index_spellings(_WORDS["phrases"])
 
 _PHRASE: Final = re.compile(rf"\b(?:{'|'.join(map(re.escape, _PHRASES))})\b")
-_NUMBER_SIGN: Final = re.compile(rf"\b(?:{'|'.join(_WORDS['number_signs'])})\b[\s.:]*(?=\d)")
+_NUMBER_NOTATIONS: Final = (
+    (re.compile(r"^([^\d]{4,})\bn[. ]+(?=\d+[a-z]?\b)"), r"\1"),  # "Via Roma n. 5", but not "100 N 200 E"
+    (re.compile(r"(\d[a-z]?)[, ]+m[. ]*(?=\d)"), r"\1/"),  # Polish "Lipowa 10 m. 3"
+    (re.compile(r"(\d)(?:丁目|番地?|号)(?=\d)"), r"\1-"),  # Japanese block numbers
+    (re.compile(r"(\d)(?:番地?|号)"), r"\1 "),
+    (re.compile(rf"\b(?:{'|'.join(_WORDS['number_signs'])})\b[\s.:]*(?=\d)"), ""),
+    (re.compile(r"(\d[a-z]?)\s*([/-])\s*(?=\d)"), r"\1\2"),
+)
+_ORDINAL_INDICATOR: Final = re.compile(r"(?<=\d)\.?[ºª]")
+_NUMBER_PADDING: Final = re.compile(r"(?<=\d)(?:\s+(?=[a-z]$)|[.,]0+$)")  # "12 a", or a spreadsheet's "12.0"
+_DIGITS: Final = re.compile(r"[1-9]\d*")
+_TOWN_LINE: Final = re.compile(r"[a-z ]+ \d{5}(?:-\d{4})?|\d{5} [a-z ]+")
 _COMPOUND: Final = re.compile(rf"(.{{2,}}?)({'|'.join(_WORDS['compound_endings'])})")
-_BETWEEN_NUMBERS: Final = re.compile(r"(?:(?<=\d)|(?<=\d[a-z]))\s*([/-])\s*(?=\d)")
 _TOKEN: Final = re.compile(
     r"\d+(?:st|nd|rd|th)\b"
     r"|\d+(?:\ ?(?:bis|ter)\b|[a-z](?![a-z]))?(?:[/-]\d+(?:[a-z](?![a-z]))?)*"
@@ -45,12 +65,18 @@ _LETTERS: Final = frozenset(ascii_lowercase)
 _SEPARATORS: Final = frozenset(",;\n")
 
 # A code is followed by a spreadsheet's decimals, by the rest of a ZIP+4 code, or by its city.
-_POSTAL_CODE_START: Final = re.compile(rf"(\d{{4,6}})(?:[.,]0+$|-\d{{4}}$|\s+[{LETTER}]{{3}})")
+_POSTAL_CODE_START: Final = re.compile(
+    r"(\d{4,6})(?:[.,]0+|-\d{4})$"
+    rf"|((?:nl-)?\d{{4}} ?[a-z]{{2}})\s+[{LETTER}]{{3}}"  # A Dutch code ends in two letters.
+    rf"|((?:[a-z]{{1,3}}-)?\d[\d -]{{2,8}}\d)\s+[{LETTER}]{{2}}\.?\s*[{LETTER}]"
+)
 _POSTAL_CODE_FORMS: Final = re.compile(
     r"[a-z]{0,3}(\d{4,6})"  # with a country's letters, as in D-10115
+    r"|nl(\d{4}[a-z]{2})"
     r"|(\d{5})\d{4}"  # ZIP+4
     r"|[a-z](\d{4})[a-z]{3}"  # Argentina's long form
 )
+_ZIP_PLUS_4_LENGTH: Final = 9
 
 _Words = list[str]
 
@@ -65,7 +91,9 @@ class Street(NamedTuple):
         rest: Any other text, such as "c/o Berg".
         number_stem: The house number without a letter.
         name_stem: The start of the street's first distinctive word.
+        all_numbers: Every number in the lines, in ascending order. They need no word list to be found.
         is_one_house: False unless the lines have a house number, or a house's name before the street.
+        language: "en" or "fr", if the kind of street and its position suggest that language.
     """
 
     number: str = ""
@@ -74,14 +102,17 @@ class Street(NamedTuple):
     rest: str = ""
     number_stem: str = ""
     name_stem: str = ""
+    all_numbers: str = ""
     is_one_house: bool = False
+    language: str = ""
 
 
 @lru_cache(maxsize=8_192)
 def read_street(street: str, house_number: str = "", second_line: str = "") -> Street:
     """Return the parts of lines such as `Flat 4, 12 Mill Road`, or `Mill Rd`, `12` and `#4`."""
-    first_line = _join_number(standardize(house_number), standardize(street))
-    lines = _split_lines(f"{first_line},{standardize(second_line)}")
+    street, house_number, second_line = map(_standardize_line, (street, house_number, second_line))
+    text = f"{_join_number(house_number, street)},{second_line}"
+    lines = _split_lines(text)
     if (position := _find_street(lines)) is None:
         return Street(name=_join([word for line in lines for word in line]))
     line = lines.pop(position)
@@ -91,26 +122,34 @@ def read_street(street: str, house_number: str = "", second_line: str = "") -> S
     if number and not is_english and len(others) == 1 and "".join(others[0]) in _LETTERS:  # Dutch "12", "A"
         number += others.pop()[0]
     number, unit = _split_number(number, name, is_unit_first=is_english and not _is_number(line[-1]))
+    others = _drop_repeated_floor(others)
     unit += [word for each in others if _is_unit(each) for word in _drop_sign(each)]
     rest = _join([word for each in others if not _is_unit(each) for word in each])
     number = number.lstrip("0")
     return Street(
         number=number or rest,
-        name=_join(name),
+        name=fold_digraphs(_join(name)),
         # Sorted, so that "2nd floor" is "floor 2".
         unit=_join(sorted((word.lstrip("0") or word for word in unit), key=_UNIT_WORDS.__contains__)),
         rest=rest,
         number_stem=number.rstrip(ascii_lowercase) or rest,
         name_stem=_get_name_stem(name),
+        all_numbers="+".join(sorted(_DIGITS.findall(text), key=int)),
         is_one_house=_join(name) not in _WORDS["routes"] if number else bool(rest and position),
+        language=_guess_language(name),
     )
 
 
-def read_postal_code(text: str) -> str:
-    """Return a postal code without what national rules make optional, and without the zeros that spreadsheets drop."""
+def read_postal_code(text: str, language: str = "") -> str:
+    """Return a postal code without what national rules make optional, and without the zeros that spreadsheets drop.
+
+    `language` is that of the street. It tells a ZIP+4 code that has lost its zero from a Brazilian code.
+    """
     if not (text.isascii() and text.isdigit()):
         text = standardize(text).strip()
-        text = match[1] if (match := _POSTAL_CODE_START.match(text)) else squeeze(text)
+        text = squeeze(match[match.lastindex or 0] if (match := _POSTAL_CODE_START.match(text)) else text)
+    elif language == "en" and len(text) == _ZIP_PLUS_4_LENGTH - 1:
+        text = text.zfill(_ZIP_PLUS_4_LENGTH)
     if match := _POSTAL_CODE_FORMS.fullmatch(text):
         text = match[match.lastindex or 0]
     return text.lstrip("0")
@@ -118,12 +157,16 @@ def read_postal_code(text: str) -> str:
 
 @lru_cache(maxsize=8_192)
 def read_city(text: str) -> str:
-    return _join([word for line in _split_lines(standardize(text)) for word in line])
+    return fold_digraphs(_join([word for line in _split_lines(standardize(text)) for word in line]))
+
+
+def _standardize_line(text: str) -> str:
+    return standardize(text if text.isascii() else _ORDINAL_INDICATOR.sub(" ", text))  # or "3º" would become "3o"
 
 
 def _join_number(number: str, street: str) -> str:
     """Put a separate house number before the street, unless the street already has it."""
-    number = re.sub(r"(?<=\d)\s+(?=[a-z]$)", "", number.strip())
+    number = _NUMBER_PADDING.sub("", number.strip())
     words = street.replace(",", " ").split()
     if number or any(each[0].isdigit() for each in words[2:3]):  # Then the "2e" of "2e Daalsedijk" is no house number.
         street = _DUTCH_ORDINAL.sub(r"\1th", street)
@@ -135,7 +178,9 @@ def _join_number(number: str, street: str) -> str:
 def _split_lines(text: str) -> list[_Words]:
     """Return the standardized words of each line or comma-separated part. A phrase like "Apt 4" is a line too."""
     text = _PHRASE.sub(lambda match: _PHRASES[match[0]], text)
-    text = _BETWEEN_NUMBERS.sub(r"\1", _NUMBER_SIGN.sub("", text))
+    for notation, standard in _NUMBER_NOTATIONS:
+        if notation.search(text):  # faster than a substitution that finds nothing
+            text = notation.sub(standard, text)
     words = [word for token in _TOKEN.findall(text) for word in _standardize_word(token)]
     lines: list[_Words] = [[]]
     while words:
@@ -146,7 +191,7 @@ def _split_lines(text: str) -> list[_Words]:
             lines += [[word, words.pop(0)], []]
         elif word in _SEPARATORS:
             lines.append([])
-        elif word != "#":
+        elif word not in _OPTIONAL:
             lines[-1].append(word)
     return [_expand_initial(each) for each in lines if each]
 
@@ -244,6 +289,19 @@ def _take_number(lines: list[_Words]) -> str:
     return ""
 
 
+def _drop_repeated_floor(lines: list[_Words]) -> list[_Words]:
+    """Remove a floor that the unit's number already gives, as in "Suite 400, 4th Floor"."""
+    floors = {line[1][:-2] for line in lines if _drop_sign(line) != line and line[1].isdigit()} - {""}
+    return [line for line in lines if "fl" not in line or _join([each for each in line if each != "fl"]) not in floors]
+
+
+def _guess_language(name: _Words) -> str:
+    words = [each for each in name if each not in _DIRECTIONS] or name
+    if words[-1] in _FINAL_TYPES:
+        return "en"
+    return "fr" if words[0] in _FRENCH_TYPES else ""
+
+
 def _get_name_stem(name: _Words) -> str:
     distinctive = [word for word in name if word not in _GENERIC] or name
     is_whole_word = len(distinctive[0]) >= STEM_LENGTH - 1
@@ -279,6 +337,9 @@ def _drop_sign(line: _Words) -> _Words:
 
 
 def _is_unit(line: _Words) -> bool:
+    # The initial in "c/o J Berg" and the code in "NY 10005" are no labels.
+    if line[0] == "careof" or (any(map(_is_name, line)) and _TOWN_LINE.fullmatch(" ".join(line))):
+        return False
     return any(_is_unit_part(word) or word in _UNIT_SIGNS for word in line)
 
 
@@ -286,5 +347,6 @@ def _is_unit_part(word: str) -> bool:
     return word in _UNIT_WORDS or _is_label(word)
 
 
+@lru_cache(maxsize=8_192)
 def _is_name(word: str) -> bool:
     return not _is_unit_part(word) and word not in _UNIT_SIGNS

@@ -12,6 +12,7 @@ import unicodedata
 from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache
 from hashlib import blake2b
+from struct import Struct
 from typing import Final, NamedTuple
 from uuid import UUID
 
@@ -19,8 +20,9 @@ import idna
 
 from exports.conf import get_settings
 from exports.contacts.fields import get_roles
-from exports.contacts.matching.addresses import Street, read_city, read_postal_code, read_street
-from exports.contacts.matching.names import Name, read_name
+from exports.contacts.matching.addresses import read_city, read_postal_code, read_street
+from exports.contacts.matching.names import read_name
+from exports.contacts.matching.near import SIDE_BITS, SPECIFIC, NearKey, list_address_keys, list_phone_keys
 from exports.contacts.normalization import fold
 from exports.contacts.phones import find_phones, list_forms
 from exports.contacts.values import SPREADSHEET_ERRORS
@@ -40,15 +42,8 @@ _QUOTES: Final = str.maketrans("\u2018\u2019\u201a\u2039\u203a`\u3002", "''''''.
 _NOT_ALPHANUMERIC: Final = re.compile(r"[\W_]+")
 _BETWEEN_DIGITS: Final = re.compile(r"(?<=\d)[\W_]+(?=\d)")
 _STROKED_LETTERS: Final = str.maketrans("øłđħ\u0131", "oldhi")
-_NEAR: Final = IdentifierKind.NEAR.value
+_read_int64: Final = Struct(">q").unpack
 _PURPOSES: Final = (*IdentifierKind, "full name", "family name", "address", "mailbox")
-
-# The two lowest bits of a near hash say what it matches. Without them, it matches an equal hash.
-_SIDE_BITS: Final = 0b11
-_GENERAL: Final = 0b10
-"""The person lacks a detail, such as a given name, and so matches everyone who has the same key."""
-_SPECIFIC: Final = 0b11
-"""The person has that detail, and so matches only those who lack it."""
 
 ADDRESS_PARTS: Final = ("street", "house_number", "address_line_2", "postal_code")
 """The parts of `Details` that a list or a privacy request can give for an address."""
@@ -102,9 +97,9 @@ def list_near_matches(near_hashes: Iterable[int]) -> list[int]:
     """Return the hashes of which another person must have one to be near the person with `near_hashes`."""
     matches = []
     for each in near_hashes:
-        if each & _SIDE_BITS != _SPECIFIC:
+        if each & SIDE_BITS != SPECIFIC:
             matches.append(each)
-        if each & _SIDE_BITS:
+        if each & SIDE_BITS:
             matches.append(counterpart(each))
     return matches
 
@@ -120,7 +115,8 @@ class Hasher:
         """Hash a value that is already in its canonical form, such as an E.164 number."""
         state = self._states[kind].copy()
         state.update(canonical.encode())
-        return int.from_bytes(state.digest(), signed=True)
+        value: int = _read_int64(state.digest())[0]
+        return value
 
     def hash_id(self, external_id: str) -> int:
         return self.hash(IdentifierKind.ID, external_id)
@@ -141,7 +137,7 @@ class Hasher:
             details = Details._make(each[:MAX_LENGTH] for each in details)
         name = read_name(details.full_name, details.given_name, details.family_name)
         street = read_street(details.street, details.house_number, details.address_line_2)
-        postal_code = read_postal_code(details.postal_code)
+        postal_code = read_postal_code(details.postal_code, street.language)
         phone_hashes = sorted(set(phones))
         address = building = mailbox = None
         if street.name and postal_code:
@@ -161,57 +157,19 @@ class Hasher:
             address,
             building,
             mailbox,
-            self._hash_near(name, street, postal_code),
-            self._hash_near_phones(name, phone_hashes),
+            self._hash_near(list_address_keys(name, street, postal_code)),
+            self._hash_near(list_phone_keys(name, phone_hashes)),
         )
 
-    def _hash_near(self, name: Name, street: Street, code: str) -> list[int]:
-        """Return one hash for each way of leaving one part out."""
-        given, family, number, stem = name.given_stem, name.family_stem, street.number_stem, street.name_stem
-        home = f"{number}|{stem}|{code}" if number and stem and code else ""
-        if not (family and (given or home)):
-            return []
-        relatives = f"family|{family}|{home}"
-        if not given:  # The only name may be either one, and stands for anyone of that name at this address.
-            return [self._hash_key(f"given|{family}|{home}|{street.unit}"), self._hash_key(relatives, _GENERAL)]
-        both = _pair(given, family)
-        in_street = f"|{stem}|{code}" if stem and code else ""
-        in_town = f"{number}||{code}" if number and code else ""
-        anywhere = f"{number}|{stem}|" if number and stem else ""
-        hashes = [self._hash_key(f"{both}|{place}") for place in (in_street, in_town, anywhere) if place]
-        if home:
-            hashes += [self._hash_key(relatives, _SPECIFIC), *self._hash_half_names(given, family, home, street.unit)]
-        for other, last in name.other_stems:
-            if len(other) == 1 and home:
-                hashes += self._hash_half_names(other, last, home)
-            elif in_street:
-                hashes.append(self._hash_key(f"{_pair(other, last)}|{in_street}"))
-        return hashes
-
-    def _hash_near_phones(self, name: Name, phones: list[int]) -> list[int]:
+    def _hash_near(self, keys: list[NearKey]) -> list[int]:
+        # This repeats `hash()`, because a contact has about ten keys, and the calls would slow a first import.
         hashes = []
-        stems = name.given_stem, name.family_stem
-        for phone in map(str, phones if name.given_stem else ()):
-            hashes += self._hash_half_names(*stems, phone)
-            hashes += [self._hash_key(f"{_pair(*each)}|{phone}") for each in (stems, *name.other_stems)]
+        start = self._states[IdentifierKind.NEAR].copy
+        for key, side in keys:
+            state = start()
+            state.update(key.encode())
+            hashes.append(_read_int64(state.digest())[0] & ~SIDE_BITS | side)
         return hashes
-
-    def _hash_half_names(self, given: str, family: str, place: str, unit: str = "") -> list[int]:
-        """Return the hashes for a person with another family name, and for one whose given name has the same initial.
-
-        A large building has many such people. So another family name needs the same unit, and another given name
-        must not come with another unit.
-        """
-        by_initial = f"initial|{given[0]}|{family}|{place}"
-        if len(given) == 1:
-            return [self._hash_key(by_initial, _GENERAL)]
-        by_given = self._hash_key(f"given|{given}|{place}|{unit}")
-        if not unit.isdigit():  # "Flat 2, Block A" may be "2nd floor, Flat 2", so only plain numbers can differ.
-            return [by_given, self._hash_key(by_initial, _GENERAL)]
-        return [by_given, self._hash_key(by_initial, _SPECIFIC), self._hash_key(f"{by_initial}|{unit}")]
-
-    def _hash_key(self, key: str, side: int = 0) -> int:
-        return self.hash(_NEAR, key) & ~_SIDE_BITS | side
 
     def _hash_as_written(self, details: Details) -> tuple[int | None, int | None]:
         """Return `postal_hash` and `name_hash`. These rules are those of release 1.0, and must never change."""
@@ -289,10 +247,6 @@ def find_emails(text: str) -> list[str]:
     text = unicodedata.normalize("NFKC", remove_invisible(text)).lower().translate(_QUOTES)
     matches = (_ADDRESS.match(word) for word in _ADDRESS_SEPARATOR.split(text) if "@" in word)
     return [f"{match[1]}@{_encode_domain(match[2])}" for match in matches if match]
-
-
-def _pair(first: str, second: str) -> str:
-    return f"{first}&{second}" if first < second else f"{second}&{first}"
 
 
 def _squeeze_as_written(text: str) -> str:

@@ -1,8 +1,9 @@
 """Reads a person's name, whichever columns it is spread over."""
 
 import re
+import unicodedata
 from functools import cache, lru_cache
-from itertools import dropwhile, pairwise
+from itertools import dropwhile, pairwise, repeat
 from typing import Final, NamedTuple
 
 from nicknames import NickNamer
@@ -13,7 +14,8 @@ STEM_LENGTH: Final = 3
 MAX_OTHER_STEMS: Final = 20
 
 _WORDS: Final = load_words("names")
-_TITLES: Final = frozenset(_WORDS["titles"])
+_TITLES_OR_NAMES: Final = frozenset(_WORDS["titles_or_names"])
+_TITLES: Final = _TITLES_OR_NAMES.union(_WORDS["titles"], _WORDS["placeholders"])
 _CONJUNCTIONS: Final = frozenset(_WORDS["conjunctions"])
 _TITLE_ENDINGS: Final = _TITLES | frozenset(_WORDS["title_endings"])
 _PARTICLES: Final = frozenset(_WORDS["particles"])
@@ -25,6 +27,12 @@ _DOTTED_DEGREE: Final = re.compile(r"\w [^ ]+,? (m\.d|ph\.d|d\.d\.s|r\.n)\.?\s*$
 """A degree after two names. After one, as in "Smith, M.D.", the letters are initials."""
 _HONORIFIC: Final = re.compile(r"(?<=\S)\s*(様|さま|さん|殿|先生|女士|小姐|님|씨)$")
 _FAMILY_FIRST: Final = re.compile(r"[\u3040-\u30ff\u3400-\u9fff\uac00-\ud7af]+")  # Chinese, Japanese and Korean
+_VIETNAMESE: Final = re.compile(
+    r"[\u1ea0-\u1ef9ơưĩũ]"  # letters that no other language has
+    r"|\b(?:lê|lý|lâm|hà|võ|bùi|ngô|hoàng|đinh|đào|đoàn|phan|cao|nguyen|tran|pham)\b"  # family names without them
+)
+
+_Stems = tuple[tuple[str, str], ...]
 
 
 class Name(NamedTuple):
@@ -37,13 +45,16 @@ class Name(NamedTuple):
         family_stem: The start of the family name, without particles such as "van".
         other_stems: Further pairs of stems by which the person may be known: with a middle name, with the name that
             a nickname stands for, or with another word of an undivided name as the family name.
+        weak_stems: Pairs that count only if they are the other person's main ones. For example, two siblings both
+            have the pair of "García López", but only "Sr. García López" has nothing better.
     """
 
     whole: str = ""
     family: str = ""
     given_stem: str = ""
     family_stem: str = ""
-    other_stems: tuple[tuple[str, str], ...] = ()
+    other_stems: _Stems = ()
+    weak_stems: _Stems = ()
 
 
 def read_name(full_name: str = "", given_name: str = "", family_name: str = "") -> Name:
@@ -51,6 +62,26 @@ def read_name(full_name: str = "", given_name: str = "", family_name: str = "") 
 
     Beside only one of the two parts, `full_name` is the whole name or else the other part, as in "Vorname, Name".
     """
+    name = _read_columns(full_name, given_name, family_name)
+    if "-" in full_name or "-" in given_name:  # Hans-Peter may write as Peter.
+        divided = _read_columns(full_name.replace("-", " "), given_name.replace("-", " "), family_name)
+        name = name._replace(weak_stems=name.weak_stems + divided.other_stems)
+    text = f"{full_name} {given_name} {family_name}"
+    if not text.isascii() and (tones := _list_tones(text)):
+        name = name._replace(whole=name.whole + tones)
+    return name
+
+
+def _list_tones(text: str) -> str:
+    """Return the accents of a Vietnamese name. They are no decoration: Thúy and Thùy may be sisters."""
+    text = unicodedata.normalize("NFC", text).lower()
+    if not _VIETNAMESE.search(text):
+        return ""
+    words = "".join(set(_WORD.findall(text)))
+    return "".join(sorted(filter(unicodedata.combining, unicodedata.normalize("NFD", words))))
+
+
+def _read_columns(full_name: str, given_name: str, family_name: str) -> Name:
     given, family = _split(given_name), _split(family_name)
     if not (given and family):
         full = _split(full_name)
@@ -79,10 +110,12 @@ def _read_full_name(text: str) -> Name:
     return name._replace(other_stems=name.other_stems + _list_other_readings(_cut_titles(words, keep=1)[1]))
 
 
-def _list_other_readings(words: tuple[str, ...]) -> tuple[tuple[str, str], ...]:
+def _list_other_readings(words: tuple[str, ...]) -> _Stems:
     """Return the stems if the family name is not last, as in "M García López" and "Petrov Sergei Ivanovich"."""
     stems = [get_stem(each, STEM_LENGTH) for each in words if each not in _PARTICLES and each not in _CONJUNCTIONS]
     match stems:
+        case [first, second, third, *_, _] if len(first) == 1 and len(second) > 1:  # The Spanish "D." is a title.
+            readings = [(first, stems[-2]), (second, third)]
         case [first, second, *_, _]:
             readings = [(first, stems[-2]), (second, first)]
         case [first, second] if len(second) == 1:
@@ -95,37 +128,51 @@ def _list_other_readings(words: tuple[str, ...]) -> tuple[tuple[str, str], ...]:
 def _assemble(given: tuple[str, ...], family: tuple[str, ...]) -> Name:
     while len(given) > 1 and given[-1] in _PARTICLES:  # as in "Vries, Els de"
         given, family = given[:-1], given[-1:] + family
-    start, given_stem, other_stems = _read_given_name(given)
-    family_name, generation, family_stem = _read_family_name(family)
+    start, given_stem, other_stems, weak_stems = _read_given_name(given)
+    family_name, generation, family_stem, weak_pairs = _read_family_name(family)
     if not family_name.isascii() and _FAMILY_FIRST.fullmatch(family_name):
         # Such a name is often written without a space, so the stems must not depend on where it is divided.
         whole = family_name + start
-        return Name(whole, family_name, whole, whole)
-    pairs = tuple([(each, family_stem) for each in other_stems])
-    return Name(start + family_name + generation, family_name, given_stem, family_stem, pairs)
+        others = (start + family_name, family_name) if start else ()
+        return Name(whole, family_name, whole, whole, weak_stems=tuple(zip(others, others, strict=True)))
+    pairs = tuple(zip(other_stems, repeat(family_stem)))
+    weak_pairs += tuple(zip(weak_stems, repeat(family_stem)))
+    return Name(start + family_name + generation, family_name, given_stem, family_stem, pairs, weak_pairs)
 
 
 @lru_cache(maxsize=8_192)
-def _read_given_name(words: tuple[str, ...]) -> tuple[str, str, tuple[str, ...]]:
-    """Return the start of `Name.whole`, and the stems."""
-    _, given = _cut_titles(words, keep=0)
+def _read_given_name(words: tuple[str, ...]) -> tuple[str, str, tuple[str, ...], tuple[str, ...]]:
+    """Return the start of `Name.whole`, the stem, the other stems and the weak ones."""
+    titles, given = _cut_titles(words, keep=0)
+    doubtful = [each for each in titles if each in _TITLES_OR_NAMES]
+    doubtful_stems = {get_stem(each, STEM_LENGTH) for each in doubtful}
     is_couple = any(word in _CONJUNCTIONS and following in _TITLES for word, following in pairwise(words))
     if is_couple or not given:  # "Mr and Mrs John Adler" is either of them.
-        return "".join(words), "", ()
+        return "".join(words), "", tuple(sorted(doubtful_stems)), ()
     names = [each for each in given if len(each) > 1 and each not in _CONJUNCTIONS | _TITLES]
-    names += [full for each in names for full in _list_formal_names(each)]
+    formal = [full for each in names for full in _list_formal_names(each)]
+    # Unlike a middle initial, that in "J & A Adler" or "Executors of Mrs A Adler" starts a person's name.
+    initials = [word for before, word in pairwise(given) if len(word) == 1 and before in _CONJUNCTIONS | _TITLES]
     stem = get_stem(given[0], STEM_LENGTH)
-    others = {get_stem(each, STEM_LENGTH) for each in names if each[0] != stem[0]}
+    others = doubtful_stems | {get_stem(each, STEM_LENGTH) for each in names + formal + initials if each[0] != stem[0]}
+    weak = {each[0] for each in formal} - {stem[0]}  # Bob may sign as "R".
     # With only an initial, the title is all that tells Mr A Adler from Mrs A Adler.
-    return "".join(words if len(given[0]) == 1 else given), stem, tuple(sorted(others)[:MAX_OTHER_STEMS])
+    start = "".join(words if len(given[0]) == 1 else [*doubtful, *given])
+    return start, stem, tuple(sorted(others)[:MAX_OTHER_STEMS]), tuple(sorted(weak))
 
 
 @lru_cache(maxsize=8_192)
-def _read_family_name(words: tuple[str, ...]) -> tuple[str, str, str]:
-    """Return the family name, a generation such as "jr", and the stem."""
+def _read_family_name(words: tuple[str, ...]) -> tuple[str, str, str, _Stems]:
+    """Return the family name, a generation such as "jr", the stem, and the stems if the words are a whole name.
+
+    They are one in "Ann Adler, Director".
+    """
     words, suffixes = _cut_suffixes(words)
-    distinctive = "".join(dropwhile(_PARTICLES.__contains__, words)) or "".join(words)
-    return "".join(words), "".join(_GENERATIONS.get(each, "") for each in suffixes), get_stem(distinctive, STEM_LENGTH)
+    distinctive = tuple(dropwhile(_PARTICLES.__contains__, words)) or words
+    generation = "".join(_GENERATIONS.get(each, "") for each in suffixes)
+    stems = [get_stem(each, STEM_LENGTH) for each in distinctive]
+    as_whole_name = ((stems[0], stems[-1]),) if len(stems) > 1 else ()
+    return "".join(words), generation, get_stem("".join(distinctive), STEM_LENGTH), as_whole_name
 
 
 @lru_cache(maxsize=8_192)

@@ -38,9 +38,13 @@ def squeeze(text: str) -> str:
     return _NOT_ALPHANUMERIC.sub("", standardize(text))
 
 
+def fold_digraphs(word: str) -> str:
+    """Return a standardized word in a form in which the spellings `ü`, `ue` and `u` are alike."""
+    return word.replace("ae", "a").replace("oe", "o").replace("ue", "u").replace("aa", "a")
+
+
 def get_stem(word: str, length: int) -> str:
-    """Return the start of a standardized word, in which the spellings `ü`, `ue` and `u` are alike."""
-    return word.replace("ae", "a").replace("oe", "o").replace("ue", "u").replace("aa", "a")[:length]
+    return fold_digraphs(word)[:length]
 
 
 def load_words(name: str) -> dict[str, Any]:

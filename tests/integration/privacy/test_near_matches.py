@@ -321,3 +321,15 @@ def test_erasure_is_recorded_in_each_of_the_officers_tenants_that_holds_the_pers
 
     assert set(Contact.objects.values_list("tenant", "external_id")) == {(vehicles.id, "7"), (foreign.id, "F")}
     assert sorted(PrivacyRequest.objects.values_list("tenant", flat=True)) == sorted([brand.id, vehicles.id])
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("stored", "writer"), [("Thúy,Nguyễn", "Thùy Nguyễn"), ("Britt,Lundin", "Maj Britt Lundin")])
+def test_relative_whose_name_differs_by_a_tone_or_a_title_is_not_erased(crm: Crm, stored: str, writer: str) -> None:
+    crm.upload(f"S,{stored},,,,1 High St,12345")
+    crm.send()
+
+    crm.post(kind="Erasure", name=writer, street="1 High St", postal_code="12345")
+
+    assert (list_stored(), crm.named()) == ({"S"}, [])
+    assert list(PrivacyRequest.objects.values_list("links__state", flat=True)) == ["Possible"]

@@ -63,6 +63,10 @@ def hash_address(lines: str, postal_code: str = "12345") -> int | None:
 
 SPELLINGS_OF_ADDRESSES = [
     ["12 Mill Road", "12 MILL RD.", "Mill Rd|12", "12, Mill Road", "12 Mill Rd|12", "Mill Road|No. 12"],
+    ["13 Mill Road", "Mill Road|13.0", "13 Mill Rd, Middletown, NY 10940"],
+    ["12 Mill Rd Ste 400", "12 Mill Road||Suite 400, 4th Floor"],
+    ["12 Mill Road||Suite 400, 5th Floor"],
+    ["12 Mill Rd Unit 10005"],
     ["12a Mill Road", "12 A Mill Rd", "Mill Rd|12 a"],
     [
         "Flat 4, 12 Mill Road",
@@ -74,6 +78,8 @@ SPELLINGS_OF_ADDRESSES = [
         "Apt 4||12 Mill Road",
         "Apt 4 12 Mill Rd",
         "12 Mill Rd 4",
+        "12 Mill Rd Apt 4||c/o J Berg",
+        "12 Mill Rd Apt 4, New York, NY 10005",
         "12 Mill Rd\nSuite 4",
     ],
     ["12 Mill Rd Apt 5"],
@@ -91,9 +97,17 @@ SPELLINGS_OF_ADDRESSES = [
     ["Hauptstraße 5a", "Hauptstr. 5 A", "Haupt-Str.5a", "Hauptstrasse|5 a", "Haupt Strasse Nr. 5a"],
     ["Hauptstraße 5", "Hauptstr. 5||c/o Berg"],
     ["Straße des 17. Juni 5", "Str. des 17. Juni|5"],
-    ["Calle Mayor, 5, 3º B", "C/ Mayor 5 3º B", "Calle Mayor|5|3º B", "Calle Mayor nº 5, 3ºB"],
+    ["Calle Mayor, 5, 3º B", "C/ Mayor 5 3º B", "Calle Mayor|5|3º B", "Calle Mayor nº 5, 3ºB", "C. Mayor n° 5, 3B"],
     ["12 bis rue de la Paix", "12bis, r. de la Paix", "Rue de la Paix|12 bis"],
-    ["Via Roma, 12", "V. Roma 12"],
+    ["Via Roma, 12", "V. Roma 12", "Via Roma n. 12"],
+    ["Mühlenstraße 5", "Muehlenstrasse 5"],
+    ["Rua Augusta 5", "R. Augusta, 5"],
+    ["ul. Lipowa 10 m. 3", "Lipowa 10/3", "ulica Lipowa 10, lok. 3", "Lipowa 10 lok. 3", "Lipowa|10|3"],
+    ["ul. Lipowa 3/10"],
+    ["os. Tysiąclecia 12/45", "Osiedle Tysiaclecia 12 m 45"],
+    ["S:t Eriksgatan 20 lgh 1403", "Sankt Eriksgatan 20||lgh 1403"],
+    ["銀座1丁目2番3号", "銀座1-2-3"],
+    ["銀座1丁目3番2号"],
     ["Kerkstraat 12-2", "Kerkstr. 12/2", "Kerkstraat|12|2", "Kerkstraat|12-2"],
     ["ул. Ленина, д. 5, кв. 12", "Улица Ленина 5||кв 12"],
     ["गांधी मार्ग १२", "गांधी मार्ग 12"],
@@ -114,14 +128,17 @@ SPELLINGS_OF_ADDRESSES = [
     ["Ringweg 5/3/2"],
 ]
 SPELLINGS_OF_POSTAL_CODES = [
-    ["06457", "06457-7792", "064577792", "6457", "6457-7792", "6457.0"],
+    ["06457", "06457-7792", "064577792", "6457", "6457-7792", "6457.0", "64577792"],
+    ["1012 AB", "NL-1012 AB", "1012AB Amsterdam"],
+    ["1012 AC"],
+    ["35650", "35650 Le Rheu"],
+    ["9000", "CH-9000 St. Gallen"],
+    ["113 51", "SE-113 51 Stockholm"],
     ["10115", "D-10115", "10115 Berlin"],
     ["SW1A 1AA", "sw1a1aa"],
     ["SW1A 1AB"],
     ["100-0001", "〒100-0001"],
     ["100-0002"],
-    ["01310-100", "01310100"],
-    ["01310-200"],
     ["1425", "C1425DKA"],
 ]
 SPELLINGS_OF_NAMES = [
@@ -133,6 +150,13 @@ SPELLINGS_OF_NAMES = [
     ["John Smith Jr.", "Smith, John, Jr", "John|Smith Junior"],
     ["Mr A Adler"],
     ["Mrs A Adler", "Mrs. A.|Adler"],
+    ["Thúy Nguyễn", "THUÝ|NGUYỄN", "Nguyễn, Thu\u0301y"],
+    ["Thùy Nguyễn"],
+    ["Hùng Lê"],
+    ["Húng Lê"],
+    ["René Le Goff", "Rene|Le Goff"],
+    ["Maj Britt Lundin", "Maj-Britt|Lundin"],
+    ["Britt Lundin"],
     ["राम शर्मा"],
     ["रमा शर्मा"],
     ["山田 太郎", "太郎|山田", "山田太郎", "山田 太郎 様"],
@@ -154,9 +178,10 @@ def hash_name(name: str) -> int | None:
     [
         (SPELLINGS_OF_ADDRESSES, hash_address),
         (SPELLINGS_OF_POSTAL_CODES, lambda code: hash_address("1 High St", code)),
+        ([["01310-100", "01310100", "1310100"], ["01310-200"]], lambda code: hash_address("Av. Paulista, 1", code)),
         (SPELLINGS_OF_NAMES, hash_name),
     ],
-    ids=["addresses", "postal codes", "names"],
+    ids=["addresses", "postal codes", "Brazilian codes", "names"],
 )
 def test_only_spellings_of_one_thing_have_one_hash(groups: list[list[str]], hash_text: Callable[[str], int]) -> None:
     found = defaultdict(list)
@@ -190,6 +215,14 @@ def test_address_without_a_house_is_never_merged(street: str) -> None:
     assert HASHER.identify(Details(street=street, postal_code="12345")).mailbox_hash is None
 
 
+def are_near(first: Details, second: Details) -> bool:
+    """Return whether a request by either person finds the other. The direction must not matter."""
+    one, other = (make_record(HASHER.identify(each)) for each in (first, second))
+    is_near = IdentifierKind.NEAR in get_kinds(one.taught & other.identifiers)
+    assert (IdentifierKind.NEAR in get_kinds(other.taught & one.identifiers)) == is_near
+    return is_near
+
+
 @pytest.mark.parametrize(
     ("written", "stored"),
     [
@@ -199,16 +232,48 @@ def test_address_without_a_house_is_never_merged(street: str) -> None:
         ("M. et Mme Dupont", "Jean|Dupont"),
         ("Петров Сергей Иванович", "Сергей|Петров"),
         ("Wang Xiao Ming", "Xiaoming|Wang"),
+        ("Ann Adler, Director", "Ann|Adler"),
+        ("J & A Adler", "Ann|Adler"),
+        ("Exors of Mrs A Adler", "Ann|Adler"),
+        ("Ann Adler", "Unknown|Adler"),
+        ("De heer J. de Vries", "Jan|de Vries"),
+        ("Sr. García López", "Juan|García López"),
+        ("D. Juan García López", "Juan|García López"),
+        ("Peter Meier", "Hans-Peter|Meier"),
+        ("Mr R Stone", "Bob|Stone"),
+        ("Maj John Smith", "John|Smith"),
+        ("Thuy Nguyen", "Thúy|Nguyễn"),
+        ("太郎 山田", "太郎|山田"),
+        ("山田様", "太郎|山田"),
     ],
 )
 def test_undivided_name_is_near_its_parts(written: str, stored: str) -> None:
     home = {"street": "1 High St", "postal_code": "12345"}
     given_name, family_name = stored.split("|")
-    first = make_record(HASHER.identify(Details(written, **home), id_hash=1))
-    second = make_record(HASHER.identify(Details("", given_name, family_name, **home), id_hash=2))
 
-    assert IdentifierKind.NEAR in get_kinds(first.taught & second.identifiers)
-    assert IdentifierKind.NEAR in get_kinds(second.taught & first.identifiers)
+    assert are_near(Details(written, **home), Details("", given_name, family_name, **home))
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "is_near"),
+    [
+        ("ul. Tadeusza Kościuszki 5 m. 18", "Kościuszki 5/18", True),
+        ("ul. 3 Maja 7/2", "3-go Maja 7 m 2", True),
+        ("PO Box 214, RR 2", "BOX 214 RR2", True),
+        ("Flat 4, Rose Court, Mill Road", "4 Rose Court, Mill Road", True),
+        ("Cumhuriyet Mah. Atatürk Cad. 12 Daire 5", "Atatürk Caddesi 12/5", True),
+        ("Kościuszki 5/18", "Lipowa 7/18", False),
+    ],
+)
+def test_name_is_near_at_an_address_with_the_same_numbers(first: str, second: str, *, is_near: bool) -> None:
+    assert are_near(*(Details("Ewa Król", street=each, postal_code="12345") for each in (first, second))) == is_near
+
+
+@pytest.mark.parametrize(("street", "is_near"), [("3 rue Haute", True), ("3 High Avenue", False)])
+def test_initial_m_may_be_monsieur_in_a_french_street(street: str, *, is_near: bool) -> None:
+    people = (Details(name, street=street, postal_code="12345") for name in ("M. Dupont", "Jean Dupont"))
+
+    assert are_near(*people) == is_near
 
 
 @pytest.mark.parametrize(
@@ -225,17 +290,16 @@ def test_undivided_name_is_near_its_parts(written: str, stored: str) -> None:
         ("John Smith|Flat 4", "Jane Smith|Flat 9", False),
         ("John Smith|Flat 4", "John Berg|Flat 9", False),
         ("John Smith|", "Sue Smith|", False),
+        ("John S Smith|", "Sue Smith|", False),
+        ("Bob Stone|", "Rita Stone|", False),
+        ("García López, Juan|", "García López, Ana|", False),
     ],
 )
 def test_neighbours_are_near_unless_a_name_and_the_apartment_differ(first: str, second: str, *, is_near: bool) -> None:
     people = (each.split("|") for each in (first, second))
-    one, other = (
-        make_record(HASHER.identify(Details(name, street=f"1 High St, {unit}", postal_code="12345")))
-        for name, unit in people
-    )
+    one, other = (Details(name, street=f"1 High St, {unit}", postal_code="12345") for name, unit in people)
 
-    assert (IdentifierKind.NEAR in get_kinds(one.taught & other.identifiers)) == is_near
-    assert (IdentifierKind.NEAR in get_kinds(other.taught & one.identifiers)) == is_near
+    assert are_near(one, other) == is_near
 
 
 @pytest.mark.exhaustive
