@@ -138,7 +138,7 @@ class PrivacyIdentifier(models.Model):
     hash = models.BigIntegerField()
     request = models.ForeignKey(PrivacyRequest, on_delete=models.PROTECT, related_name="identifiers")
     source = models.BigIntegerField()
-    """0 if a user entered the identifier. Otherwise, the ID hash of the contact or skipped record that had it."""
+    """The ID hash of the contact or skipped record that had it, or `ENTERED` or `ELSEWHERE` of the linking rules."""
     kind = models.TextField(choices=[(each.value, each.value) for each in IdentifierKind])
 
     class Meta:

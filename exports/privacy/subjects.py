@@ -4,7 +4,7 @@ The search compares keyed hashes, so it also finds contacts that have been delet
 """
 
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import Any, Final
 from uuid import UUID
 
@@ -17,10 +17,12 @@ from exports.contacts.matching.identifiers import ADDRESS_PARTS, Details, Hasher
 from exports.contacts.matching.links import StoredDirectory, load_people, make_record
 from exports.contacts.matching.rules import (
     DISTINCTIVE,
+    ELSEWHERE,
     ENTERED,
     MIN_SHARING_NAMES,
     SHAREABLE,
     Comparison,
+    Identifier,
     Lookup,
     Person,
     get_kinds,
@@ -39,8 +41,6 @@ MAX_MATCHES: Final = 500
 Near matches do not count, because the user could not avoid them.
 """
 MAX_SIMILAR: Final = 10
-
-_NAME_PARTS: Final = ("name", "given_name", "family_name")
 
 
 class SubjectError(ExportError):
@@ -76,6 +76,8 @@ class Subject:
     """The ISO alpha-2 code for a national phone number. Without it, a contact must have the number."""
     allow_shared: bool = False
     """Whether the user confirmed that the request applies to an email address or phone number that is shared."""
+    elsewhere: tuple["Subject", ...] = ()
+    """The person's contacts in other tenants, from `read_contact()`. Nobody entered these."""
 
     @property
     def details(self) -> Details:
@@ -90,6 +92,24 @@ class Subject:
         Raises:
             SubjectError: A value is invalid, or the values cannot identify anyone.
         """
+        person = Person({ENTERED: self._hash(hasher, directory)})
+        person.learn(ENTERED, {(IdentifierKind.ID, hasher.hash_id(each)) for each in other_ids})
+        for each in self.elsewhere:
+            hashes = hasher.identify(each.details, 0, hasher.hash_emails(each.email), hasher.hash_phones(each.phone))
+            person.learn(ELSEWHERE, make_record(hashes).taught - {(IdentifierKind.ID, 0)})
+        if get_kinds(person.get_known(frozenset())) in (set(), {IdentifierKind.NAME}, {IdentifierKind.POSTAL}):
+            raise SubjectError("Enter a contact ID, an email address, a phone number, or a name with a postal address.")
+        return person
+
+    def check(self, person: Person, directory: StoredDirectory) -> None:
+        """Raise SubjectError if the entered values match too many people. `person` must have been linked."""
+        if len(person.links) > MAX_MATCHES and len(person.list_exact_matches(directory)) > MAX_MATCHES:
+            raise SubjectError(f"More than {MAX_MATCHES} contacts match. Leave out the value that they share.")
+        for kind, value in person.sources[ENTERED]:
+            if kind in SHAREABLE and value in directory.shared and not self.allow_shared:
+                raise SharedValueError(kind, value)
+
+    def _hash(self, hasher: Hasher, directory: StoredDirectory) -> set[Identifier]:
         external_id = remove_invisible(self.external_id).strip()
         emails = hasher.hash_emails(self.email)
         if self.email and not emails:
@@ -104,18 +124,7 @@ class Subject:
         entered = set(make_record(hashes).taught)
         if not external_id:
             entered.remove((IdentifierKind.ID, id_hash))
-        entered.update((IdentifierKind.ID, hasher.hash_id(each)) for each in other_ids)
-        if get_kinds(entered) in (set(), {IdentifierKind.NAME}, {IdentifierKind.POSTAL}):
-            raise SubjectError("Enter a contact ID, an email address, a phone number, or a name with a postal address.")
-        return Person({ENTERED: entered})
-
-    def check(self, person: Person, directory: StoredDirectory) -> None:
-        """Raise SubjectError if the entered values match too many people. `person` must have been linked."""
-        if len(person.links) > MAX_MATCHES and len(person.list_exact_matches(directory)) > MAX_MATCHES:
-            raise SubjectError(f"More than {MAX_MATCHES} contacts match. Leave out the value that they share.")
-        for kind, value in person.sources[ENTERED]:
-            if kind in SHAREABLE and value in directory.shared and not self.allow_shared:
-                raise SharedValueError(kind, value)
+        return entered
 
     def _guess_phone(self, hasher: Hasher, directory: StoredDirectory) -> list[int]:
         """Return the hash of a number without a country code, if contacts have it in exactly one country."""
@@ -174,22 +183,14 @@ def search_person(tenant_id: UUID, subject: Subject) -> tuple[list[Match], Query
     return list_matches(person, directory), earlier
 
 
-def complete_subject(subject: Subject, contact: Contact | None) -> Subject:
-    """Fill in what a user did not enter from a contact, so that other tenants can be searched for the same person.
+def read_contact(contact: Contact) -> Subject:
+    """Return the details by which other tenants can be searched for the same person.
 
-    A shared email address or phone number is left out.
+    The ID is left out, and so is a shared email address or phone number.
     """
-    if contact is None:
-        return subject
     fields = get_fields(contact.tenant_id)
     details = {role.value: contact.get_original(each) or "" for role, each in get_roles(fields).items()}
-    details["name"] = details.get(FieldRole.FULL_NAME, "")
-    parts: list[str] = []
-    if not subject.name:
-        parts += _NAME_PARTS
-    if not subject.street and details.get(FieldRole.STREET) and details.get(FieldRole.POSTAL_CODE):
-        parts += ADDRESS_PARTS
-    filled: dict[str, Any] = {part: details.get(part, "") for part in parts}
+    parts: dict[str, Any] = {part: details.get(part, "") for part in ("given_name", "family_name", *ADDRESS_PARTS)}
     hasher = get_hasher(contact.tenant_id)
     directory = StoredDirectory(contact.tenant_id)
     directory.load(map(Lookup, contact.email_hashes + contact.phone_hashes))
@@ -198,9 +199,9 @@ def complete_subject(subject: Subject, contact: Contact | None) -> Subject:
         values = (contact.get_normalized(each) for each in fields.values() if each.type == field_type)
         return "; ".join(each for each in values if each and directory.shared.isdisjoint(hash_all(each)))
 
-    email = subject.email or list_unshared(FieldType.EMAIL, hasher.hash_emails)
-    phone = subject.phone or list_unshared(FieldType.PHONE, hasher.hash_phones)
-    return replace(subject, email=email, phone=phone, **filled)
+    email = list_unshared(FieldType.EMAIL, hasher.hash_emails)
+    phone = list_unshared(FieldType.PHONE, hasher.hash_phones)
+    return Subject(email=email, phone=phone, name=details.get(FieldRole.FULL_NAME, ""), **parts)
 
 
 def find_matches(request: PrivacyRequest) -> list[Match]:

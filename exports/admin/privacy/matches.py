@@ -9,7 +9,7 @@ from django import forms
 from django.utils.text import get_text_list
 
 from exports.contacts.fields import get_fields, get_summary_fields
-from exports.contacts.matching.rules import ENTERED, PERSONAL
+from exports.contacts.matching.rules import ELSEWHERE, ENTERED, PERSONAL
 from exports.imports.reading.aliases import ALIASES, simplify
 from exports.models import Contact, ContactField
 from exports.privacy.subjects import Match
@@ -81,7 +81,8 @@ def describe_contacts(tenant_id: UUID, contacts: Iterable[Contact]) -> list[Cont
 def describe_matches(tenant_id: UUID, matches: list[Match]) -> list[ContactRow]:
     rows = describe_contacts(tenant_id, (each.contact for each in matches))
     rows = [replace(row, state=match.state) for row, match in zip(rows, matches, strict=True)]
-    sources = {ENTERED: "entered"} | {row.contact.id_hash: _name_source(row) for row in rows}
+    sources = {ENTERED: "entered", ELSEWHERE: "a contact of another organization"}
+    sources |= {row.contact.id_hash: _name_source(row) for row in rows}
     return [
         replace(row, reasons=list(_explain(match, sources)), is_by_name=_is_by_name(match))
         for row, match in zip(rows, matches, strict=True)
@@ -154,7 +155,8 @@ def _explain(match: Match, sources: Mapping[int, str]) -> Iterator[str]:
         if same.get(IdentifierKind.NEAR) == source:
             yield f"Similar to {'what was entered' if source == ENTERED else origin}"
     if different:
-        yield f"Different {_list_kinds(different)}"
+        is_spelled = IdentifierKind.NAME in different or IdentifierKind.POSTAL in different
+        yield f"Different {_list_kinds(different)}{' (or spelling)' if is_spelled else ''}"
     if match.state.is_undecided and {IdentifierKind.NAME, IdentifierKind.ID}.isdisjoint([*same, *different]):
         yield "No name to compare"
 

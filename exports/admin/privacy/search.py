@@ -31,12 +31,12 @@ from exports.admin.privacy.disclosures import download_disclosures, get_disclosu
 from exports.admin.privacy.matches import ContactNumbersField, describe_contacts, describe_matches, preselect
 from exports.admin.views import FormPage
 from exports.contacts.search import find_by_name, split_terms
-from exports.models import Contact, PrivacyRequest, RequestKind, Tenant
+from exports.models import Contact, PrivacyLink, PrivacyRequest, RequestKind, Tenant
 from exports.models.audit import format_contact_numbers
 from exports.models.privacy import validate_receipt
 from exports.privacy.disclosures import find_disclosures
 from exports.privacy.requests import Decisions, RequestIdReusedError, record_request
-from exports.privacy.subjects import Match, SharedValueError, Subject, SubjectError, complete_subject, search_person
+from exports.privacy.subjects import Match, SharedValueError, Subject, SubjectError, read_contact, search_person
 from exports.support.ids import derive_id, validate_request_id
 
 MAX_CANDIDATES: Final = 50
@@ -80,6 +80,8 @@ class ConfirmationForm(forms.Form):
     contacts = ContactNumbersField()
     tenants = forms.Field(required=False, widget=forms.MultipleHiddenInput)
     """The IDs of the tenants, besides the selected one, in which to record the request."""
+    unmatched = forms.Field(required=False, widget=forms.MultipleHiddenInput)
+    """The IDs of the tenants for which the page showed no match."""
     kind = forms.ChoiceField(choices=RequestKind.choices, required=False)
     reference = forms.CharField(
         label="Reference",
@@ -159,14 +161,17 @@ class SearchView(FormPage[Any]):
             return self.render(form=form, **self._list_candidates(form))
         if subject.external_id and not self.home:
             raise forms.ValidationError("A contact ID belongs to one organization. Select that organization first.")
+        confirmation = ConfirmationForm(self.request.POST if "request_id" in self.request.POST else None)
+        is_confirmed = confirmation.is_valid()
         found = self._search(subject)
+        selected = confirmation.cleaned_data.get("contacts", []) if confirmation.is_bound else self._preselect(found)
+        found = _follow(found, selected)
         problems = [each.problem for each in found if each.problem]
         shared = [each for each in problems if isinstance(each, SharedValueError)]
         if shared or len(problems) == len(found):
             form.add_error(None, str((shared or problems)[0]))
             return self.render(form=form, asks_about_shared=bool(shared), status=400)
-        confirmation = ConfirmationForm(self.request.POST if "request_id" in self.request.POST else None)
-        if confirmation.is_valid():
+        if is_confirmed:
             try:
                 if not confirmation.cleaned_data["kind"]:
                     return self._download(found, confirmation.cleaned_data["contacts"])
@@ -178,13 +183,14 @@ class SearchView(FormPage[Any]):
         return self._show(form, subject, found, confirmation)
 
     def _search(self, subject: Subject) -> list[Findings]:
-        """Search the home tenant first. Elsewhere its IDs mean nothing, so its contact's details take their place."""
+        """Search the home tenant first. Elsewhere its IDs mean nothing."""
         found = [_search_tenant(self.home, subject)] if self.home else []
         others = [each for each in available_tenants(self.request) if each != self.home]
-        if others and subject.external_id:
-            contacts = (each.contact for each in found[0].matches if each.contact.external_id == subject.external_id)
-            subject = complete_subject(replace(subject, external_id=""), next(contacts, None))
-        return found + [_search_tenant(each, subject) for each in others]
+        return found + [_search_tenant(each, replace(subject, external_id="")) for each in others]
+
+    def _preselect(self, found: list[Findings]) -> list[int]:
+        likely = [number for each in found for number in preselect(each.matches)]
+        return [*likely, self.chosen.id] if self.chosen else likely
 
     def _show(
         self, form: SearchForm, subject: Subject, found: list[Findings], confirmation: ConfirmationForm
@@ -198,8 +204,7 @@ class SearchView(FormPage[Any]):
         if confirmation.is_bound:
             checked, tenants = (confirmation.cleaned_data.get(name) or [] for name in ("contacts", "tenants"))
         else:
-            checked = [number for each in found for number in preselect(each.matches)]
-            checked += [self.chosen.id] if self.chosen else []
+            checked = self._preselect(found)
             tenants = [str(each.tenant.id) for each in found if each.matches]
         has_matches = any(each.matches for each in found)
         candidates = {} if has_matches or not subject.name else self._list_candidates(form)
@@ -261,38 +266,57 @@ class SearchView(FormPage[Any]):
         request_id: uuid.UUID,
         contacts: list[int],
         tenants: list[str] | None,
+        unmatched: list[str] | None,
         received_on: date | None,
         **values: str,
     ) -> HttpResponse:
         """Record one request in each chosen tenant. Submitting the form again records those that failed."""
         require_permission(self.request, "add_privacyrequest")
-        if self.home and PrivacyRequest.objects.filter(id=request_id).exists():  # Only a replay is left to check.
-            found = found[:1]
-            contacts = [each for each in contacts if each in found[0].numbers]
         searched = [each for each in found if not each.problem]
         chosen = [each for each in searched if each.tenant == self.home or str(each.tenant.id) in (tenants or ())]
         if not chosen:
             raise SubjectError("Select the organizations in which to record the request.")
         ids = {each.tenant.id: derive_id(request_id, str(each.tenant.id)) for each in found}
         ids |= {self.home.id: request_id} if self.home else {}
-        if not set(contacts) <= {number for each in found for number in each.numbers}:
+        # When the form is sent again, an erasure may have deleted the details by which a contact was found.
+        settled = PrivacyLink.objects.filter(request_id__in=ids.values()).values_list("contact_id", flat=True)
+        if not set(contacts) <= {*settled, *(number for each in found for number in each.numbers)}:
             raise SubjectError("A selected contact does not match the person. Search again.")
         if skipped := [each.tenant.name for each in found if each not in chosen and set(contacts) & set(each.numbers)]:
             raise SubjectError(f"Contacts of {skipped[0]} are selected. Record the request there too, or clear them.")
-        # The home tenant comes last, because an erasure deletes the details by which the others were searched.
-        for each in reversed(chosen):
+        if unseen := [each.tenant.name for each in found if each.matches and str(each.tenant.id) in (unmatched or ())]:
+            raise SubjectError(f"Nothing was recorded yet: there are more matches in {unseen[0]}. Check them first.")
+        # Replays come first, so that a reused ID changes nothing. A tenant whose details found the others' contacts
+        # comes last, because an erasure deletes those details.
+        recorded = set(PrivacyRequest.objects.filter(id__in=ids.values()).values_list("tenant_id", flat=True))
+        for each in sorted(chosen, key=lambda each: (each.tenant.id not in recorded, not each.subject.elsewhere)):
             request = PrivacyRequest(id=ids[each.tenant.id], tenant=each.tenant, created_by=self.actor, **values)
             request.received_on = received_on or timezone.localdate()
-            if each.tenant == self.home or not PrivacyRequest.objects.filter(id=request.id).exists():
-                record_request(request, each.subject, Decisions(set(contacts) & set(each.numbers)))
+            record_request(request, each.subject, Decisions(set(contacts) & set(each.numbers)))
         if len(chosen) > 1:
             messages.success(
                 self.request, f"Recorded the request in: {', '.join(each.tenant.name for each in chosen)}."
             )
-        return redirect("admin:privacy_request", request.id)
+        return redirect("admin:privacy_request", ids[chosen[0].tenant.id])
 
     def _audit(self, action: str, tenant: Tenant, contact_ids: list[int]) -> None:
         audit(self.request, action, tenant, detail=format_contact_numbers(contact_ids), tenant_id=tenant.id)
+
+
+def _follow(found: list[Findings], selected: list[int]) -> list[Findings]:
+    """Search each tenant again with the details of the contacts that are selected in the others.
+
+    A letter may give only an email address, while one brand knows the person only by name and address.
+    """
+    if len(found) == 1:
+        return found
+    contacts = [match.contact for each in found for match in each.matches if match.contact.id in selected]
+    details = [(each.tenant_id, read_contact(each)) for each in contacts if not each.deleted_at]
+    followed = []
+    for each in found:
+        elsewhere = tuple(subject for tenant_id, subject in details if tenant_id != each.tenant.id)
+        followed.append(_search_tenant(each.tenant, replace(each.subject, elsewhere=elsewhere)) if elsewhere else each)
+    return followed
 
 
 def _search_tenant(tenant: Tenant, subject: Subject) -> Findings:

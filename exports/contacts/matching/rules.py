@@ -17,7 +17,9 @@ MIN_SHARING_NAMES: Final = 10
 MAX_AUTOMATIC_LINKS: Final = 20
 """The maximum number of unconfirmed links per request. Without it, a "referred by" column could chain everyone."""
 ENTERED: Final = 0
-"""The source of the identifiers that a user entered. Any other source is the ID hash of a record."""
+"""The source of the identifiers that a user entered."""
+ELSEWHERE: Final = 1
+"""The source of those of the person's contacts in other tenants. Any further source is the ID hash of a record."""
 SHAREABLE: Final = frozenset({IdentifierKind.EMAIL, IdentifierKind.PHONE})
 DISTINCTIVE: Final = SHAREABLE | {IdentifierKind.ID}
 PERSONAL: Final = frozenset({IdentifierKind.ID, IdentifierKind.EMAIL})
@@ -182,7 +184,8 @@ class Person:
         for rejected in (directory.records[number] for number in self.links if self._is(number, LinkState.REJECTED)):
             if names := known & rejected.get(IdentifierKind.NAME):
                 known -= rejected.identifiers - names
-        unconfirmed = len(self.sources) - 1 - sum(link.was_confirmed for link in self.links.values())
+        records = self.sources.keys() - {ENTERED, ELSEWHERE}
+        unconfirmed = len(records) - sum(link.was_confirmed for link in self.links.values())
         may_link = (IdentifierKind.ID, record.id_hash) in known or unconfirmed < MAX_AUTOMATIC_LINKS
         return may_link and self._is_linked(record, known, is_new=True)
 
@@ -224,7 +227,7 @@ class Person:
         if only := self.find_only_match(directory):
             likely.add(only.number)
         linked = [directory.records[number] for number in self.links if self._is(number, LinkState.LINKED)]
-        sources = {ENTERED, *(directory.records[number].id_hash for number in likely)} & self.sources.keys()
+        sources = {ENTERED, ELSEWHERE, *(directory.records[number].id_hash for number in likely)} & self.sources.keys()
         while True:
             known = self.get_known(directory.shared, sources)
             found = [
@@ -232,7 +235,7 @@ class Person:
                 for each in linked
                 if each.number not in likely
                 and get_kinds(known & each.identifiers) & PERSONAL
-                and (len(sources) > 1 or not self.is_contradicted(each, directory))
+                and (likely or not self.is_contradicted(each, directory))
             ]
             if not found:
                 return likely
@@ -272,7 +275,7 @@ class Person:
             source for source, link in links.items() if link.state is LinkState.REJECTED and link.last_revision is None
         }
         kept: set[int] = set()
-        added = {ENTERED}
+        added = {ENTERED, ELSEWHERE} & self.sources.keys()
         while added:
             kept |= added
             known = self.get_known(directory.shared, kept)
@@ -336,9 +339,10 @@ class Person:
     def _classify_unlinked(self, record: Record, known: AbstractSet[Identifier]) -> LinkState | None:
         """Return the state of a contact that is not linked (rule 3), or None if it does not match."""
         entered = self.sources[ENTERED]
+        given = entered | (self.sources.get(ELSEWHERE, set()) & known)
         if (
             get_kinds(known & record.identifiers) & {IdentifierKind.ID, IdentifierKind.EMAIL, IdentifierKind.NEAR}
-            or IdentifierKind.PHONE in get_kinds(entered & record.identifiers)
+            or IdentifierKind.PHONE in get_kinds(given & record.identifiers)
             or is_linked(known, record.identifiers, is_new=False)  # beyond MAX_AUTOMATIC_LINKS
         ):
             return LinkState.POSSIBLE

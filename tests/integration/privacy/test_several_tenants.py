@@ -1,0 +1,92 @@
+"""*Find a person* follows the selected contacts into the user's other tenants, and follows nobody else (I15, I16)."""
+
+from typing import Any
+from uuid import uuid4
+
+import pytest
+
+from exports.contacts.store import save_contacts
+from exports.models import Contact, PrivacyRequest
+from tests.support.console.pages import fields_of, signed_in, text_of
+from tests.support.crm import PAGES, list_stored
+from tests.support.factories import TenantFactory, UserFactory
+from tests.support.privacy import ALIASES
+
+pytestmark = [
+    pytest.mark.django_db(transaction=True, databases=ALIASES),
+    pytest.mark.usefixtures("check_invariants"),
+    pytest.mark.exhaustive,
+]
+
+HOME = {"street": "7 Elm St", "postal_code": "60601"}
+ANN = {"given_name": "Ann", "family_name": "Adler", **HOME}
+EMAIL = {"email": "ann@example.org"}
+
+
+class Search:
+    """A search in two tenants. The first has Ann as contact `7`, and the second has `other` as contact `x`."""
+
+    def __init__(self, other: dict[str, str], entered: dict[str, str]) -> None:
+        first, self.second = TenantFactory.create_batch(2)
+        save_contacts(first.id, {"7": ANN | EMAIL})
+        save_contacts(self.second.id, {"x": other})
+        self._officer = signed_in(UserFactory.create(tenants=[first, self.second], role="Privacy officers"))
+        self._form = {"_tenant": first.id, **entered}
+        self._request_id = uuid4()
+        self.page = self._officer.post(f"{PAGES}search/", self._form)
+
+    def erase(self, **changes: Any) -> Any:
+        """Submit the page with what it has selected."""
+        shown = {
+            "contacts": self.page.context["checked"],
+            "tenants": self.page.context["checked_tenants"],
+            "unmatched": fields_of(self.page, "confirmation").get("unmatched", []),
+        }
+        erasure = {"request_id": self._request_id, "kind": "Erasure", "confirms_erasure": "on"}
+        return self._officer.post(f"{PAGES}search/", self._form | shown | erasure | changes)
+
+
+@pytest.mark.parametrize(
+    "entered",
+    [
+        EMAIL,
+        EMAIL | {"_tenant": ""},
+        {"external_id": "7", "name": "Ann Adler", "street": "9 New Way", "postal_code": "99501"},
+    ],
+    ids=["by email", "no tenant selected", "after a move"],
+)
+def test_erasure_reaches_a_tenant_that_has_only_other_details(entered: dict[str, str]) -> None:
+    search = Search(ANN, entered)
+    assert "as a contact of another organization" in text_of(search.page)
+
+    for _ in range(2):  # a double click
+        assert search.erase().status_code == 302
+
+    assert (list_stored(), PrivacyRequest.objects.count()) == (set(), 2)
+
+
+@pytest.mark.parametrize("writer", [{"name": "Sam Stone"}, {"email": "sam@example.org"}])
+def test_id_from_another_system_erases_no_stranger_in_another_tenant(writer: dict[str, str]) -> None:
+    assert Search(ANN | EMAIL, {"external_id": "7", **writer}).erase().status_code == 302
+
+    assert list_stored() == {"7", "x"}
+
+
+def test_contact_that_the_user_deselects_is_not_followed() -> None:
+    search = Search(ANN, EMAIL)
+
+    assert search.erase(contacts=[]).status_code == 302
+
+    assert not PrivacyRequest.objects.get(tenant=search.second).links.exists()
+
+
+def test_matches_that_a_selection_uncovers_are_shown_before_anything_is_erased() -> None:
+    search = Search(EMAIL, {"name": "Mrs A Adler", **HOME})
+    ann, other = Contact.objects.order_by("external_id").values_list("id", flat=True)
+
+    search.page = search.erase(contacts=[ann])
+
+    assert f"there are more matches in {search.second.name}" in text_of(search.page)
+    assert not PrivacyRequest.objects.exists()
+    assert search.erase(contacts=[ann, other], tenants=[search.second.id]).status_code == 302
+    assert list_stored() == set()
