@@ -48,8 +48,8 @@ _NUMBER_SIGNS: Final = str.maketrans("\N{MINUS SIGN}\N{RIGHT SINGLE QUOTATION MA
 _AMBIGUOUS_NUMBER: Final = re.compile(r"[+-]?[1-9]\d{0,2}[.,]\d{3}")
 _MAX_PIECE_LENGTH: Final = 500
 _PIECE: Final = re.compile(rf".{{1,{_MAX_PIECE_LENGTH}}}(?![^\0-\x7f])|.{{{_MAX_PIECE_LENGTH}}}", re.DOTALL)
-_TRUE: Final = "true t yes y 1 1.0 -1 on x ✓ checked wahr ja j vrai oui verdadero si sí sì vero sim waar"
-_FALSE: Final = "false f no n 0 0.0 off unchecked falsch nein faux non falso não nee onwaar"
+_TRUE: Final = "true t yes y 1 1.0 -1 on x ✓ checked wahr ja j vrai oui verdadero si sí sì vero sim waar tak да"
+_FALSE: Final = "false f no n 0 0.0 off unchecked falsch nein faux non falso não nee onwaar nie nej nei нет"
 _BOOLEANS: Final = dict.fromkeys(_TRUE.split(), "true") | dict.fromkeys(_FALSE.split(), "false")
 
 _COUNTRY_LANGUAGES: Final = ("cs", "da", "de", "es", "fi", "fr", "it", "ja", "nb", "nl", "pl", "pt", "sv", "zh_CN")

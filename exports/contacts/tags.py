@@ -9,6 +9,8 @@ from exports.contacts.values import UNREADABLE, is_readable
 
 TAG_SEPARATORS: Final = (",", ";", "|")
 
+_OTHER_SEPARATORS: Final = "\t\u060c\u061b\u3001\uff0c\uff1b\uff5c"
+"""The tab, and the Arabic and East Asian forms of TAG_SEPARATORS."""
 _NOTATION: Final = re.compile(r"""["'\[{^]""")
 _BRACKETED: Final = re.compile(r"""\[(.*)\]|\{(.*)\}|c?\((\s*["'].*)\)""", re.DOTALL)
 _SERIALIZED: Final = re.compile(r"a:\d+:\{")  # by PHP
@@ -30,7 +32,7 @@ def split_tags(text: str, separator: str = "") -> list[str] | None:
     text = text.strip().replace(" ::: ", "\n").replace("\x01", "\n")  # Google Contacts and CiviCRM
     if not text.startswith("#"):
         text = text.replace(";#", "\n")  # SharePoint
-    separators = separator or "".join(TAG_SEPARATORS)
+    separators = separator or "".join(TAG_SEPARATORS) + _OTHER_SEPARATORS
     if not _NOTATION.search(text):
         return re.split(f"[{separators}\n]", text)
     if _SERIALIZED.match(text):
@@ -58,7 +60,8 @@ def strip_notation(tag: str) -> str:
 
 @cache
 def _compile_item(separators: str) -> re.Pattern[str]:
-    return re.compile(rf"""(?:{_QUOTED})(?=\s*+(?:[,;|]|$)|\s++["'])|(?P<bare>[^,;|\s][^{separators}\n]*)""")
+    quoted = rf"""(?:{_QUOTED})(?=\s*+(?:[|,;{separators}]|$)|\s++["'])"""
+    return re.compile(rf"{quoted}|(?P<bare>[^,;|\s{separators}][^{separators}\n]*)")
 
 
 def _read_item(item: re.Match[str]) -> str:

@@ -32,7 +32,8 @@ _ALIASES: Final[dict[str, str]] = {
     " business_street_2 home_street_2 supplemental_address_1 apartment apt flat suite apt_suite adresszusatz"
     " complement_d_adresse toevoeging toev huisnummertoevoeging huisnr_toev addition",
     "postal_code": "postal_code postcode zip zip_code mailing_postal_code mailing_zip mailing_zip_postal_code"
-    " address_1_postal_code business_postal_code home_postal_code plz postleitzahl eircode",
+    " address_1_postal_code business_postal_code home_postal_code plz postleitzahl eircode"
+    " eircode_postcode postcode_eircode zip_postal_code zip_postcode postcode_zip postnummer kod_pocztowy",
     "city": "city town mailing_city address_1_city business_city home_city ort stadt ville plaats woonplaats",
     "region": "region state province state_region mailing_state mailing_state_province address_1_region"
     " business_state home_state bundesland",

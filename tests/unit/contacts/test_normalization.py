@@ -24,6 +24,9 @@ TAG_NOTATIONS = [
     "Donor ::: Do not mail",
     "\x01Donor\x01Do not mail\x01",
     ";#Donor;#Do not mail;#",
+    "Donor\tDo not mail",
+    "Donor\u3001Do not mail",
+    '"Donor"\uff0c"Do not mail"',
 ]
 
 
@@ -73,7 +76,7 @@ TAG_NOTATIONS = [
         ("tags", ISO, ["'90s, Women's day", """["Women's day", "'90s"]"""], "'90s\nwomen's day"),
         ("tags", ISO, ['["Donor","Do not ma', '[{"name":"Donor"}]', '{"Donor": true}', 'a:1:{i:0;s:1:"a";}'], None),
         ("tags", ISO, ['["\\u0000"]', '["\\ud800"]'], None),
-        ("boolean", ISO, ["TRUE", "true", "t", "Yes", "Y", "1", "x", "WAHR", "ja"], "true"),
+        ("boolean", ISO, ["TRUE", "true", "t", "Yes", "Y", "1", "x", "WAHR", "ja", "Tak"], "true"),
         ("boolean", ISO, ["FALSE", "f", "No", "0", "nein"], "false"),
         ("boolean", ISO, ["maybe", "2", ""], None),
     ],
