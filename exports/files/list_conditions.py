@@ -10,6 +10,7 @@ from typing import Final
 from uuid import UUID
 
 from psycopg import sql
+from pyroaring import BitMap64
 
 from exports.contacts.conditions import LIST_FIELDS, Condition
 from exports.contacts.fields import EXTERNAL_ID, get_roles, is_invalid_sql, original_sql
@@ -23,6 +24,8 @@ _CONTAINS: Final = sql.SQL("EXISTS (SELECT FROM list_entries entry WHERE entry.l
 _COUNT: Final = sql.SQL("""
 SELECT count(*) FROM (SELECT FROM contacts contact
                       WHERE tenant_id = {} AND external_id IS NOT NULL AND {} LIMIT {}) listed""")
+_FIND: Final = sql.SQL("""
+SELECT array_agg(id) FROM contacts contact WHERE tenant_id = {} AND external_id IS NOT NULL AND {}""")
 _HASHES: Final = {
     ListKind.ID: "contact.id_hash",
     ListKind.POSTAL: "contact.address_hash",
@@ -97,9 +100,13 @@ def compose_versions(conditions: Iterable[Condition], fields: Mapping[str, Conta
     return _VERSIONS.format(ids=list(names), names=list(names.values())) if names else sql.NULL
 
 
-def count_listed(tenant_id: UUID) -> dict[str, int]:
-    lists = IdentifierList.objects.filter(tenant_id=tenant_id).order_by("name")
-    return {each.name: count_on_list(each) for each in lists}
+def find_listed(tenant_id: UUID) -> dict[str, BitMap64]:
+    """Return the numbers of the contacts that each of a tenant's lists matches, by the list's name."""
+    listed = {}
+    for each in IdentifierList.objects.filter(tenant_id=tenant_id).order_by("name"):
+        ((numbers,),) = execute(_FIND.format(tenant_id, _compose_may_be_listed(each)).as_string(), prepare=False)
+        listed[each.name] = BitMap64(numbers or ())
+    return listed
 
 
 def count_on_list(target: IdentifierList, limit: int | None = None) -> int:

@@ -7,7 +7,7 @@ from exports.contacts.currencies import suggest_currency
 from exports.contacts.fields import ContactDataError, add_field, get_fields
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, lock_store, wait_for_lock
 from exports.contacts.store import ContactWriter, changing_contacts
-from exports.files.list_conditions import count_listed
+from exports.files.list_conditions import find_listed
 from exports.files.temporary import open_temporary
 from exports.imports.field_changes import changing_field, read_field
 from exports.imports.importer import Importer
@@ -81,12 +81,12 @@ class FieldImporter(Importer):
         report = Report(self.settings)
         # The table is read from the store, so a write during the scan would be lost.
         wait_for_lock(lock_store, self.record.tenant_id, MAX_IMPORT_WAIT_SECONDS, self.check_stop)
-        listed = count_listed(self.record.tenant_id)
+        listed = find_listed(self.record.tenant_id)
         with changing_field(self.record.tenant_id, self.settings):
             _save_rows(self, table, report)
         report.risks.clear()  # the user asked for this change, and always sees its preview
-        for name, count in count_listed(self.record.tenant_id).items():
-            if (released := listed.get(name, 0) - count) > 0:
+        for name, numbers in find_listed(self.record.tenant_id).items():
+            if released := len(listed.get(name, numbers) - numbers):
                 summary = f"Contacts that would no longer be on the list “{name}”: {released:,}."
                 report.risks.append(Risk(summary, "Exports that leave out this list would send them."))
         return report

@@ -46,6 +46,7 @@ from exports.states import ListKind, Status
 from exports.support.dates import format_day
 
 MAX_OFFERED_EXPORTS: Final = 100
+MAX_WARNINGS: Final = 3
 LIST: Final = RecordType(IdentifierList.objects.all(), "tenant_id", navigation.LISTS, "list")
 
 _FILE_HELP: Final = (
@@ -175,6 +176,7 @@ class ListView(Page[IdentifierList]):
         completed = imports.filter(status=ImportStatus.COMPLETED).order_by("-created_at").first()
         return super().get_context_data(
             target=self.record,
+            incomplete=self._list_incomplete(),
             contracts=find_contracts([self.record])[self.record.id],
             schedules=find_schedules(self.record),
             page=page,
@@ -185,6 +187,14 @@ class ListView(Page[IdentifierList]):
             unused_columns=completed.ignored_columns if completed and may(self.request, "view_contact") else [],
             **kwargs,
         )
+
+    def _list_incomplete(self) -> list[ImportSummary]:
+        """Return the latest imports with unusable rows. Those people stay off the list until it is replaced."""
+        imports = self.record.imports.filter(status=ImportStatus.COMPLETED).defer("sample", "problems", "settings")
+        imports = imports.order_by("-finished_at")
+        if replacement := imports.filter(mode=ImportMode.FULL).first():
+            imports = imports.filter(finished_at__gte=replacement.finished_at)
+        return [ImportSummary(each) for each in imports.filter(unreadable__gt=0)[:MAX_WARNINGS]]
 
     def _count_matches(self) -> int | None:
         """Return None while the page refreshes itself for an import, or if counting takes too long."""

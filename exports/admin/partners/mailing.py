@@ -7,6 +7,7 @@ from typing import Any, Final
 from exports.admin.rows import Row
 from exports.contacts.conditions import HOUSEHOLD
 from exports.contacts.fields import EXTERNAL_ID, get_roles
+from exports.contacts.list_matches import find_postal_lists
 from exports.contracts.presets import load_presets
 from exports.files.conditions import Fields
 from exports.imports.reading.aliases import simplify
@@ -47,8 +48,13 @@ def suggest_mailing(fields: Fields) -> dict[str, Any]:
 
 def describe_suggestion(fields: Fields) -> str:
     if any(_suggest_opt_outs(fields)):
-        return "This is a suggestion. Check that it leaves out everyone who must not get mail."
-    return "This is a suggestion. It found no field for people who must not get mail. If you have one, add a condition."
+        advice = "Check that it leaves out everyone who must not get mail."
+    else:
+        advice = "It found no field for people who must not get mail. If you have one, add a condition."
+    # A list may also hold people who should get mail, such as last year's recipients, so none is suggested.
+    if names := sorted(each.name for each in find_postal_lists(fields[EXTERNAL_ID].tenant_id)):
+        advice += f" It does not leave out your postal lists: {', '.join(names)}."
+    return f"This is a suggestion. {advice}"
 
 
 def _suggest_opt_outs(fields: Fields) -> Iterator[Row]:

@@ -4,6 +4,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import CommandError
 
+from exports.admin.partners.mailing import describe_suggestion
 from exports.contacts.conditions import Condition
 from exports.contacts.fields import get_fields
 from exports.files.selections import build_selection, save_selection
@@ -18,6 +19,7 @@ from exports.models import (
     ListEntry,
     Tenant,
 )
+from exports.states import FieldRole
 from tests.support.console.pages import get_choices, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, run_imports
@@ -117,6 +119,36 @@ def test_preview_of_a_role_change_says_who_would_leave_a_list(centre: CallCentre
     page = text_of(sign_in_as("Contact managers", centre.tenant).get(f"/admin/imports/{record.id}/"))
 
     assert "Contacts that would no longer be on the list “Gone away”: 1." in page
+
+
+@pytest.mark.exhaustive
+def test_contact_that_would_join_a_list_does_not_hide_one_that_would_leave(centre: CallCentre) -> None:
+    import_text(centre.tenant, "id,office\nann,Pier 9\nbob,Ring 2\ncy,Weg 8\n", "--confirm", "--add-fields")
+    centre.add_list("Gone away", "postal", "street,postal_code\nKai 3,20457\nPier 9,10115\n")
+    record = request_role(get_fields(centre.tenant.id)["office"], FieldRole.STREET, "user:mia")
+    run_imports()
+
+    page = text_of(sign_in_as("Contact managers", centre.tenant).get(f"/admin/imports/{record.id}/"))
+
+    assert "Contacts that would no longer be on the list “Gone away”: 1." in page
+
+
+@pytest.mark.exhaustive
+def test_list_warns_of_unusable_rows_until_it_is_replaced(centre: CallCentre) -> None:
+    path = centre.add_list("Register", "phone", numbers(100) + "\nunknown\n")
+    manager = sign_in_as("Contact managers", centre.tenant)
+
+    for mode, is_warned in (("merge", True), ("full", False)):
+        assert centre.run_import(f"{path}imports/?mode={mode}", numbers(101))["status"] == "Completed"
+        assert ("could not be used: 1." in text_of(manager.get(f"/admin/{path}"))) == is_warned
+
+
+@pytest.mark.exhaustive
+def test_suggested_mailing_names_the_postal_lists_that_it_does_not_use(centre: CallCentre) -> None:
+    centre.add_list("Gone away", "name_postal")
+    centre.add_list("Register", "phone")
+
+    assert describe_suggestion(get_fields(centre.tenant.id)).endswith("postal lists: Gone away.")
 
 
 @pytest.mark.exhaustive
