@@ -209,4 +209,4 @@ def start_background_threads(sender: Any, **_: object) -> None:
     heartbeats.start_worker_heartbeat()
     jobs.waker.start([job for job in settings.BACKGROUND_JOBS if job.queue in queues])
     serve_counters()
-    startup.freeze_gc()
+    startup.freeze_gc(runs_imports="imports" in queues)

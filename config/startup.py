@@ -53,14 +53,15 @@ def check(process: str) -> None:
         sys.exit(EXIT_MISCONFIGURED)
 
 
-def freeze_gc() -> None:
+def freeze_gc(*, runs_imports: bool = False) -> None:
     """Exclude all existing objects from garbage collection.
 
     Otherwise, the garbage collector would pause all threads for up to 100 ms while it scans these objects.
-    Also collect less often: at the default threshold, an import spends a tenth of its time scanning live rows.
+    Also collect less often. An import's two batches in progress stay below its threshold, or scanning their rows
+    would take a twentieth of its time.
     """
     gc.freeze()
-    gc.set_threshold(20_000)
+    gc.set_threshold(150_000 if runs_imports else 20_000)
 
 
 def _report(process: str, problems: list[str]) -> None:

@@ -47,7 +47,7 @@ def upload(tenant: Tenant, path: Path) -> None:
 
 def time_import() -> float:
     """Run the queued import as the import worker does, and return its duration in seconds."""
-    startup.freeze_gc()
+    startup.freeze_gc(runs_imports=True)
     with role("api"):
         seconds = measure_seconds(run_queued_imports)
     record = ContactImport.objects.latest("created_at")
