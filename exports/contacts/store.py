@@ -135,15 +135,12 @@ class Saved:
     normalized: Values
 
 
-_ContactRow = dict[str, Any]
-"""A row of `_INPUT_ROWS`, sent to PostgreSQL as JSON. `row_hash` uses the `bytea` text format."""
-
-
 class Prepared(NamedTuple):
     """A parsed batch that has not been written. `results` is keyed by external ID."""
 
     results: dict[str, Saved]
-    rows: list[_ContactRow]
+    rows: list[bytes]
+    """The rows of `_INPUT_ROWS`, already as JSON, because PostgreSQL is idle while `write()` runs Python."""
     identifiers: list[tuple[Identifiers | None, Identifiers]]
     """Each contact's identifiers before the change, unless it was not live, and after it."""
 
@@ -206,16 +203,19 @@ class ContactWriter:
     def write(self, prepared: Prepared) -> list[Saved]:
         """Save a batch, except erased people, and return the results in the order of its changes."""
         results, rows, identifiers = prepared
-        if erased := self._linker.screen(identifiers):
-            for row in rows:
-                if row["id_hash"] in erased:
-                    results[row["external_id"]].outcome = Outcome.ERASED
-                    results[row["external_id"]].number = None
-            rows = [row for row in rows if row["id_hash"] not in erased]
-        if updates := [row for row in rows if row["id"] is not None]:
-            self._execute(_UPDATE, rows=to_json(updates).decode())
-        if inserts := [row for row in rows if row["id"] is None]:
-            for external_id, number in self._execute(_INSERT, rows=to_json(inserts).decode()):
+        erased = self._linker.screen(identifiers)
+        updates, inserts = [], []
+        for saved, row, (_, after) in zip(results.values(), rows, identifiers, strict=True):
+            if after.id_hash in erased:
+                saved.outcome, saved.number = Outcome.ERASED, None
+            elif saved.number:
+                updates.append(row)
+            else:
+                inserts.append(row)
+        if updates:
+            self._execute(_UPDATE, rows=_join_json(updates))
+        if inserts:
+            for external_id, number in self._execute(_INSERT, rows=_join_json(inserts)):
                 results[external_id].number = number
         self._match_lists([each.number for each in results.values() if each.number])
         return list(results.values())
@@ -231,7 +231,7 @@ class ContactWriter:
         for each in self._postal_lists:
             match_contacts(each, numbers)
 
-    def _prepare(self, change: Change, stored: Stored) -> tuple[Saved, _ContactRow, Identifiers]:
+    def _prepare(self, change: Change, stored: Stored) -> tuple[Saved, bytes, Identifiers]:
         """Compute a contact's new values from `change`, without saving them.
 
         Return the outcome (a `Saved` object), the database row to write, and its identifiers.
@@ -245,7 +245,7 @@ class ContactWriter:
             outcome = Outcome.CHANGED
         invalid = [key for index, key in self._keys.items() if not normalized[index] and originals[index]]
         identifiers = self._identify(change, stored, originals, normalized)
-        row: _ContactRow = {
+        row: dict[str, Any] = {
             "id": stored.number or None,
             "external_id": change.external_id,
             "originals": originals,
@@ -256,7 +256,7 @@ class ContactWriter:
             "is_changed": outcome is not Outcome.UNCHANGED,
         }
         row.update(zip(Identifiers._fields, identifiers, strict=True))
-        return Saved(outcome, row["id"], invalid, stored, originals, normalized), row, identifiers
+        return Saved(outcome, row["id"], invalid, stored, originals, normalized), to_json(row), identifiers
 
     def _identify(self, change: Change, stored: Stored, originals: Values, normalized: Values) -> Identifiers:
         """Return a contact's new identifiers. Those of unstored values stay while a field of their type does."""
@@ -332,6 +332,10 @@ def is_valid_id(text: str) -> bool:
         and text == text.strip()
         and text not in SPREADSHEET_ERRORS
     )
+
+
+def _join_json(rows: list[bytes]) -> str:
+    return f"[{b','.join(rows).decode()}]"
 
 
 def _bytea(value: bytes) -> str:

@@ -16,6 +16,7 @@ from exports.sql import execute
 
 HASH_BYTES: Final = 8
 _PAGE_SIZE: Final = 20_000
+_FEW_HASHES: Final = 100_000
 
 # The unique index includes these columns, so this is an index-only scan.
 _READ_PAGE: Final = """
@@ -68,7 +69,9 @@ class RowHashes:
         return list(map(self._unmatched.pop, row_hashes, repeat(None)))
 
     def find_matched(self) -> BitMap64:
-        unmatched = compress(self.numbers, map(self._unmatched.__contains__, self.hashes))
+        # A dictionary does not shrink. A copy of the few keys that are left fits in the processor's cache.
+        left = set(self._unmatched) if len(self._unmatched) < _FEW_HASHES else self._unmatched
+        unmatched = compress(self.numbers, map(left.__contains__, self.hashes))
         return BitMap64(self.numbers) - BitMap64(unmatched)
 
     def _add(self, page: _Page) -> None:
