@@ -201,11 +201,13 @@ class SearchView(FormPage[Any]):
                 self._audit("Viewed disclosure records", each.tenant, each.numbers)
             disclosures = get_disclosure_context(each.tenant.id, find_disclosures(each.tenant.id, each.numbers))
             sections.append({"findings": each, "rows": describe_matches(each.tenant.id, each.matches), **disclosures})
+        tenants = [str(each.tenant.id) for each in found if each.matches]
         if confirmation.is_bound:
-            checked, tenants = (confirmation.cleaned_data.get(name) or [] for name in ("contacts", "tenants"))
+            data = confirmation.cleaned_data
+            checked = data.get("contacts", [])
+            tenants = [*data["tenants"], *(each for each in tenants if each in data["unmatched"])]
         else:
             checked = self._preselect(found)
-            tenants = [str(each.tenant.id) for each in found if each.matches]
         has_matches = any(each.matches for each in found)
         candidates = {} if has_matches or not subject.name else self._list_candidates(form)
         return self.render(
@@ -265,15 +267,15 @@ class SearchView(FormPage[Any]):
         *,
         request_id: uuid.UUID,
         contacts: list[int],
-        tenants: list[str] | None,
-        unmatched: list[str] | None,
+        tenants: list[str],
+        unmatched: list[str],
         received_on: date | None,
         **values: str,
     ) -> HttpResponse:
         """Record one request in each chosen tenant. Submitting the form again records those that failed."""
         require_permission(self.request, "add_privacyrequest")
         searched = [each for each in found if not each.problem]
-        chosen = [each for each in searched if each.tenant == self.home or str(each.tenant.id) in (tenants or ())]
+        chosen = [each for each in searched if each.tenant == self.home or str(each.tenant.id) in tenants]
         if not chosen:
             raise SubjectError("Select the organizations in which to record the request.")
         ids = {each.tenant.id: derive_id(request_id, str(each.tenant.id)) for each in found}
@@ -284,8 +286,8 @@ class SearchView(FormPage[Any]):
             raise SubjectError("A selected contact does not match the person. Search again.")
         if skipped := [each.tenant.name for each in found if each not in chosen and set(contacts) & set(each.numbers)]:
             raise SubjectError(f"Contacts of {skipped[0]} are selected. Record the request there too, or clear them.")
-        if unseen := [each.tenant.name for each in found if each.matches and str(each.tenant.id) in (unmatched or ())]:
-            raise SubjectError(f"Nothing was recorded yet: there are more matches in {unseen[0]}. Check them first.")
+        if unseen := [each.tenant.name for each in found if each.matches and str(each.tenant.id) in unmatched]:
+            raise SubjectError(f"There are more matches in {unseen[0]}. Check them, and then record the request.")
         # Replays come first, so that a reused ID changes nothing. A tenant whose details found the others' contacts
         # comes last, because an erasure deletes those details.
         recorded = set(PrivacyRequest.objects.filter(id__in=ids.values()).values_list("tenant_id", flat=True))

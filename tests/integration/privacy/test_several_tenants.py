@@ -86,7 +86,7 @@ def test_matches_that_a_selection_uncovers_are_shown_before_anything_is_erased()
 
     search.page = search.erase(contacts=[ann])
 
-    assert f"there are more matches in {search.second.name}" in text_of(search.page)
+    assert f"There are more matches in {search.second.name}" in text_of(search.page)
     assert not PrivacyRequest.objects.exists()
-    assert search.erase(contacts=[ann, other], tenants=[search.second.id]).status_code == 302
+    assert search.erase(contacts=[ann, other]).status_code == 302
     assert list_stored() == set()

@@ -93,7 +93,7 @@ SPELLINGS_OF_ADDRESSES = [
     ["12 Avenue St Paul"],
     ["Rose Cottage, Mill Lane", "Mill Ln|Rose Cottage", "Rose Cottage||Mill Lane"],
     ["Ivy Cottage, Mill Lane"],
-    ["P.O. Box 12", "PO Box 12", "Post Office Box 12"],
+    ["P.O. Box 12", "PO Box 12", "Post Office Box 12", "Box 12"],
     ["Hauptstraße 5a", "Hauptstr. 5 A", "Haupt-Str.5a", "Hauptstrasse|5 a", "Haupt Strasse Nr. 5a"],
     ["Hauptstraße 5", "Hauptstr. 5||c/o Berg"],
     ["Straße des 17. Juni 5", "Str. des 17. Juni|5"],
