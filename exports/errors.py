@@ -58,7 +58,7 @@ class PartnerUnavailableError(ExportError):
 
     is_credential_rejected = False
     has_new_identity = False
-    """The server is not the one that the contract pins; see `exports.states.Traits.identity`."""
+    """The server is not the one that the contract pins; see `exports.choices.Traits.identity`."""
 
 
 class DirectWriteError(ExportError):

@@ -21,6 +21,7 @@ from exports.access import TenantScope
 from exports.actions.bulk_action import BULK_ACTIONS
 from exports.actions.change_contract import CONNECTION_TESTS
 from exports.actions.run_schedules import SCHEDULES
+from exports.choices import HoldCause
 from exports.conf import QUEUES, RETENTION_EVERY_SECONDS
 from exports.errors import INTERNAL_ERROR
 from exports.imports.background import INTERRUPTED, QUEUED, SYNCS, describe_wait
@@ -54,7 +55,7 @@ from exports.queries.rewinds import find_open_rewind
 from exports.queue.broker import is_broker_ready
 from exports.queue.heartbeats import BEAT, MAX_PROCESS_AGE_SECONDS, ComponentStatus, read_heartbeats
 from exports.queue.jobs import find_export_problem
-from exports.states import TERMINAL, HoldCause, Status
+from exports.states import TERMINAL, Status
 
 MAX_STALLS: Final = 25
 MAX_RETENTION_AGE_SECONDS: Final = RETENTION_EVERY_SECONDS + 3600.0

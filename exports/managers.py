@@ -17,16 +17,9 @@ from uuid import UUID
 from django.db import models
 from psycopg.types.json import Jsonb
 
+from exports.choices import HoldCause
 from exports.sql import STATEMENTS, Row, execute
-from exports.states import (
-    Authorization,
-    Claim,
-    FailureReason,
-    HoldCause,
-    PublishingResult,
-    Status,
-    WriteResult,
-)
+from exports.states import Authorization, Claim, FailureReason, PublishingResult, Status, WriteResult
 
 Model = TypeVar("Model", bound=models.Model)
 

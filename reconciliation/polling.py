@@ -12,6 +12,7 @@ from django.db.models import Exists, F, OuterRef, Q
 from django.db.models.functions import Coalesce
 
 from exports.actions.change_contract import CONNECTION_TESTS
+from exports.choices import AUTOMATIC_HOLDS, HoldCause
 from exports.contracts.versions import find_contract
 from exports.delivery.control_files import are_control_files_missing
 from exports.leases import Backlog
@@ -20,7 +21,6 @@ from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_cases
 from exports.queue.holds import find_waiting_exports, is_destination_held, plan_retry
 from exports.queue.jobs import run_and_record, try_lock
-from exports.states import AUTOMATIC_HOLDS, HoldCause
 from exports.transports.base import get_transport
 from reconciliation.acknowledgments import complete_if_proved
 from reconciliation.connection_tests import end_interrupted_tests, run_connection_tests

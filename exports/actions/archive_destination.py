@@ -6,11 +6,12 @@ from django.db import transaction
 from django.db.models import Q, QuerySet
 
 from exports.actions.request_cancellation import CancellationInput, request_cancellation
+from exports.choices import Approval
 from exports.contracts.versions import load_versions
 from exports.files.baseline import reset_baseline
 from exports.models import AuditEntry, ContractDecision, Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
-from exports.states import Approval, Status
+from exports.states import Status
 
 ARCHIVED = "The partner was archived."
 

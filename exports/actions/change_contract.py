@@ -16,6 +16,7 @@ from django.db.models import F
 from exports.access import find_possible_aliases
 from exports.actions.change_destination import lock_unarchived
 from exports.actions.proposed_schedules import apply_proposed, find_taken_names, read_proposed
+from exports.choices import Approval, BaselineChoice, HoldCause
 from exports.conf import get_settings
 from exports.contracts.columns import derive_columns
 from exports.contracts.contract import Contract
@@ -26,7 +27,6 @@ from exports.models import ConnectionTest, ContractDecision, Destination, Destin
 from exports.models.base import ClockTimestamp
 from exports.queue.holds import request_wake_ups
 from exports.sql import execute
-from exports.states import Approval, BaselineChoice, HoldCause
 from exports.support.credentials import Credential, encrypt
 from exports.transports.base import get_transport, get_transport_class
 

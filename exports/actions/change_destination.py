@@ -7,9 +7,9 @@ from uuid import UUID
 
 from django.db import IntegrityError, transaction
 
+from exports.choices import TransportKind
 from exports.errors import ArchivedError
 from exports.models import Destination, Tenant
-from exports.states import TransportKind
 
 
 def create_destination(

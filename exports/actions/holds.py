@@ -9,9 +9,10 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING
 
+from exports.choices import HoldCause
 from exports.models import ExportJob, Hold
 from exports.models.base import ClockTimestamp
-from exports.states import HoldCause, Status
+from exports.states import Status
 from exports.support.failpoints import failpoint
 
 if TYPE_CHECKING:

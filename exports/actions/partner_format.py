@@ -14,6 +14,7 @@ from cronsim import CronSimError
 from pydantic import AfterValidator, BaseModel, Field, ValidationError, field_validator
 
 from exports.actions.proposed_schedules import build_schedule
+from exports.choices import FieldType
 from exports.contacts.conditions import Conditions, OneRowPer, list_field_keys
 from exports.contracts.base import ContractPart, Line
 from exports.contracts.checks import check_time_zone
@@ -24,7 +25,6 @@ from exports.files.conditions import Fields
 from exports.files.selections import build_selection, get_conditions, get_rule
 from exports.models import Schedule
 from exports.models.schedules import due_times
-from exports.states import FieldType
 from exports.stored_formats import CONTRACT, VERSION_KEY
 
 MAX_FILE_BYTES: Final = 200_000

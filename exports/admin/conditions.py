@@ -13,6 +13,7 @@ from django.http import QueryDict
 
 from exports.admin.contract_text import describe_preference, join_values
 from exports.admin.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset, sort_fields
+from exports.choices import FieldType, Operator
 from exports.contacts.conditions import (
     HOUSEHOLD,
     LIST_FIELDS,
@@ -36,7 +37,6 @@ from exports.files.conditions import Fields, compose_entry
 from exports.files.exclusions import check_tags
 from exports.models import ContactField, IdentifierList
 from exports.queries.contacts import count_empty_values
-from exports.states import FieldType, Operator
 
 _HINTS: Final = (
     {name: each.example for name, each in TYPES.items()}

@@ -7,6 +7,7 @@ from typing import Any, Final
 
 from django.template.defaultfilters import pluralize
 
+from exports.choices import FieldType
 from exports.contacts.conditions import (
     ADDRESS_RULES,
     LIST_FIELDS,
@@ -32,7 +33,6 @@ from exports.files.conditions import Fields
 from exports.files.counts import BuildCounts, StepKind
 from exports.files.review import Explanation
 from exports.models import Contact
-from exports.states import FieldType
 from exports.support.dates import format_day
 
 _CHOICE_LABELS: Final[dict[StrEnum, str]] = {

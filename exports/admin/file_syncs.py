@@ -17,6 +17,7 @@ from exports.admin.contacts.imports import PERMISSIONS
 from exports.admin.contacts.syncs import SECRETS_REMOVED, SYNC, ScheduledForm, SyncFormView
 from exports.admin.partners.forms import make_input
 from exports.admin.views import FormPage, Notice
+from exports.choices import TransportKind
 from exports.conf import get_settings
 from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import get_term, list_problems
@@ -24,7 +25,6 @@ from exports.imports.sources.https import UrlSecret
 from exports.models import DatabaseSync, IdentifierList, ImportMode, ImportTarget
 from exports.models.imports import HTTPS
 from exports.notifications.connections import NotificationError, find_addresses, split_url
-from exports.states import TransportKind
 from exports.support.credentials import Credential, SecretError, decrypt_as, encrypt
 
 

@@ -55,9 +55,9 @@ from exports.admin.team.clients import ClientAdmin
 from exports.admin.team.tenants import TenantAdmin
 from exports.admin.team.urls import TEAM_ROUTES
 from exports.admin.views import build_urls, reject_null_characters
+from exports.choices import HoldCause, TransportKind
 from exports.models import Hold
 from exports.queries.evidence_text import format_actor
-from exports.states import HoldCause, TransportKind
 
 MODEL_ADMINS: Final[dict[type[Model], type[ConsoleAdmin]]] = {
     models.ExportJob: ExportJobAdmin,

@@ -13,6 +13,7 @@ from django.utils.text import capfirst
 from exports import health
 from exports.admin.formats import moment_tag, render_component
 from exports.admin.views import Notice
+from exports.choices import HoldCause
 from exports.models import (
     AttemptProgress,
     CancellationRequest,
@@ -33,7 +34,7 @@ from exports.queries.evidence_text import (
 )
 from exports.queries.history import History
 from exports.queries.holds import ActiveHold, Scope, scope_of
-from exports.states import CancellationOutcome, EventKind, HoldCause, Status
+from exports.states import CancellationOutcome, EventKind, Status
 from exports.support.printable import make_printable
 
 MAX_COUNTDOWN_SECONDS = 300

@@ -12,6 +12,7 @@ from exports.api import schema
 from exports.api.clients import ClientViewSet
 from exports.api.errors import RETRY_AFTER_SECONDS, error_response
 from exports.api.strict import StrictSerializer, TenantQuery
+from exports.choices import FieldType
 from exports.contacts.currencies import suggest_currency
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.locks import is_lock_timeout
@@ -31,7 +32,6 @@ from exports.imports.reading.import_settings import PARSE_SETTINGS
 from exports.imports.reading.phone_columns import join_phones
 from exports.models import AuditEntry, ClientScope, Contact
 from exports.queries.explanations import Answer, explain_for_partners
-from exports.states import FieldType
 
 
 class CountryQuery(TenantQuery):

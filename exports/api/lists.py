@@ -13,12 +13,12 @@ from exports.api import schema
 from exports.api.errors import error_response
 from exports.api.imports import CREATE_RESPONSES, FILE_BODY, FileQuery, FileViewSet, ImportSerializer
 from exports.api.strict import IdField, PageQuery, StrictSerializer, TenantQuery
+from exports.choices import ListKind
 from exports.contacts.fields import ContactDataError
 from exports.contacts.lists import MAX_AGE_DAYS, check_name, create_list, delete_list, find_contracts, set_max_age
 from exports.imports.lists import import_recipients
 from exports.models import ClientScope, ExportJob, IdentifierList, ImportMode, ImportSource, ImportTarget
 from exports.queries.exports import as_uuid
-from exports.states import ListKind
 
 _MODE_HELP: Final = "`merge` adds entries. `full` also removes those that are missing."
 _AGE_HELP: Final = "Exports that use the list are held once its last import is older. Null for no limit."

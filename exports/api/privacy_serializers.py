@@ -5,10 +5,10 @@ from typing import Any
 from rest_framework import serializers
 
 from exports.api.strict import RequestIdField, StrictSerializer
+from exports.choices import IdentifierKind, LinkState
 from exports.models import RequestKind
 from exports.models.privacy import validate_receipt
 from exports.privacy.subjects import MAX_MATCHES
-from exports.states import IdentifierKind, LinkState
 
 
 class SubjectBody(StrictSerializer):

@@ -7,6 +7,7 @@ from drf_spectacular.utils import PolymorphicProxySerializer, extend_schema_fiel
 from rest_framework import serializers
 
 from exports.api.strict import StrictSerializer
+from exports.choices import Operator
 from exports.contacts.conditions import (
     HOUSEHOLD,
     MAX_CONDITIONS,
@@ -20,7 +21,6 @@ from exports.contacts.conditions import (
 )
 from exports.contracts.contract import list_problems
 from exports.files.selections import MAX_LISTED_CONTACTS
-from exports.states import Operator
 
 _Model = TypeVar("_Model", bound=pydantic.BaseModel)
 

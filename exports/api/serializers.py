@@ -15,6 +15,7 @@ from exports.actions.create_replacement import Answer, Answers
 from exports.actions.request_cancellation import decide
 from exports.api.selections import SelectionBody
 from exports.api.strict import IdField, PageQuery, RequestIdField, StrictSerializer
+from exports.choices import TransportKind
 from exports.contracts.selection import COLUMN_VALUE, COLUMN_VALUE_RULE
 from exports.contracts.versions import find_contract
 from exports.feed_kinds import FeedKind
@@ -22,7 +23,7 @@ from exports.models import CancellationRequest, Destination, ExportAttemptEvent,
 from exports.queries.evidence_text import failure_detail, format_detail
 from exports.queries.holds import ActiveHold, Scope, find_hold, find_holds
 from exports.queries.summaries import SelectionSerializer, WaterfallLineSerializer, attach_summaries, list_waterfall
-from exports.states import CancellationOutcome, Status, TransportKind
+from exports.states import CancellationOutcome, Status
 
 MAX_REASON_LENGTH = 2_000
 MAX_LINE_LENGTH = 255

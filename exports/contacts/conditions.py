@@ -9,7 +9,7 @@ from typing import Annotated, Any, Final, Self
 
 from pydantic import AfterValidator, BaseModel, ConfigDict, Discriminator, Field, Tag, model_validator
 
-from exports.states import ListKind, Operator
+from exports.choices import ListKind, Operator
 from exports.support.printable import check_line
 
 MAX_CONDITIONS: Final = 20

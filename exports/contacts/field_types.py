@@ -5,11 +5,11 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Final
 
+from exports.choices import FieldType, Operator
 from exports.contacts import normalization
 from exports.contacts.conditions import DATE_WINDOWS
 from exports.contacts.normalization import DEFAULT_OPTIONS, ParseOptions, Parser
 from exports.contacts.phones import normalize_phone
-from exports.states import FieldType, Operator
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,11 +8,11 @@ from uuid import UUID
 from django.db import transaction
 from psycopg import sql
 
+from exports.choices import FieldRole, FieldType
 from exports.contacts.locks import lock_fields
 from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.errors import ExportError
 from exports.models import ContactField
-from exports.states import FieldRole, FieldType
 
 EXTERNAL_ID: Final = "external_id"
 MAX_FIELDS: Final = 300

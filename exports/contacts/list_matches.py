@@ -11,10 +11,10 @@ from collections.abc import Callable, Collection
 from typing import Final
 from uuid import UUID
 
+from exports.choices import ListKind
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, share_store, wait_for_lock
 from exports.models import IdentifierList, ListMatch
 from exports.sql import execute
-from exports.states import ListKind
 
 PAGE_SIZE: Final = 250_000
 """The number of contacts that one statement compares with a list, in about two seconds."""

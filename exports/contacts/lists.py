@@ -12,6 +12,7 @@ from django.core.exceptions import ValidationError
 from django.db import transaction
 from django.db.models import Exists, F, OuterRef, Q
 
+from exports.choices import ListKind
 from exports.contacts.conditions import Stored, find_list_conditions, read_stored
 from exports.contacts.fields import ContactDataError
 from exports.contacts.list_matches import match_all_contacts
@@ -29,7 +30,7 @@ from exports.models import (
     Selection,
 )
 from exports.sql import execute
-from exports.states import UNFINISHED, ListKind
+from exports.states import UNFINISHED
 
 MAX_AGE_DAYS: Final = 3_650
 

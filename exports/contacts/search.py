@@ -8,6 +8,7 @@ from uuid import UUID
 from django.db.models import Q
 from psycopg import sql
 
+from exports.choices import NAME_ROLES, FieldRole, FieldType
 from exports.contacts.fields import get_fields, get_roles, original_sql
 from exports.contacts.matching.addresses import read_postal_code
 from exports.contacts.matching.identifiers import get_hasher
@@ -15,7 +16,6 @@ from exports.contacts.normalization import fold
 from exports.models import Contact, ContactField, ContactStore
 from exports.models.contacts import LOOKUP_HASHES
 from exports.sql import execute
-from exports.states import NAME_ROLES, FieldRole, FieldType
 
 MAX_TERM_LENGTH: Final = 100
 MAX_SEARCH_TERMS: Final = 8

@@ -15,6 +15,7 @@ from django.db import transaction
 from django.db.models import F
 from pydantic_core import to_json
 
+from exports.choices import FieldType
 from exports.contacts.field_types import get_parser
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.list_matches import find_postal_lists, match_contacts
@@ -31,7 +32,6 @@ from exports.contacts.search import is_searchable, split_terms
 from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.models import ContactStore
 from exports.sql import Row, execute
-from exports.states import FieldType
 
 BATCH_SIZE: Final = 2_000
 """The number of contacts per SQL statement.

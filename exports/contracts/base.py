@@ -9,8 +9,8 @@ from pydantic import AfterValidator, BaseModel, ConfigDict, Field, model_validat
 from pydantic.fields import FieldInfo
 from pydantic_core import PydanticCustomError
 
+from exports.choices import TransportKind
 from exports.contracts import checks
-from exports.states import TransportKind
 from exports.support.printable import check_line
 
 Folder = Annotated[str, AfterValidator(checks.check_folder)]

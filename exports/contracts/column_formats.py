@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from exports.states import FieldType
+from exports.choices import FieldType
 
 
 class ColumnFormat(StrEnum):

@@ -12,9 +12,9 @@ from uuid import UUID
 from pydantic import Field
 from pydantic.fields import FieldInfo
 
+from exports.choices import Proof, TransportKind
 from exports.contracts.base import UNLESS_DOWNLOADED, Line, Terms
 from exports.contracts.delivery import ControlFile
-from exports.states import Proof, TransportKind
 
 if TYPE_CHECKING:
     from exports.contracts.contract import Contract

@@ -11,13 +11,13 @@ from zoneinfo import ZoneInfo
 from pydantic import BeforeValidator, SerializeAsAny, ValidationError
 from pydantic.fields import FieldInfo
 
+from exports.choices import TransportKind
 from exports.contracts import checks, name_patterns
 from exports.contracts.base import Terms
 from exports.contracts.connection import ConnectionTerms, ProofTerms, get_terms_class, parse_connection
 from exports.contracts.delivery import DeliveryTerms
 from exports.contracts.file_format import FileTerms
 from exports.contracts.selection import SelectionTerms
-from exports.states import TransportKind
 
 
 class ContentTerms(FileTerms, SelectionTerms):

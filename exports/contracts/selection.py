@@ -11,11 +11,11 @@ from typing import Annotated, Any, Final, Self
 
 from pydantic import Field, model_validator
 
+from exports.choices import Operator
 from exports.contacts.conditions import Conditions, Group, OneRowPer, find_list_conditions
 from exports.contacts.normalization import normalize_country
 from exports.contracts.base import UNLESS_DOWNLOADED, Applies, ContractPart, Line, Terms
 from exports.contracts.column_formats import FORMATS, ColumnFormat
-from exports.states import Operator
 
 MAX_COLUMNS: Final = 200
 MAX_JOINED_FIELDS: Final = 6

@@ -12,10 +12,10 @@ from typing import Annotated, Any, Union, cast, get_args, get_origin
 
 from pydantic import BaseModel, TypeAdapter, ValidationError
 
+from exports.choices import TransportKind
 from exports.contracts.connection import ConnectionTerms, get_terms_class
 from exports.contracts.contract import Contract
 from exports.errors import NewerDataError
-from exports.states import TransportKind
 from exports.stored_formats import CONTRACT, has_unknown_option
 
 

@@ -7,12 +7,12 @@ from itertools import takewhile
 from typing import Any
 from uuid import UUID
 
+from exports.choices import Approval
 from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import Contract, flatten
 from exports.contracts.stored import restore_contract
 from exports.errors import NewerDataError
 from exports.models import ContractDecision, Destination, DestinationContract
-from exports.states import Approval
 
 
 @lru_cache(maxsize=1_024)

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import Final, Self
 
+from exports.choices import Proof
 from exports.contracts.connection import ProofTerms
 from exports.delivery.evidence import (
     AboutToPublish,
@@ -27,7 +28,6 @@ from exports.delivery.evidence import (
     StatResult,
     Unreadable,
 )
-from exports.states import Proof
 
 MAX_CHECK_DELAY_SECONDS: Final = 3_600.0
 """The maximum delay between publishing a file and checking for it on the partner's server.

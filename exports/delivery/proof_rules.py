@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Final, assert_never
 
+from exports.choices import Proof
 from exports.contracts.connection import ProofTerms
 from exports.delivery.evidence import (
     AccessRevoked,
@@ -33,7 +34,6 @@ from exports.delivery.facts import (
     is_same_file,
     read_facts,
 )
-from exports.states import Proof
 
 
 class Conclusion(StrEnum):

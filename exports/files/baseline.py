@@ -13,10 +13,10 @@ from uuid import UUID
 
 from django.db import transaction
 
+from exports.choices import BaselineChoice
 from exports.contracts.contract import Contract
 from exports.models import DeltaFile, Destination
 from exports.sql import execute
-from exports.states import BaselineChoice
 
 # A hash of 0 matches no row, so the next delta sends the key as changed if it is selected, or else as removed.
 _RESEND_KEYS: Final = """

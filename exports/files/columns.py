@@ -8,6 +8,7 @@ from typing import Final
 
 from psycopg import sql
 
+from exports.choices import FieldType
 from exports.contacts.fields import EXTERNAL_ID, is_spreadsheet_error_sql, normalized_sql, original_sql
 from exports.contracts.column_formats import FORMATS, ColumnFormat
 from exports.contracts.contract import ContentTerms
@@ -16,7 +17,6 @@ from exports.contracts.selection import Column
 from exports.errors import SelectionError
 from exports.files.conditions import Fields, get_field
 from exports.models import ContactField
-from exports.states import FieldType
 
 FORMULA_STARTS: Final = "=+-@\t\r\n\uff1d\uff0b\uff0d\uff20"
 """The characters that make a spreadsheet treat a cell as a formula if they appear at its start.

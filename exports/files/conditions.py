@@ -13,6 +13,7 @@ from zoneinfo import ZoneInfo
 
 from psycopg import sql
 
+from exports.choices import FieldRole, FieldType, Operator
 from exports.contacts.conditions import (
     ADDRESS_RULES,
     HOUSEHOLD,
@@ -32,7 +33,6 @@ from exports.contacts.tags import strip_notation
 from exports.errors import SelectionError
 from exports.files.list_conditions import compose_list_condition
 from exports.models import ContactField
-from exports.states import FieldRole, FieldType, Operator
 
 Fields = Mapping[str, ContactField]
 

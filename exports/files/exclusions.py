@@ -5,6 +5,7 @@ from typing import Final
 
 from psycopg import sql
 
+from exports.choices import FieldType, Operator
 from exports.contacts.conditions import Condition, Entry, walk
 from exports.contacts.fields import normalized_sql
 from exports.contacts.tags import split_tags
@@ -12,7 +13,6 @@ from exports.errors import SelectionError
 from exports.files.conditions import Fields, compose_entry, get_field, list_operands
 from exports.files.list_conditions import count_on_list, get_list
 from exports.sql import execute
-from exports.states import FieldType, Operator
 
 MAX_NAMED_VALUES: Final = 5
 

@@ -12,12 +12,12 @@ from uuid import UUID
 from psycopg import sql
 from pyroaring import BitMap64
 
+from exports.choices import FieldRole, FieldType, ListKind, Operator
 from exports.contacts.conditions import LIST_FIELDS, Condition
 from exports.contacts.fields import EXTERNAL_ID, get_roles, is_invalid_sql, original_sql
 from exports.errors import SelectionError
 from exports.models import ContactField, IdentifierList
 from exports.sql import execute
-from exports.states import FieldRole, FieldType, ListKind, Operator
 
 # The planner chooses between an index lookup for each contact and a hash table of the list, but only for an equality.
 _CONTAINS: Final = sql.SQL("EXISTS (SELECT FROM list_entries entry WHERE entry.list_id = {} AND entry.hash = {})")

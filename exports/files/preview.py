@@ -8,6 +8,7 @@ from zoneinfo import ZoneInfo
 from django.db import connection
 from psycopg import sql
 
+from exports.choices import FieldRole, FieldType
 from exports.contacts.field_types import TYPES, normalize
 from exports.contracts.file_format import Encoding
 from exports.files.conditions import Fields
@@ -15,7 +16,6 @@ from exports.files.counts import BuildCounts
 from exports.files.exclusions import describe_idle_exclusions
 from exports.files.layout import begin_file, compose_copy, end_file
 from exports.files.source import ContactQuery, ContactReference, read_statistics
-from exports.states import FieldRole, FieldType
 
 MAX_ROWS: Final = 3
 MAX_LISTED_CONTACTS: Final = 10

@@ -13,6 +13,7 @@ from uuid import UUID
 
 from psycopg import sql
 
+from exports.choices import FieldRole
 from exports.contacts.conditions import (
     ADDRESS_RULES,
     LIST_FIELDS,
@@ -39,7 +40,6 @@ from exports.files.conditions import (
 from exports.files.counts import StepKind
 from exports.files.list_conditions import compose_is_invalid, compose_versions
 from exports.sql import execute
-from exports.states import FieldRole
 
 SUPPRESSED: Final = sql.SQL("SELECT exports_suppressed_contacts({tenant})")
 """An SQL query that returns the primary keys of a tenant's suppressed contacts."""

@@ -15,6 +15,7 @@ from uuid import UUID
 from django.db.models import Max
 from psycopg import sql
 
+from exports.choices import NAME_ROLES, FieldRole, FieldType, Operator
 from exports.contacts.conditions import Condition, Entry, walk
 from exports.contacts.fields import get_fields, normalized_sql
 from exports.contacts.spreadsheets import IdSpellings
@@ -26,7 +27,6 @@ from exports.files.selections import get_conditions
 from exports.imports.report import ColumnReport, Report, Risk
 from exports.models import Contact, ContactField, Destination, Schedule
 from exports.sql import execute
-from exports.states import NAME_ROLES, FieldRole, FieldType, Operator
 
 MIN_AFFECTED: Final = 5
 """Fewer contacts than this are never many, unless the change affects all that it could."""

@@ -3,6 +3,7 @@
 from contextlib import AbstractContextManager, nullcontext
 from typing import IO
 
+from exports.choices import FieldType
 from exports.contacts.currencies import suggest_currency
 from exports.contacts.fields import ContactDataError, add_field, get_fields
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, lock_store, wait_for_lock
@@ -23,7 +24,6 @@ from exports.imports.pipeline import Pipeline
 from exports.imports.reading.tables import Table, open_table
 from exports.imports.report import Report, Risk
 from exports.models import ContactField, ContactStore, ImportMode
-from exports.states import FieldType
 
 
 class ContactImporter(Importer):

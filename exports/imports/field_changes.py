@@ -13,6 +13,7 @@ from uuid import UUID
 
 from django.db import transaction
 
+from exports.choices import FieldRole, FieldType, Operator
 from exports.contacts.conditions import Stored, list_field_keys, read_stored, rewrite_stored
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields, validate_key
 from exports.contacts.locks import lock_fields, lock_store
@@ -35,7 +36,7 @@ from exports.models import (
     Selection,
 )
 from exports.sql import execute
-from exports.states import FieldRole, FieldType, Operator, Status
+from exports.states import Status
 
 _OUTDATED: Final = "The field has been renamed or deleted since this change was requested."
 

@@ -9,6 +9,7 @@ from typing import IO, Final, NamedTuple
 
 import phonenumbers
 
+from exports.choices import FieldType
 from exports.contacts.fields import ContactDataError, get_fields
 from exports.contacts.matching.identifiers import Details, find_emails
 from exports.contacts.normalization import DateOrder, normalize_country, normalize_date
@@ -28,7 +29,6 @@ from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
 from exports.imports.reading.tables import MIN_PHONE_DIGITS, Table, is_unnamed, open_table
 from exports.imports.report import Report, Risk
 from exports.models import Contact, ContactImport, ImportStatus
-from exports.states import FieldType
 
 MAX_UNREADABLE_PERCENT: Final = 10
 MIN_COUNTRY_SHARE: Final = 0.9

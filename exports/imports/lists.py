@@ -4,6 +4,7 @@ from abc import abstractmethod
 from contextlib import AbstractContextManager, nullcontext
 from typing import IO, Final
 
+from exports.choices import IdentifierKind, ListKind
 from exports.contacts.fields import ContactDataError, MappingError
 from exports.contacts.lists import NewEntries
 from exports.contacts.matching.identifiers import (
@@ -37,7 +38,7 @@ from exports.models import (
     StoredFile,
 )
 from exports.queries.exported_contacts import list_contact_numbers
-from exports.states import IdentifierKind, ListKind, Status
+from exports.states import Status
 
 MAX_REMOVED_PERCENT: Final = 10
 """The share of a list's entries that a replacement may lack without confirmation."""

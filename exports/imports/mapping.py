@@ -11,6 +11,7 @@ from typing import Final
 
 from django.db.models import QuerySet
 
+from exports.choices import FieldRole, FieldType
 from exports.contacts.currencies import split_currency, suggest_currency
 from exports.contacts.field_types import normalize
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields, get_roles
@@ -34,7 +35,6 @@ from exports.imports.reading.import_settings import (
 )
 from exports.imports.reading.tables import Table
 from exports.models import ContactField, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget
-from exports.states import FieldRole, FieldType
 
 MAX_EARLIER_IMPORTS: Final = 50
 MIN_TYPE_SHARE: Final = 0.8

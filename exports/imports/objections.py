@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import Final
 from uuid import UUID
 
+from exports.choices import LinkState
 from exports.contacts.fields import MappingError
 from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_links, wait_for_lock
 from exports.contacts.matching.identifiers import ADDRESS_PARTS, Hasher, find_emails, get_hasher
@@ -17,7 +18,6 @@ from exports.models import AuditEntry, Contact, PrivacyLink, PrivacyRequest, Req
 from exports.privacy.requests import record_objections
 from exports.privacy.subjects import SharedValueError, Subject
 from exports.sql import execute
-from exports.states import LinkState
 from exports.support.ids import derive_id
 
 MAX_EXCLUDED_PERCENT: Final = 10

@@ -16,6 +16,7 @@ from uuid import UUID
 from django.db.models import Max
 from pyroaring import BitMap64
 
+from exports.choices import FieldType
 from exports.contacts.fields import ContactDataError, MappingError, get_fields
 from exports.contacts.matching.identifiers import get_hasher
 from exports.contacts.normalization import PARSER_VERSION, normalize_email, normalize_id
@@ -41,7 +42,6 @@ from exports.imports.report import MAX_PROBLEM_ROWS, ColumnReport, Report
 from exports.imports.row_hashes import HASH_BYTES, RowHashes, hash_rows
 from exports.models import Contact
 from exports.sql import execute
-from exports.states import FieldType
 
 MAX_BATCH_BYTES: Final = 4 * 1024 * 1024
 

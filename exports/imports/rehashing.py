@@ -10,6 +10,7 @@ from uuid import UUID
 
 from django.db.models import F
 
+from exports.choices import FieldRole, FieldType, ListKind
 from exports.contacts.fields import EXTERNAL_ID, get_fields
 from exports.contacts.normalization import DEFAULT_OPTIONS
 from exports.contacts.store import BATCH_SIZE, Change, ContactWriter, changing_contacts
@@ -17,7 +18,6 @@ from exports.errors import ExportError
 from exports.imports.mapping import suggest_role
 from exports.models import Contact, ContactStore, IdentifierList, ProcessHeartbeat
 from exports.models.base import ClockTimestamp
-from exports.states import FieldRole, FieldType, ListKind
 
 _NEW_ROLES = (FieldRole.FULL_NAME, FieldRole.HOUSE_NUMBER, FieldRole.ADDRESS_LINE_2)
 _SILENT_SECONDS = 12

@@ -13,9 +13,9 @@ from django.db import models
 from django.db.models.signals import post_save
 from django.dispatch import receiver
 
+from exports.choices import NAME_ROLES, FieldRole, FieldType
 from exports.models.base import ClockTimestamp
 from exports.models.tenants import Tenant
-from exports.states import NAME_ROLES, FieldRole, FieldType
 
 DEFAULT_FIELDS: Final = (
     ("email", "Email", FieldType.EMAIL, ""),

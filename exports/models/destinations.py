@@ -4,9 +4,9 @@ import uuid
 
 from django.db import models
 
+from exports.choices import Approval, Traits, TransportKind
 from exports.models.base import ClockTimestamp, VersionedJSONField
 from exports.models.tenants import Tenant
-from exports.states import Approval, Traits, TransportKind
 from exports.stored_formats import CONTRACT, DRAFT
 
 

@@ -6,9 +6,9 @@ from datetime import timedelta
 from django.db import models
 from django.utils import timezone
 
+from exports.choices import ListKind
 from exports.models.base import unconstrained_foreign_key
 from exports.models.tenants import Tenant
-from exports.states import ListKind
 
 
 class IdentifierList(models.Model):

@@ -5,9 +5,9 @@ from typing import ClassVar, Self
 
 from django.db import models
 
+from exports.choices import AUTOMATIC_HOLDS, HoldCause, TransportKind
 from exports.managers import HoldManager
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
-from exports.states import AUTOMATIC_HOLDS, HoldCause, TransportKind
 
 
 class Hold(models.Model):

@@ -10,8 +10,8 @@ from django.db import models
 from django.db.models.functions import Cast
 from django.utils import timezone
 
+from exports.choices import IdentifierKind, LinkState
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
-from exports.states import IdentifierKind, LinkState
 
 
 class RequestKind(models.TextChoices):

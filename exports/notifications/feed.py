@@ -13,12 +13,13 @@ from datetime import timedelta
 from django.db import transaction
 from django.db.models import Exists, Max, OuterRef, Q
 
+from exports.choices import HoldCause
 from exports.feed_kinds import FeedKind
 from exports.models import ExportJob, FeedEvent, Hold
 from exports.models.base import ClockTimestamp
 from exports.queue.holds import IS_EXPORT_HELD
 from exports.sql import execute
-from exports.states import HoldCause, Status
+from exports.states import Status
 from exports.support.failpoints import failpoint
 
 LATE_AFTER = timedelta(minutes=10)

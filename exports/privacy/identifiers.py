@@ -7,6 +7,7 @@ from uuid import UUID
 
 from psycopg import sql
 
+from exports.choices import NAME_ROLES, FieldRole, FieldType
 from exports.contacts.fields import get_fields, normalized_sql
 from exports.contacts.matching.identifiers import Hasher, get_hasher
 from exports.contracts.versions import read_contract
@@ -15,7 +16,6 @@ from exports.models import ContactField, PrivacyRequest
 from exports.privacy.disclosures import Disclosure
 from exports.privacy.subjects import find_shared
 from exports.sql import execute
-from exports.states import NAME_ROLES, FieldRole, FieldType
 
 Identifiers = dict[str, str]
 """The values that identify a person in one exported row, keyed by column header."""

@@ -10,6 +10,7 @@ from uuid import UUID
 
 from django.db import IntegrityError, transaction
 
+from exports.choices import IdentifierKind, LinkState
 from exports.contacts.matching.identifiers import counterpart, get_hasher
 from exports.contacts.matching.links import (
     StoredDirectory,
@@ -26,7 +27,6 @@ from exports.models.base import ClockTimestamp
 from exports.privacy.erasure import erase_contacts, erasing
 from exports.privacy.notices import close_notice, get_content
 from exports.privacy.subjects import Match, Subject, SubjectError, find_similar, identify_entered, list_matches
-from exports.states import IdentifierKind, LinkState
 from exports.support.ids import derive_id
 
 

@@ -4,6 +4,7 @@ from functools import cache
 from typing import Final
 from uuid import UUID
 
+from exports.choices import Operator
 from exports.contacts.conditions import Condition, Stored, read_stored, rewrite_stored, walk
 from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import EXTERNAL_ID, get_fields
@@ -12,7 +13,6 @@ from exports.contacts.matching.rules import ENTERED
 from exports.contacts.normalization import ParseOptions, normalize_id
 from exports.models import Contact, ContractDraft, DestinationContract, FormerIdentifiers, PrivacyRequest, Selection
 from exports.privacy.subjects import find_shared
-from exports.states import Operator
 
 _IDENTIFYING_OPERATORS: Final = (Operator.IS, Operator.IS_NOT, Operator.ONE_OF, Operator.NONE_OF, Operator.CONTAINS)
 

@@ -12,6 +12,7 @@ import phonenumbers
 from django.db.models import Count, Q, QuerySet
 from django.db.models.functions import Coalesce
 
+from exports.choices import FieldRole, FieldType, IdentifierKind, LinkState
 from exports.contacts.fields import get_fields, get_roles
 from exports.contacts.matching.identifiers import ADDRESS_PARTS, Details, Hasher, get_hasher, remove_invisible
 from exports.contacts.matching.links import StoredDirectory, load_people, make_record
@@ -33,7 +34,6 @@ from exports.contacts.spreadsheets import IdSpellings
 from exports.errors import ExportError
 from exports.models import Contact, PrivacyIdentifier, PrivacyLink, PrivacyRequest
 from exports.models.contacts import LOOKUP_HASHES
-from exports.states import FieldRole, FieldType, IdentifierKind, LinkState
 
 MAX_MATCHES: Final = 500
 """The maximum number of contacts that a new request can match, since a user must be able to review them.

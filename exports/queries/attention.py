@@ -11,6 +11,7 @@ from django.db.models import BooleanField, Exists, F, Func, OuterRef, Q, QuerySe
 from django.db.models.functions import Coalesce, Now
 
 from exports.access import TenantScope
+from exports.choices import HoldCause
 from exports.contracts.pgp import find_expiry
 from exports.contracts.versions import find_contract
 from exports.delivery.evidence import decode
@@ -31,7 +32,7 @@ from exports.models import (
 from exports.queries.evidence_text import contradicts
 from exports.queries.exports import any_of, visible_exports
 from exports.queries.holds import ActiveHold, find_holds
-from exports.states import EventKind, HoldCause, Status
+from exports.states import EventKind, Status
 from exports.support.dates import format_day
 
 MAX_EXPORTS = 5_000

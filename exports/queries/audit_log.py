@@ -30,8 +30,9 @@ from django.db.models.functions import Coalesce, Concat
 
 from exports import models
 from exports.access import TenantScope
+from exports.choices import Approval, HoldCause
 from exports.queries.exports import expand_actor_name, match_creators
-from exports.states import Approval, EventKind, HoldCause
+from exports.states import EventKind
 
 USER = "user:"
 CLIENT = "client:"

@@ -9,6 +9,7 @@ from typing import assert_never
 
 from django.template.defaultfilters import filesizeformat
 
+from exports.choices import Proof
 from exports.contracts.connection import ProofTerms
 from exports.delivery import evidence
 from exports.delivery.facts import ExpectedFile, is_same_file
@@ -16,7 +17,7 @@ from exports.delivery.proof_rules import Conclusion
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.history import History, load_history
-from exports.states import RETURNED, EventKind, FailureReason, Proof, Status
+from exports.states import RETURNED, EventKind, FailureReason, Status
 from exports.support.printable import make_printable
 
 

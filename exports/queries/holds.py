@@ -14,9 +14,10 @@ from uuid import UUID
 from django.db.models import Q, QuerySet
 
 from exports.access import TenantScope
+from exports.choices import HoldCause
 from exports.models import ExportJob, Hold
 from exports.queue import policy
-from exports.states import HoldCause, Status
+from exports.states import Status
 
 logger = logging.getLogger(__name__)
 

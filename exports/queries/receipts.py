@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 from django.utils import timezone
 from rest_framework import serializers
 
+from exports.choices import HoldCause
 from exports.contracts.connection import ServerFacts
 from exports.contracts.versions import find_contract
 from exports.models import ExportAttemptEvent
@@ -24,7 +25,7 @@ from exports.queries.evidence_text import (
 from exports.queries.history import History
 from exports.queries.summaries import SelectionSerializer, WaterfallLineSerializer, list_waterfall
 from exports.queue.holds import MAINTENANCE
-from exports.states import TERMINAL, EventKind, HoldCause, Status
+from exports.states import TERMINAL, EventKind, Status
 
 if TYPE_CHECKING:
     _Serializer = serializers.Serializer[Any]

@@ -23,6 +23,7 @@ from django.db.models import BooleanField, Exists, F, Func, OuterRef, Q, QuerySe
 from django.db.models.functions import Coalesce
 
 from exports import metrics, sql
+from exports.choices import HoldCause
 from exports.conf import get_settings
 from exports.contracts.versions import find_contract
 from exports.files.safety import Finding
@@ -30,7 +31,7 @@ from exports.leases import Backlog, get_retry_delay
 from exports.models import Destination, ExportJob, Hold, OutboxMessage
 from exports.models.base import ClockTimestamp
 from exports.queue.sweeper import report_stranded
-from exports.states import HoldCause, Status
+from exports.states import Status
 from exports.support.failpoints import failpoint
 
 logger = logging.getLogger(__name__)

@@ -8,12 +8,12 @@ from importlib import import_module
 from typing import TYPE_CHECKING, ClassVar, Protocol
 from uuid import UUID
 
+from exports.choices import TransportKind
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract
 from exports.files.spool import ExportFile
 from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
-from exports.states import TransportKind
 from exports.support.credentials import Credential
 
 if TYPE_CHECKING:

@@ -11,6 +11,7 @@ from uuid import UUID
 from django.db import DatabaseError, InterfaceError
 
 from exports import metrics
+from exports.choices import HoldCause
 from exports.contracts.contract import Contract
 from exports.database.lost_response import retry_idempotent
 from exports.delivery.evidence import AboutToPublish, Evidence, encode
@@ -20,7 +21,7 @@ from exports.files.names import find_file_time, reserve_name
 from exports.files.spool import ExportFile
 from exports.models import ExportAttemptEvent, ExportJob, Selection
 from exports.queue.holds import STRANDED_AFTER, end_refused_hold, hold_destination, wake_next
-from exports.states import FailureReason, HoldCause, PublishingResult, Status
+from exports.states import FailureReason, PublishingResult, Status
 from exports.support.stop_signal import StopReason, StopSignal
 from exports.worker.lease_renewer import HeldLease
 from exports.worker.process import WorkerProcess

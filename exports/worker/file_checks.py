@@ -7,6 +7,7 @@ from django.db.models import Exists, OuterRef, QuerySet
 from django.utils import timezone
 from pydantic import TypeAdapter
 
+from exports.choices import HoldCause
 from exports.contracts.contract import ContentTerms
 from exports.contracts.versions import find_contract
 from exports.errors import SelectionError
@@ -15,7 +16,6 @@ from exports.files.safety import Check, Finding, MeasuredStep, check_step, measu
 from exports.files.selections import get_conditions
 from exports.models import AuthorizedFile, ExportJob, Hold, ImportStatus, Selection
 from exports.sql import execute
-from exports.states import HoldCause
 
 MAX_EARLIER_FILES: Final = 30
 """How many of a partner's files are searched for the previous one with a step."""

@@ -14,6 +14,7 @@ from typing import Final, assert_never, cast
 from django.utils.functional import SimpleLazyObject
 
 from exports import metrics
+from exports.choices import HoldCause
 from exports.delivery.evidence import NotPublished, NotPublishedReason
 from exports.errors import (
     BuildInterruptedError,
@@ -27,7 +28,7 @@ from exports.files.selections import get_conditions, get_rule
 from exports.files.spool import ExportFile
 from exports.models import Destination
 from exports.queue.holds import hold_for_review
-from exports.states import Authorization, FailureReason, HoldCause
+from exports.states import Authorization, FailureReason
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopReason
 from exports.transports.base import Delivery, get_transport

@@ -16,6 +16,7 @@ from django.db import transaction
 from django.db.models import F, Q
 from django.db.models.functions import Coalesce
 
+from exports.choices import HoldCause
 from exports.contracts.versions import find_contract
 from exports.database.sessions import waiting_longer
 from exports.errors import NewerDataError, SelectionError
@@ -28,7 +29,7 @@ from exports.models import ExportJob, Hold, Selection
 from exports.models.base import ClockTimestamp
 from exports.queue.holds import MAINTENANCE, MAX_HOLDS_PER_RUN, hold_for_review
 from exports.sql import execute
-from exports.states import TERMINAL, HoldCause
+from exports.states import TERMINAL
 from exports.worker.file_checks import find_unaccepted_findings
 
 MAX_RUN_SECONDS: Final = 2.0

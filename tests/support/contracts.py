@@ -7,11 +7,11 @@ from typing import Any
 from uuid import UUID
 
 from exports.actions.change_contract import ApprovalResult, decide_contract, propose_contract
+from exports.choices import Approval
 from exports.contracts.contract import Contract
 from exports.contracts.versions import load_versions
 from exports.models import ConnectionTest, Destination, DestinationContract
 from exports.models.base import ClockTimestamp
-from exports.states import Approval
 from tests.support.constants import COLUMNS, UNUSED_HOST_KEY
 from tests.support.roles import run_as
 

@@ -6,8 +6,9 @@ from pathlib import Path
 from typing import Any
 
 from config.dev.partner import PartnerAccount
+from exports.choices import BaselineChoice
 from exports.models import Destination, ExportJob
-from exports.states import BaselineChoice, Status, WriteResult
+from exports.states import Status, WriteResult
 from reconciliation.managers import outcomes
 from reconciliation.polling import poll_destination
 from tests.support.factories import ContractFactory, ExportFactory, RecipientFactory

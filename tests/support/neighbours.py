@@ -11,10 +11,11 @@ from uuid import UUID
 
 from django.db.models import F
 
+from exports.choices import HoldCause
 from exports.models import Destination, ExportAttemptEvent, ExportJob, Hold, OutboxMessage, Tenant
 from exports.models.base import ClockTimestamp
 from exports.sql import execute
-from exports.states import TERMINAL, EventKind, HoldCause, Status
+from exports.states import TERMINAL, EventKind, Status
 from tests.support.factories import DestinationFactory, ExportBatchFactory, ExportFactory, TenantFactory
 from tests.support.sftp.flaky_server import PASSWORD, Behaviour, FlakyFiles, run_flaky_server
 from tests.support.sftp.silent_server import SilentServer

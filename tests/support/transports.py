@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
+from exports.choices import TransportKind
 from exports.models import Destination, ExportJob
-from exports.states import TransportKind
 from tests.support.downloads import PrintShop
 from tests.support.factories import ExportFactory, RecipientFactory
 from tests.support.s3.partner import BucketPartner

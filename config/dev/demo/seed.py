@@ -21,6 +21,7 @@ from django.utils import timezone
 
 from config.dev.demo.contacts import CONSENT_FIELDS, make_contacts
 from exports.actions.change_contract import ApprovalResult, decide_contract, propose_contract, store_credential
+from exports.choices import Approval, FieldType, ListKind, TransportKind
 from exports.contacts.fields import add_field, get_fields
 from exports.contacts.lists import create_list
 from exports.contracts.contract import Contract
@@ -43,7 +44,7 @@ from exports.models import (
 )
 from exports.models.base import ClockTimestamp
 from exports.notifications.subscribe import issue_secret, subscribe
-from exports.states import TERMINAL, Approval, FieldType, ListKind, TransportKind
+from exports.states import TERMINAL
 from exports.support.credentials import Credential, Secret
 from exports.transports.remote.transport import get_remote_class
 

@@ -19,6 +19,7 @@ from exports.admin.lists import PAGE_SIZE, paginate
 from exports.admin.privacy.disclosures import get_disclosure_context
 from exports.admin.rows import RowFormSet
 from exports.admin.views import Page, RecordType, reject_null_characters
+from exports.choices import FieldRole, FieldType
 from exports.contacts.conditions import Entry
 from exports.contacts.fields import get_fields, get_summary_fields
 from exports.contacts.search import count_contacts, search_contacts
@@ -29,7 +30,6 @@ from exports.privacy.subjects import find_suppressing_requests
 from exports.queries.contacts import filter_contacts
 from exports.queries.explanations import Answer, explain_for_partners
 from exports.queries.keyset import Keyset
-from exports.states import FieldRole, FieldType
 
 LISTED_FIELDS: Final = (FieldType.EMAIL, FieldRole.COMPANY, FieldRole.CITY, FieldType.COUNTRY)
 MAX_SEARCHED: Final = 1_000

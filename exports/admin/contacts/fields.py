@@ -12,6 +12,7 @@ from exports.admin import navigation
 from exports.admin.access import audit
 from exports.admin.contacts.forms import ParseForm
 from exports.admin.views import FormPage, Page, RecordType
+from exports.choices import FieldRole, FieldType
 from exports.contacts.currencies import list_currencies
 from exports.contacts.fields import ContactDataError, add_field
 from exports.imports.field_changes import (
@@ -23,7 +24,6 @@ from exports.imports.field_changes import (
 )
 from exports.imports.reading.import_settings import ImportSettings
 from exports.models import ContactField
-from exports.states import FieldRole, FieldType
 
 FIELD: Final = RecordType(ContactField.objects.all(), "tenant_id", navigation.FIELDS)
 BUSY: Final = "An import is running. Try again when it has finished."

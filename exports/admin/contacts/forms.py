@@ -7,6 +7,7 @@ import pycountry
 from django import forms
 
 from exports.admin.rows import sort_fields
+from exports.choices import FieldType, ListKind
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.normalization import DateOrder, fold, is_ambiguous_number
 from exports.contacts.tags import TAG_SEPARATORS
@@ -34,7 +35,6 @@ from exports.imports.reading.import_settings import (
 from exports.imports.reading.readers import is_packed
 from exports.imports.reading.tables import find_null_marker, open_table
 from exports.models import ContactImport, ImportMode
-from exports.states import FieldType, ListKind
 
 NEW_FIELD: Final = "new:"
 """The prefix that marks a form choice as "import this column as a new contact field".

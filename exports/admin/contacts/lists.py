@@ -18,6 +18,7 @@ from exports.admin.contacts.forms import IdentifierFileForm
 from exports.admin.contacts.imports import ImportSummary, submit_identifiers
 from exports.admin.lists import paginate
 from exports.admin.views import REFRESH_HEADER, FormPage, Page, RecordType
+from exports.choices import ListKind
 from exports.contacts.fields import ContactDataError
 from exports.contacts.lists import (
     MAX_AGE_DAYS,
@@ -42,7 +43,7 @@ from exports.models import (
     StoredFile,
 )
 from exports.queries.keyset import Keyset
-from exports.states import ListKind, Status
+from exports.states import Status
 from exports.support.dates import format_day
 
 MAX_OFFERED_EXPORTS: Final = 100

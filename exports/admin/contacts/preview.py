@@ -4,6 +4,7 @@ from collections import defaultdict
 from dataclasses import dataclass
 from typing import Any, Final, NamedTuple
 
+from exports.choices import FieldType
 from exports.contacts.fields import get_fields
 from exports.contacts.phones import MIN_NATIONAL_DIGITS, find_phones
 from exports.imports.identifier_rows import label_part
@@ -11,7 +12,6 @@ from exports.imports.mapping import make_label
 from exports.imports.report import EFFECTS, MAX_EXAMPLE_LENGTH, SKIPPED, UNREADABLE, Example, format_lines
 from exports.imports.uploads import DELETED, find_problem_rows, read_excerpt
 from exports.models import Contact, ContactField, ContactImport
-from exports.states import FieldType
 
 _EXPECTED: Final[dict[str, str]] = {
     FieldType.EMAIL: "an email address",

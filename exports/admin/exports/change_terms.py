@@ -37,9 +37,10 @@ from exports.admin.forms import (
 )
 from exports.admin.status_text import BUSY_UNKNOWN, describe_status
 from exports.admin.views import Notice
+from exports.choices import TransportKind
 from exports.models import CreationRequest, Destination, ExportJob, TermsChange
 from exports.queries.evidence_text import format_actor
-from exports.states import Status, TransportKind
+from exports.states import Status
 
 MAX_VERSION = 2_147_483_647
 

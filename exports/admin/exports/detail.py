@@ -26,6 +26,7 @@ from exports.admin.selections import describe_selection
 from exports.admin.status_text import DISPUTED, StatusText, describe_decision, describe_next
 from exports.admin.system.holds import end_links
 from exports.admin.views import Notice, Page
+from exports.choices import NAME_ROLES, FieldType, HoldCause
 from exports.contacts.fields import get_fields, get_summary_fields
 from exports.contracts.versions import find_contract
 from exports.files.counts import BuildCounts
@@ -35,7 +36,7 @@ from exports.queries.exported_contacts import list_contact_numbers
 from exports.queries.history import MAX_HISTORY_ROWS, History
 from exports.queries.holds import ActiveHold
 from exports.queries.receipts import NO_RECEIPT, build_receipt
-from exports.states import NAME_ROLES, FailureReason, FieldType, HoldCause, Status
+from exports.states import FailureReason, Status
 
 MAX_DUMP_LENGTH = 65_536
 """The maximum number of JSON characters shown per database table in the "Technical details" section."""

@@ -10,11 +10,11 @@ from exports.admin.access import may, tenant_scope
 from exports.admin.exports.action_page import export_url, find_actions
 from exports.admin.exports.remedies import find_remedies
 from exports.admin.status_text import DISPUTED, StatusText, describe_status
+from exports.choices import HoldCause
 from exports.models import CreationRequest, ExportJob
 from exports.queries.attention import find_open_failures
 from exports.queries.history import History, load_histories, prefetch_attempts
 from exports.queries.holds import ActiveHold, find_holds
-from exports.states import HoldCause
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,11 +9,12 @@ from django.utils import timezone
 
 from exports.admin.formats import clock_tag, format_duration
 from exports.admin.status_text import StatusText, describe_decision, label_hold
+from exports.choices import HoldCause
 from exports.delivery import evidence
 from exports.models import CancellationRequest, ExportAttemptEvent, Hold, Schedule
 from exports.queries.evidence_text import describe_evidence, format_actor, format_size
 from exports.queries.history import History
-from exports.states import RETURNED, TERMINAL, CancellationOutcome, EventKind, HoldCause, Status
+from exports.states import RETURNED, TERMINAL, CancellationOutcome, EventKind, Status
 from exports.support.dates import format_time
 
 

@@ -38,12 +38,12 @@ from exports.admin.partners.base import PartnerFormPage, destination_url, find_p
 from exports.admin.partners.effect import describe_effect, list_idle_exclusions, list_schedule_changes
 from exports.admin.partners.forms import get_connection_form
 from exports.admin.views import Breadcrumbs, Notice, RecordType
+from exports.choices import Approval, BaselineChoice
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract, list_problems
 from exports.contracts.versions import find_contract, get_decision, load_versions, read_contract
 from exports.models import ConnectionTest, Destination, DestinationContract
 from exports.queries.evidence_text import format_actor
-from exports.states import Approval, BaselineChoice
 from exports.transports.base import get_transport, get_transport_class
 
 VERSION: Final = RecordType(

@@ -19,6 +19,7 @@ from exports.admin.partners.formsets import ColumnFormSet, ControlFileFormSet
 from exports.admin.partners.mailing import has_addresses
 from exports.admin.rows import RowFormSet
 from exports.admin.views import Route
+from exports.choices import TransportKind
 from exports.contracts.base import Terms
 from exports.contracts.checks import list_time_zones
 from exports.contracts.connection import get_terms_class
@@ -31,7 +32,6 @@ from exports.contracts.presets import load_presets
 from exports.contracts.selection import SelectionTerms, add_default_marker
 from exports.files.conditions import Fields
 from exports.models import Destination
-from exports.states import TransportKind
 
 if TYPE_CHECKING:
     from exports.admin.exports.action_page import ExportAction

@@ -9,6 +9,7 @@ from django import forms
 
 from exports.admin.contract_text import describe_choice
 from exports.admin.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset
+from exports.choices import FieldRole, FieldType
 from exports.contacts.fields import EXTERNAL_ID, get_roles
 from exports.contracts.column_formats import FORMATS, ColumnFormat
 from exports.contracts.delivery import MAX_CONTROL_FILES, ControlContent, ControlFile
@@ -18,7 +19,6 @@ from exports.files.columns import get_column_fields
 from exports.files.conditions import Fields
 from exports.imports.mapping import find_id_column, match_headers
 from exports.imports.reading.aliases import simplify
-from exports.states import FieldRole, FieldType
 
 _WITHOUT_FIELD: Final = {f":{name}": name for name, each in FORMATS.items() if not each.types}
 """The field picker's choices for columns that do not contain contact data.

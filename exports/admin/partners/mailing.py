@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from typing import Any, Final
 
 from exports.admin.rows import Row
+from exports.choices import FieldRole, FieldType, Operator
 from exports.contacts.conditions import HOUSEHOLD
 from exports.contacts.fields import EXTERNAL_ID, get_roles
 from exports.contacts.list_matches import find_postal_lists
@@ -13,7 +14,6 @@ from exports.files.conditions import Fields
 from exports.imports.reading.aliases import simplify
 from exports.models import Contact
 from exports.queries.contacts import count_empty_values
-from exports.states import FieldRole, FieldType, Operator
 
 _ADDRESS: Final = (FieldRole.STREET, FieldRole.POSTAL_CODE)
 _FORBIDS_MAIL: Final = re.compile(

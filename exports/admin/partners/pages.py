@@ -29,6 +29,7 @@ from exports.admin.partners.settings import AddPartnerView, SettingsView
 from exports.admin.partners.summary import Summary
 from exports.admin.system.holds import end_links
 from exports.admin.views import Route, build_urls
+from exports.choices import Approval, HoldCause, TransportKind
 from exports.contacts.fields import get_fields
 from exports.contracts.contract import Contract
 from exports.contracts.pgp import find_expiry
@@ -40,7 +41,7 @@ from exports.queries.evidence_text import format_actor
 from exports.queries.exports import visible_exports
 from exports.queries.keyset import Keyset
 from exports.queue.policy import evaluate_contract
-from exports.states import Approval, HoldCause, Status, TransportKind
+from exports.states import Status
 
 MAX_RECENT: Final = 5
 

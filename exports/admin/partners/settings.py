@@ -23,10 +23,11 @@ from exports.admin.forms import (
 from exports.admin.partners.base import PartnerFormPage, destination_url
 from exports.admin.partners.forms import get_connection_form, make_input
 from exports.admin.views import FormPage
+from exports.choices import TransportKind
 from exports.contracts.drafts import Draft, find_problems
 from exports.contracts.versions import load_versions
 from exports.models import ExportJob
-from exports.states import Status, TransportKind
+from exports.states import Status
 
 ENABLED: Final = "enabled"
 DISABLED: Final = "disabled"

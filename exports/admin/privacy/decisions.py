@@ -23,13 +23,13 @@ from exports.admin.lists import paginate
 from exports.admin.privacy.matches import ask_about, describe_matches
 from exports.admin.privacy.search import BUSY
 from exports.admin.views import REFRESH_HEADER, AttentionItem, Page
+from exports.choices import LinkState
 from exports.models import PrivacyLink, PrivacyNotice, PrivacyRequest, RequestKind
 from exports.models.audit import format_contact_numbers
 from exports.privacy.requests import DecidedError, decide_match
 from exports.privacy.subjects import Match, SubjectError, find_matches
 from exports.queries.exports import as_uuid
 from exports.queries.keyset import Keyset
-from exports.states import LinkState
 from exports.support.dates import format_day
 
 MAX_ATTENTION_ITEMS: Final = 20

@@ -8,12 +8,12 @@ from uuid import UUID
 from django import forms
 from django.utils.text import get_text_list
 
+from exports.choices import FieldRole, FieldType, IdentifierKind, LinkState
 from exports.contacts.fields import get_fields, get_summary_fields
 from exports.contacts.matching.rules import ELSEWHERE, ENTERED, PERSONAL
 from exports.imports.reading.aliases import ALIASES, simplify
 from exports.models import Contact, ContactField
 from exports.privacy.subjects import Match
-from exports.states import FieldRole, FieldType, IdentifierKind, LinkState
 
 KIND_LABELS: Final = {
     IdentifierKind.ID: "ID",

@@ -24,6 +24,7 @@ from exports.admin.views import (
     Page,
     RecordType,
 )
+from exports.choices import LinkState
 from exports.models import (
     Destination,
     DestinationContract,
@@ -38,7 +39,6 @@ from exports.privacy.erasure import find_pending_removals
 from exports.privacy.notices import get_content
 from exports.privacy.subjects import SubjectError, find_similar
 from exports.queries.keyset import Keyset
-from exports.states import LinkState
 
 REQUEST: Final = RecordType(
     PrivacyRequest.objects.all(), "tenant_id", navigation.PRIVACY, "privacy_request", attrgetter("title")

@@ -5,9 +5,9 @@ from collections.abc import Iterator
 from django.template.defaultfilters import pluralize
 
 from exports.admin.views import Notice
+from exports.choices import LinkState
 from exports.contacts.matching.rules import MAX_AUTOMATIC_LINKS
 from exports.models import Contact, PrivacyRequest, RequestKind
-from exports.states import LinkState
 
 TONES = {"Completed": "green", "InProgress": "blue", "NeedsAttention": "amber", "Lifted": "grey"}
 

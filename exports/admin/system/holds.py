@@ -37,12 +37,13 @@ from exports.admin.lists import PAGE_SIZE, ConsoleAdmin
 from exports.admin.request_ids import request_id_for
 from exports.admin.status_text import END_HOLD, REQUEST_ID_REUSED, format_hold_target, label_hold
 from exports.admin.views import FormPage, Notice, RecordType
+from exports.choices import HoldCause
 from exports.models import Destination, ExportJob, Hold, Tenant
 from exports.queries.evidence_text import format_actor
 from exports.queries.exports import as_uuid
 from exports.queries.holds import ActiveHold, Scope, filter_holds, scope_of
 from exports.queries.keyset import Keyset
-from exports.states import HoldCause, Status
+from exports.states import Status
 
 Links = list[tuple[str, str]]
 MAX_COUNTED = 1_000

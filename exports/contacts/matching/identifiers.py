@@ -18,6 +18,7 @@ from uuid import UUID
 
 import idna
 
+from exports.choices import FieldRole, FieldType, IdentifierKind
 from exports.conf import get_settings
 from exports.contacts.fields import get_roles
 from exports.contacts.matching.addresses import read_city, read_postal_code, read_street
@@ -27,7 +28,6 @@ from exports.contacts.normalization import fold
 from exports.contacts.phones import find_phones, list_forms
 from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.models import ContactField, ContactStore
-from exports.states import FieldRole, FieldType, IdentifierKind
 from exports.support.credentials import Secret, decrypt, encrypt
 
 MAX_LENGTH: Final = 200

@@ -18,6 +18,7 @@ from uuid import UUID
 from django.db import transaction
 from django.db.models import Max
 
+from exports.choices import IdentifierKind, LinkState
 from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_links, share_store, try_sharing_store, wait_for_lock
 from exports.contacts.matching.identifiers import Identifiers, counterpart, get_store, list_near_matches
 from exports.contacts.matching.rules import (
@@ -34,7 +35,6 @@ from exports.contacts.matching.rules import (
 )
 from exports.models import Contact, PrivacyRequest, RequestKind
 from exports.sql import Row, execute
-from exports.states import IdentifierKind, LinkState
 
 ItemT = TypeVar("ItemT")
 

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from itertools import product
 from typing import Final, NamedTuple
 
-from exports.states import IdentifierKind, LinkState
+from exports.choices import IdentifierKind, LinkState
 
 MIN_SHARING_NAMES: Final = 10
 """An email address or phone number is shared if contacts with this many names hold it."""

@@ -8,13 +8,13 @@ from pathlib import Path
 from typing import Any, Final
 from uuid import UUID
 
+from exports.choices import FieldRole, FieldType
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contracts.base import ContractPart
 from exports.contracts.column_formats import ColumnFormat
 from exports.contracts.file_format import FileTerms
 from exports.contracts.selection import Column
 from exports.models import ContactField, ContactImport, ImportStatus, ImportTarget
-from exports.states import FieldRole, FieldType
 
 MAX_SEARCHED_IMPORTS: Final = 50
 

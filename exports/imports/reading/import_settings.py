@@ -7,8 +7,8 @@ from uuid import UUID
 
 from pydantic import BaseModel, ConfigDict
 
+from exports.choices import FieldRole, FieldType
 from exports.contacts.normalization import DateOrder, ParseOptions
-from exports.states import FieldRole, FieldType
 
 DELIMITERS: Final = (",", ";", "\t", "|")
 PARSE_SETTINGS: Final = ("date_order", "default_country", "decimal_separator", "tag_separator")

@@ -6,6 +6,7 @@ from typing import Any
 
 from django.core.management.base import CommandError
 
+from exports.choices import FieldType
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contacts.normalization import DateOrder
 from exports.contacts.tags import TAG_SEPARATORS
@@ -13,7 +14,6 @@ from exports.imports.reading.import_settings import REMEMBERED_SETTINGS, ImportS
 from exports.imports.report import EFFECTS, format_lines
 from exports.management.import_command import ImportCommand
 from exports.models import ContactImport, ImportMode, Tenant
-from exports.states import FieldType
 
 
 class Command(ImportCommand):

@@ -2,6 +2,6 @@
 
 from typing import Final
 
-from exports.states import Traits
+from exports.choices import Traits
 
 TRAITS: Final = Traits(has_server=False, needs_user=True, stores_files=True)

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Final, Literal
 
+from exports.choices import TransportKind
 from exports.contracts.connection import ConnectionTerms
-from exports.states import TransportKind
 
 if TYPE_CHECKING:
     from exports.contracts.contract import Contract

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Final
 
 from django.db import transaction
 
+from exports.choices import Proof
 from exports.contacts.locks import share_links
 from exports.contracts.connection_report import ConnectionReport
 from exports.delivery.evidence import REFUSED_INTENTS, AboutToPublish, NotPublished, NotPublishedReason, encode
@@ -19,7 +20,7 @@ from exports.delivery.proof_rules import STORED, Conclusion, Verdict
 from exports.errors import ExportBuildError, ExportError, PartnerUnavailableError
 from exports.files.spool import ExportFile
 from exports.models import ExportAttemptEvent, ExportJob, Hold
-from exports.states import Proof, PublishingResult, Status, WriteResult
+from exports.states import PublishingResult, Status, WriteResult
 from exports.support.failpoints import failpoint
 from exports.transports.base import Transport, end_outage
 from exports.transports.download.storage import FileUnreadableError, store_file

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final, Protocol
 
+from exports.choices import HoldCause
 from exports.delivery.evidence import (
     REFUSED_INTENTS,
     AboutToPublish,
@@ -20,7 +21,7 @@ from exports.delivery.proof_rules import Evaluator, Verdict, evaluate, find_obst
 from exports.errors import PartnerUnavailableError
 from exports.files.spool import ExportFile
 from exports.queries.delivery_case import add_earlier_files, build_case
-from exports.states import HoldCause, PublishingResult
+from exports.states import PublishingResult
 from exports.transports.remote.responses import find_earlier_acknowledgment
 from exports.transports.remote.retries import DeliveryAbortedError
 from exports.transports.remote.session import RemoteSession

@@ -10,11 +10,12 @@ from datetime import datetime, timedelta
 from typing import Final
 from uuid import UUID
 
+from exports.choices import HoldCause
 from exports.contracts.connection import ConnectionTerms
 from exports.errors import PartnerUnavailableError
 from exports.models import Destination, ExportJob, Hold
 from exports.queue.holds import MAX_RETRY_DELAY, find_waiting_exports, plan_retry
-from exports.states import HoldCause, Status
+from exports.states import Status
 from exports.transports.base import end_outage
 from exports.transports.remote.acknowledgments import (
     AwaitedResponse,

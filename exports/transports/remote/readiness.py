@@ -5,10 +5,11 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING
 
+from exports.choices import HoldCause
 from exports.delivery.evidence import Found
 from exports.delivery.proof_rules import Verdict
 from exports.queue.holds import hold_uncollected
-from exports.states import FailureReason, HoldCause
+from exports.states import FailureReason
 from exports.transports.remote.contract_overlaps import was_approved_untested
 from exports.transports.remote.reused_names import stat_final_names
 from exports.transports.remote.server import ServerTransport, Session

@@ -6,6 +6,6 @@ imported only when a bucket is used.
 
 from typing import Final
 
-from exports.states import Traits
+from exports.choices import Traits
 
 TRAITS: Final = Traits(has_server=True, needs_user=False, stores_files=False)

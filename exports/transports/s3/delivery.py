@@ -15,6 +15,7 @@ from functools import partial
 from http import HTTPStatus
 from typing import TYPE_CHECKING, BinaryIO, Final, TypeVar
 
+from exports.choices import HoldCause
 from exports.delivery.control_files import render_control_file
 from exports.delivery.evidence import (
     AboutToPublish,
@@ -35,7 +36,6 @@ from exports.delivery.evidence import (
 from exports.delivery.proof_rules import Conclusion, evaluate_file
 from exports.errors import BuildInterruptedError, BuildStoppedError
 from exports.files.spool import ExportFile
-from exports.states import HoldCause
 from exports.support.failpoints import failpoint
 from exports.support.network import before_remote_wait
 from exports.transports.remote.delivery_log import DeliveryLog, open_case

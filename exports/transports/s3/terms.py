@@ -9,12 +9,12 @@ from urllib.parse import urlsplit
 
 from pydantic import AfterValidator, Field
 
+from exports.choices import Proof, TransportKind
 from exports.contracts import checks
 from exports.contracts.base import Applies, Folder, Line, Terms
 from exports.contracts.connection import ProofTerms, ServerFacts
 from exports.contracts.contract import Contract
 from exports.delivery.evidence import Evidence
-from exports.states import Proof, TransportKind
 from exports.transports.remote.terms import AccountTerms, FolderTerms, RemoteTerms
 
 DEFAULT_PORTS: Final = {"http": 80, "https": 443}

@@ -2,6 +2,6 @@
 
 from typing import Final
 
-from exports.states import Traits
+from exports.choices import Traits
 
 TRAITS: Final = Traits(has_server=True, needs_user=False, stores_files=False, identity="host key")

@@ -7,9 +7,9 @@ from contextlib import contextmanager, suppress
 from typing import Final, TypeVar
 
 from exports import metrics
+from exports.choices import HoldCause
 from exports.delivery.evidence import Interrupted, NotPublishedReason
 from exports.errors import BuildStoppedError
-from exports.states import HoldCause
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopSignal
 from exports.transports.remote.delivery_log import DeliveryRecorder

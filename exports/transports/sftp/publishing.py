@@ -16,6 +16,7 @@ from typing import BinaryIO, Final
 from uuid import UUID
 
 from exports import metrics
+from exports.choices import HoldCause
 from exports.delivery.evidence import (
     AboutToPublish,
     CleanedUp,
@@ -37,7 +38,6 @@ from exports.delivery.proof_rules import (
     is_unpublished,
 )
 from exports.errors import BuildStoppedError, PartnerUnavailableError
-from exports.states import HoldCause
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopSignal
 from exports.transports.remote.delivery_log import DeliveryLog, DeliveryRecorder

@@ -7,12 +7,12 @@ from typing import Annotated, Final, Literal
 
 from pydantic import AfterValidator, BeforeValidator, Field
 
+from exports.choices import Proof, TransportKind
 from exports.contracts import checks
 from exports.contracts.base import Applies, Folder, Line, ShownAs, Terms
 from exports.contracts.connection import ProofTerms, ServerFacts
 from exports.contracts.contract import Contract
 from exports.delivery.evidence import AboutToPublish, Evidence
-from exports.states import Proof, TransportKind
 from exports.transports.remote.terms import AccountTerms, FolderTerms, RemoteTerms
 from exports.transports.sftp.host_keys import check_host_key, describe_host_key, split_host_keys
 

@@ -12,6 +12,7 @@ from contextlib import suppress
 from typing import Any
 from uuid import uuid4
 
+from exports.choices import ListKind
 from exports.errors import ExportError
 from exports.files.builder import build
 from exports.imports.reading.import_settings import ImportSettings, UnknownColumns
@@ -19,7 +20,6 @@ from exports.imports.runner import import_file
 from exports.models import Contact, ImportStatus, ImportTarget, PrivacyRequest, RequestKind, Tenant
 from exports.privacy.requests import record_request
 from exports.privacy.subjects import Subject
-from exports.states import ListKind
 from exports.support.stop_signal import StopSignal
 from tests.bench.bench import Bench
 from tests.bench.populations import Rows, load_febrl, simulate_town

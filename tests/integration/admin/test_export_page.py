@@ -16,12 +16,13 @@ from django.utils.html import strip_tags
 
 from config.dev.partner import PartnerAccount
 from exports.actions import run_schedules
+from exports.choices import HoldCause
 from exports.delivery import evidence as seen
 from exports.models import ContactField, Destination, ExportJob, Hold, Selection
 from exports.queries.evidence_text import failure_detail
 from exports.queries.history import load_histories
 from exports.queue import holds, policy
-from exports.states import FailureReason, HoldCause, Status
+from exports.states import FailureReason, Status
 from tests.support import transitions
 from tests.support.console.pages import sign_in_as, sign_in_with_all_roles, submit_form, text_of
 from tests.support.constants import ALIASES, SHA256

@@ -6,11 +6,11 @@ Users can pause, freeze and resume exports. They can also release an export that
 import pytest
 from django.contrib.auth.models import User
 
+from exports.choices import HoldCause
 from exports.files.safety import Check, Finding
 from exports.models import Destination, ExportJob, Hold, OutboxMessage, Tenant
 from exports.queue.holds import hold_destination, hold_for_review, run_once
 from exports.queue.policy import NO_CONTRACT
-from exports.states import HoldCause
 from tests.support import transitions
 from tests.support.console.pages import fields_of, sign_in_as, signed_in, submit_form, text_of
 from tests.support.factories import (

@@ -10,8 +10,8 @@ from django.db import connections
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
+from exports.choices import HoldCause
 from exports.models import Destination, ExportJob, ProcessHeartbeat, Tenant
-from exports.states import HoldCause
 from tests.support.console.pages import list_export_ids, signed_in, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import approve, propose

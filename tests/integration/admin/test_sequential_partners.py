@@ -6,9 +6,9 @@ import pytest
 
 from config.dev.partner import PartnerAccount
 from exports.admin.partners.base import destination_url, version_url
+from exports.choices import BaselineChoice
 from exports.contracts.contract import Contract
 from exports.models import AuditEntry
-from exports.states import BaselineChoice
 from tests.support.console.pages import EXPORTS, get_choices, sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import get_active_version_id, propose

@@ -15,6 +15,7 @@ from django.utils import timezone
 from faker import Faker
 
 from config.dev.partner import PartnerAccount
+from exports.choices import Operator
 from exports.contacts.conditions import Condition
 from exports.files.selections import build_selection, save_selection
 from exports.models import (
@@ -28,7 +29,6 @@ from exports.models import (
     Hold,
     Tenant,
 )
-from exports.states import Operator
 from tests.support.console.pages import sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, read_values, run_imports

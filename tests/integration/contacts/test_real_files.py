@@ -9,9 +9,9 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import CommandError
 
+from exports.choices import FieldRole
 from exports.contacts.fields import get_fields, get_roles
 from exports.models import ClientScope, Contact, ContactField, ContactImport, Tenant
-from exports.states import FieldRole
 from tests.support import samples
 from tests.support.console.pages import fields_of, submit_form, text_of
 from tests.support.contacts import import_text, preview_and_confirm, read_values, run_imports

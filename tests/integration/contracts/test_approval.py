@@ -12,6 +12,7 @@ from django.db import IntegrityError, connections, transaction
 from django.utils import timezone
 
 from exports.actions.change_contract import ApprovalResult
+from exports.choices import Approval
 from exports.contracts.columns import derive_columns
 from exports.contracts.versions import find_contract, load_versions
 from exports.models import (
@@ -25,7 +26,6 @@ from exports.models import (
 )
 from exports.queue.holds import run_once
 from exports.queue.policy import Allow
-from exports.states import Approval
 from tests.support import transitions
 from tests.support.contracts import (
     ANN,

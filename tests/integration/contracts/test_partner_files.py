@@ -11,12 +11,12 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import connections
 
 from exports.actions.change_contract import ApprovalResult
+from exports.choices import TransportKind
 from exports.conf import get_settings
 from exports.contracts.contract import list_groups
 from exports.contracts.versions import read_contract
 from exports.files.selections import build_selection, save_selection
 from exports.models import AuditEntry, Destination, DestinationContract, DestinationSecret, Schedule, Selection, Tenant
-from exports.states import TransportKind
 from exports.support.credentials import decrypt_as, new_key
 from exports.transports.s3.credentials import AccessKey
 from tests.support.console.pages import fields_of, sign_in_as, signed_in, submit_form, text_of

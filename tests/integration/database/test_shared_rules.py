@@ -13,6 +13,7 @@ import pytest
 from django.db import connection
 
 from config.embedded.processes import PROJECT
+from exports.choices import AUTOMATIC_HOLDS, FieldRole, FieldType
 from exports.contacts.matching.rules import MIN_SHARING_NAMES
 from exports.delivery.evidence import Evidence, NotPublishedReason
 from exports.feed_kinds import FeedKind
@@ -21,7 +22,7 @@ from exports.files.counts import BuildCounts
 from exports.models import Contact
 from exports.models.contacts import LOOKUP_HASHES
 from exports.privacy.processing import COMMIT_MARGIN
-from exports.states import AUTOMATIC_HOLDS, TERMINAL, FieldRole, FieldType, Status
+from exports.states import TERMINAL, Status
 from tests.support.database.guards import Sandbox
 
 SOURCES = {

@@ -16,9 +16,9 @@ from unittest.mock import patch
 import asyncssh
 import pytest
 
+from exports.choices import HoldCause, Proof
 from exports.delivery.evidence import AboutToPublish, Published, Reply
 from exports.delivery.proof_rules import Conclusion
-from exports.states import HoldCause, Proof
 from exports.support.stop_signal import StopSignal
 from exports.transports.remote import retries
 from exports.transports.sftp import final_names, temporary_files

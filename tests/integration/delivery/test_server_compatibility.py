@@ -13,10 +13,10 @@ from uuid import uuid4
 import asyncssh
 import pytest
 
+from exports.choices import HoldCause, Proof
 from exports.delivery.evidence import ServerResponse
 from exports.delivery.proof_rules import Conclusion
 from exports.errors import PartnerUnavailableError
-from exports.states import HoldCause, Proof
 from exports.support.credentials import Secret
 from exports.transports.remote.session import RemoteFile
 from exports.transports.remote.transport import get_remote_class

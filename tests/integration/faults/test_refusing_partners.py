@@ -12,9 +12,10 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from django.db.models import F
 
+from exports.choices import HoldCause
 from exports.models import Hold
 from exports.queue import holds
-from exports.states import FailureReason, HoldCause, Status
+from exports.states import FailureReason, Status
 from tests.support import transitions
 from tests.support.constants import ALIASES
 from tests.support.factories import ExportFactory, Recipient, RecipientFactory

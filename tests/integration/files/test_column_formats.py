@@ -12,6 +12,7 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
+from exports.choices import FieldType
 from exports.contacts.field_types import TYPES
 from exports.contacts.store import save_contacts
 from exports.contracts.column_formats import FORMATS, ColumnFormat
@@ -20,7 +21,6 @@ from exports.errors import ExportBuildError
 from exports.files.preview import preview_file
 from exports.files.source import ContactQuery
 from exports.models import Contact, Tenant
-from exports.states import FieldType
 from tests.support.builds import build_file, build_text, read
 from tests.support.constants import COLUMNS
 from tests.support.contracts import make_contract

@@ -9,10 +9,11 @@ from pathlib import Path
 import pytest
 
 from config.dev.partner import PartnerAccount
+from exports.choices import HoldCause
 from exports.contacts.store import save_contacts
 from exports.models import Contact, ExportJob, Hold
 from exports.models.base import ClockTimestamp
-from exports.states import HoldCause, Status
+from exports.states import Status
 from tests.support.factories import (
     ContractFactory,
     DestinationFactory,

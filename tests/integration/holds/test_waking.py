@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 
 from exports.actions.change_destination import change_destination
+from exports.choices import HoldCause
 from exports.contracts.contract import Contract
 from exports.files.safety import Check, Finding
 from exports.models import Destination, DestinationContract, ExportJob, Hold
@@ -25,7 +26,6 @@ from exports.queue.holds import (
     wake_next,
 )
 from exports.queue.policy import Allow, PolicyHold, Reject
-from exports.states import HoldCause
 from tests.support import transitions
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import run_statement, session

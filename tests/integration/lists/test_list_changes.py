@@ -5,6 +5,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import CommandError
 
 from exports.admin.partners.mailing import describe_suggestion
+from exports.choices import FieldRole
 from exports.contacts.conditions import Condition
 from exports.contacts.fields import get_fields
 from exports.files.selections import build_selection, save_selection
@@ -19,7 +20,6 @@ from exports.models import (
     ListEntry,
     Tenant,
 )
-from exports.states import FieldRole
 from tests.support.console.pages import get_choices, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import import_text, run_imports

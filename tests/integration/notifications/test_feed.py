@@ -14,12 +14,13 @@ import pytest
 from django.db import connections, transaction
 
 from exports.actions.holds import PauseRequest, open_hold
+from exports.choices import HoldCause
 from exports.feed_kinds import FeedKind
 from exports.files.safety import Check, Finding
 from exports.models import ExportJob, FeedEvent
 from exports.notifications.feed import number_events, report_late_exports
 from exports.queue.holds import hold_destination, hold_for_review
-from exports.states import HoldCause, Status
+from exports.states import Status
 from tests.support import valid_histories
 from tests.support.constants import ALIASES
 from tests.support.factories import (

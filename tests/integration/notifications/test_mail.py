@@ -17,13 +17,13 @@ from django.utils import timezone
 
 from config.dev.demo.receivers import MailServer
 from config.service_urls import mail_options
+from exports.choices import HoldCause
 from exports.feed_kinds import FeedKind
 from exports.models import DestinationContract, FeedEvent, Membership, PrivacyNotice, Subscription
 from exports.notifications import sending, watch
 from exports.notifications.subscribe import change_subscription
 from exports.privacy import processing
 from exports.queue.holds import hold_destination
-from exports.states import HoldCause
 from tests.support import privacy
 from tests.support.console.pages import sign_in_as, submit_form, text_of
 from tests.support.contacts import import_text

@@ -11,6 +11,7 @@ import pytest
 from django.core.mail import EmailMessage
 
 from exports.actions import run_schedules
+from exports.choices import HoldCause
 from exports.models import (
     BackgroundJob,
     ContactImport,
@@ -25,7 +26,7 @@ from exports.notifications import sending
 from exports.privacy import processing
 from exports.queue import jobs
 from exports.queue.jobs import find_job
-from exports.states import HoldCause, Status
+from exports.states import Status
 from reconciliation import polling
 from tests.support.alerts import check_firing, read_labels, scrape_metrics
 from tests.support.console.pages import EXPORTS, sign_in_as, sign_in_with_all_roles, text_of

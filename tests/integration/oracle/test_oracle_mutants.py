@@ -8,13 +8,13 @@ from unittest.mock import patch
 import pytest
 from psycopg import sql
 
+from exports.choices import IdentifierKind
 from exports.contacts import normalization
 from exports.contacts.fields import original_sql
 from exports.contacts.matching import rules
 from exports.files.baseline import apply_contract_change
 from exports.files.source import ContactQuery
 from exports.privacy.disclosures import Disclosure
-from exports.states import IdentifierKind
 from tests.support.database.patches import patch_function
 from tests.support.oracle.driver import Servers
 from tests.support.oracle.simulation import run_oracle

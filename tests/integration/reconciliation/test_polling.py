@@ -13,11 +13,12 @@ from django.db import connections
 from django.db.models import F
 
 from config.dev.partner import PartnerAccount
+from exports.choices import HoldCause
 from exports.models import ConnectionTest, Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.queue import holds
 from exports.queue.holds import hold_destination
-from exports.states import HoldCause, Status
+from exports.states import Status
 from exports.transports.sftp import terms as sftp_terms
 from exports.transports.sftp.report import SftpReport
 from exports.transports.sftp.temporary_files import make_temporary_name

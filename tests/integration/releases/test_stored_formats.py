@@ -13,6 +13,7 @@ from django.urls import reverse
 
 from config.dev.partner import PartnerAccount
 from exports import stored_formats
+from exports.choices import HoldCause
 from exports.contracts.versions import read_contract
 from exports.delivery.evidence import encode
 from exports.errors import NewerDataError
@@ -32,7 +33,7 @@ from exports.models import (
 from exports.models.base import ClockTimestamp
 from exports.privacy import processing
 from exports.queries.rewinds import find_open_rewind
-from exports.states import HoldCause, Status
+from exports.states import Status
 from exports.stored_formats import Document
 from reconciliation.polling import poll_due_destinations
 from tests.support import transitions

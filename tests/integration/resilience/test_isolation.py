@@ -15,9 +15,10 @@ import redis
 from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
+from exports.choices import HoldCause
 from exports.models import ExportAttemptEvent, ExportJob, Hold, OutboxMessage
 from exports.queue import broker_loss, dispatcher, holds
-from exports.states import HoldCause, Status
+from exports.states import Status
 from tests.support import transitions
 from tests.support.console.pages import sign_in_as, text_of
 from tests.support.factories import ApiTestClientFactory, ExportFactory, Recipient, RecipientFactory

@@ -12,10 +12,11 @@ import pytest
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from config.embedded.processes import PROJECT
+from exports.choices import HoldCause
 from exports.leases import get_time_until_due
 from exports.models import ExportJob, Hold, OutboxMessage
 from exports.queue import holds
-from exports.states import EventKind, HoldCause, Status
+from exports.states import EventKind, Status
 from exports.worker import threads
 from exports.worker.runner import run_wake_up
 from reconciliation import recovery

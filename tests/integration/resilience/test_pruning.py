@@ -11,6 +11,7 @@ from django.db import DatabaseError
 from django.db.models import Model
 from django.utils import timezone
 
+from exports.choices import HoldCause
 from exports.contracts.drafts import Draft
 from exports.contracts.versions import load_versions
 from exports.models import (
@@ -24,7 +25,7 @@ from exports.models import (
 )
 from exports.notifications.feed import number_events
 from exports.operations.pruning import prune
-from exports.states import EventKind, HoldCause
+from exports.states import EventKind
 from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
 from tests.support.factories import (

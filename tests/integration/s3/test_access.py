@@ -10,10 +10,11 @@ from urllib.parse import parse_qs
 import pytest
 
 from config.embedded.processes import PROJECT
+from exports.choices import HoldCause
 from exports.contracts.connection_report import ConnectionReport
 from exports.models import Hold
 from exports.models.base import ClockTimestamp
-from exports.states import HoldCause, Status
+from exports.states import Status
 from exports.support.network import OutboundConnection
 from exports.transports.s3 import bucket, channel
 from exports.transports.s3.credentials import AccessKey

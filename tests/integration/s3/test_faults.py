@@ -9,6 +9,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from exports.choices import HoldCause
 from exports.delivery.evidence import CleanedUp
 from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
 from exports.models import ExportJob, Hold
@@ -16,7 +17,7 @@ from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_case, load_evidence
 from exports.queries.evidence_text import failure_detail
 from exports.queue.replacements import CANNOT_OVERWRITE, find_replacement_conflict
-from exports.states import FailureReason, HoldCause, Status
+from exports.states import FailureReason, Status
 from exports.transports.remote import clean_up
 from exports.transports.s3 import channel
 from exports.worker.process import Drain

@@ -9,12 +9,13 @@ from datetime import timedelta
 import pytest
 from django.utils import timezone
 
+from exports.choices import HoldCause
 from exports.contacts.store import save_contacts
 from exports.delivery.evidence import Acknowledged, Binding
 from exports.errors import PartnerUnavailableError
 from exports.models import ExportJob, Hold
 from exports.queries.delivery_case import load_evidence
-from exports.states import FailureReason, HoldCause, Status
+from exports.states import FailureReason, Status
 from exports.transports.remote.transport import get_remote_class
 from exports.transports.s3 import publishing, session
 from tests.support.privacy import process_requests, suppress

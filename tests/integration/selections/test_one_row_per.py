@@ -5,13 +5,14 @@ from typing import Any
 import pytest
 from django.urls import reverse
 
+from exports.choices import FieldType
 from exports.contacts.fields import ContactDataError, add_field, get_fields
 from exports.contacts.store import save_contacts
 from exports.files.selections import RULE_IS_FIXED, SEQUENTIAL
 from exports.imports.field_changes import rename_field
 from exports.models import Contact, ExportJob, Selection
 from exports.privacy.disclosures import find_disclosures
-from exports.states import FieldType, Status
+from exports.states import Status
 from tests.support.console.pages import EXPORTS, sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.privacy import suppress

@@ -10,6 +10,7 @@ from django.utils import timezone
 
 from exports.access import TenantScope
 from exports.actions import run_schedules
+from exports.choices import HoldCause
 from exports.contracts.contract import Contract
 from exports.files.names import find_file_time
 from exports.models import ExportJob, Hold, OutboxMessage
@@ -18,7 +19,7 @@ from exports.operations.prometheus import Gauges
 from exports.queries.attention import find_waiting
 from exports.queue.holds import run_once
 from exports.queue.policy import Decision, evaluate_contract
-from exports.states import HoldCause, Status
+from exports.states import Status
 from tests.support.audit import find_violations
 from tests.support.console.pages import EXPORTS, fields_of, submit_form, text_of
 from tests.support.constants import ALIASES

@@ -2,13 +2,13 @@
 
 import pytest
 
+from exports.choices import FieldType, Operator
 from exports.contacts.conditions import DATE_WINDOWS, OPERATOR_LABELS, WITH_DAYS, WITH_LIST, WITHOUT_VALUE
 from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import get_fields
 from exports.contacts.store import save_contacts
 from exports.files.source import ContactQuery
 from exports.models import Tenant
-from exports.states import FieldType, Operator
 from tests.support.contracts import make_contract
 from tests.support.factories import ContactFieldFactory
 from tests.support.oracle.terms import COMPARISONS

@@ -11,6 +11,7 @@ from django.db import ProgrammingError
 from django.utils import timezone
 
 from exports import transports
+from exports.choices import HoldCause, TransportKind
 from exports.contacts.store import save_contacts
 from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import Contract, flatten, list_groups
@@ -20,7 +21,7 @@ from exports.models import Contact, Destination, ExportJob
 from exports.models.base import ClockTimestamp
 from exports.privacy.disclosures import find_confirmed_disclosures
 from exports.queries.delivery_case import load_case
-from exports.states import FailureReason, HoldCause, Status, TransportKind
+from exports.states import FailureReason, Status
 from exports.transports.base import get_transport
 from exports.transports.remote import clean_up
 from exports.transports.remote.terms import RemoteTerms

@@ -16,10 +16,11 @@ from django.db import connection
 from django.db.models import F
 
 from config.dev.partner import PartnerAccount
+from exports.choices import BaselineChoice
 from exports.files.baseline import resend_all
 from exports.models import AuthorizedFile, Contact, DeltaFile, DeltaRow, Destination, ExportJob, Hold
 from exports.operations.pruning import remove_expired
-from exports.states import BaselineChoice, Status
+from exports.states import Status
 from reconciliation.actions import DecisionResult
 from reconciliation.polling import poll_due_destinations
 from tests.support import decisions, transitions

@@ -6,9 +6,10 @@ import pytest
 from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
+from exports.choices import HoldCause
 from exports.models import Hold
 from exports.queue.holds import hold_destination
-from exports.states import HoldCause, Status
+from exports.states import Status
 from tests.support.console.pages import sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.export_series import ExportSeries

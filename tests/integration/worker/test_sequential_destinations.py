@@ -11,13 +11,14 @@ from django.db.models import F
 
 from config.dev.partner import PartnerAccount
 from exports.actions.create_replacement import ReplacementRefused
+from exports.choices import HoldCause
 from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
 from exports.feed_kinds import FeedKind
 from exports.models import ExportJob, FeedEvent, Hold
 from exports.queries.delivery_case import load_case
 from exports.queue.holds import run_once
 from exports.queue.replacements import SEQUENTIAL
-from exports.states import HoldCause, Status
+from exports.states import Status
 from exports.support import failpoints
 from exports.transports.remote import file_checks
 from reconciliation import remote_file_checks

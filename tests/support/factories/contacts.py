@@ -6,6 +6,7 @@ from typing import Any
 import factory
 from factory.django import DjangoModelFactory
 
+from exports.choices import FieldType, ListKind
 from exports.contacts.fields import add_field
 from exports.contacts.lists import create_list
 from exports.contacts.store import save_contacts
@@ -19,7 +20,6 @@ from exports.models import (
     ImportTarget,
     PrivacyNotice,
 )
-from exports.states import FieldType, ListKind
 from tests.support.factories.accounts import TenantFactory
 
 

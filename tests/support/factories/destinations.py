@@ -15,6 +15,7 @@ from factory.django import DjangoModelFactory
 from pysequoia import Tsk
 
 from config.dev.partner import PartnerAccount
+from exports.choices import Approval, BaselineChoice, TransportKind
 from exports.conf import get_settings
 from exports.contracts.columns import derive_columns
 from exports.contracts.contract import Contract, flatten
@@ -32,7 +33,6 @@ from exports.models import (
     Schedule,
     Tenant,
 )
-from exports.states import Approval, BaselineChoice, TransportKind
 from exports.support.credentials import Secret, encrypt
 from tests.support.constants import ACTOR, CLOSED_PORT, COLUMNS, CONTACT_COUNT, UNUSED_HOST_KEY
 from tests.support.factories.accounts import TenantFactory, unique_name

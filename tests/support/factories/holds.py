@@ -3,9 +3,9 @@
 import factory
 from factory.django import DjangoModelFactory
 
+from exports.choices import HoldCause
 from exports.models import Hold
 from exports.models.base import ClockTimestamp
-from exports.states import HoldCause
 
 
 class HoldFactory(DjangoModelFactory[Hold]):

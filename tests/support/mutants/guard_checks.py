@@ -12,9 +12,10 @@ from typing import Any
 from django.db import InternalError, connections, transaction
 from django.utils import timezone
 
+from exports.choices import HoldCause
 from exports.files.names import reserve_name
 from exports.models import Destination, ExportJob, FileName, Hold
-from exports.states import Authorization, Claim, HoldCause
+from exports.states import Authorization, Claim
 from tests.support import transitions
 from tests.support.contracts import change_terms
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory

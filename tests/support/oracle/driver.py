@@ -28,6 +28,7 @@ from exports.access import actor_name
 from exports.actions.change_contract import ApprovalResult
 from exports.actions.create_export import Created, create_export
 from exports.actions.holds import EndHoldRequest, end_hold
+from exports.choices import BaselineChoice, FieldRole, FieldType, LinkState
 from exports.contacts.conditions import HOUSEHOLD, POSTAL_ADDRESS, Conditions, OneRowPer
 from exports.contacts.store import delete_contacts, save_contacts
 from exports.contracts.contract import Contract
@@ -55,7 +56,7 @@ from exports.models import (
 from exports.privacy import requests
 from exports.privacy.disclosures import find_disclosures
 from exports.sql import execute
-from exports.states import BaselineChoice, FieldRole, FieldType, LinkState, Status
+from exports.states import Status
 from exports.support import failpoints
 from exports.support.credentials import Secret
 from exports.support.stop_signal import StopSignal

@@ -7,10 +7,10 @@ from functools import cached_property
 from typing import Any
 
 from config.dev.bucket_server import BucketAccount
+from exports.choices import TransportKind
 from exports.contacts.store import save_contacts
 from exports.contracts.contract import Contract
 from exports.models import Destination, ExportJob
-from exports.states import TransportKind
 from exports.transports.base import Transport, get_transport
 from exports.transports.s3.credentials import AccessKey
 from exports.transports.s3.policies import make_bucket_policy

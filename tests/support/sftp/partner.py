@@ -11,12 +11,13 @@ from pathlib import Path
 from typing import Any
 from uuid import UUID
 
+from exports.choices import HoldCause
 from exports.contracts.contract import Contract
 from exports.delivery.control_files import list_files
 from exports.delivery.evidence import AboutToPublish, Evidence, Reply
 from exports.delivery.facts import Case, ExpectedFile
 from exports.delivery.proof_rules import Conclusion, Verdict
-from exports.states import HoldCause, PublishingResult
+from exports.states import PublishingResult
 from exports.support.credentials import Secret
 from exports.support.stop_signal import StopSignal
 from exports.transports.sftp import connections

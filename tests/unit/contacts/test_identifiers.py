@@ -8,11 +8,11 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from exports.choices import IdentifierKind
 from exports.contacts.matching.identifiers import Details, Hasher, find_emails
 from exports.contacts.matching.links import make_record
 from exports.contacts.matching.rules import get_kinds
 from exports.contacts.phones import find_phones, list_forms
-from exports.states import IdentifierKind
 
 HASHER = Hasher(b"key")
 

@@ -11,9 +11,10 @@ from django.core.management import get_commands, load_command_class
 from config.embedded.processes import PROJECT
 from config.env import VARIABLES
 from exports.access import GROUPS
+from exports.choices import HoldCause
 from exports.models import ClientScope
 from exports.operations.prometheus import GAUGES
-from exports.states import TRANSITIONS, CancellationOutcome, FailureReason, HoldCause, Status
+from exports.states import TRANSITIONS, CancellationOutcome, FailureReason, Status
 from tests.support.docs.generated import TABLES, update_tables
 from tests.support.docs.pages import DOCS, PAGES, find_commands, find_inline_code, get_example
 

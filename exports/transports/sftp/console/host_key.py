@@ -9,9 +9,9 @@ from pydantic import ValidationError
 
 from exports.actions.change_contract import propose_contract
 from exports.admin.partners.base import PartnerFormPage, version_url
+from exports.choices import TransportKind
 from exports.contracts.contract import Contract
 from exports.contracts.versions import find_contract
-from exports.states import TransportKind
 from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.connections import fetch_host_key
 from exports.transports.sftp.host_keys import describe_host_key

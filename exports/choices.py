@@ -1,0 +1,220 @@
+"""The choices that contacts, contracts, holds and transports share. The state machine is in `exports.states`."""
+
+from dataclasses import dataclass
+from enum import StrEnum
+from importlib import import_module
+
+
+class FieldType(StrEnum):
+    """The type of a contact field, which determines how its values are parsed, compared and formatted."""
+
+    TEXT = "text"
+    EMAIL = "email"
+    PHONE = "phone"
+    COUNTRY = "country"
+    DATE = "date"
+    NUMBER = "number"
+    BOOLEAN = "boolean"
+    TAGS = "tags"
+
+
+class FieldRole(StrEnum):
+    """What a contact field means, whatever its key. At most one field of a tenant has each role."""
+
+    GIVEN_NAME = "given_name"
+    FAMILY_NAME = "family_name"
+    FULL_NAME = "full_name"
+    STREET = "street"
+    HOUSE_NUMBER = "house_number"
+    ADDRESS_LINE_2 = "address_line_2"
+    POSTAL_CODE = "postal_code"
+    CITY = "city"
+    REGION = "region"
+    COMPANY = "company"
+
+    @property
+    def label(self) -> str:
+        return self.replace("_", " ").capitalize()
+
+
+NAME_ROLES = (FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME, FieldRole.FULL_NAME)
+
+
+class IdentifierKind(StrEnum):
+    """A kind of value by which a person is recognized. A name only tells people apart, and matches nothing alone."""
+
+    ID = "id"
+    EMAIL = "email"
+    PHONE = "phone"
+    POSTAL = "postal"
+    NAME = "name"
+    NEAR = "near"
+    """A name with an address or a phone number, less one part. It makes a possible match, and never a link."""
+
+
+class ListKind(StrEnum):
+    PHONE = "phone"
+    EMAIL = "email"
+    POSTAL = "postal"
+    NAME_POSTAL = "name_postal"
+    ID = "id"
+
+    @property
+    def label(self) -> str:
+        return {
+            ListKind.PHONE: "Phone number",
+            ListKind.EMAIL: "Email address",
+            ListKind.POSTAL: "Postal address",
+            ListKind.NAME_POSTAL: "Name and postal address",
+            ListKind.ID: "Contact ID",
+        }[self]
+
+    @property
+    def is_postal(self) -> bool:
+        return self in {ListKind.POSTAL, ListKind.NAME_POSTAL}
+
+
+class LinkState(StrEnum):
+    """How a contact relates to the person in a privacy request (invariants I15, I16)."""
+
+    CONFIRMED = "Confirmed"
+    """The contact is the person. It is left out of exports, named in notices and, for an erasure, erased."""
+    LINKED = "Linked"
+    """The contact is taken for the person, and left out. The request learns its identifiers."""
+    POSSIBLE = "Possible"
+    """The contact is left out while it has the person's ID, email address, an entered number or similar details."""
+    FORMER = "Former"
+    """The contact once had an entered email address. It is not left out."""
+    REJECTED = "Rejected"
+    """A user decided that the contact is someone else."""
+
+    @property
+    def is_undecided(self) -> bool:
+        return self not in {LinkState.CONFIRMED, LinkState.REJECTED}
+
+
+class HoldCause(StrEnum):
+    PAUSED = "Paused"
+    """A user paused the destination or the tenant, so its exports must wait."""
+    FROZEN = "Frozen"
+    """A user has frozen all exports, so they stay queued."""
+    REWOUND = "Rewound"
+    """A database rewind (a restore or failover) may have lost committed transactions.
+
+    All exports wait until a user has reviewed the rewind.
+    """
+    FULL = "Full"
+    """The destination has reached its concurrency limit, so its remaining exports must wait."""
+    UNREACHABLE = "Unreachable"
+    """Exports wait because the partner's server could not be reached."""
+    REFUSED = "Refused"
+    """The partner's server rejects uploads, for example because its disk is full.
+
+    One export keeps retrying, and the partner's other exports wait.
+    """
+    GUARD = "Guard"
+    """An export is on hold because its file failed a safety check. A user must approve the file."""
+    DELAYED = "Delayed"
+    """The export is waiting for its planned start time, or for its cancellation window to end."""
+    UNCOLLECTED = "Uncollected"
+    """An earlier file with the same name is still on the partner's server.
+
+    The export waits until the partner has downloaded and removed that file.
+    """
+    NEWER_DATA = "NewerData"
+    """A process needed data that a newer release saved. The hold expires unless that happens again."""
+
+
+AUTOMATIC_HOLDS = frozenset({HoldCause.FULL, HoldCause.UNREACHABLE, HoldCause.REFUSED, HoldCause.NEWER_DATA})
+"""The causes of partner holds that are created and released automatically.
+
+A partner has at most one active hold for each of these causes.
+"""
+
+
+class Approval(StrEnum):
+    CONFIRMED = "Confirmed"
+    DECLINED = "Declined"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Traits:
+    """What is true of a transport under every contract."""
+
+    has_server: bool
+    """There is a credential, and a connection to test."""
+    needs_user: bool
+    """A user starts each export, and waits for its file. It cannot be scheduled, or moved to or from the partner."""
+    stores_files: bool
+    """`Completed` means that we hold the file until it is fetched. Such an export is never replaced or corrected."""
+    identity: str = ""
+    """What users call the value that a contract pins to recognize its server. Empty if it pins none.
+
+    A new one is reviewed on the transport's console page of the same name.
+    """
+
+
+class TransportKind(StrEnum):
+    """How files reach a partner. Each value is the name of a package in `exports.transports`."""
+
+    SFTP = "sftp"
+    S3 = "s3"
+    DOWNLOAD = "download"
+
+    @property
+    def traits(self) -> Traits:
+        traits: Traits = import_module(f"exports.transports.{self}").TRAITS
+        return traits
+
+
+class Proof(StrEnum):
+    """What a verdict on a delivery rests on; see `exports.delivery.proof_rules`."""
+
+    CONTENT = "content"
+    SIZE = "size"
+    RESPONSE = "response"
+    CONFIRMATION = "confirmation"
+    TAKEN = "taken"
+    REPLACEMENT = "replacement"
+    NOT_PUBLISHED = "not_published"
+    NOT_SENT = "not_sent"
+    REFUSED = "refused"
+    ACKNOWLEDGMENT = "acknowledgment"
+    STATEMENT = "statement"
+    NONE = "none"
+
+
+class BaselineChoice(StrEnum):
+    """The starting point for delta files after a contract change.
+
+    The next delta is computed either against the contacts that the partner already has, or against an empty list.
+    """
+
+    SAME_LIST = "SameList"
+    NEW_LIST = "NewList"
+
+
+class Operator(StrEnum):
+    IS = "is"
+    IS_NOT = "is_not"
+    ONE_OF = "one_of"
+    NONE_OF = "none_of"
+    CONTAINS = "contains"
+    EMPTY = "empty"
+    NOT_EMPTY = "not_empty"
+    BEFORE = "before"
+    AFTER = "after"
+    WITHIN_DAYS = "within_days"
+    OLDER_THAN_DAYS = "older_than_days"
+    WITHIN_NEXT_DAYS = "within_next_days"
+    LATER_THAN_DAYS = "later_than_days"
+    ANNIVERSARY_WITHIN_DAYS = "anniversary_within_days"
+    ANNIVERSARY_THIS_MONTH = "anniversary_this_month"
+    ANNIVERSARY_NEXT_MONTH = "anniversary_next_month"
+    GREATER = "greater"
+    LESS = "less"
+    HAS_ANY = "has_any"
+    HAS_ALL = "has_all"
+    HAS_NONE = "has_none"
+    NOT_ON_LIST = "not_on_list"
+    ON_LIST = "on_list"
