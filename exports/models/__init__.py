@@ -16,19 +16,9 @@ from exports.models.destinations import (
     OverwriteAgreement,
 )
 from exports.models.downloads import DeletionCause, Download, StoredFile, StoredFileChunk
-from exports.models.exports import (
-    AuthorizedFile,
-    CancellationRequest,
-    ContactChange,
-    CreationRequest,
-    Delivery,
-    ExportAttemptEvent,
-    ExportedContacts,
-    ExportJob,
-    ExportRejection,
-    OutboxMessage,
-    TermsChange,
-)
+from exports.models.exports import CancellationRequest, Delivery, ExportAttemptEvent, ExportJob, OutboxMessage
+from exports.models.files import AuthorizedFile, ContactChange, ExportedContacts
+from exports.models.history import CreationRequest, ExportRejection, TermsChange
 from exports.models.imports import (
     ContactImport,
     ContactImportChunk,

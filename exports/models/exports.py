@@ -1,4 +1,4 @@
-"""The five tables of the export protocol and their supporting history tables.
+"""The five tables of the export protocol.
 
 The protocol tables are export_jobs, deliveries, export_attempt_events, cancellation_requests and outbox. Only the
 statements in exports/sql and reconciliation/sql write to them.
@@ -11,7 +11,6 @@ from datetime import datetime
 from typing import Any, ClassVar, Self
 from uuid import UUID
 
-from django.contrib.postgres.fields import ArrayField
 from django.db import models
 
 from exports.managers import AttemptEventManager, CancellationRequestManager, ExportJobManager, OutboxManager
@@ -243,128 +242,3 @@ class OutboxMessage(StatementOwned):
 
     def __str__(self) -> str:
         return f"Message {self.message_id}"
-
-
-class CreationRequest(StatementOwned):
-    """The original parameters of a request to create an export.
-
-    The parameters are stored so that a repeated request can be recognized as an idempotent replay.
-    `web_request_id` links the export to the log entries of the HTTP request.
-    """
-
-    job_id = models.UUIDField(primary_key=True)
-    tenant = unconstrained_foreign_key("exports.Tenant")
-    requested_by = models.TextField()
-    destination = unconstrained_foreign_key("exports.Destination")
-    replaces_job_id = models.UUIDField(null=True)
-    selection = unconstrained_foreign_key("exports.Selection", null=True)
-    not_before = models.DateTimeField(null=True)
-    name = models.TextField(db_default="")
-    column_values = models.JSONField(db_default={})
-    """The text of the contract's per-export columns, by header."""
-    web_request_id = models.TextField(null=True)
-    recorded_at = models.DateTimeField(db_default=ClockTimestamp())
-
-    class Meta:
-        db_table = "creation_requests"
-        indexes = (
-            models.Index(fields=("tenant", "recorded_at"), condition=~models.Q(name=""), name="ix_x_requests_named"),
-        )
-
-    def __str__(self) -> str:
-        return str(self.job_id)
-
-
-class TermsChange(StatementOwned):
-    id = models.BigAutoField(primary_key=True)
-    job = unconstrained_foreign_key("exports.ExportJob")
-    version = models.IntegerField()
-    from_destination = unconstrained_foreign_key("exports.Destination")
-    to_destination = unconstrained_foreign_key("exports.Destination")
-    changed_by = models.TextField()
-    reason = models.TextField(null=True)
-    recorded_at = models.DateTimeField(db_default=ClockTimestamp())
-
-    class Meta:
-        db_table = "terms_changes"
-        constraints = (models.UniqueConstraint(fields=("job", "version"), name="uq_terms_changes_job_version"),)
-
-    def __str__(self) -> str:
-        return f"{self.job_id} v{self.version}"
-
-
-class ExportRejection(StatementOwned):
-    id = models.BigAutoField(primary_key=True)
-    job = unconstrained_foreign_key("exports.ExportJob")
-    version = models.IntegerField()
-    reasons = models.JSONField()
-    recorded_at = models.DateTimeField(db_default=ClockTimestamp())
-
-    class Meta:
-        db_table = "export_rejections"
-        constraints = (models.UniqueConstraint(fields=("job", "version"), name="uq_export_rejections_job_version"),)
-
-    def __str__(self) -> str:
-        return f"{self.job_id} v{self.version}"
-
-
-class ExportedContacts(models.Model):
-    """A segment of a bitmap that records which contacts an export file contains. Only retention changes it.
-
-    A worker may save the bitmap before the delivery is authorized, so a bitmap does not prove that the
-    file was sent. The bitmap is ignored unless an `AuthorizedFile` exists for the same attempt.
-    """
-
-    pk = models.CompositePrimaryKey("part", "attempt_id")
-    part = models.IntegerField()
-    attempt_id = models.UUIDField()
-    members = models.BinaryField()
-
-    class Meta:
-        db_table = "exported_contacts"
-        default_permissions = ()
-        indexes = (models.Index(fields=("attempt_id",), name="ix_x_exported_contacts_attempt"),)
-
-    def __str__(self) -> str:
-        return f"{self.attempt_id} {self.part}"
-
-
-class ContactChange(models.Model):
-    """The numbers of the contacts that one statement changed or deleted. A database trigger writes these rows.
-
-    Delivery authorization uses them to refuse a file that was built at or before `last_revision`, the last revision
-    of the contact store with the old values (invariant I11). They are kept for two days.
-    """
-
-    id = models.BigAutoField(primary_key=True)
-    tenant = unconstrained_foreign_key("exports.Tenant")
-    last_revision = models.BigIntegerField()
-    is_deletion = models.BooleanField()
-    contact_ids = ArrayField(models.BigIntegerField())
-    recorded_at = models.DateTimeField(db_default=ClockTimestamp())
-
-    class Meta:
-        db_table = "contact_changes"
-        default_permissions = ()
-        indexes = (models.Index(fields=("tenant", "last_revision"), name="ix_x_contact_changes"),)
-
-    def __str__(self) -> str:
-        return f"Changes after revision {self.last_revision}"
-
-
-class AuthorizedFile(StatementOwned):
-    """The row count and build statistics of a file that was authorized for delivery."""
-
-    attempt_id = models.UUIDField(primary_key=True)
-    job = unconstrained_foreign_key("exports.ExportJob")
-    rows = models.BigIntegerField()
-    revision = models.BigIntegerField(db_default=0)
-    """The revision of the contact store from which the file was built."""
-    counts = models.JSONField(db_default={})
-    """The file's statistics: an `exports.files.counts.BuildCounts` object stored as JSON (invariant I13)."""
-
-    class Meta:
-        db_table = "authorized_files"
-
-    def __str__(self) -> str:
-        return f"{self.rows} contacts"
