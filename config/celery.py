@@ -112,7 +112,7 @@ def _make_beat_entry(task: str, queue: str, seconds: float) -> dict[str, Any]:
 
 
 def _register_task(job: Job) -> None:
-    from exports.queue import jobs  # noqa: PLC0415 - requires loaded apps
+    from exports.background import jobs  # noqa: PLC0415 - requires loaded apps
 
     @app.task(name=job.name)
     def run() -> None:
@@ -174,7 +174,7 @@ def start_beat(sender: Service, **_: object) -> None:
 @signals.worker_init.connect
 def prepare_worker(sender: Any, **_: object) -> None:
     """Run the startup checks, and load the code for this worker's role and queues. Exit if either step fails."""
-    from exports.queue.heartbeats import worker_activity  # noqa: PLC0415 - requires loaded apps
+    from exports.background.heartbeats import worker_activity  # noqa: PLC0415 - requires loaded apps
 
     startup.check("worker")
     queues = sender.app.amqp.queues.consume_from
@@ -187,7 +187,7 @@ def prepare_worker(sender: Any, **_: object) -> None:
 
 
 def _load_tasks(queues: Collection[str]) -> None:
-    from exports.queue.heartbeats import receive_ping  # noqa: PLC0415 - requires loaded apps
+    from exports.background.heartbeats import receive_ping  # noqa: PLC0415 - requires loaded apps
 
     for module in TASK_MODULES.get(settings.EXPORT_ROLE, ()):
         import_module(module)
@@ -202,8 +202,8 @@ def _load_tasks(queues: Collection[str]) -> None:
 @signals.worker_ready.connect
 def start_background_threads(sender: Any, **_: object) -> None:
     """Start this worker's heartbeat and metrics server, and the threads that wake its jobs."""
+    from exports.background import heartbeats, jobs  # noqa: PLC0415 - requires loaded apps
     from exports.operations.prometheus import serve_counters  # noqa: PLC0415 - requires loaded apps
-    from exports.queue import heartbeats, jobs  # noqa: PLC0415 - requires loaded apps
 
     queues = sender.app.amqp.queues.consume_from
     heartbeats.start_worker_heartbeat()

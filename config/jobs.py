@@ -1,4 +1,4 @@
-"""The list of all background jobs. See `exports.queue.jobs` for how they run."""
+"""The list of all background jobs. See `exports.background.jobs` for how they run."""
 
 from exports.conf import RETENTION_EVERY_SECONDS, ExportSettings
 from exports.support.periodic import Job

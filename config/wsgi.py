@@ -10,7 +10,7 @@ from django.core.wsgi import get_wsgi_application
 application = get_wsgi_application()
 
 from config import startup, urls  # noqa: E402, F401 - requires loaded apps; urls preloads every view
-from exports.queue.heartbeats import start_web_heartbeat  # noqa: E402 - requires loaded apps
+from exports.background.heartbeats import start_web_heartbeat  # noqa: E402 - requires loaded apps
 
 startup.check("web")
 start_web_heartbeat()

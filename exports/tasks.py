@@ -6,12 +6,13 @@ from uuid import UUID
 
 from celery import shared_task, signals
 
+from exports.background import broker, jobs
+from exports.background.heartbeats import worker_activity
 from exports.compat.celery_requests import ManualAckTask
 from exports.conf import get_settings
 from exports.database import rewinds
 from exports.files import spool
-from exports.queue import broker, holds, jobs
-from exports.queue.heartbeats import worker_activity
+from exports.queue import holds
 from exports.support.periodic import PeriodicThread
 from exports.worker import spool_clean_up
 from exports.worker.process import get_worker_process

@@ -6,9 +6,9 @@ from functools import partial
 from uuid import UUID
 
 from exports.actions.change_contract import CONNECTION_TESTS
+from exports.background.backlogs import claim_next
 from exports.contracts.connection_report import MAX_TEST_SECONDS, ConnectionReport
 from exports.contracts.versions import find_contract, load_versions
-from exports.leases import claim_next
 from exports.models import ConnectionTest
 from exports.models.base import ClockTimestamp
 from exports.transports.base import get_transport

@@ -12,15 +12,15 @@ from django.db.models import Exists, F, OuterRef, Q
 from django.db.models.functions import Coalesce
 
 from exports.actions.change_contract import CONNECTION_TESTS
+from exports.background.backlogs import Backlog
+from exports.background.jobs import run_and_record, try_lock
 from exports.choices import AUTOMATIC_HOLDS, HoldCause
 from exports.contracts.versions import find_contract
 from exports.delivery.control_files import are_control_files_missing
-from exports.leases import Backlog
 from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_cases
 from exports.queue.holds import find_waiting_exports, is_destination_held, plan_retry
-from exports.queue.jobs import run_and_record, try_lock
 from exports.transports.base import get_transport
 from reconciliation.acknowledgments import complete_if_proved
 from reconciliation.connection_tests import end_interrupted_tests, run_connection_tests

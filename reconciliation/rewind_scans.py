@@ -13,10 +13,10 @@ from uuid import UUID
 from django.db.models import F
 from django.db.models.functions import Coalesce
 
+from exports.background.backlogs import Backlog, claim_next
 from exports.contracts.contract import Contract
 from exports.contracts.name_patterns import depends_only_on_key, is_unique, list_parts, parse_name
 from exports.contracts.versions import find_contract, load_versions
-from exports.leases import Backlog, claim_next
 from exports.models import ExportJob, RewindScan
 from exports.models.base import ClockTimestamp
 from exports.queries.rewind_review import (

@@ -5,8 +5,8 @@ from uuid import UUID
 
 from celery import shared_task
 
+from exports.background import jobs
 from exports.database.pool import ConnectionPool
-from exports.queue import jobs
 from reconciliation import polling
 
 BACKLOGS = polling.BACKLOGS

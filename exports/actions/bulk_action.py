@@ -22,7 +22,7 @@ from exports.actions.create_replacement import Answers, ReplacementExists, Repla
 from exports.actions.dismiss_export import dismiss_export
 from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.actors import AccessChangedError, Actor, guard_writes
-from exports.leases import Backlog, lease_next, run_until_idle
+from exports.background.backlogs import Backlog, lease_next, run_until_idle
 from exports.models import BulkAction, BulkActionItem
 from exports.models.base import ClockTimestamp
 from exports.sql import execute

@@ -16,13 +16,13 @@ from django.db.models import F
 from exports.access import find_possible_aliases
 from exports.actions.change_destination import lock_unarchived
 from exports.actions.proposed_schedules import apply_proposed, find_taken_names, read_proposed
+from exports.background.backlogs import Backlog
 from exports.choices import Approval, BaselineChoice, HoldCause
 from exports.conf import get_settings
 from exports.contracts.columns import derive_columns
 from exports.contracts.contract import Contract
 from exports.contracts.versions import Versions, get_decision, load_versions, read_contract
 from exports.files.baseline import apply_contract_change, list_choices
-from exports.leases import Backlog
 from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, DestinationSecret, Hold
 from exports.models.base import ClockTimestamp
 from exports.queue.holds import request_wake_ups

@@ -6,8 +6,8 @@ from datetime import datetime, timedelta
 from django.db.models import F
 
 from exports.actions.create_export import get_cancellation_window
-from exports.cron import run_due
-from exports.leases import Backlog
+from exports.background.backlogs import Backlog
+from exports.background.cron import run_due
 from exports.models import ExportJob, RunOutcome, Schedule, ScheduleRun
 from exports.queries.rewinds import find_open_rewind
 from exports.states import TERMINAL, derive_delivery_key

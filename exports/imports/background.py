@@ -14,12 +14,12 @@ from typing import Final, cast
 from django.db.models import Exists, F, OuterRef, Q, QuerySet
 
 from exports import metrics
+from exports.background.backlogs import Backlog, claim_next
+from exports.background.cron import run_due
 from exports.conf import IMPORT_THREADS
-from exports.cron import run_due
 from exports.imports.lease import ImportStoppedError, lease_expiry
 from exports.imports.lifecycle import start_scheduled_sync
 from exports.imports.runner import run_import
-from exports.leases import Backlog, claim_next
 from exports.models import ContactImport, DatabaseSync, ImportSource, ImportStatus
 from exports.models.base import ClockTimestamp
 from exports.models.imports import PAUSED_STATUSES, ContactImportQuerySet

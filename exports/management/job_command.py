@@ -8,8 +8,8 @@ from typing import Any
 from django.core.management.base import BaseCommand, CommandError, CommandParser
 from django.db import close_old_connections
 
+from exports.background.jobs import run_and_record
 from exports.errors import ExportError
-from exports.queue.jobs import run_and_record
 from exports.support.periodic import Job, stop_on_signal
 
 

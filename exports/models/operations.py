@@ -122,7 +122,7 @@ class ProcessHeartbeat(models.Model):
 
 
 class BackgroundJob(models.Model):
-    """The state of a background job, a partner's poll or a failing export. Written only by `exports.queue.jobs`."""
+    """The state of a background job, a partner's poll or a failing export. Only the job runner writes it."""
 
     name = models.TextField(primary_key=True)
     role = models.TextField(db_default=models.Func(template="CURRENT_USER", output_field=models.TextField()))

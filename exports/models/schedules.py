@@ -35,7 +35,7 @@ def due_times(cron_line: str, time_zone: str, after: datetime) -> Iterator[datet
 
 
 class Recurring(models.Model):
-    """Something that `exports.cron` runs on a cron expression. Without one, it runs only on demand."""
+    """Something that `exports.background.cron` runs on a cron expression. Without one, it runs only on demand."""
 
     cron_line = models.CharField(max_length=100, blank=True)
     time_zone = models.TextField()

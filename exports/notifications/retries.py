@@ -13,8 +13,8 @@ from typing import Final
 
 from django.db.models.functions import Greatest
 
+from exports.background.backlogs import get_retry_delay
 from exports.feed_kinds import FeedKind
-from exports.leases import get_retry_delay
 from exports.models import Channel, FeedEvent, RefusedEvent, Subscription
 from exports.models.base import ClockTimestamp
 

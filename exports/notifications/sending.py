@@ -22,10 +22,11 @@ from django.db.models.functions import Greatest
 from django.utils import timezone
 from standardwebhooks import Webhook
 
+from exports.background.backlogs import Backlog, lease_next
+from exports.background.tenant_threads import TenantThreads, list_tenants
 from exports.conf import get_settings
 from exports.errors import describe_internal_error, redact
 from exports.feed_kinds import FeedKind
-from exports.leases import Backlog, lease_next
 from exports.models import Channel, Destination, FeedEvent, RefusedEvent, Subscription, Tenant
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import NotificationError, post
@@ -33,7 +34,6 @@ from exports.notifications.feed import number_events
 from exports.notifications.messages import as_chat, as_json, as_text, get_subject, summarize_events
 from exports.notifications.retries import find_refused, handle_failure, handle_success
 from exports.notifications.subscribe import AUTH_BACKEND, find_unsubscribed_administrators, subscribe_administrators
-from exports.queue.tenant_threads import TenantThreads, list_tenants
 from exports.support.credentials import SecretError, decrypt
 from exports.support.failpoints import failpoint
 from exports.support.printable import make_printable

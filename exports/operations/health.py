@@ -8,10 +8,10 @@ from django.http import HttpRequest, JsonResponse
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_safe
 
+from exports.background.broker import is_broker_ready
+from exports.background.heartbeats import MAX_AGE_SECONDS, ComponentStatus
 from exports.health import check_components
 from exports.queries.rewinds import find_open_rewind
-from exports.queue.broker import is_broker_ready
-from exports.queue.heartbeats import MAX_AGE_SECONDS, ComponentStatus
 from exports.sql import execute
 
 logger = logging.getLogger(__name__)

@@ -24,9 +24,9 @@ from prometheus_client.registry import Collector
 
 from exports import health, metrics, sql
 from exports.access import TenantScope
+from exports.background.broker import is_broker_ready
+from exports.background.heartbeats import MAX_AGE_SECONDS
 from exports.conf import get_settings
-from exports.queue.broker import is_broker_ready
-from exports.queue.heartbeats import MAX_AGE_SECONDS
 
 logger = logging.getLogger(__name__)
 

@@ -17,13 +17,13 @@ from uuid import UUID
 from django.core.mail import EmailMessage
 from django.db.models import F, QuerySet
 
+from exports.background.backlogs import Backlog, claim_next
 from exports.contracts.contract import Contract
 from exports.contracts.file_format import Compression
 from exports.contracts.versions import load_versions, read_contract
 from exports.errors import ExportError, describe_internal_error, redact
 from exports.files.baseline import resend_keys
 from exports.files.packing import pack
-from exports.leases import Backlog, claim_next
 from exports.models import Channel, PrivacyNotice, PrivacyRequest, RequestKind, Subscription
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import post

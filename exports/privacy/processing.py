@@ -12,15 +12,15 @@ from django.db import transaction
 from django.db.models import F
 from django.utils import timezone
 
+from exports.background.backlogs import Backlog, get_retry_delay, lock_next
+from exports.background.tenant_threads import TenantThreads, list_tenants
 from exports.errors import describe_internal_error, redact
-from exports.leases import Backlog, get_retry_delay, lock_next
 from exports.models import DeletionCause, ExportAttemptEvent, PrivacyNotice, PrivacyRequest, RequestKind, StoredFile
 from exports.models.base import ClockTimestamp
 from exports.privacy.disclosures import Disclosure, find_confirmed_disclosures
 from exports.privacy.erasure import continue_erasure
 from exports.privacy.notices import NOTICES, find_due_notices, send_next_notice
 from exports.queries.rewinds import find_disclosure_gaps, find_open_rewind
-from exports.queue.tenant_threads import TenantThreads, list_tenants
 from exports.states import EventKind, Status
 
 logger = logging.getLogger(__name__)

@@ -11,11 +11,11 @@ from django.db.models import BooleanField, Exists, F, Func, OuterRef, Q, QuerySe
 from django.db.models.functions import Coalesce, Now
 
 from exports.access import TenantScope
+from exports.background.backlogs import Backlog
 from exports.choices import HoldCause
 from exports.contracts.pgp import find_expiry
 from exports.contracts.versions import find_contract
 from exports.delivery.evidence import decode
-from exports.leases import Backlog
 from exports.models import (
     AttemptProgress,
     ContactImport,

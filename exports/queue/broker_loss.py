@@ -14,8 +14,9 @@ import logging
 from redis import Redis
 from redis.exceptions import ResponseError
 
+from exports.background import broker
 from exports.compat.kombu_redis import get_redis_client
-from exports.queue import broker, holds
+from exports.queue import holds
 
 logger = logging.getLogger(__name__)
 

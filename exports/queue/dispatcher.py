@@ -20,13 +20,13 @@ from uuid import UUID
 from django.db import close_old_connections, connection, transaction
 
 from exports import metrics
+from exports.background import broker
+from exports.background.heartbeats import get_process_name, record_heartbeats
 from exports.conf import get_settings
 from exports.database.listener import Listener
 from exports.managers import WakeUp
 from exports.models import OutboxMessage
 from exports.models.exports import NO_TENANT
-from exports.queue import broker
-from exports.queue.heartbeats import get_process_name, record_heartbeats
 from exports.support.failpoints import failpoint
 
 logger = logging.getLogger(__name__)

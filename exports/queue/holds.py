@@ -23,11 +23,11 @@ from django.db.models import BooleanField, Exists, F, Func, OuterRef, Q, QuerySe
 from django.db.models.functions import Coalesce
 
 from exports import metrics, sql
+from exports.background.backlogs import Backlog, get_retry_delay
 from exports.choices import HoldCause
 from exports.conf import get_settings
 from exports.contracts.versions import find_contract
 from exports.files.safety import Finding
-from exports.leases import Backlog, get_retry_delay
 from exports.models import Destination, ExportJob, Hold, OutboxMessage
 from exports.models.base import ClockTimestamp
 from exports.queue.sweeper import report_stranded

@@ -16,7 +16,7 @@ logger = logging.getLogger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class Job:
-    """Background work that any worker on a queue can do. `exports.queue.jobs` runs it.
+    """Background work that any worker on a queue can do. `exports.background.jobs` runs it.
 
     Attributes:
         name: The name of the job's Celery task and notification channel.

@@ -5,8 +5,8 @@ import time
 from collections.abc import Callable
 from functools import cache
 
+from exports.background.heartbeats import get_process_name
 from exports.conf import get_settings
-from exports.queue.heartbeats import get_process_name
 from exports.worker.lease_renewer import LeaseRenewer
 from exports.worker.stop_watcher import StopWatcher
 from exports.worker.threads import AttemptThreads

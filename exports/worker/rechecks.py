@@ -16,6 +16,7 @@ from django.db import transaction
 from django.db.models import F, Q
 from django.db.models.functions import Coalesce
 
+from exports.background.backlogs import Backlog
 from exports.choices import HoldCause
 from exports.contracts.versions import find_contract
 from exports.database.sessions import waiting_longer
@@ -24,7 +25,6 @@ from exports.files import builder, deltas
 from exports.files.review import count_file
 from exports.files.safety import Finding
 from exports.files.selections import load_query
-from exports.leases import Backlog
 from exports.models import ExportJob, Hold, Selection
 from exports.models.base import ClockTimestamp
 from exports.queue.holds import MAINTENANCE, MAX_HOLDS_PER_RUN, hold_for_review

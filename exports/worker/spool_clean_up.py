@@ -17,10 +17,10 @@ from uuid import UUID
 from django.db import DatabaseError, InterfaceError
 
 from exports import metrics
+from exports.background.heartbeats import delete_old_heartbeats
 from exports.conf import get_settings
 from exports.files.spool import open_spool, parse_file_name, remove_file
 from exports.models import ExportJob
-from exports.queue.heartbeats import delete_old_heartbeats
 from exports.states import Status
 from exports.worker.progress import delete_stale_progress
 

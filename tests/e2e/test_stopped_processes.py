@@ -15,7 +15,7 @@ import pytest
 
 from config.dev.stack import Stack
 from config.processes import PROCESSES
-from exports.queue.heartbeats import MAX_AGE_SECONDS
+from exports.background.heartbeats import MAX_AGE_SECONDS
 from tests.support.alerts import read_labels, scrape_metrics
 from tests.support.console.pages import EXPORTS, sign_in_as, text_of
 from tests.support.constants import ALIASES

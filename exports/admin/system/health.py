@@ -13,8 +13,8 @@ from exports.admin.access import may, per_request, selected_scope
 from exports.admin.navigation import Entry
 from exports.admin.system.records import CANCELLATION_REQUESTS, DELIVERY_KEYS
 from exports.admin.views import AttentionItem, Page
+from exports.background.heartbeats import ComponentStatus, read_heartbeats
 from exports.queries.backups import find_last_backup, find_overdue_backup
-from exports.queue.heartbeats import ComponentStatus, read_heartbeats
 
 RAW_RECORDS: Final = (
     Entry("Attempt events", "exports_exportattemptevent_changelist", "view_exportattemptevent"),

@@ -1,5 +1,5 @@
 -- Purpose: Notifies the background jobs that the trigger's arguments name. A notification is only a hint; see
--- exports.queue.jobs. The application's sessions get a notice instead, and notify after their commit; see
+-- exports.background.jobs. The application's sessions get a notice instead, and notify after their commit; see
 -- exports.database.notifier.
 -- Locks: in other sessions, NOTIFY's lock on the whole server, until the commit is durable.
 -- Role: the caller's.

@@ -1,7 +1,7 @@
 """The `remove_expired` management command."""
 
+from exports.background.jobs import find_job
 from exports.management.job_command import JobCommand
-from exports.queue.jobs import find_job
 
 
 class Command(JobCommand):

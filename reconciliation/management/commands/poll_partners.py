@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
+from exports.background.jobs import find_job
 from exports.management.job_command import JobCommand
-from exports.queue.jobs import find_job
 
 
 class Command(JobCommand):

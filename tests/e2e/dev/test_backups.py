@@ -28,7 +28,7 @@ from config.embedded.directory import StackDirectory, find_free_port
 from config.embedded.postgres import DATABASE, NON_DURABLE_OPTIONS, Postgres
 from config.embedded.processes import PROJECT
 from config.local_installation import read_env_file
-from exports.queue import broker
+from exports.background import broker
 from tests.support.console.pages import text_of
 from tests.support.constants import PASSWORD
 from tests.support.dependencies import skip_or_fail

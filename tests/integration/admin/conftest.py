@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from exports.queue.heartbeats import MAX_AGE_SECONDS
+from exports.background.heartbeats import MAX_AGE_SECONDS
 from tests.support.console.pages import sign_in_as
 from tests.support.monitoring import set_heartbeats
 from tests.support.roles import RoleClient

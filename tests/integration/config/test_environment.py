@@ -20,7 +20,7 @@ from config.dev.stack import Stack
 from config.embedded.processes import PROJECT
 from config.env import read_environment
 from config.service_urls import mail_options
-from exports.queue.broker import is_broker_ready
+from exports.background.broker import is_broker_ready
 from tests.support.installation import manage, run_python
 from tests.support.servers.tls import make_certificate, terminate_tls
 

@@ -12,8 +12,8 @@ from django.core import mail
 from django.core.management import call_command
 from django.db import ProgrammingError
 
+from exports.background.backlogs import get_time_until_due
 from exports.contacts.store import save_contacts
-from exports.leases import get_time_until_due
 from exports.models import (
     AuditEntry,
     Download,

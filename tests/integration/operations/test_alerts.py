@@ -12,11 +12,11 @@ import pytest
 from prometheus_client import Counter
 
 from exports import metrics
+from exports.background.heartbeats import BEAT
 from exports.choices import HoldCause
 from exports.conf import QUEUES
 from exports.models import ExportJob, OutboxMessage
 from exports.models.base import ClockTimestamp
-from exports.queue.heartbeats import BEAT
 from exports.queue.holds import hold_destination
 from exports.states import FailureReason, Status
 from exports.worker.lease_renewer import RenewalFailure

@@ -5,9 +5,9 @@ from unittest.mock import patch
 import pytest
 import redis
 
+from exports.background.heartbeats import BEAT, record_heartbeats
 from exports.conf import QUEUES
 from exports.models import BackgroundJob, Destination, ProcessHeartbeat
-from exports.queue.heartbeats import BEAT, record_heartbeats
 from reconciliation import polling
 from tests.support.alerts import read_labels, scrape_metrics
 from tests.support.console.pages import sign_in_with_all_roles, text_of

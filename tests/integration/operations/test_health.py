@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 from django.conf import settings as django_settings
 
-from exports.queue.heartbeats import MAX_AGE_SECONDS
+from exports.background.heartbeats import MAX_AGE_SECONDS
 from tests.support.database.outage import database_unavailable
 from tests.support.factories import HoldFactory
 from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats

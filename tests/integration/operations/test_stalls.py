@@ -11,6 +11,8 @@ import pytest
 from django.core.mail import EmailMessage
 
 from exports.actions import run_schedules
+from exports.background import jobs
+from exports.background.jobs import find_job
 from exports.choices import HoldCause
 from exports.models import (
     BackgroundJob,
@@ -24,8 +26,6 @@ from exports.models import (
 )
 from exports.notifications import sending
 from exports.privacy import processing
-from exports.queue import jobs
-from exports.queue.jobs import find_job
 from exports.states import Status
 from reconciliation import polling
 from tests.support.alerts import check_firing, read_labels, scrape_metrics

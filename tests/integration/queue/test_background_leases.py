@@ -8,7 +8,7 @@ from datetime import timedelta
 import pytest
 from django.db import transaction
 
-from exports.leases import lease_next, lock_next
+from exports.background.backlogs import lease_next, lock_next
 from exports.models import Subscription, Tenant
 from exports.models.base import ClockTimestamp
 from tests.support.database.sessions import BackgroundCall

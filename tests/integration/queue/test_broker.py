@@ -10,9 +10,10 @@ import pytest
 import redis
 
 from config.dev.stack import Stack
+from exports.background import broker
 from exports.compat.kombu_redis import get_redis_client
 from exports.models import ExportJob, OutboxMessage
-from exports.queue import broker, dispatcher
+from exports.queue import dispatcher
 from exports.states import Status
 from tests.support.broker.messages import get_all_messages, get_unacknowledged_messages
 from tests.support.factories import ExportFactory, Recipient

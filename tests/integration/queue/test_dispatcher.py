@@ -13,8 +13,9 @@ import redis
 from django.db import DatabaseError, connections
 
 from config.dev.stack import Stack
+from exports.background import broker
 from exports.models import ExportJob, OutboxMessage
-from exports.queue import broker, dispatcher, sweeper
+from exports.queue import dispatcher, sweeper
 from exports.sql import STATEMENTS
 from exports.states import Status
 from tests.support.broker.apps import use_broker

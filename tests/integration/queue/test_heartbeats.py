@@ -9,10 +9,11 @@ from django.db import connections
 
 from config.celery import app
 from config.dev.stack import Stack
+from exports.background import heartbeats
+from exports.background.heartbeats import delete_old_heartbeats, get_process_name, read_heartbeats, record_heartbeats
 from exports.conf import get_settings
 from exports.models import ProcessHeartbeat
-from exports.queue import dispatcher, heartbeats
-from exports.queue.heartbeats import delete_old_heartbeats, get_process_name, read_heartbeats, record_heartbeats
+from exports.queue import dispatcher
 from exports.states import Status
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.monitoring import set_heartbeats

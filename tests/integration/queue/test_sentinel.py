@@ -7,7 +7,7 @@ from kombu import Connection
 
 from config.celery import configure
 from config.dev.stack import Stack
-from exports.queue.broker import count_waiting
+from exports.background.broker import count_waiting
 from tests.support.servers.sentinel import MASTER_NAME, run_sentinel
 
 

@@ -16,6 +16,7 @@ from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from config.embedded.processes import PROJECT
 from exports import __version__
+from exports.background.jobs import find_job
 from exports.choices import HoldCause
 from exports.contracts.columns import derive_columns
 from exports.contracts.drafts import Draft, find_problems
@@ -31,7 +32,6 @@ from exports.models import (
     Hold,
     Tenant,
 )
-from exports.queue.jobs import find_job
 from exports.states import EventKind, Status
 from tests.support.audit import find_violations
 from tests.support.console.pages import sign_in_with_all_roles, signed_in

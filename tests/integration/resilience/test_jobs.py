@@ -12,9 +12,10 @@ from django.conf import settings
 from django.db import DatabaseError, connection
 from django.utils import timezone
 
+from exports.background import jobs
 from exports.feed_kinds import FeedKind
 from exports.models import BackgroundJob, ExportJob, FeedEvent, OutboxMessage
-from exports.queue import dispatcher, jobs
+from exports.queue import dispatcher
 from exports.support.periodic import Job
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import BackgroundCall

@@ -12,8 +12,8 @@ import pytest
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from config.embedded.processes import PROJECT
+from exports.background.backlogs import get_time_until_due
 from exports.choices import HoldCause
-from exports.leases import get_time_until_due
 from exports.models import ExportJob, Hold, OutboxMessage
 from exports.queue import holds
 from exports.states import EventKind, Status

@@ -8,11 +8,11 @@ import pytest
 
 from config.dev.demo.receivers import WebhookReceiver
 from config.dev.partner import PartnerAccount
+from exports.background import jobs
+from exports.background.jobs import find_job
 from exports.models import PrivacyNotice
 from exports.notifications.connections import TIMEOUT_SECONDS
 from exports.notifications.subscribe import issue_secret
-from exports.queue import jobs
-from exports.queue.jobs import find_job
 from tests.support.constants import ALIASES
 from tests.support.factories import ExportFactory, RecipientFactory, SubscriptionFactory
 from tests.support.privacy import deliver, suppress

@@ -9,10 +9,10 @@ import pytest
 from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
+from exports.background import jobs
 from exports.contacts.store import save_contacts
 from exports.files.safety import Check
 from exports.models import ExportJob, Hold, OutboxMessage
-from exports.queue import jobs
 from exports.states import Status
 from tests.support import transitions
 from tests.support.console.pages import sign_in_with_all_roles, text_of

@@ -18,9 +18,9 @@ from django.db.models import DateTimeField, Func
 from django.test import TransactionTestCase
 from psycopg.pq import TransactionStatus
 
+from exports.background.tenant_threads import TenantThreads
 from exports.compat.driver_connection import get_driver_connection, open_driver_connection
 from exports.models import DatabaseIdentity
-from exports.queue.tenant_threads import TenantThreads
 from exports.worker import stop_watcher
 from tests.support.database.cleanup import empty_tables
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS, other_sessions, wait_until

@@ -16,10 +16,10 @@ from django.db.models import Exists, OuterRef
 
 from config.dev.stack import Stack
 from config.embedded.directory import find_free_port
+from exports.background import broker
 from exports.models import BackgroundJob, ContactImport, ExportJob, FeedEvent, Hold, Schedule
 from exports.models.base import ClockTimestamp
 from exports.notifications.sending import MESSAGES
-from exports.queue import broker
 from exports.states import UNFINISHED, Status
 from tests.support.dependencies import skip_or_fail
 from tests.support.services import Services

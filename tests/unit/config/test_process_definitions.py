@@ -9,9 +9,9 @@ from django.conf import settings
 
 from config.celery import PING, app
 from config.processes import PROCESSES
+from exports.background import jobs
+from exports.background.backlogs import Backlog
 from exports.conf import QUEUES, QUEUES_BY_ROLE
-from exports.leases import Backlog
-from exports.queue import jobs
 from exports.support.periodic import Job
 from exports.tasks import sweep
 from reconciliation.tasks import recover

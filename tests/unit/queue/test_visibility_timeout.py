@@ -4,10 +4,10 @@ The wait must exceed the longest time that a worker can take to claim an export.
 """
 
 from config.celery import configure
+from exports.background import broker
 from exports.database.lost_response import REREAD_TIMEOUT_SECONDS
 from exports.database.roles import DEFAULTS
 from exports.database.sessions import RESPONSE_MARGIN_SECONDS
-from exports.queue import broker
 from exports.states import Role
 from exports.worker.writes import CLAIM_TIMEOUT_SECONDS
 

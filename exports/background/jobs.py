@@ -20,11 +20,11 @@ from django.conf import settings
 from django.db import DatabaseError, InterfaceError, connection
 from django.db.models import QuerySet
 
+from exports.background import broker
+from exports.background.backlogs import get_time_until_due
+from exports.background.heartbeats import MAX_PROCESS_AGE_SECONDS, get_process_name
 from exports.database.listener import Listener
-from exports.leases import get_time_until_due
 from exports.models import BackgroundJob, ExportJob
-from exports.queue import broker
-from exports.queue.heartbeats import MAX_PROCESS_AGE_SECONDS, get_process_name
 from exports.sql import execute
 from exports.support.periodic import Job
 

@@ -9,8 +9,8 @@ from typing import Any, Final, TypeVar
 from django.db import transaction
 from django.db.models import QuerySet
 
+from exports.background.backlogs import Backlog, lock_next
 from exports.errors import describe_internal_error
-from exports.leases import Backlog, lock_next
 from exports.models.base import ClockTimestamp
 from exports.models.schedules import Recurring
 

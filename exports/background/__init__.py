@@ -1,0 +1,1 @@
+"""What all background work shares: the job runner, backlogs, cron expressions, heartbeats and the broker."""
