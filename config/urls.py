@@ -15,7 +15,7 @@ from django.views.generic import RedirectView
 from exports.admin.notifications.pages import unsubscribe_view
 from exports.admin.team.urls import public_urls
 from exports.api import errors
-from exports.operations import health, prometheus
+from exports.operations import probes, prometheus
 
 account_pages: list[URLPattern | URLResolver] = [
     path("login/", account.login, name="account_login"),
@@ -40,9 +40,9 @@ urlpatterns = [
     path("admin/", admin.site.urls),
     path("api/v1/", include("exports.api.urls")),
     path("unsubscribe/<uuid:key>/", unsubscribe_view),
-    path("healthz/live", health.live),
-    path("healthz/ready", health.ready),
-    path("healthz/web", health.web),
+    path("healthz/live", probes.live),
+    path("healthz/ready", probes.ready),
+    path("healthz/web", probes.web),
     path("metrics", prometheus.gauges_view),
 ]
 

@@ -24,8 +24,8 @@ from exports.admin.system.health import get_stalls, list_outages, list_stalls
 from exports.admin.system.holds import find_review_link, freeze_links, list_active_holds
 from exports.admin.system.rewinds import list_open_rewind
 from exports.admin.views import AttentionItem, Page
-from exports.health import OUTAGES, Stall, Work
 from exports.models import Destination, ExportJob
+from exports.operations.health import OUTAGES, Stall, Work
 from exports.queries.attention import (
     MAX_WAITING,
     Waiting,

@@ -10,7 +10,6 @@ from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.text import capfirst
 
-from exports import health
 from exports.admin.formats import moment_tag, render_component
 from exports.admin.views import Notice
 from exports.choices import HoldCause
@@ -24,6 +23,7 @@ from exports.models import (
     Hold,
     RewindScan,
 )
+from exports.operations import health
 from exports.queries.evidence_text import (
     describe_contradiction,
     describe_proof,

@@ -1,83 +1,419 @@
-"""The liveness and readiness endpoints. They are unauthenticated, so they reveal no error details."""
+"""What is down, what is stalled, and why. The overview, readiness and the metrics all report from here.
 
-import logging
-from typing import Any
+There is one rule: work is stalled if it is due and has not moved for `STALLED_AFTER`, or if its last try failed. Stalls
+are computed from the work's own rows when somebody asks, so a stopped process cannot hide one and nothing runs when the
+installation is idle. To cover a new kind of work, add it to `Work` and its query to `_FINDERS`.
+"""
 
-from django.db import DatabaseError, InterfaceError, connection
-from django.http import HttpRequest, JsonResponse
-from django.views.decorators.cache import never_cache
-from django.views.decorators.http import require_safe
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime, timedelta
+from enum import Enum, StrEnum, auto
+from typing import Any, Final
+from uuid import UUID
 
+from django.conf import settings
+from django.db.models import Exists, F, OuterRef, Q, QuerySet, Subquery
+from django.db.models.functions import Coalesce, Greatest, Now
+from django.utils import timezone
+
+from exports.access import TenantScope
+from exports.actions.bulk_action import BULK_ACTIONS
+from exports.actions.change_contract import CONNECTION_TESTS
+from exports.actions.run_schedules import SCHEDULES
 from exports.background.broker import is_broker_ready
-from exports.background.heartbeats import MAX_AGE_SECONDS, ComponentStatus
-from exports.health import check_components
+from exports.background.heartbeats import BEAT, MAX_PROCESS_AGE_SECONDS, ComponentStatus, read_heartbeats
+from exports.background.jobs import find_export_problem
+from exports.choices import HoldCause
+from exports.conf import QUEUES, RETENTION_EVERY_SECONDS
+from exports.errors import INTERNAL_ERROR
+from exports.imports.background import INTERRUPTED, QUEUED, SYNCS, describe_wait
+from exports.models import (
+    BackgroundJob,
+    BulkActionItem,
+    ContactImport,
+    Destination,
+    ExportJob,
+    FeedEvent,
+    Hold,
+    ImportSource,
+    ImportStatus,
+    ProcessHeartbeat,
+    RunOutcome,
+    ScheduleRun,
+)
+from exports.notifications.sending import ACTIVE_SUBSCRIPTIONS, UNNUMBERED_EVENTS
+from exports.privacy.notices import NOTICES
+from exports.privacy.processing import REQUESTS, STORED_FILES
+from exports.queries.attention import (
+    STALLED_AFTER,
+    STALLED_SOURCES,
+    describe_stalled_source,
+    find_stuck_uploads,
+    find_waiting,
+)
+from exports.queries.backups import find_overdue_backup
+from exports.queries.exports import visible_exports
 from exports.queries.rewinds import find_open_rewind
-from exports.sql import execute
+from exports.states import TERMINAL, Status
 
-logger = logging.getLogger(__name__)
+MAX_STALLS: Final = 25
+MAX_RETENTION_AGE_SECONDS: Final = RETENTION_EVERY_SECONDS + 3600.0
+"""A run may take an hour."""
+MAX_POLL_AGE: Final = timedelta(hours=25)
+"""A partner that is polled at all is polled daily."""
+
+OUTAGES: Final = {
+    "broker": ("Message broker", "The message broker is unreachable, full or read-only. No background work starts."),
+    "worker": ("Workers", "No worker is running. Exports do not start."),
+    "dispatcher": ("Dispatcher", "The dispatcher is not running. Exports do not start."),
+    BEAT: ("Scheduler", "The scheduler is not running. Recovery and the sweeper do not run."),
+    "exports": ("Export queue", "No export worker is running, or it receives no messages. Exports do not start."),
+    "maintenance": (
+        "Maintenance queue",
+        "No maintenance worker is running. Holds and leases do not expire, and no notices or notifications are sent.",
+    ),
+    "acknowledgments": (
+        "Partner queue",
+        "The partners process is not running. Connections are not tested, and acknowledgments are not collected.",
+    ),
+    "bulk": ("Bulk queue", "No bulk worker is running. Schedules and bulk actions do not run."),
+    "imports": ("Import queue", "No import worker is running. Uploads and syncs are not imported."),
+    "spool": ("Disk space", "A worker cannot write files, so it starts no exports."),
+    "retention": ("Retention", "Expired data has not been deleted in the last day."),
+}
+"""Maps each component to its display name, and to what users should know while it is down."""
 
 
-@never_cache
-@require_safe
-def live(_request: HttpRequest) -> JsonResponse:
-    """Respond to a liveness probe with 200. Dependencies are not checked, so an outage cannot trigger a restart."""
-    return JsonResponse({"status": "ok"})
+class Work(Enum):
+    """A kind of background work. Its value is its label and the components that it needs, the most direct first."""
+
+    EXPORTS = ("Delayed", ("worker", "exports", "dispatcher", "spool", "maintenance", BEAT))
+    UPLOADS = ("Upload stuck", ())
+    COLLECTION = ("On hold", ("acknowledgments",))
+    RECOVERY = ("Not recovered", ("maintenance", BEAT))
+    SCHEDULES = ("Schedule late", ("bulk", BEAT))
+    BULK_ACTIONS = ("Bulk action late", ("bulk", BEAT))
+    CONNECTION_TESTS = ("Test late", ("acknowledgments", BEAT))
+    IMPORTS = ("Import late", ("imports", BEAT))
+    IMPORT_RESTARTS = ("Import interrupted", ("bulk", BEAT))
+    SYNCS = ("Sync late", ("bulk", BEAT))
+    SOURCES = ("Source stalled", ())
+    PRIVACY_REQUESTS = ("Request late", ("maintenance", BEAT))
+    NOTICES = ("Notice not sent", ("maintenance", BEAT))
+    EXPIRED_FILES = ("File not deleted", ("maintenance", BEAT))
+    NOTIFICATIONS = ("Notification not sent", ("maintenance", BEAT))
+    BACKUPS = ("Backup overdue", ())
+    JOBS = ("Job failing", ())
+
+    def __init__(self, label: str, needs: tuple[str, ...]) -> None:
+        self.label = label
+        self.needs = needs
 
 
-@never_cache
-@require_safe
-def web(_request: HttpRequest) -> JsonResponse:
-    """Return 200 if this process can serve the console and the API, for which it needs only the database."""
-    try:
-        execute("SELECT 1", prepare=False)
-    except (DatabaseError, InterfaceError) as error:
-        logger.warning("database_unavailable", extra={"error": type(error).__name__})
-        connection.close()
-        return JsonResponse({"status": "unavailable"}, status=503)
-    return JsonResponse({"status": "ok"})
+class Cause(StrEnum):
+    """Why work is stalled, unless a component is down. The component's name is then the cause."""
+
+    HOLD = auto()
+    """A user, the policy or the review of a database rewind holds it back."""
+    BUSY = auto()
+    """It waits for other work."""
+    PARTNER = auto()
+    FAILED = auto()
+    MISSED = auto()
+    UNKNOWN = auto()
 
 
-@never_cache
-@require_safe
-def ready(_request: HttpRequest) -> JsonResponse:
-    """Return 200 if the database, the broker and all background components are healthy.
+@dataclass(frozen=True, slots=True)
+class Stall:
+    """An item of work that is not moving.
 
-    Return 503 otherwise, or if a database restore or failover is waiting for review. Both responses include
-    the result of each check. Stalled work does not count, because one tenant or partner can cause it.
+    Attributes:
+        item: The item's row, or a `Waiting` for a partner's queued exports.
+        subject: The name under which users know the item.
+        since: When the item became due.
+        cause: A `Cause`, or the name of a component that is down.
+        reason: The cause in words. It may quote a partner's server.
     """
-    has_database, is_rewound, components = _check_database()
-    checks = {"database": has_database, "database_history": not is_rewound, "broker": is_broker_ready()}
-    checks |= {component.name: component.is_healthy for component in components}
-    body = {
-        "status": _format_status(all(checks.values())),
-        "checks": {name: _format_status(is_healthy) for name, is_healthy in checks.items()},
-        "ages": {component.name: _format_age(component) for component in components},
-    }
-    return JsonResponse(body, status=200 if all(checks.values()) else 503)
+
+    work: Work
+    item: Any
+    subject: str
+    since: datetime
+    cause: str = Cause.UNKNOWN
+    reason: str = "No process has been able to start it. Check the logs."
 
 
-def _check_database() -> tuple[bool, bool, list[ComponentStatus]]:
-    """Check the database and the background components.
+@dataclass(frozen=True, slots=True)
+class Outage:
+    """A component that is down, and not merely silent because another one is."""
 
-    Returns:
-        A tuple of three values:
+    component: str
+    reason: str
+    since: datetime | None
 
-        - whether the database responds
-        - whether a database restore or failover is waiting for review
-        - the status of each component
+
+def check_components() -> list[ComponentStatus]:
+    """Return the status of every component except the database and the broker."""
+    components, processes = read_heartbeats()
+    problems = [f"On {each.host}: {each.problem}" for each in processes if each.is_alive and each.problem]
+    spool = ComponentStatus("spool", 0.0, MAX_PROCESS_AGE_SECONDS, " ".join(problems))
+    runs = BackgroundJob.objects.filter(name="retention", succeeded_at__isnull=False)
+    age = runs.values_list(Now() - F("succeeded_at"), flat=True).first()
+    retention = ComponentStatus("retention", None if age is None else age.total_seconds(), MAX_RETENTION_AGE_SECONDS)
+    return [*components, spool, retention]
+
+
+def find_outages(components: Sequence[ComponentStatus]) -> list[Outage]:
+    """Return the components that are down.
+
+    The heartbeats of the queues follow from beat's pings, which cross the broker, and beat's own is recorded by a
+    worker. When one of these fails, the components that are observed through it are not blamed.
     """
-    try:
-        return True, find_open_rewind() is not None, check_components()
-    except (DatabaseError, InterfaceError) as error:
-        logger.warning("database_unavailable", extra={"error": type(error).__name__})
-        connection.close()
-        return False, False, [ComponentStatus(name, None, limit) for name, limit in MAX_AGE_SECONDS.items()]
+    down = {each.name: each for each in components if not each.is_healthy}
+    if BEAT in down and not is_broker_ready():
+        down["broker"] = replace(down[BEAT], name="broker")
+        unobserved = {BEAT, *QUEUES}
+    elif "worker" in down:
+        unobserved = {BEAT, "exports"}
+    else:
+        unobserved = set(QUEUES) if BEAT in down else set()
+    return [
+        Outage(name, f"{OUTAGES[name][1]} {each.problem}".strip(), None if each.problem else each.seen_at)
+        for name, each in down.items()
+        if name not in unobserved
+    ]
 
 
-def _format_status(is_healthy: bool) -> str:  # noqa: FBT001 - the boolean is the value to format
-    return "ok" if is_healthy else "unavailable"
+def find_obstacle(work: Work, outages: Sequence[Outage]) -> Outage | None:
+    by_component = {outage.component: outage for outage in outages}
+    return next((by_component[name] for name in ("broker", *work.needs) if name in by_component), None)
 
 
-def _format_age(component: ComponentStatus) -> dict[str, Any]:
-    seconds = None if component.age_seconds is None else round(component.age_seconds, 1)
-    return {"age_seconds": seconds, "max_age_seconds": component.max_age_seconds}
+def find_stalls(scope: TenantScope, outages: Sequence[Outage]) -> list[Stall]:
+    """Return the stalled work of the tenants in `scope`, and that of the installation itself."""
+    stalls = []
+    for stall in (stall for find in _FINDERS for stall in find(scope)):
+        if stall.cause in {Cause.UNKNOWN, Cause.BUSY} and (outage := find_obstacle(stall.work, outages)):
+            stalls.append(replace(stall, cause=outage.component, reason=outage.reason))
+        else:
+            stalls.append(stall)
+    return [*stalls, *_find_jobs(scope, {outage.component for outage in outages})]
+
+
+def _list_overdue(rows: QuerySet[Any], due: Any, *, or_failed: Q | None = None) -> list[Any]:
+    """Return the rows that have been due for `STALLED_AFTER`, oldest first. Each has its due time as `due`."""
+    is_stalled = Q(due__lt=Now() - STALLED_AFTER) | (or_failed or Q())
+    return list(rows.annotate(due=due).filter(is_stalled).order_by("due")[:MAX_STALLS])
+
+
+def _blame(stall: Stall, problem: str) -> Stall:
+    return replace(stall, cause=Cause.FAILED, reason=problem) if problem else stall
+
+
+def _blame_exception(stall: Stall, exports: Q) -> Stall:
+    error_type = find_export_problem(ExportJob.objects.filter(exports))
+    return _blame(stall, error_type and INTERNAL_ERROR.format(error_type))
+
+
+def _blame_rewind(stall: Stall) -> Stall:
+    if stall.cause is Cause.UNKNOWN and find_open_rewind():
+        return replace(stall, cause=Cause.HOLD, reason="It waits for the review of a database rewind.")
+    return stall
+
+
+def _find_exports(scope: TenantScope) -> Iterator[Stall]:
+    is_busy = None
+    for waiting in find_waiting(scope):
+        stall = Stall(Work.EXPORTS, waiting, waiting.destination.name, waiting.since)
+        held = waiting.held
+        if held and not held.is_full:
+            is_partner = held.cause in {HoldCause.UNREACHABLE, HoldCause.REFUSED}
+            yield replace(stall, cause=Cause.PARTNER if is_partner else Cause.HOLD, reason=held.reason)
+        elif waiting.since < timezone.now() - STALLED_AFTER:
+            if is_busy is None:
+                is_busy = _find_attempts(TenantScope(None)).filter(lease_expires_at__gt=Now()).exists()
+            reason = "The partner's limit of concurrent exports is reached." if held else "The workers are busy."
+            stall = replace(stall, cause=Cause.BUSY, reason=reason) if held or is_busy else stall
+            yield _blame_exception(stall, Q(destination_id=waiting.destination.id, status=Status.QUEUED))
+
+
+def _find_attempts(scope: TenantScope) -> QuerySet[ExportJob]:
+    return visible_exports(scope).filter(status__in=(Status.RUNNING, Status.DELIVERING))
+
+
+def _find_uploads(scope: TenantScope) -> Iterator[Stall]:
+    for job, error in find_stuck_uploads(scope):
+        since = job.delivery_authorized_at or job.created_at
+        reason = error or "The upload is not making progress."
+        yield Stall(Work.UPLOADS, job, job.destination.name, since, Cause.PARTNER, reason)
+
+
+def _find_uncollected(scope: TenantScope) -> Iterator[Stall]:
+    holds = Hold.objects.filter(cause=HoldCause.UNCOLLECTED, ended_at=None, created_at__lt=Now() - STALLED_AFTER)
+    waiting = visible_exports(scope).filter(id__in=holds.values("job_id"), status=Status.QUEUED)
+    reason = "The partner has not collected the previous file."
+    for job in waiting.order_by("destination_id", "created_at").distinct("destination_id"):
+        yield Stall(Work.COLLECTION, job, job.destination.name, job.created_at, Cause.PARTNER, reason)
+
+
+def _find_expired_attempts(scope: TenantScope) -> Iterator[Stall]:
+    for job in _list_overdue(_find_attempts(scope), F("lease_expires_at")):
+        reason = "Its worker stopped, and recovery has not taken it over."
+        if job.status == Status.DELIVERING:
+            reason += " Recovery may be waiting for the partner's server."
+        yield _blame_exception(Stall(Work.RECOVERY, job, job.destination.name, job.due, reason=reason), Q(id=job.id))
+
+
+def _find_schedules(scope: TenantScope) -> Iterator[Stall]:
+    enabled = scope.narrow(SCHEDULES.rows.exclude(next_run_at=None), "destination__tenant_id")
+    runs = ScheduleRun.objects.filter(schedule=OuterRef("id")).order_by("-due_at")
+    previous = Subquery(runs.filter(outcome=RunOutcome.STARTED).values("job__status")[:1])
+    for schedule in _list_overdue(enabled.annotate(previous=previous), SCHEDULES.due_at, or_failed=~Q(problem="")):
+        stall = Stall(Work.SCHEDULES, schedule, schedule.destination.name, schedule.due)
+        if schedule.waits and schedule.previous not in {None, *TERMINAL}:
+            stall = replace(stall, cause=Cause.BUSY, reason="It waits until its previous export has ended.")
+        yield _blame_rewind(_blame(stall, schedule.problem))
+
+    # A missed run is reported until the partner's next export, whoever starts it.
+    latest = enabled.annotate(outcome=Subquery(runs.values("outcome")[:1]), due=Subquery(runs.values("due_at")[:1]))
+    later = ExportJob.objects.filter(destination=OuterRef("destination"), created_at__gt=OuterRef("due"))
+    reason = "A run was missed, because it could not start within its maximum delay. Start an export to catch up."
+    for schedule in latest.filter(~Exists(later), outcome=RunOutcome.MISSED)[:MAX_STALLS]:
+        yield Stall(Work.SCHEDULES, schedule, schedule.destination.name, schedule.due, Cause.MISSED, reason)
+
+
+def _find_bulk_actions(scope: TenantScope) -> Iterator[Stall]:
+    pending = BULK_ACTIONS.rows
+    items = scope.narrow(BulkActionItem.objects.filter(action=OuterRef("id")), "job__tenant_id")
+    visible = pending.annotate(item=Subquery(items.values("id")[:1])).filter(item__isnull=False)
+    for action in _list_overdue(visible, BULK_ACTIONS.due_at):
+        stall = Stall(Work.BULK_ACTIONS, action, f"{action.kind.capitalize()} exports", action.due)
+        is_busy = pending.filter(lease_expires_at__gt=Now()).exists()
+        yield replace(stall, cause=Cause.BUSY, reason="It waits for an earlier bulk action.") if is_busy else stall
+
+
+def _find_connection_tests(scope: TenantScope) -> Iterator[Stall]:
+    tests = CONNECTION_TESTS.rows.select_related("contract__destination")
+    for test in _list_overdue(scope.narrow(tests, "contract__destination__tenant_id"), CONNECTION_TESTS.due_at):
+        yield Stall(Work.CONNECTION_TESTS, test.contract, test.contract.destination.name, test.due)
+
+
+def _find_imports(scope: TenantScope) -> Iterator[Stall]:
+    records = scope.narrow(ContactImport.objects.defer("sample", "problems", "settings"))
+    for record in _list_overdue(records & QUEUED.rows, QUEUED.due_at):
+        stall = Stall(Work.IMPORTS, record, record.name or str(record), record.due)
+        is_busy = ContactImport.objects.filter(status=ImportStatus.RUNNING, lease_expires_at__gt=Now()).exists()
+        yield replace(stall, cause=Cause.BUSY, reason=describe_wait(record)) if is_busy else stall
+    for record in _list_overdue(records & INTERRUPTED.rows, INTERRUPTED.due_at):
+        reason = "Its process stopped, and it has not been restarted."
+        yield Stall(Work.IMPORT_RESTARTS, record, record.name or str(record), record.due, reason=reason)
+    failed = records.filter(source=ImportSource.SYNC, status=ImportStatus.FAILED, is_dismissed=False)
+    for record in failed.order_by("created_at")[:MAX_STALLS]:
+        yield Stall(Work.SYNCS, record, record.name, record.created_at, Cause.FAILED, record.detail)
+
+
+def _find_syncs(scope: TenantScope) -> Iterator[Stall]:
+    for sync in _list_overdue(scope.narrow(SYNCS.find_due()), SYNCS.due_at, or_failed=~Q(problem="")):
+        yield _blame(Stall(Work.SYNCS, sync, sync.name, sync.due), sync.problem)
+
+
+def _find_sources(scope: TenantScope) -> Iterator[Stall]:
+    for record in scope.narrow(STALLED_SOURCES.find_due())[:MAX_STALLS]:
+        name, reason = describe_stalled_source(record)
+        yield Stall(Work.SOURCES, record, name, record.finished_at or record.created_at, Cause.MISSED, reason)
+
+
+def _find_privacy_requests(scope: TenantScope) -> Iterator[Stall]:
+    for request in _list_overdue(scope.narrow(REQUESTS.rows), REQUESTS.due_at, or_failed=~Q(problem="")):
+        since = request.created_at if request.problem else request.due  # Each failure postpones the next try.
+        yield _blame(Stall(Work.PRIVACY_REQUESTS, request, "Privacy request", since), request.problem)
+
+
+def _find_notices(scope: TenantScope) -> Iterator[Stall]:
+    unsent = NOTICES.rows.select_related("destination")
+    # Not `due_at`, which each try postpones.
+    for notice in _list_overdue(
+        scope.narrow(unsent, "destination__tenant_id"), F("created_at"), or_failed=~Q(problem="")
+    ):
+        yield _blame_rewind(_blame(Stall(Work.NOTICES, notice, notice.destination.name, notice.due), notice.problem))
+
+
+def _find_expired_files(scope: TenantScope) -> Iterator[Stall]:
+    files = scope.narrow(STORED_FILES.rows).select_related("job__destination")
+    for file in _list_overdue(files, STORED_FILES.due_at):
+        yield Stall(Work.EXPIRED_FILES, file.job, file.job.destination.name, file.due)
+
+
+def _find_notifications(scope: TenantScope) -> Iterator[Stall]:
+    # A failing webhook's cursor may have moved on, because its rejected events are retried separately.
+    pending = scope.narrow(ACTIVE_SUBSCRIPTIONS).filter(Q(newest__gt=F("cursor")) | ~Q(failing_since=None))
+    events = FeedEvent.objects.filter(tenant=OuterRef("tenant"), number__gt=OuterRef("cursor")).order_by("number")
+    next_try = Greatest("due_at", "lease_expires_at", Subquery(events.values("recorded_at")[:1]))
+    for subscription in _list_overdue(pending, Coalesce("failing_since", next_try)):
+        problem = (
+            next((each["problem"] for each in subscription.recent_attempts), "") if subscription.failing_since else ""
+        )
+        yield _blame(Stall(Work.NOTIFICATIONS, subscription, subscription.host or "Email", subscription.due), problem)
+    for event in _list_overdue(scope.narrow(UNNUMBERED_EVENTS.rows), UNNUMBERED_EVENTS.due_at)[:1]:
+        yield Stall(Work.NOTIFICATIONS, event, "Event feed", event.due)
+
+
+def _find_backups(_scope: TenantScope) -> Iterator[Stall]:
+    if since := find_overdue_backup():
+        reason = "No backup has succeeded for more than a day. Run `manage.py backup --daily` to see why."
+        yield Stall(Work.BACKUPS, None, "Daily backup", since, Cause.MISSED, reason)
+
+
+def _find_jobs(scope: TenantScope, down: set[str]) -> Iterator[Stall]:
+    """Yield the background jobs and partner polls that keep raising, and the jobs that no longer finish.
+
+    Time during an outage does not count, because the outage explains it.
+    """
+    jobs = {job.name: job for job in settings.BACKGROUND_JOBS}
+    up_since = dict(ProcessHeartbeat.objects.filter(pk__in=(BEAT, *QUEUES)).values_list("pk", "started_at"))
+    rows = BackgroundJob.objects.filter(Q(name__in=jobs) | ~Q(problem="")).annotate(now=Now())
+    for row in rows.order_by("name"):
+        since = row.succeeded_at or (row.now - STALLED_AFTER if row.problem else row.started_at or row.now)
+        job = jobs.get(row.name)
+        queue = job.queue if job else "acknowledgments"
+        if queue and row.succeeded_at:
+            since = max(since, up_since.get(BEAT, since), up_since.get(queue, since))
+        if row.problem and since <= row.now - STALLED_AFTER and not (queue and down & {"broker", queue}):
+            if subject := row.name if job else _find_polled_partner(scope, row):
+                reason = f"Its last run ended with an internal error ({row.problem}). See the log."
+                yield Stall(Work.JOBS, row, subject, since, Cause.FAILED, reason)
+        elif not down and job and job.queue and not job.may_overlap:
+            due = since + timedelta(seconds=job.seconds)
+            if due < row.now - STALLED_AFTER:
+                yield Stall(Work.JOBS, row, row.name, due, reason="No run has finished since it became due.")
+
+
+def _find_polled_partner(scope: TenantScope, poll: BackgroundJob) -> str | None:
+    """Return the name of a failed poll's partner, unless it is no longer polled, so that no success could follow."""
+    kind, _, destination_id = poll.name.partition(":")
+    if kind != "poll" or (poll.started_at and poll.started_at < timezone.now() - MAX_POLL_AGE):
+        return None
+    partners = scope.narrow(
+        Destination.objects.filter(id=UUID(destination_id), is_enabled=True, tenant__is_active=True)
+    )
+    return partners.values_list("name", flat=True).first()
+
+
+_FINDERS: Final[tuple[Callable[[TenantScope], Iterator[Stall]], ...]] = (
+    _find_uploads,
+    _find_exports,
+    _find_uncollected,
+    _find_expired_attempts,
+    _find_schedules,
+    _find_bulk_actions,
+    _find_connection_tests,
+    _find_imports,
+    _find_syncs,
+    _find_sources,
+    _find_privacy_requests,
+    _find_notices,
+    _find_expired_files,
+    _find_notifications,
+    _find_backups,
+)

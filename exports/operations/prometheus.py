@@ -22,11 +22,12 @@ from prometheus_client import CONTENT_TYPE_LATEST, CollectorRegistry, generate_l
 from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.registry import Collector
 
-from exports import health, metrics, sql
+from exports import metrics, sql
 from exports.access import TenantScope
 from exports.background.broker import is_broker_ready
 from exports.background.heartbeats import MAX_AGE_SECONDS
 from exports.conf import get_settings
+from exports.operations import health
 
 logger = logging.getLogger(__name__)
 

@@ -54,7 +54,7 @@ MAX_STUCK = 50
 MIN_WAIT = timedelta(seconds=30)
 """A queued export is reported as delayed only after it has waited this long. Exports normally start in seconds."""
 STALLED_AFTER = timedelta(minutes=2)
-"""How long work that is due may stand still before it is reported; see `exports.health`."""
+"""How long work that is due may stand still before it is reported; see `exports.operations.health`."""
 
 STALLED_SOURCES = Backlog(
     ContactImport.objects.filter(

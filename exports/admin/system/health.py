@@ -6,7 +6,7 @@ from typing import Any, Final
 from django.http import HttpRequest
 from django.urls import reverse
 
-from exports import health, models
+from exports import models
 from exports.access import TenantScope
 from exports.admin import navigation
 from exports.admin.access import may, per_request, selected_scope
@@ -14,6 +14,7 @@ from exports.admin.navigation import Entry
 from exports.admin.system.records import CANCELLATION_REQUESTS, DELIVERY_KEYS
 from exports.admin.views import AttentionItem, Page
 from exports.background.heartbeats import ComponentStatus, read_heartbeats
+from exports.operations import health
 from exports.queries.backups import find_last_backup, find_overdue_backup
 
 RAW_RECORDS: Final = (
