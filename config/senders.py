@@ -13,7 +13,7 @@ from django.db import Error, close_old_connections
 from django.http import parse_cookie
 
 from config.buffering import Sender
-from exports.admin.request_sizes import get_max_bytes
+from exports.admin.base.request_sizes import get_max_bytes
 from exports.models import ClientScope, ClientToken
 
 

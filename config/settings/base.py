@@ -56,7 +56,7 @@ MIDDLEWARE = [
     "django.contrib.auth.middleware.AuthenticationMiddleware",
     "exports.admin.team.authentication.limit_sessions",
     "exports.admin.team.authentication.guard_user_writes",  # before anything reads the user's permissions
-    "exports.admin.request_sizes.limit_request_size",
+    "exports.admin.base.request_sizes.limit_request_size",
     "django.contrib.messages.middleware.MessageMiddleware",
     "django.middleware.clickjacking.XFrameOptionsMiddleware",
     # Adds the request ID to every log record.

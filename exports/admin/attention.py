@@ -12,18 +12,18 @@ from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 
 from exports.access import TenantScope
-from exports.admin import navigation
-from exports.admin.access import TENANT_FIELD, may, per_request, selected_scope
+from exports.admin.base import navigation
+from exports.admin.base.access import TENANT_FIELD, may, per_request, selected_scope
+from exports.admin.base.formats import format_count
+from exports.admin.base.views import AttentionItem, Page
 from exports.admin.contacts.imports import list_import_problems
 from exports.admin.exports.action_page import export_url
 from exports.admin.exports.summaries import build_rows
-from exports.admin.formats import format_count
 from exports.admin.privacy.decisions import list_waiting_requests
 from exports.admin.status_text import label_hold
 from exports.admin.system.health import get_stalls, list_outages, list_stalls
 from exports.admin.system.holds import find_review_link, freeze_links, list_active_holds
 from exports.admin.system.rewinds import list_open_rewind
-from exports.admin.views import AttentionItem, Page
 from exports.models import Destination, ExportJob
 from exports.operations.health import OUTAGES, Stall, Work
 from exports.queries.attention import (

@@ -11,8 +11,8 @@ from django import forms
 from django.db import OperationalError
 from django.http import QueryDict
 
+from exports.admin.base.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset, sort_fields
 from exports.admin.contract_text import describe_preference, join_values
-from exports.admin.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset, sort_fields
 from exports.choices import FieldType, Operator
 from exports.contacts.conditions import (
     HOUSEHOLD,

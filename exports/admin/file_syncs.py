@@ -11,12 +11,12 @@ from django.shortcuts import redirect
 from django.urls import reverse
 from pydantic import ValidationError
 
-from exports.admin import navigation
-from exports.admin.access import may
+from exports.admin.base import navigation
+from exports.admin.base.access import may
+from exports.admin.base.views import FormPage, Notice
 from exports.admin.contacts.imports import PERMISSIONS
 from exports.admin.contacts.syncs import SECRETS_REMOVED, SYNC, ScheduledForm, SyncFormView
 from exports.admin.partners.forms import make_input
-from exports.admin.views import FormPage, Notice
 from exports.choices import TransportKind
 from exports.conf import get_settings
 from exports.contracts.connection import get_terms_class

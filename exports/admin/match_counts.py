@@ -9,7 +9,7 @@ from typing import Final
 
 from django.http import HttpRequest
 
-from exports.admin.access import may
+from exports.admin.base.access import may
 from exports.contracts.selection import SelectionTerms
 
 WITHHELD: Final = "Counting needs the permission to view contacts"

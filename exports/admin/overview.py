@@ -15,10 +15,10 @@ from django.urls import reverse
 from django.utils import timezone
 
 from exports.access import TenantScope
-from exports.admin import navigation
-from exports.admin.access import TENANT_FIELD, may, selected_scope, selected_tenant
 from exports.admin.attention import count_items, list_items, refresh_item_count
-from exports.admin.views import Page
+from exports.admin.base import navigation
+from exports.admin.base.access import TENANT_FIELD, may, selected_scope, selected_tenant
+from exports.admin.base.views import Page
 from exports.compat.redirects import is_local_url
 from exports.contacts.search import count_contacts
 from exports.models import AuthorizedFile, ContactStore, Destination, ExportJob, Schedule, Tenant

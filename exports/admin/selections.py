@@ -15,11 +15,11 @@ from django.http import HttpRequest, HttpResponse
 from django.template.defaultfilters import pluralize
 
 from exports.actions.create_export import MAX_NAME_LENGTH
-from exports.admin.access import may, tenant_scope
+from exports.admin.base.access import may, tenant_scope
+from exports.admin.base.forms import ActionForm, DestinationField
+from exports.admin.base.views import FormPage
 from exports.admin.conditions import ConditionFormSet, make_rule_inputs, read_rule
 from exports.admin.contract_text import describe_condition, describe_rule
-from exports.admin.forms import ActionForm, DestinationField
-from exports.admin.views import FormPage
 from exports.contacts.conditions import OneRowPer
 from exports.contacts.fields import get_fields
 from exports.contracts.selection import COLUMN_VALUE, COLUMN_VALUE_RULE

@@ -19,9 +19,12 @@ from django.utils import timezone
 from django.views.generic import RedirectView
 
 from exports import __version__, models
-from exports.admin.access import TenantRequiredError
 from exports.admin.attention import AttentionView, CountView, get_cached_item_count, invalidate_item_count
-from exports.admin.checks import check_urls
+from exports.admin.base.access import TenantRequiredError
+from exports.admin.base.checks import check_urls
+from exports.admin.base.lists import ConsoleAdmin
+from exports.admin.base.navigation import build_sidebar
+from exports.admin.base.views import build_urls, reject_null_characters
 from exports.admin.contacts.urls import CONTACT_ROUTES
 from exports.admin.exports.action_page import ExportAction, register_action
 from exports.admin.exports.cancel import CancelView
@@ -31,8 +34,6 @@ from exports.admin.exports.dismiss import DismissView
 from exports.admin.exports.replace import ReplaceView
 from exports.admin.exports.start import RunAgainView, SendNowView
 from exports.admin.file_syncs import FILE_SYNC_ROUTES
-from exports.admin.lists import ConsoleAdmin
-from exports.admin.navigation import build_sidebar
 from exports.admin.notifications.pages import SubscriptionAdmin
 from exports.admin.overview import OverviewView, SwitchTenantView
 from exports.admin.partners import pages as partners
@@ -54,7 +55,6 @@ from exports.admin.team.authentication import has_second_factor
 from exports.admin.team.clients import ClientAdmin
 from exports.admin.team.tenants import TenantAdmin
 from exports.admin.team.urls import TEAM_ROUTES
-from exports.admin.views import build_urls, reject_null_characters
 from exports.choices import HoldCause, TransportKind
 from exports.models import Hold
 from exports.queries.evidence_text import format_actor

@@ -10,8 +10,8 @@ from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.text import capfirst
 
-from exports.admin.formats import moment_tag, render_component
-from exports.admin.views import Notice
+from exports.admin.base.formats import moment_tag, render_component
+from exports.admin.base.views import Notice
 from exports.choices import HoldCause
 from exports.models import (
     AttemptProgress,

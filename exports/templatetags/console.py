@@ -10,10 +10,10 @@ from django.forms.formsets import BaseFormSet
 from django.template.loader import render_to_string
 from django.utils.html import format_html
 
-from exports.admin.access import TENANT_FIELD, has_many_tenants, may, selected_tenant
+from exports.admin.base.access import TENANT_FIELD, has_many_tenants, may, selected_tenant
+from exports.admin.base.formats import clock_tag, counted, moment_tag, render_component, time_tag
+from exports.admin.base.forms import DEFAULT_REQUIRED_MESSAGE
 from exports.admin.conditions import GroupingFormSet
-from exports.admin.formats import clock_tag, counted, moment_tag, render_component, time_tag
-from exports.admin.forms import DEFAULT_REQUIRED_MESSAGE
 from exports.admin.status_text import BADGES, OUTCOMES, STORED, Badge, describe_decision
 from exports.queries.evidence_text import format_actor, format_size
 from exports.queries.keyset import Page

@@ -13,8 +13,7 @@ from django.db.models import Window
 from django.db.models.functions import RowNumber
 from django.http import HttpResponse, HttpResponseRedirect
 
-from exports.admin.exports.action_page import ExportAction, export_url
-from exports.admin.forms import (
+from exports.admin.base.forms import (
     ActionForm,
     long_text,
     past_time,
@@ -22,7 +21,8 @@ from exports.admin.forms import (
     radio_choice,
     short_text,
 )
-from exports.admin.views import Notice
+from exports.admin.base.views import Notice
+from exports.admin.exports.action_page import ExportAction, export_url
 from exports.delivery.evidence import AccessRevoked, Document, PartnerStatement, encode
 from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status

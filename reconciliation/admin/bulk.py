@@ -14,8 +14,8 @@ from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 
 from exports.actions import bulk_action
 from exports.actions.bulk_action import confirm
+from exports.admin.base.forms import ActionForm, long_text, posted_data, radio_choice, short_text
 from exports.admin.exports.bulk import BULK_ACTION_TYPES, RESULTS, BulkActionType, BulkView, bulk_url
-from exports.admin.forms import ActionForm, long_text, posted_data, radio_choice, short_text
 from exports.states import Status
 from reconciliation.bulk_reconciliation import (
     CHANGED,

@@ -16,11 +16,11 @@ from django.utils import timezone
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
+from exports.admin.base.formats import time_tag
+from exports.admin.base.forms import INCOMPLETE_FORM, ActionForm, hidden_uuid, posted_data
+from exports.admin.base.views import ALWAYS, Notice
 from exports.admin.exports.action_page import ExportAction, export_url, render_busy
-from exports.admin.formats import time_tag
-from exports.admin.forms import INCOMPLETE_FORM, ActionForm, hidden_uuid, posted_data
 from exports.admin.status_text import BUSY_UNKNOWN, describe_decision
-from exports.admin.views import ALWAYS, Notice
 from exports.delivery.evidence import PartnerStatement, decode
 from exports.delivery.facts import Case
 from exports.delivery.proof_rules import UNPROVEN, Conclusion, Evaluator, Verdict, evaluate

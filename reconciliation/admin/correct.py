@@ -7,10 +7,10 @@ from django.http import HttpResponse
 from django.utils.safestring import SafeString
 
 from exports.access import UNCONFIRMED_ALIAS, find_possible_aliases
+from exports.admin.base.forms import INCOMPLETE_FORM, long_text, radio_choice, short_text
+from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import export_url
-from exports.admin.forms import INCOMPLETE_FORM, long_text, radio_choice, short_text
 from exports.admin.status_text import BADGES
-from exports.admin.views import Notice
 from exports.models import ExportJob
 from exports.states import FailureReason, Status
 from reconciliation.actions import (

@@ -3,9 +3,9 @@
 from django.http import HttpResponse, QueryDict
 from django.utils.safestring import SafeString
 
-from exports.admin.forms import conditional, long_text, radio_choice, short_text
+from exports.admin.base.forms import conditional, long_text, radio_choice, short_text
+from exports.admin.base.views import Notice
 from exports.admin.status_text import BADGES
-from exports.admin.views import Notice
 from exports.models import ExportJob
 from exports.states import FailureReason, Status
 from reconciliation.actions import Decision, reconcile_outcome

@@ -18,7 +18,7 @@ from config.dev.demo import partners
 from config.dev.demo.seed import change_columns
 from exports.access import actor_name
 from exports.actions.create_export import Created, create_export
-from exports.admin.access import may, require_permission, tenant_scope
+from exports.admin.base.access import may, require_permission, tenant_scope
 from exports.admin.exports.action_page import export_url
 from exports.models import Destination, ExportJob
 from exports.states import Status

@@ -12,13 +12,13 @@ from django.db import OperationalError
 from django.http import HttpRequest, HttpResponse
 from django.utils import timezone
 
-from exports.admin import navigation
+from exports.admin.base import navigation
+from exports.admin.base.lists import PAGE_SIZE, paginate
+from exports.admin.base.rows import RowFormSet
+from exports.admin.base.views import Page, RecordType, reject_null_characters
 from exports.admin.conditions import ConditionForm, ConditionFormSet
 from exports.admin.contract_text import describe_explanation
-from exports.admin.lists import PAGE_SIZE, paginate
 from exports.admin.privacy.disclosures import get_disclosure_context
-from exports.admin.rows import RowFormSet
-from exports.admin.views import Page, RecordType, reject_null_characters
 from exports.choices import FieldRole, FieldType
 from exports.contacts.conditions import Entry
 from exports.contacts.fields import get_fields, get_summary_fields

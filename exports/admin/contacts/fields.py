@@ -8,10 +8,10 @@ from django.db import transaction
 from django.http import HttpResponse
 from django.shortcuts import redirect
 
-from exports.admin import navigation
-from exports.admin.access import audit
+from exports.admin.base import navigation
+from exports.admin.base.access import audit
+from exports.admin.base.views import FormPage, Page, RecordType
 from exports.admin.contacts.forms import ParseForm
-from exports.admin.views import FormPage, Page, RecordType
 from exports.choices import FieldRole, FieldType
 from exports.contacts.currencies import list_currencies
 from exports.contacts.fields import ContactDataError, add_field

@@ -6,7 +6,7 @@ from typing import Any, Final
 import pycountry
 from django import forms
 
-from exports.admin.rows import sort_fields
+from exports.admin.base.rows import sort_fields
 from exports.choices import FieldType, ListKind
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.normalization import DateOrder, fold, is_ambiguous_number

@@ -10,12 +10,10 @@ from django.shortcuts import redirect
 from django.urls import reverse
 
 from exports.access import TenantScope, actor_name
-from exports.admin import navigation
-from exports.admin.access import authorize_preview, may, require_permission, selected_scope
-from exports.admin.contacts.forms import ColumnsForm, IdentifierFileForm, IdentifierMappingForm, MappingForm, UploadForm
-from exports.admin.contacts.preview import Preview
-from exports.admin.lists import paginate
-from exports.admin.views import (
+from exports.admin.base import navigation
+from exports.admin.base.access import authorize_preview, may, require_permission, selected_scope
+from exports.admin.base.lists import paginate
+from exports.admin.base.views import (
     AttentionItem,
     FormPage,
     Notice,
@@ -23,6 +21,8 @@ from exports.admin.views import (
     RecordType,
     reject_null_characters,
 )
+from exports.admin.contacts.forms import ColumnsForm, IdentifierFileForm, IdentifierMappingForm, MappingForm, UploadForm
+from exports.admin.contacts.preview import Preview
 from exports.imports.background import describe_wait
 from exports.imports.lifecycle import cancel_import, confirm_import, dismiss_import, request_preview, submit_import
 from exports.imports.reading.import_settings import ImportSettings

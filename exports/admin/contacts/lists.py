@@ -12,12 +12,12 @@ from django.http import HttpResponse
 from django.shortcuts import redirect
 from django.utils import timezone
 
-from exports.admin import navigation
-from exports.admin.access import may
+from exports.admin.base import navigation
+from exports.admin.base.access import may
+from exports.admin.base.lists import paginate
+from exports.admin.base.views import REFRESH_HEADER, FormPage, Page, RecordType
 from exports.admin.contacts.forms import IdentifierFileForm
 from exports.admin.contacts.imports import ImportSummary, submit_identifiers
-from exports.admin.lists import paginate
-from exports.admin.views import REFRESH_HEADER, FormPage, Page, RecordType
 from exports.choices import ListKind
 from exports.contacts.fields import ContactDataError
 from exports.contacts.lists import (

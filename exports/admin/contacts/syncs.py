@@ -12,11 +12,11 @@ from django.utils import timezone
 from django.utils.decorators import method_decorator
 from django.views.decorators.debug import sensitive_post_parameters
 
-from exports.admin import navigation
-from exports.admin.access import audit, require_permission
+from exports.admin.base import navigation
+from exports.admin.base.access import audit, require_permission
+from exports.admin.base.views import ALWAYS, FormPage, RecordType
 from exports.admin.contacts.imports import PERMISSIONS
 from exports.admin.schedules.forms import find_first_run
-from exports.admin.views import ALWAYS, FormPage, RecordType
 from exports.compat.allauth import ReauthenticationRequired
 from exports.conf import get_settings
 from exports.contracts.checks import list_time_zones

@@ -11,10 +11,10 @@ from django.urls import reverse
 from django.utils import timezone
 
 from exports.access import actor_name
-from exports.admin import navigation
-from exports.admin.access import per_request, require_permission, tenant_scope
+from exports.admin.base import navigation
+from exports.admin.base.access import per_request, require_permission, tenant_scope
+from exports.admin.base.views import FormPage, Notice, Page, RecordType, Route
 from exports.admin.status_text import NOT_FOUND, StatusText, describe_page_status
-from exports.admin.views import FormPage, Notice, Page, RecordType, Route
 from exports.models import CreationRequest, ExportJob
 from exports.queries.exports import as_uuid, find_export
 from exports.queries.history import History, load_history

@@ -28,15 +28,15 @@ from exports.actions.bulk_action import (
 )
 from exports.actions.dismiss_export import DISMISSIBLE_STATUSES
 from exports.actions.request_cancellation import decide
-from exports.admin import navigation
-from exports.admin.access import current_user, may, require_permission, tenant_scope
+from exports.admin.base import navigation
+from exports.admin.base.access import current_user, may, require_permission, tenant_scope
+from exports.admin.base.formats import render_csv
+from exports.admin.base.forms import ActionForm, long_text, posted_data
+from exports.admin.base.views import Notice, Page, RecordType, reject_null_characters
 from exports.admin.exports.filter_form import ExportFilterForm
 from exports.admin.exports.replace import may_be_replaced
 from exports.admin.exports.replace_form import ReplaceForm, build_bulk_form
-from exports.admin.formats import render_csv
-from exports.admin.forms import ActionForm, long_text, posted_data
 from exports.admin.status_text import OUTCOMES
-from exports.admin.views import Notice, Page, RecordType, reject_null_characters
 from exports.models import BulkAction, ExportJob
 from exports.queries.exports import any_of, as_uuid, sort_by_urgency, visible_exports
 from exports.states import CancellationOutcome, Status

@@ -16,14 +16,15 @@ from exports.actions.request_cancellation import (
     decide,
     request_cancellation,
 )
+from exports.admin.base.forms import ActionForm, hidden_uuid, long_text
+from exports.admin.base.request_ids import next_request_query, request_id_for
+from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import (
     ExportAction,
     ExportPage,
     export_url,
     render_busy,
 )
-from exports.admin.forms import ActionForm, hidden_uuid, long_text
-from exports.admin.request_ids import next_request_query, request_id_for
 from exports.admin.status_text import (
     BUSY,
     BUSY_UNKNOWN,
@@ -31,7 +32,6 @@ from exports.admin.status_text import (
     REQUEST_ID_REUSED,
     describe_cancellation,
 )
-from exports.admin.views import Notice
 from exports.models import CancellationRequest, ExportJob
 from exports.states import CancellationOutcome, Status
 

@@ -21,13 +21,8 @@ from exports.actions.change_terms import (
     TermsEdit,
     change_terms,
 )
-from exports.admin.exports.action_page import (
-    ExportAction,
-    export_url,
-    render_busy,
-)
-from exports.admin.formats import time_tag
-from exports.admin.forms import (
+from exports.admin.base.formats import time_tag
+from exports.admin.base.forms import (
     INCOMPLETE_FORM,
     ActionForm,
     DestinationField,
@@ -35,8 +30,13 @@ from exports.admin.forms import (
     current_step,
     long_text,
 )
+from exports.admin.base.views import Notice
+from exports.admin.exports.action_page import (
+    ExportAction,
+    export_url,
+    render_busy,
+)
 from exports.admin.status_text import BUSY_UNKNOWN, describe_status
-from exports.admin.views import Notice
 from exports.choices import TransportKind
 from exports.models import CreationRequest, Destination, ExportJob, TermsChange
 from exports.queries.evidence_text import format_actor

@@ -11,8 +11,11 @@ from django.db.models import OuterRef, Q, QuerySet, Subquery
 from django.http import HttpRequest, HttpResponseRedirect, StreamingHttpResponse
 from django.urls import URLPattern
 
-from exports.admin import navigation
-from exports.admin.access import may
+from exports.admin.base import navigation
+from exports.admin.base.access import may
+from exports.admin.base.formats import format_count
+from exports.admin.base.lists import PAGE_SIZE, ConsoleAdmin, paginate
+from exports.admin.base.views import Page, Route, build_urls
 from exports.admin.exports.action_page import list_action_routes
 from exports.admin.exports.bulk import (
     BULK_ACTION_TYPES,
@@ -25,9 +28,6 @@ from exports.admin.exports.detail import ContactsView, ExportView, ReceiptView
 from exports.admin.exports.filter_form import TABS, ExportFilterForm
 from exports.admin.exports.start import StartExportView
 from exports.admin.exports.summaries import build_rows
-from exports.admin.formats import format_count
-from exports.admin.lists import PAGE_SIZE, ConsoleAdmin, paginate
-from exports.admin.views import Page, Route, build_urls
 from exports.files.columns import escape_formula
 from exports.models import AuthorizedFile, CreationRequest, ExportJob
 from exports.queries.exports import NEWEST_FIRST

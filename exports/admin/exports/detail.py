@@ -11,7 +11,9 @@ from django.template.loader import render_to_string
 from rest_framework.renderers import JSONRenderer
 
 from exports.actions.create_replacement import find_refusal
-from exports.admin.access import audit, may, require_permission
+from exports.admin.base.access import audit, may, require_permission
+from exports.admin.base.lists import CURSOR_VAR, PAGE_SIZE
+from exports.admin.base.views import Notice, Page
 from exports.admin.contract_text import describe_column, describe_condition, describe_counts, describe_rule
 from exports.admin.exports.action_page import (
     EXPORT,
@@ -21,11 +23,9 @@ from exports.admin.exports.action_page import (
 )
 from exports.admin.exports.remedies import Remedy, find_remedies
 from exports.admin.exports.timeline import build_stages, build_timeline
-from exports.admin.lists import CURSOR_VAR, PAGE_SIZE
 from exports.admin.selections import describe_selection
 from exports.admin.status_text import DISPUTED, StatusText, describe_decision, describe_next
 from exports.admin.system.holds import end_links
-from exports.admin.views import Notice, Page
 from exports.choices import NAME_ROLES, FieldType, HoldCause
 from exports.contacts.fields import get_fields, get_summary_fields
 from exports.contracts.versions import find_contract

@@ -6,8 +6,8 @@ from typing import Any
 from django.contrib import messages
 
 from exports.actions.dismiss_export import DISMISSIBLE_STATUSES, dismiss_export, is_dismissed
+from exports.admin.base.forms import ActionForm, long_text
 from exports.admin.exports.action_page import ExportAction
-from exports.admin.forms import ActionForm, long_text
 from exports.models import ExportJob
 
 

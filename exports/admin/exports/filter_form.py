@@ -11,9 +11,9 @@ from django.http import HttpRequest, QueryDict
 from django.utils import timezone
 
 from exports.access import TenantScope
-from exports.admin.access import selected_scope, tenant_scope
-from exports.admin.forms import MAX_CHOICES, DateRangeForm
-from exports.admin.lists import CURSOR_VAR
+from exports.admin.base.access import selected_scope, tenant_scope
+from exports.admin.base.forms import MAX_CHOICES, DateRangeForm
+from exports.admin.base.lists import CURSOR_VAR
 from exports.admin.status_text import BADGES
 from exports.models import Destination, ExportJob, Tenant
 from exports.queries.attention import find_undecided_exports

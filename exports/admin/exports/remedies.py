@@ -12,7 +12,7 @@ from django.db import OperationalError
 from django.http import HttpRequest
 from django.urls import reverse
 
-from exports.admin.access import may
+from exports.admin.base.access import may
 from exports.admin.exports.action_page import repeat_url
 from exports.contacts.fields import get_fields
 from exports.contracts.file_format import Encoding

@@ -16,7 +16,10 @@ from django.utils.html import format_html
 from exports.actions import create_replacement as action
 from exports.actions.create_export import Created, IdReused, Repeated, ResultUnknown
 from exports.actions.record_agreement import Agreement, AgreementRecorded, ReferenceReused, record_agreement
-from exports.admin.access import may
+from exports.admin.base.access import may
+from exports.admin.base.forms import ActionForm, long_text, past_time, posted_data, short_text
+from exports.admin.base.request_ids import next_request_query, request_id_for
+from exports.admin.base.views import FormPage, Notice
 from exports.admin.exports.action_page import (
     ExportAction,
     ExportPage,
@@ -26,10 +29,7 @@ from exports.admin.exports.action_page import (
 )
 from exports.admin.exports.cancel import CancelView
 from exports.admin.exports.replace_form import ReplaceForm, build_form
-from exports.admin.forms import ActionForm, long_text, past_time, posted_data, short_text
-from exports.admin.request_ids import next_request_query, request_id_for
 from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED, describe_status
-from exports.admin.views import FormPage, Notice
 from exports.contracts.versions import find_contract
 from exports.models import ExportJob
 from exports.queries.history import History, load_history

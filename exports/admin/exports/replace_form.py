@@ -13,7 +13,7 @@ from django.db.models.functions import Coalesce
 from django.http import QueryDict
 
 from exports.actions.create_replacement import Answer, Answers, list_objections
-from exports.admin.forms import ActionForm, conditional, hidden_uuid, long_text, radio_choice, short_text
+from exports.admin.base.forms import ActionForm, conditional, hidden_uuid, long_text, radio_choice, short_text
 from exports.delivery.evidence import AccessRevoked, PartnerStatement
 from exports.models import BulkAction, ExportJob, OverwriteAgreement
 from exports.queries.evidence_text import describe_evidence, format_actor, get_decision_reference, is_user_decision

@@ -18,15 +18,15 @@ from django.utils import timezone
 from exports.actions import create_export as creation
 from exports.actions.create_replacement import find_original
 from exports.actions.holds import send_now
-from exports.admin import navigation
-from exports.admin.access import authorize_preview, may, tenant_scope
+from exports.admin.base import navigation
+from exports.admin.base.access import authorize_preview, may, tenant_scope
+from exports.admin.base.forms import CONFIRMED, hidden_uuid
+from exports.admin.base.views import Notice
 from exports.admin.contract_text import describe_counts
 from exports.admin.exports.action_page import ExportAction, export_url, render_busy, repeat_url
 from exports.admin.exports.replace import ReplaceView
-from exports.admin.forms import CONFIRMED, hidden_uuid
 from exports.admin.selections import SelectionForm, SelectionFormView
 from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED
-from exports.admin.views import Notice
 from exports.contracts.selection import TooLong
 from exports.errors import SelectionError
 from exports.files.preview import preview_file

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from django.http import HttpRequest
 from django.urls import reverse
 
-from exports.admin.access import may, tenant_scope
+from exports.admin.base.access import may, tenant_scope
 from exports.admin.exports.action_page import export_url, find_actions
 from exports.admin.exports.remedies import find_remedies
 from exports.admin.status_text import DISPUTED, StatusText, describe_status

@@ -7,7 +7,7 @@ from uuid import UUID
 
 from django.utils import timezone
 
-from exports.admin.formats import clock_tag, format_duration
+from exports.admin.base.formats import clock_tag, format_duration
 from exports.admin.status_text import StatusText, describe_decision, label_hold
 from exports.choices import HoldCause
 from exports.delivery import evidence

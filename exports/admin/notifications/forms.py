@@ -5,8 +5,8 @@ from typing import Any, Final
 from django import forms
 from django.http import HttpRequest
 
-from exports.admin.access import current_user, tenant_scope
-from exports.admin.forms import conditional, hide_only_tenant
+from exports.admin.base.access import current_user, tenant_scope
+from exports.admin.base.forms import conditional, hide_only_tenant
 from exports.admin.selections import PartnerField
 from exports.feed_kinds import FeedKind
 from exports.models import Channel, Destination, Interval, Subscription, Tenant

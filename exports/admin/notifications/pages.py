@@ -17,12 +17,12 @@ from django.utils.html import format_html
 from django.views.decorators.csrf import csrf_exempt
 from django.views.decorators.http import require_http_methods
 
-from exports.admin import navigation
-from exports.admin.access import audit, may
-from exports.admin.formats import time_tag
-from exports.admin.lists import ConsoleAdmin
+from exports.admin.base import navigation
+from exports.admin.base.access import audit, may
+from exports.admin.base.formats import time_tag
+from exports.admin.base.lists import ConsoleAdmin
+from exports.admin.base.views import ALWAYS, FormPage, RecordType
 from exports.admin.notifications.forms import MANAGE_WEBHOOKS, SubscriptionForm
-from exports.admin.views import ALWAYS, FormPage, RecordType
 from exports.feed_kinds import FeedKind
 from exports.models import AuditEntry, Channel, FeedEvent, Subscription
 from exports.notifications.retries import MAX_REFUSED_EVENTS

@@ -29,15 +29,15 @@ from exports.actions.change_contract import (
 )
 from exports.actions.partner_files import NEEDS_CREDENTIAL
 from exports.actions.proposed_schedules import list_changed, list_portable, read_proposed
-from exports.admin import navigation
-from exports.admin.access import require_permission
+from exports.admin.base import navigation
+from exports.admin.base.access import require_permission
+from exports.admin.base.forms import ActionForm, long_text, radio_choice
+from exports.admin.base.views import Breadcrumbs, Notice, RecordType
 from exports.admin.contract_text import list_changes
-from exports.admin.forms import ActionForm, long_text, radio_choice
 from exports.admin.match_counts import may_count
 from exports.admin.partners.base import PartnerFormPage, destination_url, find_public_key, version_url
 from exports.admin.partners.effect import describe_effect, list_idle_exclusions, list_schedule_changes
 from exports.admin.partners.forms import get_connection_form
-from exports.admin.views import Breadcrumbs, Notice, RecordType
 from exports.choices import Approval, BaselineChoice
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract, list_problems

@@ -16,11 +16,11 @@ from django.template.loader import render_to_string
 from django.utils import timezone
 
 from exports.actions.archive_destination import archive_destination, find_cancellable, find_delivering
-from exports.admin.access import audit, current_user
-from exports.admin.formats import counted
-from exports.admin.forms import ActionForm, long_text
+from exports.admin.base.access import audit, current_user
+from exports.admin.base.formats import counted
+from exports.admin.base.forms import ActionForm, long_text
+from exports.admin.base.views import Notice
 from exports.admin.partners.base import PartnerFormPage, destination_url
-from exports.admin.views import Notice
 from exports.contracts.versions import find_contract
 from exports.models import Destination, ExportJob, StoredFile
 from exports.queries.responses import find_awaiting_response

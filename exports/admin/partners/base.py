@@ -7,8 +7,8 @@ from uuid import UUID
 from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.urls import reverse
 
-from exports.admin import navigation
-from exports.admin.views import FormPage, Notice, Page, RecordType
+from exports.admin.base import navigation
+from exports.admin.base.views import FormPage, Notice, Page, RecordType
 from exports.contacts.fields import get_fields
 from exports.contracts.versions import Versions, load_versions
 from exports.errors import ArchivedError

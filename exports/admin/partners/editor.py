@@ -15,9 +15,10 @@ from django.views.decorators.debug import sensitive_post_parameters
 from pydantic import ValidationError
 
 from exports.actions.change_contract import propose_contract
-from exports.admin.access import authorize_preview
+from exports.admin.base.access import authorize_preview
+from exports.admin.base.forms import ActionForm, long_text
+from exports.admin.base.views import reject_null_characters
 from exports.admin.contract_text import get_label, list_changes
-from exports.admin.forms import ActionForm, long_text
 from exports.admin.match_counts import WITHHELD, may_count
 from exports.admin.partners.base import (
     PartnerFormPage,
@@ -30,7 +31,6 @@ from exports.admin.partners.effect import describe_effect, list_idle_exclusions
 from exports.admin.partners.forms import ConnectionForm, FileForm, SelectionStepForm, StepForm, get_connection_form
 from exports.admin.partners.formsets import parse_header_row
 from exports.admin.partners.mailing import describe_suggestion, has_addresses, suggest_mailing
-from exports.admin.views import reject_null_characters
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contracts.contract import ContentTerms, Contract, list_problems
 from exports.contracts.drafts import Draft, find_problems, make_preview_contract

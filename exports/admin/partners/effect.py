@@ -10,7 +10,7 @@ from django.db import OperationalError
 from django.http import HttpRequest
 from django.template.defaultfilters import pluralize
 
-from exports.admin.access import may
+from exports.admin.base.access import may
 from exports.admin.contract_text import describe_format, get_field_label
 from exports.admin.match_counts import WITHHELD
 from exports.admin.selections import describe_selection

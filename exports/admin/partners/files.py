@@ -18,13 +18,13 @@ from exports.actions.partner_files import (
     export_partner,
 )
 from exports.actions.partner_format import MAX_FILE_BYTES, PartnerFile, PartnerFileError
-from exports.admin import navigation
+from exports.admin.base import navigation
+from exports.admin.base.forms import CONFIRMED, ActionForm, long_text
+from exports.admin.base.views import FormPage, Notice
 from exports.admin.contract_text import list_changes
-from exports.admin.forms import CONFIRMED, ActionForm, long_text
 from exports.admin.partners.base import PartnerFormPage, PartnerPage, destination_url, version_url
 from exports.admin.partners.effect import list_schedule_changes
 from exports.admin.partners.settings import MAX_NAME_LENGTH, NAME_TAKEN
-from exports.admin.views import FormPage, Notice
 from exports.contacts.fields import get_fields
 
 

@@ -13,12 +13,12 @@ from typing import TYPE_CHECKING, Any, ClassVar, Final
 from django import forms
 from django.http import HttpRequest, QueryDict
 
+from exports.admin.base.rows import RowFormSet
+from exports.admin.base.views import Route
 from exports.admin.conditions import ContractConditionFormSet, make_rule_inputs, read_rule
 from exports.admin.contract_text import describe_choice, get_label
 from exports.admin.partners.formsets import ColumnFormSet, ControlFileFormSet
 from exports.admin.partners.mailing import has_addresses
-from exports.admin.rows import RowFormSet
-from exports.admin.views import Route
 from exports.choices import TransportKind
 from exports.contracts.base import Terms
 from exports.contracts.checks import list_time_zones

@@ -7,8 +7,8 @@ from typing import Any, Final
 
 from django import forms
 
+from exports.admin.base.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset
 from exports.admin.contract_text import describe_choice
-from exports.admin.rows import Row, RowForm, RowFormSet, TypedSelect, make_formset
 from exports.choices import FieldRole, FieldType
 from exports.contacts.fields import EXTERNAL_ID, get_roles
 from exports.contracts.column_formats import FORMATS, ColumnFormat

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator
 from typing import Any, Final
 
-from exports.admin.rows import Row
+from exports.admin.base.rows import Row
 from exports.choices import FieldRole, FieldType, Operator
 from exports.contacts.conditions import HOUSEHOLD
 from exports.contacts.fields import EXTERNAL_ID, get_roles

@@ -14,10 +14,11 @@ from django.urls import URLPattern, path, reverse
 from django.utils.html import format_html, format_html_join
 from django.utils.text import capfirst
 
-from exports.admin.access import may, tenant_scope
+from exports.admin.base.access import may, tenant_scope
+from exports.admin.base.formats import counted, time_tag
+from exports.admin.base.lists import ConsoleAdmin, KeysetChangeList
+from exports.admin.base.views import Route, build_urls
 from exports.admin.exports.summaries import build_rows
-from exports.admin.formats import counted, time_tag
-from exports.admin.lists import ConsoleAdmin, KeysetChangeList
 from exports.admin.partners.approval import VersionView
 from exports.admin.partners.archive import ArchiveView, DeletionRequestView, may_hold_data
 from exports.admin.partners.base import PartnerPage, destination_url, find_public_key
@@ -28,7 +29,6 @@ from exports.admin.partners.resend import ResendView
 from exports.admin.partners.settings import AddPartnerView, SettingsView
 from exports.admin.partners.summary import Summary
 from exports.admin.system.holds import end_links
-from exports.admin.views import Route, build_urls
 from exports.choices import Approval, HoldCause, TransportKind
 from exports.contacts.fields import get_fields
 from exports.contracts.contract import Contract

@@ -3,8 +3,8 @@
 from django.core.exceptions import ValidationError
 from django.db import transaction
 
-from exports.admin.access import audit
-from exports.admin.forms import ActionForm, long_text
+from exports.admin.base.access import audit
+from exports.admin.base.forms import ActionForm, long_text
 from exports.admin.partners.base import PartnerFormPage
 from exports.contracts.versions import find_contract
 from exports.files.baseline import resend_all

@@ -9,9 +9,9 @@ from django.http import HttpResponse
 from django.shortcuts import redirect
 
 from exports.actions.change_destination import change_destination, create_destination
-from exports.admin import navigation
-from exports.admin.access import audit
-from exports.admin.forms import (
+from exports.admin.base import navigation
+from exports.admin.base.access import audit
+from exports.admin.base.forms import (
     ActionForm,
     FormStep,
     conditional,
@@ -20,9 +20,9 @@ from exports.admin.forms import (
     long_text,
     radio_choice,
 )
+from exports.admin.base.views import FormPage
 from exports.admin.partners.base import PartnerFormPage, destination_url
 from exports.admin.partners.forms import get_connection_form, make_input
-from exports.admin.views import FormPage
 from exports.choices import TransportKind
 from exports.contracts.drafts import Draft, find_problems
 from exports.contracts.versions import load_versions

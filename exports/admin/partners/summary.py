@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Final
 
+from exports.admin.base.formats import counted
 from exports.admin.contract_text import describe_condition, describe_content, describe_rule, describe_term, get_label
-from exports.admin.formats import counted
 from exports.contacts.conditions import find_list_conditions
 from exports.contracts.contract import Contract
 from exports.contracts.drafts import find_inapplicable

@@ -17,12 +17,12 @@ from django.urls import reverse
 from django.utils import timezone
 
 from exports.access import TenantScope, actor_name
-from exports.admin import navigation
-from exports.admin.access import audit, may, require_permission, selected_scope, tenant_scope
-from exports.admin.lists import paginate
+from exports.admin.base import navigation
+from exports.admin.base.access import audit, may, require_permission, selected_scope, tenant_scope
+from exports.admin.base.lists import paginate
+from exports.admin.base.views import REFRESH_HEADER, AttentionItem, Page
 from exports.admin.privacy.matches import ask_about, describe_matches
 from exports.admin.privacy.search import BUSY
-from exports.admin.views import REFRESH_HEADER, AttentionItem, Page
 from exports.choices import LinkState
 from exports.models import PrivacyLink, PrivacyNotice, PrivacyRequest, RequestKind
 from exports.models.audit import format_contact_numbers

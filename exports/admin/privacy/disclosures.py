@@ -10,7 +10,7 @@ from uuid import UUID
 
 from django.http import HttpResponse
 
-from exports.admin.formats import render_csv
+from exports.admin.base.formats import render_csv
 from exports.privacy.disclosures import Disclosure
 from exports.queries.rewinds import find_disclosure_gaps
 from exports.states import Status

@@ -11,19 +11,19 @@ from django.db.models import prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 
-from exports.admin import navigation
-from exports.admin.access import audit, require_permission, selected_scope
-from exports.admin.lists import paginate
+from exports.admin.base import navigation
+from exports.admin.base.access import audit, require_permission, selected_scope
+from exports.admin.base.lists import paginate
+from exports.admin.base.views import (
+    FormPage,
+    Page,
+    RecordType,
+)
 from exports.admin.privacy.decisions import DecisionForm, audit_viewing, filter_undecided, view_matches
 from exports.admin.privacy.disclosures import download_disclosures, get_disclosure_context
 from exports.admin.privacy.matches import ContactNumbersField, ask_about, describe_contacts, describe_matches, preselect
 from exports.admin.privacy.search import BUSY
 from exports.admin.privacy.summary import summarize
-from exports.admin.views import (
-    FormPage,
-    Page,
-    RecordType,
-)
 from exports.choices import LinkState
 from exports.models import (
     Destination,

@@ -17,8 +17,8 @@ from django.http import HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.utils import timezone
 
-from exports.admin import navigation
-from exports.admin.access import (
+from exports.admin.base import navigation
+from exports.admin.base.access import (
     TENANT_FIELD,
     audit,
     available_tenants,
@@ -27,9 +27,9 @@ from exports.admin.access import (
     selected_tenant,
     tenant_scope,
 )
+from exports.admin.base.views import FormPage
 from exports.admin.privacy.disclosures import download_disclosures, get_disclosure_context
 from exports.admin.privacy.matches import ContactNumbersField, describe_contacts, describe_matches, preselect
-from exports.admin.views import FormPage
 from exports.contacts.search import find_by_name, split_terms
 from exports.models import Contact, PrivacyLink, PrivacyRequest, RequestKind, Tenant
 from exports.models.audit import format_contact_numbers

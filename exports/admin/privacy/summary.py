@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from django.template.defaultfilters import pluralize
 
-from exports.admin.views import Notice
+from exports.admin.base.views import Notice
 from exports.choices import LinkState
 from exports.contacts.matching.rules import MAX_AUTOMATIC_LINKS
 from exports.models import Contact, PrivacyRequest, RequestKind

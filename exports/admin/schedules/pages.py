@@ -12,13 +12,13 @@ from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
 
-from exports.admin import navigation
-from exports.admin.access import audit, may, require_permission
-from exports.admin.lists import ConsoleAdmin
-from exports.admin.navigation import Entry
+from exports.admin.base import navigation
+from exports.admin.base.access import audit, may, require_permission
+from exports.admin.base.lists import ConsoleAdmin
+from exports.admin.base.navigation import Entry
+from exports.admin.base.views import RecordType
 from exports.admin.schedules.forms import ScheduleForm, get_initial_values
 from exports.admin.selections import SelectionFormView, describe_selection
-from exports.admin.views import RecordType
 from exports.contracts.versions import find_contract
 from exports.files.selections import save_selection
 from exports.models import AuditEntry, Destination, RunOutcome, Schedule, ScheduleRun, Selection

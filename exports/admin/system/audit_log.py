@@ -11,13 +11,13 @@ from django.http import HttpResponse
 from django.shortcuts import redirect
 
 from exports.access import TenantScope
-from exports.admin import navigation
-from exports.admin.access import available_tenants, selected_scope, selected_tenant
-from exports.admin.formats import render_csv
-from exports.admin.forms import DateRangeForm
-from exports.admin.lists import PAGE_SIZE
+from exports.admin.base import navigation
+from exports.admin.base.access import available_tenants, selected_scope, selected_tenant
+from exports.admin.base.formats import render_csv
+from exports.admin.base.forms import DateRangeForm
+from exports.admin.base.lists import PAGE_SIZE
+from exports.admin.base.views import Page
 from exports.admin.status_text import describe_decision
-from exports.admin.views import Page
 from exports.models import Tenant
 from exports.queries import keyset
 from exports.queries.audit_log import Category, LogLine, read_audit_log

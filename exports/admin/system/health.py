@@ -8,11 +8,11 @@ from django.urls import reverse
 
 from exports import models
 from exports.access import TenantScope
-from exports.admin import navigation
-from exports.admin.access import may, per_request, selected_scope
-from exports.admin.navigation import Entry
+from exports.admin.base import navigation
+from exports.admin.base.access import may, per_request, selected_scope
+from exports.admin.base.navigation import Entry
+from exports.admin.base.views import AttentionItem, Page
 from exports.admin.system.records import CANCELLATION_REQUESTS, DELIVERY_KEYS
-from exports.admin.views import AttentionItem, Page
 from exports.background.heartbeats import ComponentStatus, read_heartbeats
 from exports.operations import health
 from exports.queries.backups import find_last_backup, find_overdue_backup

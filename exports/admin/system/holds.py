@@ -28,15 +28,15 @@ from exports.actions.holds import (
     end_hold,
     open_hold,
 )
-from exports.admin import navigation
-from exports.admin.access import covers_all_tenants, has_many_tenants, may, selected_scope, tenant_scope
-from exports.admin.filters import OpenHoldFilter
-from exports.admin.formats import format_row_count, moment_tag, render_component, time_tag
-from exports.admin.forms import ActionForm, hidden_uuid, long_text
-from exports.admin.lists import PAGE_SIZE, ConsoleAdmin
-from exports.admin.request_ids import request_id_for
+from exports.admin.base import navigation
+from exports.admin.base.access import covers_all_tenants, has_many_tenants, may, selected_scope, tenant_scope
+from exports.admin.base.filters import OpenHoldFilter
+from exports.admin.base.formats import format_row_count, moment_tag, render_component, time_tag
+from exports.admin.base.forms import ActionForm, hidden_uuid, long_text
+from exports.admin.base.lists import PAGE_SIZE, ConsoleAdmin
+from exports.admin.base.request_ids import request_id_for
+from exports.admin.base.views import FormPage, Notice, RecordType
 from exports.admin.status_text import END_HOLD, REQUEST_ID_REUSED, format_hold_target, label_hold
-from exports.admin.views import FormPage, Notice, RecordType
 from exports.choices import HoldCause
 from exports.models import Destination, ExportJob, Hold, Tenant
 from exports.queries.evidence_text import format_actor

@@ -7,13 +7,13 @@ from django.db.models import Q, QuerySet
 from django.http import HttpRequest
 from django.utils.safestring import SafeString
 
-from exports.admin.access import selected_scope, tenant_scope
-from exports.admin.filters import KindFilter
-from exports.admin.formats import render_component, time_tag
-from exports.admin.lists import ConsoleAdmin, paginate
-from exports.admin.navigation import Entry
+from exports.admin.base.access import selected_scope, tenant_scope
+from exports.admin.base.filters import KindFilter
+from exports.admin.base.formats import render_component, time_tag
+from exports.admin.base.lists import ConsoleAdmin, paginate
+from exports.admin.base.navigation import Entry
+from exports.admin.base.views import Page
 from exports.admin.status_text import describe_decision
-from exports.admin.views import Page
 from exports.delivery.evidence import MAX_DETAIL_LENGTH, decode
 from exports.models import CancellationRequest, Delivery, ExportAttemptEvent, OutboxMessage
 from exports.queries.evidence_text import describe_evidence, format_detail

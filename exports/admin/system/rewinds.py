@@ -12,10 +12,10 @@ from django.urls import reverse
 
 from exports.access import TenantScope
 from exports.actions.review_rewind import ReviewError, drop_item, find_blockers, finish_review, send_item
-from exports.admin.access import audit, may, tenant_scope
-from exports.admin.navigation import Entry
+from exports.admin.base.access import audit, may, tenant_scope
+from exports.admin.base.navigation import Entry
+from exports.admin.base.views import AttentionItem, Page
 from exports.admin.system.rewind_forms import Decision, DecisionsForm, FinishForm
-from exports.admin.views import AttentionItem, Page
 from exports.models import RewindSignal, Tenant
 from exports.queries.rewind_review import Review
 from exports.queries.rewinds import find_open_rewind

@@ -18,7 +18,7 @@ from django.shortcuts import redirect
 
 from exports.actions import team
 from exports.actors import Actor, guard_writes
-from exports.admin.views import REFRESH_HEADER
+from exports.admin.base.views import REFRESH_HEADER
 from exports.compat.allauth import LockoutAdapter, is_mfa_enabled
 from exports.conf import get_settings
 

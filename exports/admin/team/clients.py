@@ -16,12 +16,12 @@ from django.urls import reverse
 from django.utils.safestring import SafeString
 
 from exports.access import can_approve, get_grantable_scopes
-from exports.admin import navigation
-from exports.admin.access import audit, current_user, has_many_tenants, may, tenant_scope
-from exports.admin.formats import render_active_badge, time_tag
-from exports.admin.forms import ActionForm, hidden_uuid, hide_only_tenant
-from exports.admin.lists import ConsoleAdmin
-from exports.admin.views import (
+from exports.admin.base import navigation
+from exports.admin.base.access import audit, current_user, has_many_tenants, may, tenant_scope
+from exports.admin.base.formats import render_active_badge, time_tag
+from exports.admin.base.forms import ActionForm, hidden_uuid, hide_only_tenant
+from exports.admin.base.lists import ConsoleAdmin
+from exports.admin.base.views import (
     ALWAYS,
     FormPage,
     Notice,

@@ -9,7 +9,7 @@ from django.core.exceptions import ValidationError
 
 from exports.access import ROLE_SUMMARIES, find_tenant_scope
 from exports.actions.team import Access, get_grantable_roles
-from exports.admin.forms import hide_only_tenant
+from exports.admin.base.forms import hide_only_tenant
 from exports.models import Tenant
 
 

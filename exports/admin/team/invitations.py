@@ -15,10 +15,10 @@ from django.utils import timezone
 
 from exports.access import TenantScope
 from exports.actions import team
-from exports.admin import navigation
-from exports.admin.access import current_user, public_url, tenant_scope
+from exports.admin.base import navigation
+from exports.admin.base.access import current_user, public_url, tenant_scope
+from exports.admin.base.views import FormPage, Page, RecordType
 from exports.admin.team.forms import InvitationForm
-from exports.admin.views import FormPage, Page, RecordType
 from exports.models import Invitation, Tenant
 
 logger = logging.getLogger(__name__)

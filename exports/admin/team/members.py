@@ -13,13 +13,13 @@ from django.shortcuts import redirect
 
 from exports.access import TenantScope
 from exports.actions import team
-from exports.admin import navigation
-from exports.admin.access import current_user, has_many_tenants, selected_scope, tenant_scope
-from exports.admin.lists import paginate
+from exports.admin.base import navigation
+from exports.admin.base.access import current_user, has_many_tenants, selected_scope, tenant_scope
+from exports.admin.base.lists import paginate
+from exports.admin.base.views import FormPage, Page, RecordType
 from exports.admin.team.forms import EmailForm, MemberForm
 from exports.admin.team.invitations import find_invitations
 from exports.admin.team.passwords import make_reset_link
-from exports.admin.views import FormPage, Page, RecordType
 from exports.models import Membership, UnconfirmedAccount
 from exports.queries.keyset import Keyset
 

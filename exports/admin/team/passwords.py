@@ -20,7 +20,7 @@ from django.utils.encoding import force_bytes
 from django.utils.http import urlsafe_base64_encode
 
 from exports.actions import team
-from exports.admin.access import public_url
+from exports.admin.base.access import public_url
 from exports.compat.allauth import rate_limit
 
 logger = logging.getLogger(__name__)

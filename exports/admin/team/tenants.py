@@ -10,13 +10,13 @@ from django.urls import reverse
 from django.utils.safestring import SafeString
 
 from exports.actions import team
-from exports.admin import navigation
-from exports.admin.access import current_user, may
-from exports.admin.filters import export_list_links
-from exports.admin.formats import render_active_badge
-from exports.admin.lists import ConsoleAdmin
+from exports.admin.base import navigation
+from exports.admin.base.access import current_user, may
+from exports.admin.base.filters import export_list_links
+from exports.admin.base.formats import render_active_badge
+from exports.admin.base.lists import ConsoleAdmin
+from exports.admin.base.views import FormPage, RecordType
 from exports.admin.system.holds import hold_links
-from exports.admin.views import FormPage, RecordType
 from exports.models import Membership, Tenant
 from exports.queries.keyset import Keyset
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from exports.admin.access import current_tenant
+from exports.admin.base.access import current_tenant
 from exports.models import Destination, Membership
 from tests.support.console.pages import EXPORTS, fields_of, list_export_ids, sign_in_as, text_of
 from tests.support.constants import ALIASES

@@ -11,10 +11,10 @@ from django.http import HttpResponse
 from django.urls import path, resolve, reverse
 
 from exports.actions import team
-from exports.admin import navigation
-from exports.admin.checks import check_urls, flatten_urls
+from exports.admin.base import navigation
+from exports.admin.base.checks import check_urls, flatten_urls
+from exports.admin.base.views import Page, build_urls
 from exports.admin.contacts.lists import LIST
-from exports.admin.views import Page, build_urls
 from exports.models import CancellationRequest, ClientToken, ExportJob, PrivacyNotice
 from tests.support.console.crawler import list_pages, resolve_url
 from tests.support.console.page_data import PageData

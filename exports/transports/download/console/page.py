@@ -7,14 +7,14 @@ from django.forms import Form
 from django.http import HttpResponse, StreamingHttpResponse
 from django.utils.http import content_disposition_header
 
-from exports.admin.access import audit, current_user
+from exports.admin.base.access import audit, current_user
+from exports.admin.base.views import ALWAYS, Notice
 from exports.admin.exports.action_page import (
     ExportAction,
     export_url,
     render_busy,
     repeat_url,
 )
-from exports.admin.views import ALWAYS, Notice
 from exports.models import ExportJob, StoredFile
 from exports.states import Status
 from exports.support.credentials import SecretError

@@ -9,7 +9,7 @@ from django.http import HttpRequest, QueryDict
 
 from exports.access import actor_name
 from exports.actions.change_contract import store_credential
-from exports.admin.forms import SecretTextarea
+from exports.admin.base.forms import SecretTextarea
 from exports.admin.partners.forms import KEY_TEXT, MAX_PASTED_LENGTH, ConnectionForm
 from exports.contracts.drafts import Draft, find_problems
 from exports.models import ConnectionTest

@@ -4,10 +4,10 @@ from typing import Final
 
 from django import forms
 
+from exports.admin.base.forms import SecretTextarea
+from exports.admin.base.views import Notice
 from exports.admin.file_syncs import FolderSyncForm, secret_input
-from exports.admin.forms import SecretTextarea
 from exports.admin.partners.forms import KEY_TEXT, MAX_PASTED_LENGTH
-from exports.admin.views import Notice
 from exports.contracts.checks import check_host
 from exports.support.credentials import Credential, Secret
 from exports.transports.sftp.client.connection import ConnectError

@@ -7,7 +7,7 @@ from typing import Any, Final
 from django.http import HttpRequest
 from django.urls import reverse
 
-from exports.admin.access import available_tenants, has_many_tenants, may, selected_tenant
+from exports.admin.base.access import available_tenants, has_many_tenants, may, selected_tenant
 
 
 @dataclass(frozen=True)

@@ -20,7 +20,7 @@ from django.utils.safestring import SafeString
 from django.views.generic import FormView, TemplateView
 
 from exports.access import actor_name
-from exports.admin.access import (
+from exports.admin.base.access import (
     current_tenant,
     has_many_tenants,
     may,
@@ -29,7 +29,7 @@ from exports.admin.access import (
     selected_tenant,
     tenant_scope,
 )
-from exports.admin.navigation import Entry
+from exports.admin.base.navigation import Entry
 from exports.contacts.locks import is_lock_timeout
 from exports.models import Tenant
 

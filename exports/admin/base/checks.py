@@ -10,8 +10,8 @@ from django.core.exceptions import ImproperlyConfigured
 from django.urls import URLPattern, URLResolver
 from django.views.generic import RedirectView
 
-from exports.admin.lists import ConsoleAdmin
-from exports.admin.views import Page, RecordType
+from exports.admin.base.lists import ConsoleAdmin
+from exports.admin.base.views import Page, RecordType
 
 
 def check_urls(patterns: Iterable[URLPattern | URLResolver]) -> None:

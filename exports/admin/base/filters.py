@@ -9,7 +9,7 @@ from django.http import HttpRequest
 from django.urls import reverse
 
 from exports.access import Rows
-from exports.admin.access import may
+from exports.admin.base.access import may
 from exports.states import EventKind
 
 Choices = list[tuple[str, str]]

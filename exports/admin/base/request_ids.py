@@ -5,7 +5,7 @@ from uuid import UUID
 
 from django.http import HttpRequest
 
-from exports.admin.keyed_hashes import make_keyed_hash
+from exports.admin.base.keyed_hashes import make_keyed_hash
 
 REQUEST_NUMBER = "request"
 """The name of the query parameter that holds a console page's request number.

@@ -1,0 +1,1 @@
+"""The framework of the console's pages: views, lists, forms, navigation and access checks."""
