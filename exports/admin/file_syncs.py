@@ -205,7 +205,7 @@ class HttpsSyncForm(FileSyncForm):
 
 def list_forms() -> dict[str, type[FileSyncForm]]:
     """Return the form for each `DatabaseSync.engine` that fetches files."""
-    consoles = {kind.value: import_module(f"exports.transports.{kind}.console") for kind in TransportKind}
+    consoles = {kind.value: import_module(f"exports.admin.transports.{kind}") for kind in TransportKind}
     return {kind: each.SYNC_FORM for kind, each in consoles.items() if hasattr(each, "SYNC_FORM")} | {
         HTTPS: HttpsSyncForm
     }

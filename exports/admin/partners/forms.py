@@ -206,7 +206,7 @@ class ConnectionForm(StepForm):
 
 
 def get_connection_form(kind: str) -> type[ConnectionForm]:
-    form: type[ConnectionForm] = import_module(f"exports.transports.{TransportKind(kind)}.console").FORM
+    form: type[ConnectionForm] = import_module(f"exports.admin.transports.{TransportKind(kind)}").FORM
     return form
 
 

@@ -59,7 +59,7 @@ def _host_keys(monkeypatch: pytest.MonkeyPatch) -> None:
             raise ConnectError(ConnectFailure.NO_RESPONSE, "away.example did not respond.")
         return UNUSED_HOST_KEY
 
-    monkeypatch.setattr("exports.transports.sftp.console.fetch_host_key", fetch)
+    monkeypatch.setattr("exports.admin.transports.sftp.fetch_host_key", fetch)
 
 
 @pytest.fixture

@@ -3,7 +3,7 @@
 from typing import ClassVar, Final
 
 from exports.admin.partners.forms import ConnectionForm
-from exports.transports.download.console.page import DownloadView
+from exports.admin.transports.download.page import DownloadView
 
 
 class DownloadForm(ConnectionForm):

@@ -11,6 +11,8 @@ from exports.access import actor_name
 from exports.actions.change_contract import store_credential
 from exports.admin.base.forms import SecretTextarea
 from exports.admin.partners.forms import KEY_TEXT, MAX_PASTED_LENGTH, ConnectionForm
+from exports.admin.transports.sftp.host_key import HostKeyView
+from exports.admin.transports.sftp.sync_form import FETCH_TIMEOUT_SECONDS, SftpSyncForm
 from exports.contracts.drafts import Draft, find_problems
 from exports.models import ConnectionTest
 from exports.support.credentials import Secret
@@ -23,8 +25,6 @@ from exports.transports.sftp.client.keys import (
     get_public_key,
 )
 from exports.transports.sftp.connections import fetch_host_key
-from exports.transports.sftp.console.host_key import HostKeyView
-from exports.transports.sftp.console.sync_form import FETCH_TIMEOUT_SECONDS, SftpSyncForm
 from exports.transports.sftp.host_keys import describe_host_key
 
 SECRET_INPUTS: Final = ("password", "private_key", "passphrase", "certificate")
