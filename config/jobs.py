@@ -8,7 +8,6 @@ def get_jobs(settings: ExportSettings) -> list[Job]:
     return [
         Job("reconciliation.recover", "reconciliation.recovery.recover", "maintenance", settings.recover_every_seconds),
         Job("exports.sweep", "exports.queue.sweeper.run", "maintenance", settings.sweep_every_seconds),
-        Job("exports.check_broker", "exports.queue.broker_loss.wake_after_broker_loss", "maintenance", 10),
         Job("exports.report_late", "exports.notifications.watch.run", "maintenance", 60),
         Job("exports.recheck_holds", "exports.worker.rechecks.run", "maintenance", 15),
         Job("exports.wake_held", "exports.queue.holds.run", "maintenance", 30, due="BACKLOGS"),

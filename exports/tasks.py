@@ -12,7 +12,7 @@ from exports.compat.celery_requests import ManualAckTask
 from exports.conf import get_settings
 from exports.database import rewinds
 from exports.files import spool
-from exports.queue import holds
+from exports.queue import sweeper
 from exports.support.periodic import PeriodicThread
 from exports.worker import spool_clean_up
 from exports.worker.process import get_worker_process
@@ -41,11 +41,11 @@ def sweep() -> None:
 
 @signals.worker_ready.connect
 def start_housekeeping(sender: Any, **_: object) -> None:
-    """Start the checks that an export worker makes itself, whichever other processes run and whatever their release."""
+    """Start the checks that an export worker makes itself, whichever other processes run."""
     if broker.EXPORTS_QUEUE in sender.app.amqp.queues.consume_from:
         worker_activity.find_problem = spool.find_problem
         PeriodicThread("check_for_rewind", rewinds.check_for_rewind, rewinds.CHECK_EVERY_SECONDS).start()
-        PeriodicThread("wake_stranded", holds.wake_stranded, holds.STRANDED_CHECK_SECONDS).start()
+        PeriodicThread("wake_stranded", sweeper.wake_stranded, sweeper.STRANDED_CHECK_SECONDS).start()
         PeriodicThread("clean_up", spool_clean_up.run, get_settings().clean_up_every_seconds).start()
 
 

@@ -28,9 +28,8 @@ from exports.choices import HoldCause
 from exports.conf import get_settings
 from exports.contracts.versions import find_contract
 from exports.files.safety import Finding
-from exports.models import Destination, ExportJob, Hold, OutboxMessage
+from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
-from exports.queue.sweeper import report_stranded
 from exports.states import Status
 from exports.support.failpoints import failpoint
 
@@ -61,8 +60,6 @@ During this time, the export counts toward its partner's concurrency limit.
 """
 STRANDED_AFTER: Final = timedelta(seconds=60)
 """How long after its last wake-up a queued export that has no hold is woken again, if its partner has a free slot."""
-STRANDED_CHECK_SECONDS: Final = 20.0
-MAX_STRANDED_BATCH_SIZE: Final = 10
 MAX_BATCH_SIZE: Final = 500
 """The maximum number of exports to wake per batch if a destination is disabled or has no valid contract.
 
@@ -193,32 +190,12 @@ def wake_next(destination_id: UUID, *, was_late: bool = False) -> None:
     after its creation, so others may be stranded behind it.
     """
     if sql.execute(_IS_FULL, {"destination_id": destination_id})[0][0]:
-        _wake(destination_id, batch=1, woken_before="infinity", job_id=None)
+        wake(destination_id, batch=1, woken_before="infinity", job_id=None)
     elif was_late:
-        _wake(destination_id, batch=1, woken_before=_get_stranded_before(), job_id=None)
+        wake(destination_id, batch=1, woken_before=get_stranded_before(), job_id=None)
 
 
-def wake_stranded() -> int:
-    """Wake exports that have no hold and have not started, and return how many were woken.
-
-    Their message was lost with a worker, or went to one that could not run them, such as an older release or one
-    without the signing key. Unlike the sweeper, this wakes only a few exports per partner, so it can run often even
-    while a policy holds thousands. If those few start, `wake_next()` continues with the rest.
-    """
-    before = _get_stranded_before()
-    unpublished = OutboxMessage.objects.filter(tenant_id=OuterRef("tenant_id"), destination_id=OuterRef("id"))
-    stranded = _find_wakeable(Q(woken_at__lt=before)).filter(~Exists(unpublished.filter(published_at=None)))
-    woken: list[UUID] = []
-    for destination in stranded.exclude(active_contract=None):  # The first approval wakes the others.
-        batch = min(_count_free_slots(destination, before), MAX_STRANDED_BATCH_SIZE)
-        woken += _wake(destination.id, batch, before, None)
-    if woken:
-        logger.info("stranded_exports_woken", extra={"woken": len(woken)})
-        report_stranded(woken)
-    return len(woken)
-
-
-def _get_stranded_before() -> datetime:
+def get_stranded_before() -> datetime:
     now: datetime = sql.execute("SELECT clock_timestamp()")[0][0]
     return now - STRANDED_AFTER
 
@@ -285,7 +262,7 @@ def run_once() -> WakeResult:
 def _wake_scope(hold: Hold, before: datetime) -> int:
     waiting = _find_waiting(hold, before)
     return sum(
-        len(_wake(destination.id, _count_free_slots(destination, before), before, None)) for destination in waiting
+        len(wake(destination.id, count_free_slots(destination, before), before, None)) for destination in waiting
     )
 
 
@@ -304,24 +281,12 @@ def _wake_exports(ended: Sequence[Hold]) -> int:
     for destination in Destination.objects.filter(id__in=by_destination):
         ends = by_destination[destination.id]
         before = max(ends.values())
-        free_slots = _count_free_slots(destination, before)
-        woken = sum(len(_wake(destination.id, 1, before, job_id)) for job_id in list(ends)[:free_slots])
+        free_slots = count_free_slots(destination, before)
+        woken = sum(len(wake(destination.id, 1, before, job_id)) for job_id in list(ends)[:free_slots])
         if woken < len(ends):
             hold_full(destination.id, MAINTENANCE)
         total += woken
     return total
-
-
-def wake_all() -> int:
-    """Send wake-up messages for queued exports, and return how many exports were woken.
-
-    Destinations that are on hold are skipped.
-
-    If a destination has more queued exports than its concurrency limit allows, it gets a `Full` hold.
-    Its remaining exports are woken one by one as slots become free.
-    """
-    destinations = _find_wakeable().annotate(now=ClockTimestamp())
-    return sum(_wake_destination(destination, destination.now) for destination in destinations)
 
 
 def request_wake_ups(destination_id: UUID) -> None:
@@ -353,8 +318,8 @@ def _wake_destination(destination: Destination, before: datetime) -> int:
     destination's concurrency limit caps the number of messages. If eligible exports remain, the
     destination gets a hold with the cause `Full`.
     """
-    woken = len(_wake(destination.id, _count_free_slots(destination, before), before, None))
-    if _find_wakeable(Q(woken_at__lt=before)).filter(id=destination.id).exists():
+    woken = len(wake(destination.id, count_free_slots(destination, before), before, None))
+    if find_wakeable(Q(woken_at__lt=before)).filter(id=destination.id).exists():
         hold_full(destination.id, MAINTENANCE)
     return woken
 
@@ -375,7 +340,7 @@ def _extend_refused() -> None:
     refused.filter(until__lt=now + REFUSED_EXTENSION).update(until=now + REFUSED_EXTENSION)
 
 
-def _find_wakeable(*conditions: Q) -> QuerySet[Destination]:
+def find_wakeable(*conditions: Q) -> QuerySet[Destination]:
     """Return the partners that have at least one queued export that is ready to run.
 
     An export is ready if it matches `conditions` and is not on hold. A `Full` hold, which enforces the
@@ -396,10 +361,10 @@ def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
     destination_filter = Q() if hold.tenant_id is None else Q(tenant_id=hold.tenant_id)
     if hold.destination_id is not None:
         destination_filter &= Q(id=hold.destination_id)
-    return _find_wakeable(export_filter).filter(destination_filter)
+    return find_wakeable(export_filter).filter(destination_filter)
 
 
-def _count_free_slots(destination: Destination, since: datetime) -> int:
+def count_free_slots(destination: Destination, since: datetime) -> int:
     """Return how many more exports may start under a partner's concurrency limit.
 
     Each running export uses one slot. So does each queued export that got a wake-up message after `since`.
@@ -416,7 +381,7 @@ def _count_free_slots(destination: Destination, since: datetime) -> int:
     return contract.concurrency_limit - occupied.count()
 
 
-def _wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None) -> list[UUID]:
+def wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None) -> list[UUID]:
     """Add wake-up messages to the outbox for up to `batch` of a destination's waiting exports.
 
     The least recently woken exports come first. Return their IDs.

@@ -1,11 +1,11 @@
-"""The sweeper, a periodic job that replaces lost wake-up messages (invariant I5).
+"""The sweeper, which replaces lost wake-up messages (invariant I5).
 
 If a queued export has an old `woken_at` timestamp, its wake-up message may have been lost. The sweeper
 then writes a new message without looking for the cause. A redundant message is harmless, because only
 one worker can claim the export.
 
-The sweeper runs one conditional SQL statement for each batch of exports. It skips locked rows, leaving
-them for the next sweep.
+`run()` wakes every such export, so it must wait long. `wake_stranded()` waits only a minute, because it wakes only
+as many as could start. Both skip locked rows, leaving them for the next time.
 """
 
 import logging
@@ -16,17 +16,20 @@ from datetime import timedelta
 from uuid import UUID
 
 from django.db import DatabaseError, InterfaceError, connection
-from django.db.models import Exists, OuterRef, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.db.models.functions import Now
 
 from exports import metrics
 from exports.conf import get_settings
 from exports.models import ExportJob, OutboxMessage
+from exports.queue import holds
 from exports.queue.policy import PolicyHold, get_policy
 from exports.support.failpoints import failpoint
 
 logger = logging.getLogger(__name__)
 
+STRANDED_CHECK_SECONDS = 20.0
+MAX_STRANDED_BATCH_SIZE = 10
 MIN_SWEEPS_TO_WARN = 3
 """The sweeper warns about lost messages after it has woken the same export this many times.
 
@@ -87,8 +90,31 @@ def run_once(limit: int, *, time_budget_seconds: float) -> SweepResult:
         return replace(swept, finished=False)
 
 
-def report_stranded(woken: Sequence[UUID]) -> None:
-    """Warn about those of the exports that `holds.wake_stranded()` has `woken` whose messages keep getting lost.
+def wake_stranded() -> int:
+    """Wake exports that have no hold and have not started, and return how many were woken.
+
+    Their message was lost with the broker or a worker, or went to a worker that could not run them, such as one
+    without the signing key. This wakes only a few exports per partner, so it can run often even while a policy holds
+    thousands. If those few start, `holds.wake_next()` continues with the rest.
+    """
+    before = holds.get_stranded_before()
+    unpublished = OutboxMessage.objects.filter(
+        tenant_id=OuterRef("tenant_id"), destination_id=OuterRef("id"), published_at=None
+    )
+    destinations = holds.find_wakeable(Q(woken_at__lt=before)).filter(~Exists(unpublished))
+
+    woken: list[UUID] = []
+    for destination in destinations.exclude(active_contract=None):  # The first approval wakes the others.
+        batch = min(holds.count_free_slots(destination, before), MAX_STRANDED_BATCH_SIZE)
+        woken += holds.wake(destination.id, batch, before, job_id=None)
+    if woken:
+        logger.info("stranded_exports_woken", extra={"woken": len(woken)})
+        _report_stranded(woken)
+    return len(woken)
+
+
+def _report_stranded(woken: Sequence[UUID]) -> None:
+    """Warn about the stranded exports whose messages keep getting lost.
 
     Their `woken_at` stays too recent for a sweep. The equivalent of MIN_SWEEPS_TO_WARN sweeps is a published message
     in each of that many sweep intervals, which excludes time spent on hold or in the outbox.

@@ -11,7 +11,7 @@ from exports.feed_kinds import FeedKind
 from exports.models import Destination, ExportJob, FeedEvent, OutboxMessage
 from exports.models.base import ClockTimestamp
 from exports.notifications.feed import report_late_exports
-from exports.queue import dispatcher, holds
+from exports.queue import dispatcher, sweeper
 from exports.states import Status
 from tests.support import transitions
 from tests.support.constants import ALIASES
@@ -44,7 +44,7 @@ def strand(destination: Destination, count: int, seconds: float = 61) -> list[Ex
 
 
 def wake() -> int:
-    return run_as("worker", holds.wake_stranded)
+    return run_as("worker", sweeper.wake_stranded)
 
 
 @pytest.mark.processes
