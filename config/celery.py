@@ -116,7 +116,7 @@ def _register_task(job: Job) -> None:
 
     @app.task(name=job.name)
     def run() -> None:
-        jobs.run_task(job.name)
+        jobs.run_task(job.name, job.load())
 
 
 class BoundedScheduler(Scheduler):
@@ -193,8 +193,9 @@ def _load_tasks(queues: Collection[str]) -> None:
         import_module(module)
     app.task(name=PING)(receive_ping)
     for job in settings.BACKGROUND_JOBS:
-        if job.queue and job.name not in app.tasks:
-            _register_task(job)
+        if not job.function:
+            continue
+        _register_task(job)
         if job.queue in queues:
             job.load()
 

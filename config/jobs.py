@@ -6,33 +6,64 @@ from exports.support.periodic import Job
 
 def get_jobs(settings: ExportSettings) -> list[Job]:
     return [
-        Job("reconciliation.recover", "reconciliation.recovery.recover", "maintenance", settings.recover_every_seconds),
-        Job("exports.sweep", "exports.queue.sweeper.run", "maintenance", settings.sweep_every_seconds),
-        Job("exports.report_late", "exports.notifications.watch.run", "maintenance", 60),
-        Job("exports.recheck_holds", "exports.worker.rechecks.run", "maintenance", 15),
-        Job("exports.wake_held", "exports.queue.holds.run", "maintenance", 30, due="BACKLOGS"),
-        Job("exports.notify", "exports.notifications.sending.run", "maintenance", 60, due="BACKLOGS"),
-        Job("exports.process_privacy", "exports.privacy.processing.run", "maintenance", 60, due="BACKLOGS"),
-        Job("reconciliation.poll_partners", "reconciliation.tasks.start_polls", "acknowledgments", 15, due="BACKLOGS"),
-        # Workers on the bulk queue have the API's database role, so they can create and cancel exports.
-        Job("exports.run_bulk_actions", "exports.actions.bulk_action.run", "bulk", 60, due="BACKLOGS"),
-        Job("exports.start_scheduled", "exports.actions.run_schedules.run", "bulk", 30, due="BACKLOGS"),
+        # These three have their tasks in exports/tasks.py and reconciliation/tasks.py.
+        Job("exports.sweep", "maintenance", settings.sweep_every_seconds),
+        Job("reconciliation.recover", "maintenance", settings.recover_every_seconds),
+        Job("reconciliation.poll_partners", "acknowledgments", 15, backlogs="reconciliation.polling.BACKLOGS"),
+        Job("exports.report_late", "maintenance", 60, function="exports.notifications.watch.run"),
+        Job("exports.recheck_holds", "maintenance", 15, function="exports.worker.rechecks.run"),
         Job(
-            "exports.schedule_imports",
-            "exports.imports.background.schedule_imports",
+            "exports.wake_held",
+            "maintenance",
+            30,
+            function="exports.queue.holds.run",
+            backlogs="exports.queue.holds.BACKLOGS",
+        ),
+        Job(
+            "exports.notify",
+            "maintenance",
+            60,
+            function="exports.notifications.sending.run",
+            backlogs="exports.notifications.sending.BACKLOGS",
+        ),
+        Job(
+            "exports.process_privacy",
+            "maintenance",
+            60,
+            function="exports.privacy.processing.run",
+            backlogs="exports.privacy.processing.BACKLOGS",
+        ),
+        # Workers on the bulk queue have the API's database role, so they can create and cancel exports.
+        Job(
+            "exports.run_bulk_actions",
             "bulk",
             60,
-            due="SCHEDULING_BACKLOGS",
+            function="exports.actions.bulk_action.run",
+            backlogs="exports.actions.bulk_action.BACKLOGS",
+        ),
+        Job(
+            "exports.start_scheduled",
+            "bulk",
+            30,
+            function="exports.actions.run_schedules.run",
+            backlogs="exports.actions.run_schedules.BACKLOGS",
+        ),
+        Job(
+            "exports.schedule_imports",
+            "bulk",
+            60,
+            function="exports.imports.background.schedule_imports",
+            backlogs="exports.imports.background.SCHEDULING_BACKLOGS",
         ),
         # An import can take minutes, and must not delay scheduled exports.
         Job(
             "exports.run_imports",
-            "exports.imports.background.run_queued_imports",
             "imports",
             60,
-            due="BACKLOGS",
+            function="exports.imports.background.run_queued_imports",
+            backlogs="exports.imports.background.BACKLOGS",
             may_overlap=True,
         ),
-        # No Celery worker has the database role that may delete history.
-        Job("retention", "exports.operations.pruning.apply_retention", None, RETENTION_EVERY_SECONDS),
+        # `manage.py remove_expired` runs this, because no Celery worker has the database role that may delete history.
+        Job("retention", None, RETENTION_EVERY_SECONDS),
     ]

@@ -32,11 +32,11 @@ def run_export(job_id: str) -> None:
 
 @shared_task(name="exports.sweep")
 def sweep() -> None:
-    """Wake the queued exports whose wake-up may have been lost, with `exports.queue.sweeper` (invariant I5).
+    """Wake the queued exports whose wake-up may have been lost (invariant I5).
 
     Celery beat sends this task every EXPORT_SWEEP_EVERY_SECONDS.
     """
-    jobs.run_task("exports.sweep")
+    jobs.run_task("exports.sweep", sweeper.run)
 
 
 @signals.worker_ready.connect

@@ -7,9 +7,8 @@ from celery import shared_task
 
 from exports.background import jobs
 from exports.database.pool import ConnectionPool
-from reconciliation import polling
+from reconciliation import polling, recovery
 
-BACKLOGS = polling.BACKLOGS
 POLL_EXPIRY_SECONDS = 10.0
 """How long a polling task may stay in the queue before Celery discards it.
 
@@ -22,18 +21,18 @@ _connections = ConnectionPool(MAX_CONNECTIONS)
 
 @shared_task(name="reconciliation.recover")
 def recover() -> None:
-    """Take over the attempts whose lease has expired, with `reconciliation.recovery` (invariants I1 and I3).
+    """Take over the attempts whose lease has expired (invariants I1 and I3).
 
     Celery beat sends this task every EXPORT_RECOVER_EVERY_SECONDS.
     """
-    jobs.run_task("reconciliation.recover")
+    jobs.run_task("reconciliation.recover", recovery.recover)
 
 
 @shared_task(name="reconciliation.poll_partners")
 def poll_partners() -> None:
     """Run the job that starts polls. Without the pool, each of the worker's many threads would keep a connection."""
     with _connections.share():
-        jobs.run_task("reconciliation.poll_partners")
+        jobs.run_task("reconciliation.poll_partners", start_polls)
 
 
 def start_polls() -> None:

@@ -112,30 +112,30 @@ def find_job(name: str) -> Job:
     return next(job for job in settings.BACKGROUND_JOBS if job.name == name)
 
 
-def run_task(name: str) -> None:
-    """Run a job as its Celery task, and set the timer for its next run."""
+def run_task(name: str, work: Callable[[], object]) -> None:
+    """Call `work` as a run of the job called `name`, and set the timer for its next run."""
     job = find_job(name)
-    if (seconds := run(job)) is not None:
+    if (seconds := run(job, work)) is not None:
         waker.wake(job, seconds)
 
 
-def run(job: Job) -> float | None:
+def run(job: Job, work: Callable[[], object]) -> float | None:
     """Run a job unless it is already running. Return the seconds until it should run again, or None. Never raises."""
     try:
         if job.may_overlap:
-            run_and_record(job.name, job.load())
+            run_and_record(job.name, work)
         else:
             with try_lock(job.name) as is_locked:
                 if not is_locked:
                     return RETRY_SECONDS[0]  # The other run may have looked for work before this work arrived.
-                run_and_record(job.name, job.load())
+                run_and_record(job.name, work)
         return _get_delay(get_time_until_due(job.load_backlogs()))
     except broker.TRANSIENT_ERRORS as error:
         logger.warning("job_interrupted", extra={"job": job.name, "error": type(error).__name__, "detail": str(error)})
         connection.close()
     except Exception:
         logger.exception("job_failed", extra={"job": job.name})
-    return RETRY_SECONDS[1] if job.due else None
+    return RETRY_SECONDS[1] if job.backlogs else None
 
 
 def _get_delay(due_in: timedelta | None) -> float | None:
@@ -156,7 +156,7 @@ class Waker:
 
     def start(self, jobs: Sequence[Job]) -> None:
         threading.Thread(target=self._send_when_due, name="job-timers", daemon=True).start()
-        if on_demand := {job.name: job for job in jobs if job.due}:
+        if on_demand := {job.name: job for job in jobs if job.backlogs}:
             threading.Thread(target=self._listen, args=(on_demand,), name="job-listener", daemon=True).start()
 
     def wake(self, job: Job, after_seconds: float = 0.0) -> None:

@@ -22,6 +22,10 @@ class JobCommand(BaseCommand):
     job: Job
     requires_system_checks = ()  # The checks would import the console; manage.py runs the startup checks instead.
 
+    def work(self) -> object:
+        """Do one run, and return its counters."""
+        raise NotImplementedError
+
     def add_arguments(self, parser: CommandParser) -> None:
         parser.add_argument("--once", action="store_true", help="run once and exit")
 
@@ -30,7 +34,7 @@ class JobCommand(BaseCommand):
         while True:
             close_old_connections()
             try:
-                self.stdout.write(json.dumps(run_and_record(self.job.name, self.job.load()), default=asdict))
+                self.stdout.write(json.dumps(run_and_record(self.job.name, self.work), default=asdict))
             except ExportError as error:
                 raise CommandError(str(error)) from error
             if once or stopped.wait(self.job.seconds):

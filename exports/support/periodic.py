@@ -18,21 +18,23 @@ logger = logging.getLogger(__name__)
 class Job:
     """Background work that any worker on a queue can do. `exports.background.jobs` runs it.
 
+    A run does a bounded batch of the work that is due. It must be idempotent, and correct even beside another run.
+
     Attributes:
         name: The name of the job's Celery task and notification channel.
-        function: The dotted path of a function that does a bounded batch of the work that is due. It must be
-            idempotent, and correct even if it runs concurrently with itself.
         queue: The Celery queue, which determines the database role. None if only a command runs the job.
         seconds: The interval at which the job runs even if nothing wakes it.
-        due: For a job that is woken on demand, the name of its tuple of `Backlog` objects, in the function's module.
+        function: The dotted path of the work, for a job without a task or command of its own. Only the workers of
+            its queue import it.
+        backlogs: For a job that is woken on demand, the dotted path of its tuple of `Backlog` objects.
         may_overlap: Whether several runs may be active, because each leases one long item.
     """
 
     name: str
-    function: str
     queue: str | None
     seconds: float
-    due: str = ""
+    function: str = ""
+    backlogs: str = ""
     may_overlap: bool = False
 
     def load(self) -> Callable[[], object]:
@@ -40,7 +42,7 @@ class Job:
         return function
 
     def load_backlogs(self) -> Sequence[Any]:
-        return import_string(f"{self.function.rpartition('.')[0]}.{self.due}") if self.due else ()
+        return import_string(self.backlogs) if self.backlogs else ()
 
 
 class PeriodicThread:

@@ -2,6 +2,7 @@
 
 from exports.background.jobs import find_job
 from exports.management.job_command import JobCommand
+from exports.operations import pruning
 
 
 class Command(JobCommand):
@@ -9,3 +10,6 @@ class Command(JobCommand):
 
     help = __doc__ or ""
     job = find_job("retention")
+
+    def work(self) -> object:
+        return pruning.apply_retention()

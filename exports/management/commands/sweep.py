@@ -2,6 +2,7 @@
 
 from exports.background.jobs import find_job
 from exports.management.job_command import JobCommand
+from exports.queue import sweeper
 
 
 class Command(JobCommand):
@@ -9,3 +10,6 @@ class Command(JobCommand):
 
     help = __doc__ or ""
     job = find_job("exports.sweep")
+
+    def work(self) -> object:
+        return sweeper.run()

@@ -11,7 +11,6 @@ import pytest
 from django.core.mail import EmailMessage
 
 from exports.actions import run_schedules
-from exports.background import jobs
 from exports.background.jobs import find_job
 from exports.choices import HoldCause
 from exports.models import (
@@ -29,6 +28,7 @@ from exports.privacy import processing
 from exports.states import Status
 from reconciliation import polling
 from tests.support.alerts import check_firing, read_labels, scrape_metrics
+from tests.support.background import run_job
 from tests.support.console.pages import EXPORTS, sign_in_as, sign_in_with_all_roles, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import (
@@ -228,11 +228,11 @@ def test_exception_is_recorded_on_its_item_and_logged(
 @pytest.mark.exhaustive
 def test_job_that_keeps_raising_is_reported_until_it_succeeds(tenant: Tenant) -> None:
     with patch("exports.queue.sweeper.run", side_effect=ValueError):
-        run_as("worker", jobs.run, find_job("exports.sweep"))
+        run_job("exports.sweep")
 
     assert "exports.sweep Its last run ended with an internal error (ValueError)." in read_overview(tenant)
     assert read_stalls() == {("failed", "jobs")}
-    run_as("worker", jobs.run, find_job("exports.sweep"))
+    run_job("exports.sweep")
     assert read_stalls() == set()
 
 
@@ -260,14 +260,14 @@ def test_exception_of_a_sync_is_recorded_on_it_and_stops_no_other(caplog: pytest
     broken = SyncFactory.create(next_run_at=ago(2), cron_line="0 * * * *", time_zone="Removed/Zone")
     other = SyncFactory.create(next_run_at=ago(1))
 
-    run_as("api", jobs.run, find_job("exports.schedule_imports"))
+    run_job("exports.schedule_imports")
 
     assert ContactImport.objects.get().sync == other
     assert "An internal error occurred" in read_overview(broken.tenant)
     assert is_all_clear(other.tenant)
     assert "get_next_run" in read_tracebacks(caplog)
     DatabaseSync.objects.update(time_zone="UTC")
-    run_as("api", jobs.run, find_job("exports.schedule_imports"))
+    run_job("exports.schedule_imports")
     assert read_stalls() == set()
 
 
@@ -278,7 +278,7 @@ def test_exception_of_a_takeover_is_recorded_on_it_and_stops_no_other(caplog: py
     expire_lease(other, seconds=125)
 
     with patch("reconciliation.recovery.load_case", side_effect=ValueError):
-        run_as("worker", jobs.run, find_job("reconciliation.recover"))
+        run_job("reconciliation.recover")
 
     assert reload(other).status == Status.QUEUED
     assert INTERNAL_ERROR in read_overview(broken.tenant)

@@ -5,6 +5,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from datetime import timedelta
 from typing import Any
+from unittest.mock import patch
 
 import psycopg
 import pytest
@@ -17,6 +18,7 @@ from exports.feed_kinds import FeedKind
 from exports.models import BackgroundJob, ExportJob, FeedEvent, OutboxMessage
 from exports.queue import dispatcher
 from exports.support.periodic import Job
+from tests.support.background import run_job
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import BackgroundCall
 from tests.support.factories import DestinationFactory, ExportFactory, Recipient, ScheduleFactory, SubscriptionFactory
@@ -27,20 +29,20 @@ from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
-JOB = Job("test", "replaced.by.each.test", "maintenance", 60)
-ROLE_OF_QUEUE = {"maintenance": "worker", "acknowledgments": "acknowledger", "bulk": "api", "imports": "api"}
+JOB = Job("test", "maintenance", 60)
 
 
-def run(monkeypatch: pytest.MonkeyPatch, work: Callable[[], object], job: Job = JOB) -> float | None:
-    monkeypatch.setattr(Job, "load", lambda _: work)
-    return run_as("worker", jobs.run, job)
+def run(work: Callable[[], object], job: Job = JOB) -> float | None:
+    return run_as("worker", jobs.run, job, work)
 
 
 @pytest.mark.parametrize("job", [job for job in settings.BACKGROUND_JOBS if job.queue], ids=lambda job: job.name)
 @pytest.mark.usefixtures("empty_broker")
 def test_idle_job_succeeds_under_its_role_and_sets_no_timer(job: Job) -> None:
-    assert run_as(ROLE_OF_QUEUE[str(job.queue)], jobs.run, job) is None
+    with patch.object(jobs.waker, "wake") as set_timer:
+        run_job(job.name)
 
+    set_timer.assert_not_called()
     row = BackgroundJob.objects.get()
     assert (row.problem, row.running_in, row.succeeded_at is None) == ("", None, False)
 
@@ -52,10 +54,10 @@ def test_triggers_notify_exactly_the_jobs_that_listen() -> None:
             name for (arguments,) in cursor.fetchall() for name in bytes(arguments).decode().split("\0") if name
         }
 
-    assert notified == {dispatcher.CHANNEL, *(job.name for job in settings.BACKGROUND_JOBS if job.due)}
+    assert notified == {dispatcher.CHANNEL, *(job.name for job in settings.BACKGROUND_JOBS if job.backlogs)}
 
 
-def test_job_does_not_overlap_itself_in_one_process(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_job_does_not_overlap_itself_in_one_process() -> None:
     runs = []
     released = threading.Event()
 
@@ -63,9 +65,9 @@ def test_job_does_not_overlap_itself_in_one_process(monkeypatch: pytest.MonkeyPa
         runs.append(1)
         released.wait(2)
 
-    first = BackgroundCall(lambda: run(monkeypatch, work))
+    first = BackgroundCall(lambda: run(work))
     wait_until(lambda: bool(runs))
-    retry_after = run(monkeypatch, work)
+    retry_after = run(work)
     released.set()
     first.result()
 
@@ -73,21 +75,19 @@ def test_job_does_not_overlap_itself_in_one_process(monkeypatch: pytest.MonkeyPa
 
 
 @pytest.mark.parametrize(("heartbeat_age", "expected_runs"), [(5, 0), (25, 1)])
-def test_another_process_keeps_the_lock_only_while_it_is_alive(
-    heartbeat_age: int, expected_runs: int, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    run(monkeypatch, list)
+def test_another_process_keeps_the_lock_only_while_it_is_alive(heartbeat_age: int, expected_runs: int) -> None:
+    run(list)
     BackgroundJob.objects.update(running_in="worker:other:1:aa")
     set_heartbeats("worker:other:1:aa", seconds_ago=heartbeat_age)
     runs = []
 
-    run(monkeypatch, lambda: runs.append(1))
+    run(lambda: runs.append(1))
 
     assert len(runs) == expected_runs
 
 
-def test_role_cannot_lock_another_roles_job(monkeypatch: pytest.MonkeyPatch) -> None:
-    run(monkeypatch, list)
+def test_role_cannot_lock_another_roles_job() -> None:
+    run(list)
 
     with role("api"):
         assert BackgroundJob.objects.update(running_in="web:host:1:aa") == 0
@@ -95,17 +95,15 @@ def test_role_cannot_lock_another_roles_job(monkeypatch: pytest.MonkeyPatch) -> 
             pass
 
 
-def test_exception_is_recorded_logged_and_retried(
-    monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
-) -> None:
-    on_demand = replace(JOB, function="exports.queue.holds.run", due="BACKLOGS")
+def test_exception_is_recorded_logged_and_retried(caplog: pytest.LogCaptureFixture) -> None:
+    on_demand = replace(JOB, backlogs="exports.queue.holds.BACKLOGS")
 
-    assert run(monkeypatch, lambda: 1 / 0, on_demand) == jobs.RETRY_SECONDS[1]
+    assert run(lambda: 1 / 0, on_demand) == jobs.RETRY_SECONDS[1]
     row = BackgroundJob.objects.get()
     assert (row.problem, row.succeeded_at, row.running_in) == ("ZeroDivisionError", None, None)
     assert [record.message for record in caplog.records if record.exc_info] == ["job_failed"]
 
-    run(monkeypatch, list)
+    run(list)
     assert BackgroundJob.objects.get().problem == ""
 
 

@@ -8,11 +8,10 @@ import pytest
 
 from config.dev.demo.receivers import WebhookReceiver
 from config.dev.partner import PartnerAccount
-from exports.background import jobs
-from exports.background.jobs import find_job
 from exports.models import PrivacyNotice
 from exports.notifications.connections import TIMEOUT_SECONDS
 from exports.notifications.subscribe import issue_secret
+from tests.support.background import run_job
 from tests.support.constants import ALIASES
 from tests.support.factories import ExportFactory, RecipientFactory, SubscriptionFactory
 from tests.support.privacy import deliver, suppress
@@ -38,7 +37,7 @@ def get_url(server: socket.socket) -> str:
 @contextmanager
 def waiting_for(server: socket.socket, job_name: str, local_worker: LocalWorker) -> Iterator[None]:
     """Start a job, and enter the block when the job has connected to a server that does not respond."""
-    running = local_worker.call(lambda: run_as("worker", jobs.run, find_job(job_name)))
+    running = local_worker.call(lambda: run_job(job_name))
     with server, server.accept()[0]:
         yield
     running.result(WAIT_TIMEOUT_SECONDS)

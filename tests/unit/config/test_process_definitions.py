@@ -39,8 +39,8 @@ def test_preload_module_reads_no_settings_and_starts_no_threads() -> None:
 
 def test_every_job_refers_to_existing_functions() -> None:
     for job in settings.BACKGROUND_JOBS:
-        assert callable(job.load())
-        assert {type(each) for each in job.load_backlogs()} == ({Backlog} if job.due else set())
+        assert not job.function or callable(job.load())
+        assert {type(each) for each in job.load_backlogs()} == ({Backlog} if job.backlogs else set())
 
 
 @pytest.mark.parametrize("task", [sweep, recover])
