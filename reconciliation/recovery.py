@@ -20,7 +20,6 @@ from django.db import DatabaseError, InterfaceError, connection
 from structlog.contextvars import bound_contextvars
 
 from exports import metrics
-from exports.background.jobs import record_export_problem
 from exports.choices import HoldCause
 from exports.conf import get_settings
 from exports.database.lost_response import Failure, classify_failure
@@ -32,6 +31,7 @@ from exports.models import DatabaseRewind, ExportAttemptEvent, ExportJob
 from exports.models.base import ClockTimestamp
 from exports.queries.delivery_case import load_case, require_readable
 from exports.queue.holds import hold_destination
+from exports.queue.problems import record_export_problem
 from exports.sql import execute
 from exports.states import Status, WriteResult
 from exports.support.failpoints import failpoint

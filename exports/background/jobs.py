@@ -18,13 +18,11 @@ from typing import Final, TypeVar
 
 from django.conf import settings
 from django.db import DatabaseError, InterfaceError, connection
-from django.db.models import QuerySet
 
 from exports.background import broker
 from exports.background.backlogs import get_time_until_due
 from exports.background.heartbeats import MAX_PROCESS_AGE_SECONDS, get_process_name
 from exports.database.listener import Listener
-from exports.models import BackgroundJob, ExportJob
 from exports.sql import execute
 from exports.support.periodic import Job
 
@@ -90,22 +88,6 @@ def run_and_record(name: str, work: Callable[[], T]) -> T:
         raise
     execute(_RECORD, {"name": name, "problem": ""})
     return result
-
-
-def record_export_problem(job: ExportJob, error: Exception) -> None:
-    """Record the exception that keeps an export from being claimed or taken over."""
-    execute(_RECORD, {"name": _name_step(job), "problem": type(error).__name__})
-
-
-def find_export_problem(jobs: QuerySet[ExportJob]) -> str:
-    """Return the type of an exception that was recorded for one of `jobs` in its present state, or ""."""
-    problems = dict(BackgroundJob.objects.filter(name__startswith="export:").values_list("name", "problem"))
-    affected = jobs.filter(id__in={name.split(":")[1] for name in problems})
-    return next((problems[name] for name in map(_name_step, affected) if name in problems), "")
-
-
-def _name_step(job: ExportJob) -> str:
-    return f"export:{job.id}:{job.status}:{job.attempt_count}"
 
 
 def find_job(name: str) -> Job:

@@ -32,7 +32,7 @@ from exports.models.imports import (
 )
 from exports.models.lists import IdentifierList, ListEntry, ListMatch
 from exports.models.notifications import Channel, FeedEvent, Interval, RefusedEvent, Subscription, SubscriptionSecret
-from exports.models.operations import AttemptProgress, BackgroundJob, Hold, ProcessHeartbeat
+from exports.models.operations import AttemptProgress, BackgroundJob, ExportProblem, Hold, ProcessHeartbeat
 from exports.models.privacy import (
     FormerIdentifiers,
     PrivacyIdentifier,
@@ -84,6 +84,7 @@ __all__ = [
     "Download",
     "ExportAttemptEvent",
     "ExportJob",
+    "ExportProblem",
     "ExportRejection",
     "ExportedContacts",
     "FeedEvent",

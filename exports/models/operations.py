@@ -81,6 +81,28 @@ class Hold(models.Model):
         return TransportKind(partner.kind).traits.identity if partner else ""
 
 
+class ExportProblem(models.Model):
+    """The last exception that kept an export from being claimed or taken over.
+
+    It is out of date once the export's `status` or `attempt_count` differs.
+    """
+
+    job = models.OneToOneField(
+        "exports.ExportJob", models.DO_NOTHING, primary_key=True, db_constraint=False, related_name="+"
+    )
+    status = models.TextField()
+    attempt_count = models.IntegerField()
+    error_type = models.TextField()
+    """Only the type is kept, because the message could contain contact data."""
+
+    class Meta:
+        db_table = "export_problems"
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return self.error_type
+
+
 class AttemptProgress(models.Model):
     """The progress of a running attempt. The table is unlogged, so a database crash empties it.
 
@@ -122,7 +144,7 @@ class ProcessHeartbeat(models.Model):
 
 
 class BackgroundJob(models.Model):
-    """The state of a background job, a partner's poll or a failing export. Only the job runner writes it."""
+    """The state of a background job or of a partner's poll. Only the job runner writes it."""
 
     name = models.TextField(primary_key=True)
     role = models.TextField(db_default=models.Func(template="CURRENT_USER", output_field=models.TextField()))

@@ -23,7 +23,6 @@ from exports.actions.change_contract import CONNECTION_TESTS
 from exports.actions.run_schedules import SCHEDULES
 from exports.background.broker import is_broker_ready
 from exports.background.heartbeats import BEAT, MAX_PROCESS_AGE_SECONDS, ComponentStatus, read_heartbeats
-from exports.background.jobs import find_export_problem
 from exports.choices import HoldCause
 from exports.conf import QUEUES, RETENTION_EVERY_SECONDS
 from exports.errors import INTERNAL_ERROR
@@ -55,6 +54,7 @@ from exports.queries.attention import (
 from exports.queries.backups import find_overdue_backup
 from exports.queries.exports import visible_exports
 from exports.queries.rewinds import find_open_rewind
+from exports.queue.problems import find_export_problem
 from exports.states import TERMINAL, Status
 
 MAX_STALLS: Final = 25

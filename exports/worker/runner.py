@@ -16,7 +16,6 @@ from django.db import InterfaceError, OperationalError
 from structlog.contextvars import bound_contextvars
 
 from exports import metrics
-from exports.background.jobs import record_export_problem
 from exports.choices import HoldCause
 from exports.database.lost_response import retry_idempotent
 from exports.errors import NewerDataError
@@ -24,6 +23,7 @@ from exports.files.spool import SpoolError, require_space
 from exports.models import ExportJob, Selection
 from exports.queue.holds import hold_destination, hold_full
 from exports.queue.policy import Allow, BuiltInReason, PolicyHold, Reject, decide
+from exports.queue.problems import record_export_problem
 from exports.states import Claim, Status, WriteResult
 from exports.support.failpoints import failpoint
 from exports.worker.attempt import Attempt
