@@ -122,7 +122,7 @@ class HoldCause(StrEnum):
     The export waits until the partner has downloaded and removed that file.
     """
     NEWER_DATA = "NewerData"
-    """A process needed data that a newer release saved. The hold expires unless that happens again."""
+    """Only in history. Until release 1.1, a process opened it when it met data of a newer release."""
 
 
 AUTOMATIC_HOLDS = frozenset({HoldCause.FULL, HoldCause.UNREACHABLE, HoldCause.REFUSED, HoldCause.NEWER_DATA})

@@ -66,12 +66,15 @@ class DirectWriteError(ExportError):
 
 
 class NewerDataError(ExportError):
-    """Raised for stored data that this release cannot read. Work that needs it waits, and nothing is decided."""
+    """Raised for stored data of a newer release, so that a stale process decides nothing from it.
+
+    An upgrade needs all processes to be stopped, so only one that was frozen or cut off at the time can meet such
+    data. Let the exception end the task or the request.
+    """
 
     def __init__(self, subject: str) -> None:
         super().__init__(
-            f"This {subject} was saved by a newer release of the application. "
-            "Upgrade and restart every process, and work will continue."
+            f"This {subject} was saved by a newer release of the application. Upgrade and restart every process."
         )
 
 

@@ -8,7 +8,7 @@ from uuid import UUID
 from exports.actions.change_contract import CONNECTION_TESTS
 from exports.background.backlogs import claim_next
 from exports.contracts.connection_report import MAX_TEST_SECONDS, ConnectionReport
-from exports.contracts.versions import find_contract, load_versions
+from exports.contracts.versions import load_versions, read_contract
 from exports.models import ConnectionTest
 from exports.models.base import ClockTimestamp
 from exports.transports.base import get_transport
@@ -25,9 +25,9 @@ def run_connection_tests(destination_id: UUID) -> None:
 
 
 def _test_connection(test: ConnectionTest) -> ConnectionReport:
-    contract = find_contract(test.contract_id)
+    contract = read_contract(test.contract_id)
     if contract is None:
-        return ConnectionReport(problem="This version of the contract is damaged, or comes from a newer release.")
+        return ConnectionReport(problem="This version of the contract is damaged.")
     if load_versions(test.contract.destination).redirects_credential(test.contract.terms):
         return ConnectionReport(problem="The stored credential belongs to another server. Enter it again.")
     try:

@@ -15,7 +15,7 @@ from exports.actions.change_contract import CONNECTION_TESTS
 from exports.background.backlogs import Backlog
 from exports.background.jobs import run_and_record, try_lock
 from exports.choices import AUTOMATIC_HOLDS, HoldCause
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.delivery.control_files import are_control_files_missing
 from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
@@ -100,7 +100,7 @@ def _run_pending_work(destination_id: UUID) -> None:
         plan_retry(outage, destination.now)
     else:
         Destination.objects.filter(id=destination_id).update(polled_at=destination.now)
-    if contract := find_contract(destination.active_contract_id):
+    if contract := read_contract(destination.active_contract_id):
         _act_on_evidence(get_transport(contract, destination).poll(outage, destination.now))
 
 

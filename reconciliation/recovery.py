@@ -20,17 +20,14 @@ from django.db import DatabaseError, InterfaceError, connection
 from structlog.contextvars import bound_contextvars
 
 from exports import metrics
-from exports.choices import HoldCause
 from exports.conf import get_settings
 from exports.database.lost_response import Failure, classify_failure
 from exports.delivery.evidence import HistoryLost, LaterCheck, encode
 from exports.delivery.facts import Case
 from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
-from exports.errors import NewerDataError
 from exports.models import DatabaseRewind, ExportAttemptEvent, ExportJob
 from exports.models.base import ClockTimestamp
-from exports.queries.delivery_case import load_case, require_readable
-from exports.queue.holds import hold_destination
+from exports.queries.delivery_case import load_case
 from exports.queue.problems import record_export_problem
 from exports.sql import execute
 from exports.states import Status, WriteResult
@@ -65,8 +62,7 @@ class Result(StrEnum):
             count toward `max_attempts`.
         WAITING: The partner's server has not responded yet.
         CHANGED: Before the takeover could be applied, the lease was renewed or the attempt ended.
-        SKIPPED: A transient error, such as a lock timeout, prevented the takeover. Or the attempt's data comes
-            from a newer release, which must take it over.
+        SKIPPED: A transient error, such as a lock timeout, prevented the takeover.
         FAILED: A permanent error prevented the takeover. This indicates a bug.
     """
 
@@ -216,11 +212,6 @@ class _Run:
 
         The delivery evidence determines the outcome: delivered, not delivered or unknown (invariant I6).
         """
-        try:
-            require_readable(job)
-        except NewerDataError as error:
-            hold_destination(job.destination_id, HoldCause.NEWER_DATA, str(error), self._name)
-            return Result.SKIPPED
         case = load_case(job)
         if case is None:
             return self._end(job, Result.OUTCOME_UNKNOWN, "The contract of this attempt cannot be read.")

@@ -16,7 +16,7 @@ from django.db.models.functions import Coalesce
 from exports.background.backlogs import Backlog, claim_next
 from exports.contracts.contract import Contract
 from exports.contracts.name_patterns import depends_only_on_key, is_unique, list_parts, parse_name
-from exports.contracts.versions import find_contract, load_versions
+from exports.contracts.versions import load_versions, read_contract
 from exports.models import ExportJob, RewindScan
 from exports.models.base import ClockTimestamp
 from exports.queries.rewind_review import (
@@ -69,7 +69,7 @@ def _search(scan: RewindScan) -> tuple[set[str], str]:
         if version == versions.proposed and not versions.may_test(version):
             error = "Its server is searched only after approval."
         else:
-            found, error = _search_under(find_contract(version.id), scan)
+            found, error = _search_under(read_contract(version.id), scan)
             names |= found
         if error:
             errors.append(error if version == versions.active else f"Contract version {version.version}: {error}")
@@ -85,7 +85,7 @@ def _search_under(contract: Contract | None, scan: RewindScan) -> tuple[set[str]
         A set of file names and an error message. The message is empty if the search was complete.
     """
     if contract is None:
-        return set(), "The contract is damaged, or comes from a newer release."
+        return set(), "The contract is damaged."
     names, error = get_transport(contract, scan.destination).scan(_predict_names(scan, contract))
     return _filter_unrecorded(names, scan, contract), error
 

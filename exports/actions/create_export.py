@@ -23,7 +23,7 @@ from psycopg.errors import UniqueViolation
 from structlog.contextvars import get_contextvars
 
 from exports.contracts.contract import Contract
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.database.lost_response import write_or_reread
 from exports.errors import ExportError
 from exports.files.selections import check_selection, save_selection
@@ -148,7 +148,7 @@ def create_export(
         column_values=column_values or {},
         window_seconds=get_cancellation_window(destination, from_console=from_console),
     )
-    contract = find_contract(destination.active_contract_id)
+    contract = read_contract(destination.active_contract_id)
     conflict = contract.find_value_conflict(request.column_values) if contract else ""
     # A retry returns its export even if the contract or the fields have changed since.
     if (selection or conflict) and not CreationRequest.objects.filter(job_id=request.job_id).exists():

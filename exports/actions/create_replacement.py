@@ -21,7 +21,7 @@ from psycopg.errors import UniqueViolation
 from structlog.contextvars import get_contextvars
 
 from exports.actions.create_export import Created, IdReused, Repeated, ResultUnknown, get_cancellation_window
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.database.lost_response import write_or_reread
 from exports.models import CreationRequest, ExportJob, OverwriteAgreement
 from exports.queries.replacements import is_proven_unsent
@@ -192,7 +192,7 @@ def find_refusal(job: ExportJob, *, overwrites: bool = False) -> str:
         return "The partner is archived, so nothing can be sent to it."
     if job.destination.traits.stores_files:
         return "A download cannot be replaced. Start a new export."
-    contract = find_contract(job.destination.active_contract_id)
+    contract = read_contract(job.destination.active_contract_id)
     if contract is None:
         return ""
     values = CreationRequest.objects.filter(job_id=job.id).values_list("column_values", flat=True).first()

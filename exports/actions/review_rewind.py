@@ -94,7 +94,6 @@ def finish_review(
     Raises:
         ReviewError: The review is incomplete, already finished, or superseded by a later restore or
             failover.
-        NewerDataError: A partner's contract comes from a newer release.
     """
     with transaction.atomic():
         freeze = Hold.objects.filter(id=rewind.hold_id, ended_at=None)

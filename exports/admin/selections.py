@@ -23,7 +23,7 @@ from exports.admin.contract_text import describe_condition, describe_rule
 from exports.contacts.conditions import OneRowPer
 from exports.contacts.fields import get_fields
 from exports.contracts.selection import COLUMN_VALUE, COLUMN_VALUE_RULE
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
 from exports.files.selections import MAX_LISTED_CONTACTS, build_selection, check_selection, get_conditions, get_rule
 from exports.models import Contact, Destination, Selection
@@ -111,7 +111,7 @@ class SelectionForm(ActionForm):
         self.unknown_ids: list[str] = []
         self.fields["destination"] = PartnerField(queryset=partners, label="Partner")
         self.partner = partners.filter(id__in=[as_uuid(str(self["destination"].value()))]).first()
-        self.contract = find_contract(self.partner.active_contract_id) if self.partner else None
+        self.contract = read_contract(self.partner.active_contract_id) if self.partner else None
         self.contact_fields = get_fields(self.partner.tenant_id) if self.partner else {}
         self.value_names = {
             header: name_value_input(header) for header in (self.contract.per_export_headers if self.contract else ())

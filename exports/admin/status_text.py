@@ -270,8 +270,6 @@ def _describe_hold_end(held: ActiveHold) -> str:
             return f"It starts once the new {held.changed_identity} has been reviewed and approved."
         case HoldCause.UNREACHABLE | HoldCause.REFUSED:
             return "The connection is retried automatically, and the export starts once the server accepts files."
-        case HoldCause.NEWER_DATA:
-            return "It starts a few minutes after the upgrade."
         case _ if held.until:
             return format_html("It starts when the hold ends, at {} at the earliest.", moment_tag(held.until))
         case _:

@@ -17,7 +17,7 @@ from exports.api.selections import SelectionBody
 from exports.api.strict import IdField, PageQuery, RequestIdField, StrictSerializer
 from exports.choices import TransportKind
 from exports.contracts.selection import COLUMN_VALUE, COLUMN_VALUE_RULE
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.feed_kinds import FeedKind
 from exports.models import CancellationRequest, Destination, ExportAttemptEvent, ExportJob
 from exports.queries.evidence_text import failure_detail, format_detail
@@ -320,12 +320,12 @@ class DestinationSerializer(serializers.ModelSerializer[Destination]):
         )
 
     def get_per_export_columns(self, destination: Destination) -> list[str]:
-        contract = find_contract(destination.active_contract_id)
+        contract = read_contract(destination.active_contract_id)
         return contract.per_export_headers if contract else []
 
     def get_accepts_selection(self, destination: Destination) -> bool:
         """Return whether the destination accepts exports that are limited to a selection of contacts."""
-        contract = find_contract(destination.active_contract_id)
+        contract = read_contract(destination.active_contract_id)
         return contract is None or not contract.is_sequential
 
 

@@ -10,6 +10,7 @@ import os
 import secrets
 import socket
 import threading
+import time
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -28,6 +29,8 @@ from exports.models.base import ClockTimestamp
 from exports.sql import execute
 from exports.support.periodic import PeriodicThread
 
+_STOPPED_AFTER = timedelta(seconds=12)
+"""For an upgrade, a process that has missed two heartbeats counts as stopped."""
 MAX_PROCESS_AGE_SECONDS = 20.0
 """The maximum age of a process's heartbeat. After three missed heartbeats, a process is considered down."""
 MAX_QUEUE_AGE_SECONDS = 45.0
@@ -200,3 +203,19 @@ def read_heartbeats() -> tuple[list[ComponentStatus], list[ProcessStatus]]:
                 ProcessStatus(kind, address[0], address[1], seen_at, age <= MAX_PROCESS_AGE_SECONDS, problem)
             )
     return [ComponentStatus(name, ages.get(name), max_age) for name, max_age in MAX_AGE_SECONDS.items()], processes
+
+
+def is_any_process_running() -> bool:
+    """Return whether a process of any release is recording heartbeats. This can take `_STOPPED_AFTER`.
+
+    A recent heartbeat may be the last of a process that has just stopped, so only a new one counts.
+    """
+    if ProcessHeartbeat._meta.db_table not in connection.introspection.table_names():  # noqa: SLF001 - a public API
+        return False
+    recent = ProcessHeartbeat.objects.filter(seen_at__range=(ClockTimestamp() - _STOPPED_AFTER, ClockTimestamp()))
+    seen_at_first = set(recent.values_list("seen_at", flat=True))
+    while seen := set(recent.values_list("seen_at", flat=True)):
+        if seen - seen_at_first:
+            return True
+        time.sleep(0.5)
+    return False

@@ -11,7 +11,6 @@ from exports.choices import Approval
 from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import Contract, flatten
 from exports.contracts.stored import restore_contract
-from exports.errors import NewerDataError
 from exports.models import ContractDecision, Destination, DestinationContract
 
 
@@ -26,14 +25,6 @@ def read_contract(version_id: UUID | None) -> Contract | None:
     try:
         return restore_contract(DestinationContract.objects.get(id=version_id).terms)
     except (ValueError, DestinationContract.DoesNotExist):
-        return None
-
-
-def find_contract(version_id: UUID | None) -> Contract | None:
-    """Like `read_contract()`, but return None for a version of a newer release. Use this only if nothing is decided."""
-    try:
-        return read_contract(version_id)
-    except NewerDataError:
         return None
 
 

@@ -21,7 +21,7 @@ def find_mismatch(connection: Connection) -> str:
     if missing := known - applied:
         return (
             f"The database is not set up for version {__version__}: it lacks the migration {'.'.join(min(missing))}. "
-            "Make a backup, and run `manage.py setup`."
+            "Make a backup, stop all processes, and run `manage.py setup`."
         )
     if connection.execute("SELECT FROM public.contact_stores WHERE hashed_revision IS NULL LIMIT 1").rowcount:
         return f"The contacts have not been prepared for version {__version__}. Run `manage.py setup`."

@@ -5,7 +5,6 @@ responses. Each record is stored as JSON in a `DeliveryEvidence` event. Adding a
 export's status. The outcome is derived from all the records together.
 """
 
-from collections.abc import Iterable
 from datetime import datetime
 from enum import StrEnum
 from typing import Annotated, Final, Literal
@@ -14,7 +13,6 @@ from uuid import UUID
 from pydantic import BaseModel, BeforeValidator, ConfigDict, Field, TypeAdapter, ValidationError
 from pydantic_core import to_json
 
-from exports.errors import NewerDataError
 from exports.states import PublishingResult
 from exports.stored_formats import EVIDENCE
 from exports.support.printable import make_printable
@@ -317,7 +315,6 @@ class Unreadable(EvidenceRecord):
 
     kind: Literal["unreadable"] = "unreadable"
     text: Text = ""
-    is_newer: bool = False
 
 
 Evidence = (
@@ -348,18 +345,14 @@ def encode(record: Evidence) -> str:
 
 
 def decode(detail: str | None) -> Evidence:
-    """Parse a stored evidence record. Invalid input, and a record of a newer release, is returned as `Unreadable`."""
+    """Parse a stored evidence record. Invalid input is returned as `Unreadable`.
+
+    Raises:
+        NewerDataError: A newer release wrote the record, and may draw another conclusion from it.
+    """
     text = detail or ""
     try:
         stored = _DOCUMENT.validate_json(text if len(text) <= MAX_DETAIL_LENGTH else "")
         return _READER.validate_python(EVIDENCE.upgrade(stored))
-    except NewerDataError:
-        return Unreadable(text=text, is_newer=True)
     except ValidationError:
         return Unreadable(text=text)
-
-
-def require_known(records: Iterable[Evidence]) -> None:
-    """Raise NewerDataError if a record comes from a newer release, which may draw another conclusion from it."""
-    if any(isinstance(record, Unreadable) and record.is_newer for record in records):
-        raise NewerDataError(EVIDENCE.name)

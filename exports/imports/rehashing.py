@@ -3,9 +3,7 @@
 This is not a migration, because it needs the tenants' secret keys and the current matching rules.
 """
 
-import time
 from collections.abc import Callable
-from datetime import timedelta
 from uuid import UUID
 
 from django.db.models import F
@@ -14,30 +12,18 @@ from exports.choices import FieldRole, FieldType, ListKind
 from exports.contacts.fields import EXTERNAL_ID, get_fields
 from exports.contacts.normalization import DEFAULT_OPTIONS
 from exports.contacts.store import BATCH_SIZE, Change, ContactWriter, changing_contacts
-from exports.errors import ExportError
 from exports.imports.mapping import suggest_role
-from exports.models import Contact, ContactStore, IdentifierList, ProcessHeartbeat
-from exports.models.base import ClockTimestamp
+from exports.models import Contact, ContactStore, IdentifierList
 
 _NEW_ROLES = (FieldRole.FULL_NAME, FieldRole.HOUSE_NUMBER, FieldRole.ADDRESS_LINE_2)
-_SILENT_SECONDS = 12
-"""A process that has missed two heartbeats counts as stopped."""
 
 
 def rehash_contacts(report: Callable[[str], object]) -> None:
     """Hash the contacts of each tenant that needs it, in one transaction per tenant, and update its privacy requests.
 
     No value changes. It takes about as long as a first import, and can be repeated after an interruption.
-
-    Raises:
-        ExportError: Processes of release 1.0 are running. They would fail every export of a tenant with a new role.
     """
-    stores = list(ContactStore.objects.filter(hashed_revision=None).select_related("tenant"))
-    if stores and _is_any_process_running():  # Those of this release do not start until the contacts are hashed.
-        raise ExportError(
-            "Processes of version 1.0 are still running. Stop all of them, and run `manage.py setup` again."
-        )
-    for store in stores:
+    for store in ContactStore.objects.filter(hashed_revision=None).select_related("tenant"):
         report(f"Hashing the contacts of {store.tenant} again. This takes a few minutes for each million.")
         with changing_contacts(store.tenant_id) as linker:
             _assign_new_roles(store.tenant_id, report)
@@ -53,18 +39,6 @@ def rehash_contacts(report: Callable[[str], object]) -> None:
                 writer.save([Change(str(each), {}) for each in ids])
                 after = str(ids[-1])
             ContactStore.objects.filter(tenant_id=store.tenant_id).update(hashed_revision=F("revision"))
-
-
-def _is_any_process_running() -> bool:
-    """Wait for a heartbeat, unless all are old. A recent one may be the last of a process that has just stopped."""
-    silent_since = ClockTimestamp() - timedelta(seconds=_SILENT_SECONDS)
-    recent = ProcessHeartbeat.objects.filter(seen_at__range=(silent_since, ClockTimestamp()))
-    before = set(recent.values_list("seen_at", flat=True))
-    while seen := set(recent.values_list("seen_at", flat=True)):
-        if seen - before:
-            return True
-        time.sleep(0.5)
-    return False
 
 
 def _assign_new_roles(tenant_id: UUID, report: Callable[[str], object]) -> None:

@@ -234,12 +234,10 @@ def _pause(record: ContactImport, file: IO[bytes] | None, table: Table, lease: I
 
 
 def _describe_failure(record: ContactImport, error: Exception) -> str:
-    if isinstance(error, (ContactDataError, NoSpaceError)):
+    if isinstance(error, (ContactDataError, NewerDataError, NoSpaceError)):
         return str(error)
     if is_lock_timeout(error):
         return "The contacts stayed locked by another operation. Try again later."
-    if isinstance(error, NewerDataError):
-        return "The import needs data that a newer release saved. Upgrade and restart every process, and try again."
     if isinstance(error, SecretError):
         return "A stored secret cannot be decrypted. Check CREDENTIAL_KEYS."
     kind = type(error.__cause__ or error).__name__

@@ -4,9 +4,8 @@ from typing import Any, NoReturn
 
 from django.db import models
 from django.db.models import Func
-from django.db.models.query_utils import DeferredAttribute
 
-from exports.errors import DirectWriteError, NewerDataError
+from exports.errors import DirectWriteError
 from exports.stored_formats import Format
 
 
@@ -26,25 +25,12 @@ class EvidenceJSON(Func):
     output_field = models.JSONField()
 
 
-class _Document(DeferredAttribute):
-    def __get__(self, instance: Any, cls: Any = None) -> Any:
-        value = super().__get__(instance, cls)
-        if isinstance(value, NewerDataError):
-            raise value
-        return value
-
-    def __set__(self, instance: Any, value: Any) -> None:
-        vars(instance)[self.field.attname] = value
-
-
 class VersionedJSONField(models.JSONField):
     """A JSON object that is saved with its format's version, and upgraded when it is loaded.
 
-    A row from a newer release can be loaded, but reading this attribute then raises NewerDataError. Keys cannot be
-    queried, because the rows of different versions may have different keys.
+    Loading a row of a newer release raises NewerDataError. Keys cannot be queried, because the rows of different
+    versions may have different keys.
     """
-
-    descriptor_class = _Document
 
     def __init__(self, stored_format: Format, **options: Any) -> None:
         self.stored_format = stored_format
@@ -57,10 +43,7 @@ class VersionedJSONField(models.JSONField):
 
     def from_db_value(self, value: Any, expression: Any, connection: Any) -> Any:
         stored = super().from_db_value(value, expression, connection)
-        try:
-            return None if stored is None else self.stored_format.upgrade(stored)
-        except NewerDataError as error:
-            return error
+        return None if stored is None else self.stored_format.upgrade(stored)
 
     def get_db_prep_save(self, value: Any, connection: Any) -> Any:
         stored = self.stored_format.stamp(value) if isinstance(value, dict) else value

@@ -9,7 +9,7 @@ from typing import Final
 from uuid import UUID
 
 from exports.contracts.selection import Column
-from exports.contracts.versions import find_contract, read_contract
+from exports.contracts.versions import read_contract
 from exports.models import DestinationContract, ExportJob, PrivacyRequest
 from exports.sql import execute
 from exports.states import Status
@@ -85,7 +85,7 @@ def find_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> list[Disclo
 
 
 def _may_leave_files(contract_id: UUID) -> bool:
-    contract = find_contract(contract_id)
+    contract = read_contract(contract_id)
     return contract is None or contract.proof.uses_temporary_files
 
 

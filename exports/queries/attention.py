@@ -14,7 +14,7 @@ from exports.access import TenantScope
 from exports.background.backlogs import Backlog
 from exports.choices import HoldCause
 from exports.contracts.pgp import find_expiry
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.delivery.evidence import decode
 from exports.models import (
     AttemptProgress,
@@ -85,7 +85,7 @@ def describe_stalled_source(record: Any) -> tuple[str, str]:
 def find_expiring_keys(scope: TenantScope) -> Iterator[tuple[Destination, datetime]]:
     """Yield each enabled partner whose last PGP key expires soon or has expired, with the time of expiry."""
     for partner in scope.narrow(Destination.objects.filter(is_enabled=True, active_contract__is_encrypted=True)):
-        if (contract := find_contract(partner.active_contract_id)) and (expiry := find_expiry(contract.pgp_keys)):
+        if (contract := read_contract(partner.active_contract_id)) and (expiry := find_expiry(contract.pgp_keys)):
             yield partner, expiry
 
 

@@ -10,7 +10,7 @@ from django.db.models import QuerySet
 from exports.contracts.connection import ProofTerms
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import ControlContent
-from exports.contracts.versions import find_contract, read_contract
+from exports.contracts.versions import read_contract
 from exports.delivery.control_files import list_files
 from exports.delivery.evidence import (
     AboutToPublish,
@@ -20,7 +20,6 @@ from exports.delivery.evidence import (
     HistoryLost,
     Unreadable,
     decode,
-    require_known,
 )
 from exports.delivery.facts import Case, ExpectedFile
 from exports.models import AuthorizedFile, DestinationContract, ExportAttemptEvent, ExportJob
@@ -55,7 +54,7 @@ def load_cases(jobs: Sequence[ExportJob]) -> dict[UUID, Case | None]:
     for job in jobs:
         evidence = details[job.id, job.attempt_id]
         file = read_expected_file(job)
-        contract = find_contract(contract_ids.get((job.id, job.attempt_id)))
+        contract = read_contract(contract_ids.get((job.id, job.attempt_id)))
         cases[job.id] = None
         if file is not None and contract is not None:
             case = build_case(job, contract.proof, file, tuple(map(decode, evidence)))
@@ -141,7 +140,7 @@ def load_contract(job: ExportJob) -> Contract | None:
 def load_contracts(jobs: Sequence[ExportJob]) -> dict[UUID, Contract | None]:
     claims = ExportAttemptEvent.objects.filter(job_id__in=[job.id for job in jobs], kind=EventKind.CLAIMED)
     versions = dict(claims.values_list("attempt_id", "contract_id"))
-    return {job.id: find_contract(versions.get(job.get_attempt_id())) for job in jobs}
+    return {job.id: read_contract(versions.get(job.get_attempt_id())) for job in jobs}
 
 
 def load_evidence(job: ExportJob) -> tuple[Evidence, ...]:
@@ -151,12 +150,6 @@ def load_evidence(job: ExportJob) -> tuple[Evidence, ...]:
         job_id=job.id, attempt_id=job.attempt_id, kind=EventKind.DELIVERY_EVIDENCE
     )
     return tuple(map(decode, events.order_by("id").values_list("detail", flat=True)))
-
-
-def require_readable(job: ExportJob) -> None:
-    """Raise NewerDataError if the contract or the evidence of the export's attempt comes from a newer release."""
-    load_contract(job)
-    require_known(load_evidence(job))
 
 
 def _is_acknowledgment(record: Evidence) -> bool:

@@ -77,8 +77,6 @@ def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 
             return f"This attempt can no longer write to the partner ({reference})."
         case evidence.Document(reference=reference, note=note):
             return f"Noted {reference}{_quote(note)}."
-        case evidence.Unreadable(is_newer=True):
-            return "This record was saved by a newer release of the application."
         case evidence.Unreadable(text=text):
             return "This record is unreadable." if text else "Deleted after the retention period."
         case _:

@@ -7,7 +7,7 @@ from typing import Final
 from django.db import OperationalError
 
 from exports.contracts.contract import Contract
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
 from exports.files.review import Explanation, explain
 from exports.files.selections import load_query
@@ -40,7 +40,7 @@ def explain_for_partners(contact: Contact) -> Iterator[Answer]:
     If the contract selects the contact, a second answer covers the partner's latest one-off selection.
     """
     for destination in Destination.objects.filter(tenant_id=contact.tenant_id, is_enabled=True).order_by("name"):
-        if (contract := find_contract(destination.active_contract_id)) is None:
+        if (contract := read_contract(destination.active_contract_id)) is None:
             continue
         answer = _answer(contact, destination, contract, None)
         yield answer

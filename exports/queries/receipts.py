@@ -13,7 +13,7 @@ from rest_framework import serializers
 
 from exports.choices import HoldCause
 from exports.contracts.connection import ServerFacts
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.models import ExportAttemptEvent
 from exports.queries.evidence_text import (
     describe_contradiction,
@@ -180,7 +180,7 @@ def build_receipt(history: History, format_outcome: EventFormatter = format_deta
 
 
 def _describe_server(history: History) -> ServerFacts | None:
-    contract = find_contract(history.contract_version.id) if history.contract_version else None
+    contract = read_contract(history.contract_version.id) if history.contract_version else None
     return contract.connection.describe_server(list(history.evidence.values())) if contract else None
 
 

@@ -16,7 +16,7 @@ from django.utils import timezone
 
 from exports.contracts.contract import Contract
 from exports.contracts.name_patterns import ParsedName, has_full_date, is_numbered, parse_name
-from exports.contracts.versions import find_contract, get_decision, load_versions
+from exports.contracts.versions import get_decision, load_versions, read_contract
 from exports.files.names import find_file_time, next_sequence_number
 from exports.models import (
     DatabaseRewind,
@@ -111,7 +111,7 @@ class PartnerState:
             return {}
         files = dict.fromkeys(self.scan.files, ParsedName(key=None, day=None, number=None))
         for version in reversed(list_possible_versions(self.destination, self.scan.rewind)):
-            if contract := find_contract(version.id):
+            if contract := read_contract(version.id):
                 files |= {name: parsed for name in files if (parsed := parse_name(contract.file_name, name))}
         return files
 
@@ -194,7 +194,7 @@ class Review:
         scanned = set(find_scanned_destinations().values_list("id", flat=True))
         destinations = Destination.objects.select_related("tenant").order_by("tenant__name", "name")
         return {
-            each.id: PartnerState(each, find_contract(each.active_contract_id), scans.get(each.id), each.id in scanned)
+            each.id: PartnerState(each, read_contract(each.active_contract_id), scans.get(each.id), each.id in scanned)
             for each in destinations
         }
 

@@ -26,7 +26,7 @@ from exports import metrics, sql
 from exports.background.backlogs import Backlog, get_retry_delay
 from exports.choices import HoldCause
 from exports.conf import get_settings
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.files.safety import Finding
 from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
@@ -45,12 +45,11 @@ MAX_RETRY_DELAY: Final = timedelta(seconds=45)
 
 The delay is short so that waiting exports are delivered within a minute after the server is back online.
 """
-HOLD_SECONDS: Final = {HoldCause.REFUSED: 40.0, HoldCause.NEWER_DATA: 60.0}
+HOLD_SECONDS: Final = {HoldCause.REFUSED: 40.0}
 """Maps a hold's cause to the number of seconds after which the hold expires.
 
 A `Refused` hold is extended while a worker keeps retrying the refused delivery. If that worker stops, the hold
-expires within a minute. A `NewerData` hold must end by itself after an upgrade. Other automatic holds never expire:
-a successful poll ends an `Unreachable` hold.
+expires within a minute. Other automatic holds never expire: a successful poll ends an `Unreachable` hold.
 """
 REFUSED_EXTENSION: Final = timedelta(seconds=15)
 IN_FLIGHT_WINDOW: Final = timedelta(seconds=30)
@@ -372,7 +371,7 @@ def count_free_slots(destination: Destination, since: datetime) -> int:
     Return MAX_BATCH_SIZE if the partner is disabled or has no valid contract. Its exports cannot start, so
     no concurrency limit is needed.
     """
-    contract = find_contract(destination.active_contract_id) if destination.is_enabled else None
+    contract = read_contract(destination.active_contract_id) if destination.is_enabled else None
     if contract is None:
         return MAX_BATCH_SIZE
     starting = Q(status=Status.QUEUED, woken_at__gte=since) & ~Q(IS_EXPORT_HELD)

@@ -16,7 +16,7 @@ from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.contracts.pgp import can_sign, find_usable_keys
 from exports.contracts.versions import read_contract
-from exports.errors import NewerDataError, SelectionError
+from exports.errors import SelectionError
 from exports.files.selections import check_selection
 from exports.queue.replacements import find_replacement_conflict
 
@@ -122,10 +122,7 @@ def evaluate_contract(contract_id: UUID | None) -> Allow | PolicyHold:
     """
     if contract_id is None:
         return PolicyHold(NO_CONTRACT)
-    try:
-        contract = read_contract(contract_id)
-    except NewerDataError as error:
-        return PolicyHold(str(error))
+    contract = read_contract(contract_id)
     if contract is None:
         return PolicyHold(DAMAGED_CONTRACT)
     if contract.pgp_keys and not find_usable_keys(contract.pgp_keys):

@@ -9,7 +9,7 @@ from pydantic import TypeAdapter
 
 from exports.choices import HoldCause
 from exports.contracts.contract import ContentTerms
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
 from exports.files.counts import BuildCounts
 from exports.files.safety import Check, Finding, MeasuredStep, check_step, measure_steps, run_checks
@@ -77,7 +77,7 @@ def _check_steps(steps: dict[object, MeasuredStep], destination_id: UUID, last: 
 def _measure_file(text: str) -> dict[object, MeasuredStep]:
     """Return the steps of a row of PREVIOUS_FILES."""
     counts, contract_id, selection_id = _FILE.validate_json(text)
-    contract = find_contract(contract_id)
+    contract = read_contract(contract_id)
     selection = Selection.objects.defer("numbers").filter(id=selection_id).first() if selection_id else None
     return _measure(counts, contract, selection) if contract else {}
 

@@ -14,7 +14,6 @@ from typing import Final, assert_never, cast
 from django.utils.functional import SimpleLazyObject
 
 from exports import metrics
-from exports.choices import HoldCause
 from exports.delivery.evidence import NotPublished, NotPublishedReason
 from exports.errors import (
     BuildInterruptedError,
@@ -104,9 +103,6 @@ def _end_unprepared(attempt: Attempt, error: Exception) -> None:
             attempt.writes.finish_failed(FailureReason.BUILD_FAILED, str(error), error.cause)
         case PartnerUnavailableError():
             attempt.hold_unreachable(error)
-            attempt.release()
-        case NewerDataError():
-            attempt.hold(HoldCause.NEWER_DATA, str(error))
             attempt.release()
         case _:
             logger.warning("build_interrupted", extra={"detail": str(error)})

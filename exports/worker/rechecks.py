@@ -7,7 +7,6 @@ A hold waits for a person instead once another export may have taken the place o
 """
 
 import time
-from contextlib import suppress
 from datetime import timedelta
 from typing import Final, cast
 from uuid import UUID
@@ -18,9 +17,9 @@ from django.db.models.functions import Coalesce
 
 from exports.background.backlogs import Backlog
 from exports.choices import HoldCause
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.database.sessions import waiting_longer
-from exports.errors import NewerDataError, SelectionError
+from exports.errors import SelectionError
 from exports.files import builder, deltas
 from exports.files.review import count_file
 from exports.files.safety import Finding
@@ -54,8 +53,7 @@ def run() -> None:
             if (started_at := time.monotonic()) > deadline:
                 return
             _postpone(hold, RETRY_AFTER)  # If the check raises an exception, the other holds come first next time.
-            with suppress(NewerDataError):
-                _check(hold)
+            _check(hold)
             _postpone(hold, REST_FACTOR * timedelta(seconds=time.monotonic() - started_at))
 
 
@@ -96,7 +94,7 @@ def _is_overtaken(job: ExportJob, hold: Hold) -> bool:
 
 def _find_current_findings(job: ExportJob) -> list[Finding] | None:
     """Return what a build would find now, or None if the partner has no usable contract."""
-    if (contract := find_contract(job.contract_id)) is None:
+    if (contract := read_contract(job.contract_id)) is None:
         return None
     selection = Selection.objects.get(id=job.selection_id) if job.selection_id else None
     query = load_query(job.tenant_id, contract.with_values(job.column_values), selection)

@@ -16,12 +16,10 @@ from django.db import InterfaceError, OperationalError
 from structlog.contextvars import bound_contextvars
 
 from exports import metrics
-from exports.choices import HoldCause
 from exports.database.lost_response import retry_idempotent
-from exports.errors import NewerDataError
 from exports.files.spool import SpoolError, require_space
 from exports.models import ExportJob, Selection
-from exports.queue.holds import hold_destination, hold_full
+from exports.queue.holds import hold_full
 from exports.queue.policy import Allow, BuiltInReason, PolicyHold, Reject, decide
 from exports.queue.problems import record_export_problem
 from exports.states import Claim, Status, WriteResult
@@ -58,9 +56,6 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
             decision = decide(job, selection)
         except (OperationalError, InterfaceError):
             raise
-        except NewerDataError as error:
-            hold_destination(job.destination_id, HoldCause.NEWER_DATA, str(error), worker.worker_id)
-            decision = PolicyHold(str(error))
         except Exception as error:
             # A few messages that are redelivered forever would fill the broker's short queue, and stop all tenants.
             # `wake_stranded()` wakes the export again.

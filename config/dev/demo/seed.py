@@ -25,7 +25,7 @@ from exports.choices import Approval, FieldType, ListKind, TransportKind
 from exports.contacts.fields import add_field, get_fields
 from exports.contacts.lists import create_list
 from exports.contracts.contract import Contract
-from exports.contracts.versions import find_contract, load_versions
+from exports.contracts.versions import load_versions, read_contract
 from exports.imports.runner import import_file
 from exports.models import (
     Channel,
@@ -183,7 +183,7 @@ def seed_destination(spec: Mapping[str, Any], tenant: Tenant) -> str:
         tenant=tenant, name=spec["name"], defaults={"is_enabled": spec["is_enabled"], "kind": spec.get("kind", "sftp")}
     )
     versions = load_versions(destination)
-    active = find_contract(destination.active_contract_id)
+    active = read_contract(destination.active_contract_id)
     has_changed = active is None or active != make_contract(spec, active.connection.credential)
     if has_changed and (spec["is_agreed"] or not versions.latest_number):
         store_contract(destination, spec, versions.latest_number)

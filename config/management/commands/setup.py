@@ -7,8 +7,12 @@ from typing import Any
 from django.conf import settings
 from django.core.management import call_command
 from django.core.management.base import BaseCommand, CommandError
+from django.db import OperationalError, connection
 
+from exports.background.heartbeats import is_any_process_running
+from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
+from exports.database.schema import find_mismatch
 from exports.errors import ExportError
 from exports.imports.rehashing import rehash_contacts
 from exports.support.credentials import SecretError
@@ -36,6 +40,7 @@ class Command(BaseCommand):
         if missing := [name for name, value in required.items() if not value]:
             raise CommandError(f"Set {', '.join(missing)}. See docs/guides/install-with-your-own-servers.md.")
 
+        _require_full_stop()
         step_verbosity = max(0, verbosity - 1)
         call_command("provision_roles", reset_passwords=reset_passwords, verbosity=step_verbosity)
         call_command("migrate", interactive=False, verbosity=step_verbosity)
@@ -51,3 +56,18 @@ class Command(BaseCommand):
         call_command("setup_link", stdout=link, stderr=StringIO())
         if link.getvalue():
             self.stdout.write(f"Open this one-time link to create the first user:\n\n    {link.getvalue()}\n")
+
+
+def _require_full_stop() -> None:
+    """Refuse to change stored data while an earlier release, which could misread it, is running."""
+    try:
+        needs_upgrade = bool(find_mismatch(open_driver_connection(connection)))
+    except OperationalError:  # The database or its roles do not exist yet. `provision_roles` reports other causes.
+        return
+    # No process of this release starts before the upgrade, so any that is running belongs to another.
+    if needs_upgrade and is_any_process_running():
+        raise CommandError(
+            "The database belongs to another version, whose processes are still running. "
+            "Stop all of them, on every machine, and run `manage.py setup` again."
+        )
+    connection.close()  # The next session gets the role's defaults as they are after provisioning.

@@ -28,7 +28,7 @@ from exports.admin.status_text import DISPUTED, StatusText, describe_decision, d
 from exports.admin.system.holds import end_links
 from exports.choices import NAME_ROLES, FieldType, HoldCause
 from exports.contacts.fields import get_fields, get_summary_fields
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.files.counts import BuildCounts
 from exports.models import AuthorizedFile, Contact, ContactField, ExportJob, Hold
 from exports.queries import keyset
@@ -128,7 +128,7 @@ def _list_remedies(
 def _describe_content(history: History) -> dict[str, Any]:
     job = history.job
     version = job.destination.active_contract if job.status == Status.QUEUED else history.contract_version
-    contract = find_contract(version.id) if version else None
+    contract = read_contract(version.id) if version else None
     narrowed_by = describe_selection(history.selection) if history.selection else []
     if contract is None:
         return {"narrowed_by": narrowed_by}

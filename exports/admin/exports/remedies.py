@@ -16,8 +16,8 @@ from exports.admin.base.access import may
 from exports.admin.exports.action_page import repeat_url
 from exports.contacts.fields import get_fields
 from exports.contracts.file_format import Encoding
-from exports.contracts.versions import find_contract
-from exports.errors import NewerDataError, SelectionError
+from exports.contracts.versions import read_contract
+from exports.errors import SelectionError
 from exports.files.conditions import Fields
 from exports.files.selections import get_conditions, get_rule
 from exports.files.source import ContactQuery
@@ -77,7 +77,7 @@ def find_remedies(request: HttpRequest, jobs: Iterable[ExportJob]) -> dict[UUID,
 def _find_fault(
     read_fields: Callable[[UUID], Fields], tenant_id: UUID, contract_id: UUID | None, selection: Selection | None
 ) -> _Fault | None:
-    if (contract := find_contract(contract_id)) is None:
+    if (contract := read_contract(contract_id)) is None:
         return None
     query = ContactQuery(tenant_id, contract, read_fields(tenant_id))
     fault = _Fault.CONTRACT
@@ -97,6 +97,6 @@ def _find_fault(
         is_unencodable = shared_cache.get_or_set(key, lambda: bool(query.find_unencodable(1)), ENCODING_CACHE_SECONDS)
     except SelectionError:
         return fault
-    except (NewerDataError, OperationalError):  # Nothing is known to be wrong.
+    except OperationalError:  # Nothing is known to be wrong.
         return None
     return _Fault.ENCODING if is_unencodable else None

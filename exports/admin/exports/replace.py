@@ -30,7 +30,7 @@ from exports.admin.exports.action_page import (
 from exports.admin.exports.cancel import CancelView
 from exports.admin.exports.replace_form import ReplaceForm, build_form
 from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED, describe_status
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.models import ExportJob
 from exports.queries.history import History, load_history
 from exports.states import REPLACEABLE_FAILURES, Status
@@ -118,7 +118,7 @@ class ReplaceView(ExportAction):
     def is_offered(job: ExportJob) -> bool:
         if not may_be_replaced(job) or job.destination.traits.stores_files:
             return False
-        contract = find_contract(job.destination.active_contract_id)
+        contract = read_contract(job.destination.active_contract_id)
         return contract is None or not contract.is_sequential
 
     @cached_property

@@ -41,7 +41,7 @@ from exports.admin.partners.forms import get_connection_form
 from exports.choices import Approval, BaselineChoice
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract, list_problems
-from exports.contracts.versions import find_contract, get_decision, load_versions, read_contract
+from exports.contracts.versions import get_decision, load_versions, read_contract
 from exports.models import ConnectionTest, Destination, DestinationContract
 from exports.queries.evidence_text import format_actor
 from exports.transports.base import get_transport, get_transport_class
@@ -179,7 +179,7 @@ class VersionView(PartnerFormPage):
     @cached_property
     def overlap(self) -> str:
         """Why this version cannot be in force together with another destination's contract, or an empty string."""
-        contract = find_contract(self.record.id)
+        contract = read_contract(self.record.id)
         if contract is None or not (self.is_proposed and self.is_ready):
             return ""
         found = get_transport(contract, self.destination).find_overlap(has_access=is_tested(self.record))
@@ -203,7 +203,7 @@ class VersionView(PartnerFormPage):
         if (contract := read_contract(version.id)) is None:
             return context
         fields = self.contact_fields
-        before = find_contract(earlier.id) if earlier else None
+        before = read_contract(earlier.id) if earlier else None
         context["name_for_selections"] = contract.name_for_selections
         context["may_arrive_out_of_order"] = contract.is_sequential and not contract.proof.can_fence
         context["changes"] = list_changes(before, contract.shown_terms, fields)
@@ -274,7 +274,7 @@ class VersionView(PartnerFormPage):
 
     def _adapt_to_server(self) -> HttpResponse:
         version = self.record
-        contract = find_contract(version.id)
+        contract = read_contract(version.id)
         if contract is not None and self.is_proposed:
             try:
                 adapted = Contract.from_flat(contract.model_dump() | self.report.suggest_changes(contract.connection))
@@ -307,7 +307,7 @@ class VersionView(PartnerFormPage):
             is_late = self.test.started_at is None and timezone.now() - self.test.requested_at > MAX_TEST_START_DELAY
             notes = ("The test has not started. Check the Health page for a stopped process.",) if is_late else ()
             return Notice("blue", "The connection is being tested.", notes)
-        if not self.is_ready and (contract := find_contract(self.record.id)) and contract.connection.lacks_credential:
+        if not self.is_ready and (contract := read_contract(self.record.id)) and contract.connection.lacks_credential:
             return Notice("amber", NEEDS_CREDENTIAL)
         if not self.is_ready:
             return Notice("amber", "The connection test must pass before this version can be approved.")

@@ -21,7 +21,7 @@ from exports.admin.base.formats import counted
 from exports.admin.base.forms import ActionForm, long_text
 from exports.admin.base.views import Notice
 from exports.admin.partners.base import PartnerFormPage, destination_url
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.models import Destination, ExportJob, StoredFile
 from exports.queries.responses import find_awaiting_response
 from exports.states import Status
@@ -81,7 +81,7 @@ class ArchiveView(PartnerFormPage):
             yield f"Stops checking {counted(count, 'export')} with an unknown outcome. You can still reconcile by hand."
         if count := awaited.filter(status=Status.COMPLETED).count():
             yield f"Stops waiting for the partner to acknowledge or reject {counted(count, 'file')}."
-        contract = find_contract(destination.active_contract_id)
+        contract = read_contract(destination.active_contract_id)
         if contract and contract.notices_to.startswith("/"):
             yield "Privacy notices can no longer be uploaded, so each one becomes a task."
         yield "Keeps the exports, receipts, contracts and the record of who was in each file."
@@ -125,7 +125,7 @@ class DeletionRequestView(PartnerFormPage):
         return render_to_string("admin/exports/partner/deletion_request.txt", context).strip()
 
     def get_initial(self) -> dict[str, Any]:
-        contract = find_contract(self.destination.active_contract_id)
+        contract = read_contract(self.destination.active_contract_id)
         address = contract.notices_to if contract else ""
         return {"to": "" if "/" in address else address}
 

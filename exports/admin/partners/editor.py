@@ -35,7 +35,7 @@ from exports.contacts.fields import EXTERNAL_ID
 from exports.contracts.contract import ContentTerms, Contract, list_problems
 from exports.contracts.drafts import Draft, find_problems, make_preview_contract
 from exports.contracts.presets import load_presets
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
 from exports.files.preview import preview_file
 from exports.files.source import ContactQuery
@@ -86,7 +86,7 @@ class EditorPage(PartnerPage):
         return ContactQuery(self.destination.tenant_id, contract, self.contact_fields)
 
     def may_count(self, contract: ContentTerms) -> bool:
-        return may_count(self.request, contract, find_contract(self.destination.active_contract_id))
+        return may_count(self.request, contract, read_contract(self.destination.active_contract_id))
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         names = list(STEPS)
@@ -260,7 +260,7 @@ class ReviewStep(EditorPage, PartnerFormPage):
             return context | {
                 "problems": [(destination_url(self.destination, step), text) for step, text in self.problems]
             }
-        active = find_contract(self.destination.active_contract_id)
+        active = read_contract(self.destination.active_contract_id)
         contract = Contract.from_flat(self.draft.terms)
         show_counts = self.may_count(contract)
         return context | {

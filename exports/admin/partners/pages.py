@@ -33,7 +33,7 @@ from exports.choices import Approval, HoldCause, TransportKind
 from exports.contacts.fields import get_fields
 from exports.contracts.contract import Contract
 from exports.contracts.pgp import find_expiry
-from exports.contracts.versions import find_contract, get_decision
+from exports.contracts.versions import get_decision, read_contract
 from exports.errors import SelectionError
 from exports.files.source import ContactQuery
 from exports.models import AuditEntry, AuthorizedFile, ConnectionTest, Destination, DestinationContract, ExportJob, Hold
@@ -75,7 +75,7 @@ class PartnerView(PartnerPage):
         destination = self.destination
         versions = self.versions
         is_archived = destination.archived_at is not None
-        contract = find_contract(destination.active_contract_id)
+        contract = read_contract(destination.active_contract_id)
         holds = [(hold, end_links(request, [hold])) for hold in _find_holds(destination).order_by("created_at")]
         file_rows = AuthorizedFile.objects.filter(attempt_id=OuterRef("attempt_id")).values("rows")
         jobs = visible_exports(tenant_scope(request)).filter(destination=destination).annotate(rows=Subquery(file_rows))
@@ -135,7 +135,7 @@ class CountView(PartnerPage):
 
     def get(self, *_: Any, **__: Any) -> HttpResponse:
         text = "the contacts below"
-        if contract := find_contract(self.destination.active_contract_id):
+        if contract := read_contract(self.destination.active_contract_id):
             with suppress(SelectionError, OperationalError):
                 text = counted(
                     ContactQuery(self.destination.tenant_id, contract, self.contact_fields).count(), "contact"
@@ -150,7 +150,7 @@ class PartnerChangeList(KeysetChangeList):
         partners: list[Any] = super().load_page(request, rows)
         fields = cache(get_fields)
         for each in partners:
-            contract = None if each.archived_at else find_contract(each.active_contract_id)
+            contract = None if each.archived_at else read_contract(each.active_contract_id)
             each.summary = contract and Summary(each, contract, fields(each.tenant_id))
         return partners
 

@@ -6,7 +6,7 @@ from django.db import transaction
 from exports.admin.base.access import audit
 from exports.admin.base.forms import ActionForm, long_text
 from exports.admin.partners.base import PartnerFormPage
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.files.baseline import resend_all
 
 
@@ -31,7 +31,7 @@ class ResendView(PartnerFormPage):
     success_message = "The next export to this partner will contain all contacts."
 
     def act(self, form: ResendForm) -> None:
-        contract = find_contract(self.destination.active_contract_id)
+        contract = read_contract(self.destination.active_contract_id)
         if contract is None or not contract.only_changes:
             raise ValidationError("Every export to this partner already contains all contacts.")
         with transaction.atomic():

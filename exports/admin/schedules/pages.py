@@ -19,7 +19,7 @@ from exports.admin.base.navigation import Entry
 from exports.admin.base.views import RecordType
 from exports.admin.schedules.forms import ScheduleForm, get_initial_values
 from exports.admin.selections import SelectionFormView, describe_selection
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.files.selections import save_selection
 from exports.models import AuditEntry, Destination, RunOutcome, Schedule, ScheduleRun, Selection
 from exports.queries.keyset import Keyset
@@ -89,7 +89,7 @@ class ScheduleView(AddScheduleView):
         schedule: Schedule = self.record
         first = schedule.next_run_at
         runs = schedule.runs.order_by("-due_at")[:MAX_RECENT_RUNS]
-        contract = find_contract(schedule.destination.active_contract_id)
+        contract = read_contract(schedule.destination.active_contract_id)
         return super().get_context_data(
             schedule=schedule,
             conflict=contract.find_value_conflict(schedule.column_values) if contract else "",

@@ -16,7 +16,7 @@ from uuid import UUID
 from exports.contracts.contract import Contract
 from exports.delivery.evidence import AboutToPublish, Evidence, Fenced, encode
 from exports.models import ExportAttemptEvent, ExportJob
-from exports.queries.delivery_case import load_contract, load_evidence, require_readable
+from exports.queries.delivery_case import load_contract, load_evidence
 from exports.sql import execute
 
 if TYPE_CHECKING:
@@ -128,7 +128,6 @@ def record_fence(attempt: Attempt, job: ExportJob) -> None:
 
 
 def _load_attempt(attempt: Attempt, job: ExportJob, *, must_wait: bool) -> EarlierAttempt:
-    require_readable(job)
     contract = load_contract(job) or attempt.contract
     harmless_at = time.monotonic()
     if must_wait and job.delivery_authorized_at:

@@ -8,7 +8,7 @@ from uuid import UUID
 
 from exports.contracts.connection import ConnectionTerms
 from exports.contracts.contract import Contract
-from exports.contracts.versions import find_contract, load_versions
+from exports.contracts.versions import load_versions, read_contract
 from exports.delivery.evidence import Evidence, PublishedFile
 from exports.delivery.facts import Case
 from exports.support.credentials import Credential
@@ -41,7 +41,7 @@ class ServerTransport(Transport, Generic[Session]):
 
     def for_account_of(self, earlier: Contract) -> Self:
         """Return the transport for the account of an earlier version, with its latest approved credential."""
-        approved = (find_contract(version.id) for version in load_versions(self.destination).approved)
+        approved = (read_contract(version.id) for version in load_versions(self.destination).approved)
         same_account = (each for each in approved if each and each.connection.account == earlier.connection.account)
         return type(self)(next(same_account, earlier), self.destination)
 

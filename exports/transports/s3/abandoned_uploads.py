@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from django.db.models import Exists, OuterRef, Q
 
 from exports.contracts.contract import Contract
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.delivery.evidence import AboutToPublish, Evidence, Published, Reply, Upload, UploadStarted, decode
 from exports.errors import PartnerUnavailableError
 from exports.models import Destination, ExportAttemptEvent
@@ -79,7 +79,7 @@ def clean_up(destination: Destination, open_bucket: OpenBucket) -> None:
     )
     failed_accounts = set()
     for job_id, attempt_id, contract_id in claims.order_by("id").values_list("job_id", "attempt_id", "contract_id"):
-        contract = find_contract(contract_id)
+        contract = read_contract(contract_id)
         if contract is None or contract.connection.account in failed_accounts:
             continue
         if not has_ended(attempt_id, contract.connection, destination):

@@ -24,7 +24,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 LATEST = max(file.stem for file in (PROJECT / "exports/migrations").glob("0*.py"))
 NEWER = "Install the newer release again, or restore a backup"
-OLDER = "Make a backup, and run `manage.py setup`."
+OLDER = "Make a backup, stop all processes, and run `manage.py setup`."
 
 
 @contextmanager

@@ -14,7 +14,7 @@ from django.utils import timezone
 from exports.actions.change_contract import ApprovalResult
 from exports.choices import Approval
 from exports.contracts.columns import derive_columns
-from exports.contracts.versions import find_contract, load_versions
+from exports.contracts.versions import load_versions, read_contract
 from exports.models import (
     ConnectionTest,
     ContractDecision,
@@ -213,13 +213,13 @@ def test_contract_lookup_returns_only_valid_versions(destination: Destination) -
     outdated = ContractFactory.create(destination=destination)
     DestinationContract.objects.filter(id=outdated.id).update(terms={"host": ""})
 
-    found = run_as("worker", find_contract, version.id)
+    found = run_as("worker", read_contract, version.id)
 
     assert found == make_contract(folder="/in/0")
     with connections["worker"].execute_wrapper(lambda *_: pytest.fail("the contract was not cached")):
-        assert run_as("worker", find_contract, version.id) is found
-    assert run_as("worker", find_contract, outdated.id) is None
-    assert run_as("worker", find_contract, None) is None
+        assert run_as("worker", read_contract, version.id) is found
+    assert run_as("worker", read_contract, outdated.id) is None
+    assert run_as("worker", read_contract, None) is None
 
 
 # Concurrency

@@ -141,7 +141,7 @@ GUARDS = [
     ),
     ("background.jobs", "WHERE process_id = job.running_in", "WHERE false", _JOBS),
     ("background.jobs", "AND seen_at >", "AND 'infinity' >", _JOBS),
-    ("queue.holds", "{HoldCause.REFUSED: 40.0,", "{HoldCause.UNREACHABLE: 15.0, HoldCause.REFUSED: 40.0,", _POLLING),
+    ("queue.holds", "{HoldCause.REFUSED: 40.0}", "{HoldCause.UNREACHABLE: 15.0, HoldCause.REFUSED: 40.0}", _POLLING),
     ("queue.holds", "holds.filter(is_disabled, ", "holds.filter(", _POLLING),
     (
         "queue.holds",

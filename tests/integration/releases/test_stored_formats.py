@@ -1,4 +1,4 @@
-"""Stored JSON of an older release is upgraded, and that of a newer release makes work wait."""
+"""Stored JSON of an older release is upgraded, and a stale process decides nothing from that of a newer one."""
 
 import json
 import re
@@ -13,7 +13,6 @@ from django.urls import reverse
 
 from config.dev.partner import PartnerAccount
 from exports import stored_formats
-from exports.choices import HoldCause
 from exports.contracts.versions import read_contract
 from exports.delivery.evidence import encode
 from exports.errors import NewerDataError
@@ -25,7 +24,6 @@ from exports.models import (
     ContractDraft,
     DestinationContract,
     ExportJob,
-    Hold,
     ImportMode,
     ImportStatus,
     Selection,
@@ -68,10 +66,6 @@ def merge(model: type[Model], column: str, changes: Document) -> None:
     with connection.cursor() as cursor:
         cursor.execute(f"UPDATE {model._meta.db_table} SET {column} = {column} || %s::jsonb", [json.dumps(changes)])
     read_contract.cache_clear()
-
-
-def end_holds() -> None:
-    assert Hold.objects.exclude(until=None).update(until=ClockTimestamp())
 
 
 def partner_page(client: RoleClient, german: GermanPartner, page: str = "change") -> Any:
@@ -161,7 +155,7 @@ def test_contract_that_breaks_todays_rules_still_delivers_and_can_be_corrected(g
     [NEWER, {"watermark": True}, {"compression": "zstd"}, {"columns": [{"field": "email", "mask": "*"}]}],
     ids=["version", "option", "choice", "nested option"],
 )
-def test_newer_contract_holds_the_partner_until_the_upgrade(german: GermanPartner, changes: Document) -> None:
+def test_newer_contract_is_left_to_the_newer_release(german: GermanPartner, changes: Document) -> None:
     terms = DestinationContract.objects.get().terms
     interrupted = ExportFactory.create(destination=german.destination, delivering=True)
     transitions.append_evidence(
@@ -181,7 +175,6 @@ def test_newer_contract_holds_the_partner_until_the_upgrade(german: GermanPartne
     assert german.recipient.list_files() == []
 
     DestinationContract.objects.update(terms=terms)
-    end_holds()
     assert recover().completed == 1
     assert german.receive(job) == ["ann", "bob", "cy"]
 
@@ -196,11 +189,7 @@ def test_newer_evidence_is_left_to_the_newer_release(german: GermanPartner) -> N
     recover()
 
     assert reload(job).status == Status.DELIVERING
-    hold = Hold.objects.get()
-    assert (hold.cause, hold.destination_id) == (HoldCause.NEWER_DATA, german.destination.id)
-    client = sign_in_with_all_roles(german.tenant)
-    assert "saved by a newer release" in export_page(client, job)
-    assert f"This delivery evidence {ADVICE}" in export_page(client, german.run(german.create()))
+    assert f"This delivery evidence {ADVICE}" in export_page(sign_in_with_all_roles(german.tenant), job)
 
 
 def test_next_file_of_a_sequence_waits_for_an_attempt_that_it_cannot_fence(
@@ -213,7 +202,6 @@ def test_next_file_of_a_sequence_waits_for_an_attempt_that_it_cannot_fence(
     recover()
 
     assert (reload(job).status, series.recipient.list_files()) == (Status.QUEUED, [])
-    assert Hold.objects.get().cause == HoldCause.NEWER_DATA
 
 
 @pytest.mark.exhaustive
@@ -229,7 +217,6 @@ def test_newer_selection_is_neither_rejected_nor_ignored(german: GermanPartner, 
     assert f"This selection {ADVICE}" in export_page(sign_in_with_all_roles(german.tenant), job)
 
     Selection.objects.update(rules=rules)
-    end_holds()
     assert german.receive(job) == ["ann", "cy"]
 
 
@@ -245,7 +232,6 @@ def test_editor_does_not_overwrite_a_newer_draft(german: GermanPartner, changes:
     response = client.post(url, form)
 
     assert (response.status_code, f"This draft {ADVICE}" in text_of(response)) == (409, True)
-    assert partner_page(client, german).status_code == 200
 
 
 def test_api_explains_a_newer_selection_and_still_cancels(german: GermanPartner) -> None:
@@ -318,10 +304,3 @@ def test_no_page_fails_on_newer_data() -> None:
     statuses = {page.name: client.get(page.path).status_code for page in pages}
 
     assert max(statuses.values()) == 409
-    for url in (
-        "admin:index",
-        "admin:attention",
-        "admin:exports_destination_changelist",
-        "admin:exports_exportjob_changelist",
-    ):
-        assert client.get(reverse(url)).status_code == 200

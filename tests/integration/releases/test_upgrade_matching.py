@@ -1,10 +1,6 @@
 """Release 1.0 kept only hashes of names and addresses as written. They must go on excluding the same people."""
 
-from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
 from dataclasses import replace
-from threading import Event
 from typing import Any
 from uuid import UUID, uuid4
 
@@ -26,7 +22,6 @@ from tests.support.constants import ALIASES
 from tests.support.contacts import import_text
 from tests.support.contracts import make_contract
 from tests.support.database.scratch import manage
-from tests.support.installation import run_python
 from tests.support.lists import not_on
 from tests.support.releases import dumps
 
@@ -91,24 +86,6 @@ class OldInstallation:
         self.run("INSERT INTO list_entries (list_id, hash) VALUES (%s, %s)", list_id, name ^ postal)
 
 
-@contextmanager
-def send_heartbeats(session: psycopg.Connection) -> Iterator[None]:
-    """Act as a process of release 1.0 that is still running."""
-    stopped = Event()
-
-    def beat() -> None:
-        while not stopped.wait(0.2):
-            session.execute("UPDATE process_heartbeats SET seen_at = clock_timestamp()")
-
-    session.execute("INSERT INTO process_heartbeats (process_id, role) VALUES ('worker:old:1', 'worker')")
-    with ThreadPoolExecutor() as pool:
-        pool.submit(beat)
-        try:
-            yield
-        finally:
-            stopped.set()
-
-
 def select(tenant_id: UUID) -> set[str]:
     query = ContactQuery.load(tenant_id, make_contract(filters=[not_on("Old", "name_postal")]))
     with connection.cursor() as cursor:
@@ -138,11 +115,6 @@ def test_nobody_who_was_left_out_is_selected_after_the_upgrade(stack: Stack, adm
         manage(database, "migrate")
         old.add_list(listed)  # Its processes may still be running.
         with psycopg.connect(database.environment["MIGRATION_DATABASE_URL"], autocommit=True) as session:
-            assert "Run `manage.py setup`" in find_mismatch(session)
-            with send_heartbeats(session):
-                assert (
-                    "Stop all of them" in run_python(database.environment | dumps.SETTINGS, "manage.py", "setup").stderr
-                )
             assert "Run `manage.py setup`" in find_mismatch(session)
             assert "Hausnr. now has the role House number" in manage(
                 database, "setup", "--verbosity=0", **dumps.SETTINGS

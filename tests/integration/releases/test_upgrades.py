@@ -3,10 +3,15 @@
 import os
 import re
 import shutil
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
+from threading import Event
 from typing import Any
 
+import psycopg
 import pytest
 from django.contrib.auth.models import User
 from django.db import connection
@@ -38,6 +43,7 @@ from tests.support.console.pages import sign_in_with_all_roles, signed_in
 from tests.support.constants import ALIASES
 from tests.support.database.scratch import manage
 from tests.support.downloads import file_url, read_body
+from tests.support.installation import run_python
 from tests.support.recovery import recover
 from tests.support.releases import dumps
 from tests.support.releases.sample import create_sample
@@ -185,6 +191,38 @@ def test_safety_hold_from_1_0_waits_for_an_operator(stack: Stack, admin_url: str
         held = Hold.objects.filter(cause=HoldCause.GUARD, ended_at=None, manual_reason__contains="before the upgrade")
         assert ids
         assert set(held.values_list("id", flat=True)) == ids
+
+
+@contextmanager
+def send_heartbeats(session: psycopg.Connection) -> Iterator[None]:
+    """Act as a process of the earlier release that is still running."""
+    stopped = Event()
+
+    def beat() -> None:
+        while not stopped.wait(0.2):
+            session.execute("UPDATE process_heartbeats SET seen_at = clock_timestamp()")
+
+    session.execute("INSERT INTO process_heartbeats (process_id, role) VALUES ('worker:old:1', 'worker')")
+    with ThreadPoolExecutor() as pool:
+        pool.submit(beat)
+        try:
+            yield
+        finally:
+            stopped.set()
+
+
+def test_setup_changes_nothing_while_the_earlier_release_is_running(stack: Stack, admin_url: str) -> None:
+    with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "1.1.0.sql") as database:
+        schema = describe_schema()
+        with (
+            psycopg.connect(database.environment["MIGRATION_DATABASE_URL"], autocommit=True) as session,
+            send_heartbeats(session),
+        ):
+            setup = run_python(database.environment | dumps.SETTINGS, "manage.py", "setup")
+
+        assert setup.returncode == 1
+        assert "Stop all of them" in setup.stderr
+        assert describe_schema() == schema
 
 
 def test_released_migrations_are_unchanged() -> None:

@@ -19,7 +19,7 @@ from exports.choices import Approval, BaselineChoice, TransportKind
 from exports.conf import get_settings
 from exports.contracts.columns import derive_columns
 from exports.contracts.contract import Contract, flatten
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.files.baseline import apply_contract_change
 from exports.models import (
     ConnectionTest,
@@ -142,7 +142,7 @@ class ContractFactory(DjangoModelFactory[DestinationContract]):
         version = DestinationContract.objects.create(**derive_columns(contract), **values)
         if active:
             if destination.active_contract_id is not None:
-                previous = find_contract(destination.active_contract_id)
+                previous = read_contract(destination.active_contract_id)
                 apply_contract_change(destination.id, previous, contract, baseline)
             destination.active_contract = version
             destination.save(update_fields=["active_contract"])

@@ -11,7 +11,7 @@ from exports.actions.change_contract import propose_contract
 from exports.admin.partners.base import PartnerFormPage, version_url
 from exports.choices import TransportKind
 from exports.contracts.contract import Contract
-from exports.contracts.versions import find_contract
+from exports.contracts.versions import read_contract
 from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.connections import fetch_host_key
 from exports.transports.sftp.host_keys import describe_host_key
@@ -45,7 +45,7 @@ class HostKeyView(PartnerFormPage):
     def contract(self) -> Contract | None:
         if self.destination.kind != TransportKind.SFTP:
             raise Http404
-        return find_contract(self.destination.active_contract_id)
+        return read_contract(self.destination.active_contract_id)
 
     @property
     def terms(self) -> SftpTerms | None:
