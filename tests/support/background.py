@@ -3,7 +3,7 @@
 from exports.background import jobs
 from exports.conf import QUEUES_BY_ROLE
 from exports.tasks import sweep
-from reconciliation.tasks import poll_partners, recover
+from reconciliation.tasks import _connections, poll_partners, recover
 from tests.support.roles import run_as
 
 _OWN_TASKS = {task.name: task for task in (sweep, recover, poll_partners)}
@@ -17,3 +17,4 @@ def run_job(name: str) -> None:
         run_as(role, jobs.run_task, name, job.load())
     else:
         run_as(role, _OWN_TASKS[name].run)
+        _connections.close()  # A worker would keep the pool of the polls open.

@@ -26,6 +26,7 @@ from exports.models import (
     ExportJob,
     ImportMode,
     ImportStatus,
+    PrivacyRequest,
     Selection,
 )
 from exports.models.base import ClockTimestamp
@@ -44,7 +45,7 @@ from tests.support.factories import ContractDraftFactory, ExportFactory, ImportF
 from tests.support.privacy import collect_notices, deliver, suppress
 from tests.support.queries import get_evidence, reload
 from tests.support.recovery import recover
-from tests.support.rewinds import finish_review, rewind_database
+from tests.support.rewinds import REVIEW_URL, finish_review, rewind_database
 from tests.support.roles import RoleClient, role, run_as
 from tests.support.selections import GermanPartner
 from tests.support.worker import LocalWorker
@@ -162,10 +163,11 @@ def test_newer_contract_is_left_to_the_newer_release(german: GermanPartner, chan
         interrupted, transitions.about_to_publish(interrupted), transitions.published(interrupted)
     )
     transitions.expire_lease(interrupted)
+    job = german.create()
     merge(DestinationContract, "terms", changes)
     client = sign_in_with_all_roles(german.tenant)
 
-    job = german.run(german.create())
+    german.run(job)
     assert ADVICE in export_page(client, job)
     assert ADVICE in text_of(partner_page(client, german))
     editor = partner_page(client, german, "contract_selection")
@@ -261,10 +263,11 @@ def test_notice_waits_for_a_newer_contract(partner: PartnerAccount, local_worker
     merge(DestinationContract, "terms", NEWER)
     request = suppress(recipient.tenant, external_id="000003")
     run_as("worker", processing.run)
-    assert ADVICE in request.notices.get().problem
+    request.refresh_from_db()
+    assert ADVICE in request.problem
 
     DestinationContract.objects.update(terms=terms)
-    request.notices.update(due_at=ClockTimestamp())
+    PrivacyRequest.objects.update(process_at=ClockTimestamp())
 
     assert len(collect_notices(recipient)) == 1
 
@@ -282,9 +285,11 @@ def test_import_is_not_checked_without_a_newer_contract(german: GermanPartner) -
 def test_review_does_not_skip_the_baseline_of_a_newer_contract(german: GermanPartner) -> None:
     rewind = rewind_database()
     run_as("acknowledger", poll_due_destinations)
+    client = sign_in_with_all_roles(german.tenant)
+    form = fields_of(client.get(REVIEW_URL), "finish-form")
     merge(DestinationContract, "terms", NEWER)
 
-    response = finish_review(sign_in_with_all_roles(german.tenant))
+    response = finish_review(client, **form | {"reason": "Failover drill"})
 
     assert (response.status_code, ADVICE in text_of(response)) == (409, True)
     assert find_open_rewind() == rewind

@@ -3,6 +3,7 @@
 import re
 from collections import Counter
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 from django.conf import settings
@@ -12,8 +13,9 @@ from config.processes import PROCESSES
 from exports.background import jobs
 from exports.background.backlogs import Backlog
 from exports.conf import QUEUES, QUEUES_BY_ROLE
-from exports.support.periodic import Job
+from exports.queue import sweeper
 from exports.tasks import sweep
+from reconciliation import recovery
 from reconciliation.tasks import recover
 from tests.support.installation import run_python
 
@@ -43,14 +45,12 @@ def test_every_job_refers_to_existing_functions() -> None:
         assert {type(each) for each in job.load_backlogs()} == ({Backlog} if job.backlogs else set())
 
 
-@pytest.mark.parametrize("task", [sweep, recover])
-def test_beat_sends_the_sweeper_and_recovery(task: Any, monkeypatch: pytest.MonkeyPatch) -> None:
-    runs: list[Job] = []
-    monkeypatch.setattr(jobs, "run", runs.append)
+@pytest.mark.parametrize(("task", "work"), [(sweep, sweeper.run), (recover, recovery.recover)])
+def test_beat_sends_the_sweeper_and_recovery(task: Any, work: object) -> None:
+    with patch.object(jobs, "run", return_value=None) as run:
+        task()
 
-    task()
-
-    assert [job.name for job in runs] == [app.conf.beat_schedule[task.name]["task"]]
+    run.assert_called_once_with(jobs.find_job(app.conf.beat_schedule[task.name]["task"]), work)
 
 
 def test_every_monitored_queue_is_pinged() -> None:
