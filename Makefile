@@ -24,7 +24,7 @@ help:
 	@echo "make test-image    Build the image with Docker or Podman, and deliver one export with it"
 	@echo "make coverage      Run all tests and report branch coverage"
 	@echo "make mutants       Remove each safety guard in turn, and check that a test fails"
-	@echo "make soak          Run the long fault-injection tests and drills (several hours)"
+	@echo "make soak          Run the long fault-injection tests and drills (SCALE=... enlarges them)"
 	@echo "make bench         Run the benchmarks (PART=... selects parts, ARGS=--help lists options)"
 	@echo "make docs          Build the documentation in site/"
 	@echo "make pictures      Regenerate the documentation's screenshots (needs Chromium)"
@@ -82,13 +82,19 @@ test-image: .venv/.has-test
 coverage: .venv/.has-test
 	@exec $(PYTHON) -m pytest $(ALL_TESTS) -p pytest_cov.plugin --cov --cov-report=term --cov-report=html $(or $(ARGS),$(PARALLEL))
 
-mutants: .venv/.has-test
-	@exec $(PYTHON) -m pytest -m mutants --timeout=1800 tests/integration/mutants tests/integration/oracle $(or $(ARGS),-n 2)
+# Each run has a new seed. SEED=... repeats a run, and SCALE=10 makes the long tests ten times as large.
+SEED := $(shell date +%s)
+SCALE := 1
+RANDOMIZED_PYTEST := env EXPORT_TEST_SEED=$(SEED) EXPORT_TEST_SCALE=$(SCALE) \
+	$(PYTHON) -m pytest --hypothesis-seed=$(SEED) --timeout=$$((1800 * $(SCALE)))
 
-# The longest tests create up to 100,000 exports; set EXPORT_TEST_EXPORTS to shorten them.
-# Set EXPORT_TEST_SEED to reproduce the failure of a randomized test.
+mutants: .venv/.has-test
+	@echo "To repeat this run: make $@ SEED=$(SEED) SCALE=$(SCALE)"
+	@exec $(RANDOMIZED_PYTEST) -m mutants $(or $(ARGS),-n 3 --dist worksteal)
+
 soak: .venv/.has-test
-	@exec $(PYTHON) -m pytest -m soak --timeout=43200 $(ARGS)
+	@echo "To repeat this run: make $@ SEED=$(SEED) SCALE=$(SCALE)"
+	@exec $(RANDOMIZED_PYTEST) -m soak $(or $(ARGS),$(PARALLEL))
 
 # Data sets are cached in bench-data, and results are written to bench-results.
 bench: .venv/.has-test

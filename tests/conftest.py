@@ -9,6 +9,7 @@ from hypothesis import HealthCheck, settings
 
 from config import startup
 from tests.support.database.cleanup import empty_tables
+from tests.support.scale import HAS_CHOSEN_SEED
 
 pytest_plugins = [
     "tests.support.plugins.isolation",
@@ -22,7 +23,7 @@ pytest_plugins = [
 
 # Hypothesis's deadlines would fail tests merely because the machine is busy, and its random examples by chance.
 settings.register_profile(
-    "shared machine", deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow]
+    "shared machine", deadline=None, derandomize=not HAS_CHOSEN_SEED, suppress_health_check=[HealthCheck.too_slow]
 )
 settings.load_profile("shared machine")
 

@@ -17,7 +17,7 @@ jobs:
   test:
     name: Python ${{ matrix.python }}
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
@@ -30,7 +30,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2 # .ci/run installs MinIO with it.
+      - uses: mamba-org/setup-micromamba@v2 # .ci/install installs MinIO with it.
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none

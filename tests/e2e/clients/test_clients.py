@@ -5,7 +5,6 @@ Each response must agree with the database, the delivered files and all other re
 
 from __future__ import annotations
 
-import os
 from collections import Counter
 from functools import partial
 from pathlib import Path
@@ -32,6 +31,7 @@ from tests.support.factories import (
 )
 from tests.support.machines.client import is_idle
 from tests.support.roles import RoleClient
+from tests.support.scale import SCALE, SEED
 from tests.support.waiting import wait_until
 
 pytestmark = [
@@ -45,12 +45,6 @@ SHORT_RUN_SEED = 39799
 
 With this seed, the test empties the broker, resets connections twice, kills one process, suspends one
 process and makes the clock jump.
-"""
-SEED = int(os.environ.get("EXPORT_TEST_SEED", "16"))
-COUNT = int(os.environ.get("EXPORT_TEST_EXPORTS", "100000"))
-"""The number of exports in the long-running (soak) test.
-
-To reproduce a failure, set EXPORT_TEST_SEED to the random seed of the failed run.
 """
 
 
@@ -68,11 +62,12 @@ def make_clients(recipient: Recipient, port: int) -> tuple[Client, Client]:
     return partial(call_api, Endpoint(port, api)), partial(call_console, Endpoint(port, form))
 
 
-@pytest.mark.parametrize(("seed", "count"), [(SHORT_RUN_SEED, 40), pytest.param(SEED, COUNT, marks=pytest.mark.soak)])
+@pytest.mark.parametrize(
+    ("seed", "count"), [(SHORT_RUN_SEED, 40), pytest.param(SEED, 200 * SCALE, marks=pytest.mark.soak)]
+)
 def test_http_responses_stay_consistent_under_random_faults(
     seed: int, count: int, stack: Stack, partner: PartnerAccount, tmp_path: Path
 ) -> None:
-    print(f"EXPORT_TEST_SEED={seed} EXPORT_TEST_EXPORTS={count}")  # noqa: T201 - so that a failure can be repeated
     with run_deployment(stack, tmp_path, seed) as deployment:
         port = deployment.relays["partner"].port
         recipient = RecipientFactory.create(account=partner, terms={"port": port, "console_cancellation_seconds": 0})

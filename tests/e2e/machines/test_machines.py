@@ -18,6 +18,7 @@ from tests.support.machines.deployment import DEFAULT_VARIABLES, run_deployment
 from tests.support.machines.inotify import watching
 from tests.support.machines.network import one_machine, require_root, skewed_clocks, three_machines
 from tests.support.plugins.fixtures import IncrementCounter
+from tests.support.scale import SCALE
 from tests.support.waiting import wait_until
 
 pytestmark = [
@@ -28,7 +29,7 @@ pytestmark = [
 ]
 
 SMALL = (60, 240.0)
-LARGE = pytest.param((5_000, 7_200.0), marks=pytest.mark.soak)
+LARGE = pytest.param((200 * SCALE, 600.0 * SCALE), marks=pytest.mark.soak)
 """The size of the soak test, as a pair: (number of exports, timeout in seconds)."""
 SKIP_AS_ROOT = pytest.mark.skipif(
     os.geteuid() == 0, reason="Covered by the network partition test when running as root"

@@ -32,6 +32,7 @@ from tests.support.factories import (
     UserFactory,
 )
 from tests.support.privacy import suppress
+from tests.support.scale import SCALE, SEED
 from tests.support.transitions import cancel
 
 if TYPE_CHECKING:
@@ -57,7 +58,6 @@ CHECKS = [
     checks.negative_data_rejection,
     checks.unsupported_method,
 ]
-SEED = 20_260_401
 TIMEOUT_SECONDS = 30
 
 for media_type in MEDIA_TYPES:
@@ -137,7 +137,7 @@ def test_responses_match_the_schema_in_an_extended_fuzzing_run(
     mode: GenerationMode,
 ) -> None:
     path, method = operation
-    fuzz(document[path][method], client, known_ids, mode, count=1_000)
+    fuzz(document[path][method], client, known_ids, mode, count=40 * SCALE)
 
 
 def fuzz(

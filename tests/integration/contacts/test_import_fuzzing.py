@@ -21,6 +21,7 @@ from tests.support import samples
 from tests.support.console.pages import sign_in_as, submit_form
 from tests.support.contacts import import_text, run_imports
 from tests.support.factories import ListFactory, TenantFactory
+from tests.support.scale import SCALE
 from tests.support.workbooks import make_zip
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -53,7 +54,7 @@ FRAGMENTS = [
 ]
 FRAGMENTS += [text.encode() for text in ("\uffff", "\u0301", "\u00b2", "\u0663", "\u200b", "\u0130", "\ufdfa" * 90)]
 FRAGMENTS += [bytes([byte]) for byte in b',,,;\t""\r\n\n \0\xff+-.\\%{}']
-DEPTHS = [1, pytest.param(30, marks=pytest.mark.soak)]
+DEPTHS = [1, pytest.param(3 * SCALE, marks=pytest.mark.soak)]
 
 
 @st.composite

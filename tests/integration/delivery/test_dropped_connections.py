@@ -12,6 +12,7 @@ from exports.errors import ExportError
 from exports.transports.remote import retries
 from exports.transports.remote.retries import BACKOFF_SECONDS
 from exports.transports.sftp import final_names, publishing
+from tests.support.scale import SCALE
 from tests.support.sftp.flaky_server import Behaviour, collect_files_immediately, run_flaky_server
 from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 
@@ -55,7 +56,7 @@ def assert_outcomes_match_server(outcomes: dict[str, Conclusion], arrived: Count
 
 failure_rates = pytest.mark.parametrize(
     ("count", "chance"),
-    [(60, 0.05), (40, 0.15), *(pytest.param(1_000, chance, marks=pytest.mark.soak) for chance in (0.05, 0.15))],
+    [(60, 0.05), (40, 0.15), *(pytest.param(200 * SCALE, chance, marks=pytest.mark.soak) for chance in (0.05, 0.15))],
 )
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import random
 import threading
 import uuid
@@ -26,6 +25,7 @@ from tests.support.factories import ExportFactory, RecipientFactory
 from tests.support.faults.scenarios import AFTER_AUTHORIZATION, BEFORE_AUTHORIZATION
 from tests.support.queries import get_transitions
 from tests.support.roles import run_as
+from tests.support.scale import SCALE, SEED
 
 if TYPE_CHECKING:
     from config.dev.partner import PartnerAccount
@@ -105,14 +105,13 @@ class RandomCanceler:
             connections["api"].close()
 
 
-@pytest.mark.parametrize("count", [60, pytest.param(1_000, marks=pytest.mark.soak)])
+@pytest.mark.parametrize("count", [60, pytest.param(200 * SCALE, marks=pytest.mark.soak)])
 def test_randomly_timed_cancellations_report_the_correct_outcome(count: int, partner: PartnerAccount) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"control_files": (ControlFile(suffix=".done"),)})
-    seed = int(os.environ.get("EXPORT_TEST_SEED", "1"))
-    print(f"seed {seed}")  # noqa: T201 - needed to reproduce a failure
+    print(f"seed {SEED}")  # noqa: T201 - needed to reproduce a failure
     jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(count)]
 
-    RandomCanceler(seed).run(jobs)
+    RandomCanceler(SEED).run(jobs)
 
     requests = list(CancellationRequest.objects.all())
     assert len(requests) == 2 * count

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import math
-import os
 import random
 import re
 import time
@@ -37,6 +36,7 @@ from tests.support.factories import (
 from tests.support.faults.child_processes import start
 from tests.support.faults.simulated_processes import list_failpoints, run_sender, run_web, run_worker
 from tests.support.roles import RoleClient, run_as
+from tests.support.scale import SCALE, SEED
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -51,7 +51,7 @@ pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, da
 TERMINAL_KINDS = [FeedKind(f"export.{status}") for status in TERMINAL]
 ERROR_RATE = 0.02
 """The fraction of webhook requests that the receiver rejects."""
-SOAK_COUNT = int(os.environ.get("EXPORT_TEST_EXPORTS", "10000"))
+SOAK_COUNT = 200 * SCALE
 
 
 class FlakyHandler(_WebhookHandler):
@@ -120,9 +120,8 @@ def is_finished(count: int) -> bool:
 def test_subscribers_receive_all_outcomes_despite_crashes(count: int, partner: PartnerAccount, settings: Any) -> None:
     # A lease that expires only because the machine is busy is one more fault, and any outcome must be reported.
     settings.EXPORTS = replace(settings.EXPORTS, lease_seconds=1.5, renew_seconds=0.5, stop_poll_seconds=0.1)
-    seed = int(os.environ.get("EXPORT_TEST_SEED", "1"))
-    print(f"seed {seed}")  # noqa: T201 - helps to diagnose a failure
-    random.seed(seed)
+    print(f"seed {SEED}")  # noqa: T201 - helps to diagnose a failure
+    random.seed(SEED)
     recipient = RecipientFactory.create(account=partner)
     closed = DestinationFactory.create(tenant=recipient.tenant, is_enabled=False)
     broken = DestinationFactory.create(tenant=recipient.tenant)

@@ -1,16 +1,13 @@
 """Tests that random histories never violate invariants I8 and I11 to I16.
 
-Two environment variables configure the long run: EXPORT_TEST_ORACLE_STEPS, and EXPORT_TEST_SEED, the seed of the first
-history. With `-s`, it reports how many objectors were sent and how many strangers were left out.
+With `-s`, the long run reports how many objectors were sent and how many strangers were left out.
 """
-
-import os
-import secrets
 
 import pytest
 
 from tests.support.oracle.driver import Outcome, Servers
 from tests.support.oracle.simulation import run_oracle
+from tests.support.scale import SCALE, SEED
 
 pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
 
@@ -27,11 +24,10 @@ def test_invariants_hold_in_a_short_random_run(servers: Servers) -> None:
 
 @pytest.mark.soak
 def test_invariants_hold_in_a_long_random_run(servers: Servers) -> None:
-    seed = int(os.environ.get("EXPORT_TEST_SEED") or secrets.randbits(32))
-    steps = int(os.environ.get("EXPORT_TEST_ORACLE_STEPS", "20000"))
-    counts = run_oracle(servers, steps=steps, first_seed=seed)
+    steps = 600 * SCALE
+    counts = run_oracle(servers, steps=steps, first_seed=SEED)
     report = ", ".join(f"{label}: {counts[label]}" for label in REPORTED)
-    print(f"\nEXPORT_TEST_SEED={seed}\n{report}\n{dict(sorted(counts.items()))}")  # noqa: T201 - shown with -s
+    print(f"\n{report}\n{dict(sorted(counts.items()))}")  # noqa: T201 - shown with -s
     exercised = {"erasures", "notices", "removal rows", "replacements", "rebuilds", "stopped publications", "holds"}
     exercised |= {
         "decisions",

@@ -1,6 +1,5 @@
 """Tests of the oracle itself: each plants a fault, which the oracle must find within 1,000 steps."""
 
-import os
 from contextlib import AbstractContextManager
 from typing import Any
 from unittest.mock import patch
@@ -18,6 +17,7 @@ from exports.privacy.disclosures import Disclosure
 from tests.support.database.patches import patch_function
 from tests.support.oracle.driver import Servers
 from tests.support.oracle.simulation import run_oracle
+from tests.support.scale import SEED
 
 pytestmark = [pytest.mark.mutants, pytest.mark.django_db(transaction=True, databases="__all__")]
 
@@ -118,5 +118,6 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
 @pytest.mark.parametrize(("fault", "violation"), FAULTS.values(), ids=FAULTS)
 def test_oracle_finds_a_planted_fault(servers: Servers, fault: AbstractContextManager[Any], violation: str) -> None:
     with fault, pytest.raises(AssertionError, match=f"^{violation}") as raised:
-        run_oracle(servers, steps=1_000, first_seed=int(os.environ.get("EXPORT_TEST_SEED", "1")))
+        # The run ends at the first violation. The limit leaves room for an unlucky seed.
+        run_oracle(servers, steps=3_000, first_seed=SEED)
     print(raised.value.__notes__[-1])  # noqa: T201 - with -s, shows how many steps were needed

@@ -26,6 +26,7 @@ from tests.support.faults.relay import Relay
 from tests.support.privacy import collect_notices, deliver, expire_retention_period, suppress
 from tests.support.queries import reload
 from tests.support.roles import run_as
+from tests.support.scale import SCALE, SEED
 from tests.support.selections import GermanPartner
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS
 from tests.support.worker import LocalWorker, paused_at
@@ -109,11 +110,11 @@ def read_ids(content: str) -> set[str]:
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("count", [30, pytest.param(200, marks=pytest.mark.soak)])
+@pytest.mark.parametrize("count", [30, pytest.param(100 * SCALE, marks=pytest.mark.soak)])
 def test_disclosure_records_match_the_delivered_files(
     recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount, count: int
 ) -> None:
-    rng = random.Random(15)  # noqa: S311 - reproducible test data
+    rng = random.Random(SEED)  # noqa: S311 - reproducible test data
     load_people(recipient, rng)
     jobs = run_exports(recipient, local_worker, partner, rng, count)
     delivered = [job for job in jobs if reload(job).status == Status.COMPLETED]

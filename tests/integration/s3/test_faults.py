@@ -28,6 +28,7 @@ from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.s3.gateway import FAULTS, Answer, Call, make_error
 from tests.support.s3.partner import FILE, BucketPartner, MakePartner
+from tests.support.scale import SCALE, SEED
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS, wait_until
 from tests.support.worker import armed, paused_at
 
@@ -335,14 +336,16 @@ def test_control_file_follows_only_a_proved_file_and_can_be_sent_later(make_buck
 
 @pytest.mark.soak
 @BUCKET_TYPES
-def test_300_exports_over_a_breaking_connection(make_bucket_partner: MakePartner, *, is_write_only: bool) -> None:
+def test_exports_over_a_breaking_connection_arrive_at_most_once(
+    make_bucket_partner: MakePartner, *, is_write_only: bool
+) -> None:
     """One request or response in ten is lost."""
     partner = make_collector(make_bucket_partner, is_write_only=is_write_only)
-    chance = random.Random(1)  # noqa: S311
+    chance = random.Random(SEED)  # noqa: S311
     faults = [FAULTS["lost_request"], FAULTS["lost_response"], *[partner.gateway.default] * 18]
     partner.gateway.default = lambda call: chance.choice(faults)(call)  # noqa: PLW0108 - one choice for each call
 
-    jobs = [finish(partner, partner.create_export()) for _ in range(300)]
+    jobs = [finish(partner, partner.create_export()) for _ in range(100 * SCALE)]
 
     for job in jobs:
         check_outcome(partner, job)

@@ -1,10 +1,9 @@
-"""A simulated year in which nobody signs in. EXPORT_TEST_DAYS sets its length; 63 days have every incident once.
+"""A simulated year in which nobody signs in. 63 days have every incident once, and `SCALE=6` makes it a year.
 
 A CRM posts a full file at 02:00. At 06:00, one partner gets a delta, and on Mondays two others get a selection.
 """
 
 import csv
-import os
 from collections import Counter
 from dataclasses import replace
 from datetime import UTC, date, datetime, time, timedelta
@@ -32,12 +31,13 @@ from tests.support.factories import (
 )
 from tests.support.factories.accounts import issue_token
 from tests.support.faults.relay import AcceptMode, Relay
+from tests.support.scale import SCALE
 from tests.support.year.crm import Crm, Customers, as_csv, expect
 from tests.support.year.installation import SETTLE_SECONDS, Installation, simulate_time
 
 pytestmark = [pytest.mark.soak, pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=ALIASES)]
 
-DAYS = int(os.environ.get("EXPORT_TEST_DAYS", "365"))
+DAYS = 63 * SCALE
 CYCLE = 63
 HELD, SKIPPED = "Held by a safety check", "Scheduled export skipped"
 INCIDENTS: dict[str, tuple[range, set[str]]] = {

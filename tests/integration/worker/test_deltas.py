@@ -33,6 +33,7 @@ from tests.support.privacy import suppress
 from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.roles import run_as
+from tests.support.scale import SCALE, SEED
 from tests.support.transitions import cancel
 from tests.support.worker import LocalWorker, paused_at
 
@@ -314,13 +315,13 @@ def test_erasure_can_skip_waiting_for_a_delta_acknowledgment(
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("steps", [15, pytest.param(40, marks=pytest.mark.soak)])
+@pytest.mark.parametrize("steps", [15, pytest.param(40 * SCALE, marks=pytest.mark.soak)])
 def test_deltas_keep_the_partner_in_sync_despite_random_failures(series: ExportSeries, steps: int) -> None:
     """The partner's contact list must stay correct even if some delta files do not arrive.
 
     At random, each delivery either completes or has an unknown outcome, which may be reconciled later.
     """
-    rng = random.Random(15)  # noqa: S311 - reproducible test data
+    rng = random.Random(SEED)  # noqa: S311 - reproducible test data
     at_partner = {ZERO: "person0@example.org", ONE: "person1@example.org"}
     unknown: list[tuple[ExportJob, bool]] = []
     for step in range(steps):

@@ -698,7 +698,7 @@ def run_oracle(servers: Servers, *, steps: int, first_seed: int) -> Counter[str]
             run_history(servers, seed, min(STEPS_PER_HISTORY, steps - done), counts, log)
         except Exception as error:
             error.add_note("\n".join(log))
-            error.add_note(f"Found after {counts['steps']} steps. Repeat this history with EXPORT_TEST_SEED={seed}")
+            error.add_note(f"Found after {counts['steps']} steps. Repeat this history with SEED={seed}")
             raise
         finally:
             servers.reset()

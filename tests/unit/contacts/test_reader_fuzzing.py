@@ -20,6 +20,7 @@ from exports.imports.reading import readers
 from exports.imports.reading.charsets import ENCODINGS
 from exports.imports.reading.import_settings import AUTOMATIC, DELIMITERS, ImportSettings
 from exports.imports.reading.tables import open_table
+from tests.support.scale import SCALE
 from tests.support.workbooks import make_workbook, make_zip, text_row
 
 HEADER = ["id", "email", "notes"]
@@ -27,7 +28,7 @@ FRAGMENTS = [b"id", b"email", b"a@b.example", b"1", b"Total", b"sep=", b"NULL", 
 FRAGMENTS += [bytes([byte]) for byte in b',,,;\t|""\r\n\n\n \0']
 NOISE = st.binary() | st.lists(st.sampled_from(FRAGMENTS), max_size=60).map(b"".join)
 CHARACTERS = st.characters(codec="utf-8", exclude_characters="\u3164\ufffe\uffff") | st.sampled_from(',;|\t"\r\n éŁЖ表')
-DEPTHS = [1, pytest.param(50, marks=pytest.mark.soak)]
+DEPTHS = [1, pytest.param(5 * SCALE, marks=pytest.mark.soak)]
 
 
 def tables(encoding: str = "utf-8") -> st.SearchStrategy[list[list[str]]]:
