@@ -122,6 +122,21 @@ class Postgres:
             **account,
         )
 
+    @property
+    def programs(self) -> Path:
+        return self._programs or find_postgres_programs()
+
+    def copy_cluster(self, source: Path) -> None:
+        """Begin with a copy of the data directory of a stopped server, instead of a new cluster."""
+        root = self._directory.path / "postgres"
+        data = root / "data"
+        account = get_server_account(data)
+        self._create_root(root, account)
+        shutil.copytree(source, data)
+        if account:
+            for path in (data, *data.rglob("*")):
+                os.chown(path, account["user"], account["group"])
+
     def stop(self) -> None:
         self._directory.processes.stop(["postgres"])
 

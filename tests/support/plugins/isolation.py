@@ -11,6 +11,7 @@ from typing import Any
 import psycopg
 import pytest
 import redis
+from django.core.management.sql import emit_post_migrate_signal
 from django.db import Error, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.backends.signals import connection_created
@@ -21,8 +22,10 @@ from psycopg.pq import TransactionStatus
 from exports.background.tenant_threads import TenantThreads
 from exports.compat.driver_connection import get_driver_connection, open_driver_connection
 from exports.models import DatabaseIdentity
+from exports.models.base import ClockTimestamp
 from exports.worker import stop_watcher
 from tests.support.database.cleanup import empty_tables
+from tests.support.servers.template import TEST_DATABASE
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS, other_sessions, wait_until
 
 REUSED_ALIASES = ("default", "api", "worker")
@@ -47,8 +50,14 @@ def pytest_configure() -> None:
 
 
 @pytest.fixture(scope="session")
-def django_db_setup(django_db_setup: None) -> Iterator[None]:  # noqa: ARG001 - extends pytest-django's fixture
-    """Close the reused sessions before the test database is dropped."""
+def django_db_setup(django_db_blocker: Any) -> Iterator[None]:
+    """Use the test database that came with the cluster, where pytest-django would create one."""
+    for connection in connections.all():
+        connection.settings_dict["NAME"] = TEST_DATABASE
+    with django_db_blocker.unblock():
+        # The grants and the groups come from code, which may have changed since the template was made.
+        emit_post_migrate_signal(verbosity=0, interactive=False, db="default")
+        DatabaseIdentity.objects.update(checked_at=ClockTimestamp())
     yield
     connections.close_all()
 

@@ -15,7 +15,6 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import psycopg
 import pytest
 
 from config.dev.partner import PartnerAccount
@@ -23,6 +22,7 @@ from config.dev.stack import Stack, make_environment
 from config.embedded.postgres import NON_DURABLE_OPTIONS
 from config.embedded.processes import PROJECT, DevstackError
 from config.env import VARIABLES
+from tests.support.servers.template import start_migrated
 
 STACK = pytest.StashKey[Stack]()
 _SETTINGS = "config.settings.test"
@@ -57,7 +57,7 @@ def _are_unit_tests(paths: list[str]) -> bool:
 
 
 def start_servers(config: pytest.Config) -> None:
-    """Start the servers and create the database roles. The servers are removed at the end of the test run."""
+    """Start the servers, with a migrated database. The servers are removed at the end of the test run."""
     signal.signal(signal.SIGTERM, _interrupt)
     remove_abandoned_stacks()
     programs = os.environ.get("EXPORT_TEST_POSTGRES_BIN")
@@ -67,14 +67,8 @@ def start_servers(config: pytest.Config) -> None:
         postgres_options=NON_DURABLE_OPTIONS,
     )
     config.add_cleanup(stack.remove)
-    stack.start()
-    environment = stack.get_environment(_SETTINGS)
-    stack.manage(environment, "provision_roles")
-    with psycopg.connect(stack.postgres.url(), autocommit=True) as connection:
-        connection.execute("ALTER ROLE exports_owner CREATEDB")  # for the test database
-        # Lets the clean-up after each test bypass triggers and foreign keys.
-        connection.execute("GRANT SET ON PARAMETER session_replication_role TO exports_owner")
-    os.environ.update(environment)
+    start_migrated(stack)
+    os.environ.update(stack.get_environment(_SETTINGS))
     config.stash[STACK] = stack
 
 
