@@ -84,7 +84,7 @@ PROCESSES = {
         "Runs imports and syncs, which can take minutes.",
         _celery_worker("imports", threads=IMPORT_THREADS),
         roles=("api",),
-        secrets=("BROKER_URL", "CREDENTIAL_KEYS"),
+        secrets=_PARTNER_SECRETS,
     ),
     "retention": ProcessType(
         "Deletes expired data once a day.",

@@ -14,6 +14,8 @@ from typing import Annotated
 from django.conf import settings
 from pydantic import Field, NonNegativeInt, PositiveFloat, PositiveInt
 
+from exports.support.network import AllowedNetworks
+
 MIN_RENEWALS_PER_LEASE = 3
 """The minimum number of renewal intervals per lease. A lease must survive two failed renewals in a row."""
 IMPORT_THREADS = 3
@@ -116,10 +118,10 @@ class ExportSettings:
     allowed_networks: tuple[IPv4Network | IPv6Network, ...] = ()
     """Private networks, as CIDR blocks, that may host partners' servers and webhook receivers."""
     sync_allowed_networks: tuple[IPv4Network | IPv6Network, ...] = ()
-    """Private networks, as CIDR blocks, that database syncs may connect to."""
+    """Private networks, as CIDR blocks, from which syncs may read databases and files."""
     outbound_proxy: str = field(default="", repr=False)
-    """Proxy for partners' servers and webhooks: `socks5://[user:password@]host:port` or `http://…`. Host names are
-    resolved by this application, not by the proxy.
+    """Proxy for partners' servers, fetched files and webhooks: `socks5://[user:password@]host:port` or `http://…`.
+    Host names are resolved by this application, not by the proxy.
     """
     aws_role_arn: str = ""
     """The ARN of the AWS role that the workers run as. Setting it lets contracts name a partner's role to assume."""
@@ -164,6 +166,15 @@ class ExportSettings:
     """
     metrics_address: str = "127.0.0.1"
     """The address on which each process serves its metrics."""
+
+    @property
+    def partner_networks(self) -> AllowedNetworks:
+        return AllowedNetworks(self.allowed_networks, "EXPORT_ALLOWED_NETWORKS")
+
+    @property
+    def sync_networks(self) -> AllowedNetworks:
+        """Apart from `partner_networks`, because a sync shows its user what the server answers."""
+        return AllowedNetworks(self.sync_allowed_networks, "EXPORT_SYNC_ALLOWED_NETWORKS")
 
     def find_conflicts(self) -> Iterator[str]:
         if self.renew_seconds * MIN_RENEWALS_PER_LEASE > self.lease_seconds:

@@ -1,4 +1,4 @@
-"""Development settings, which allow plain HTTP and partner servers on loopback addresses."""
+"""Development settings, which allow plain HTTP and partners and sources on loopback addresses."""
 
 from dataclasses import replace
 
@@ -15,5 +15,6 @@ SESSION_COOKIE_SECURE = False
 CSRF_COOKIE_SECURE = False
 MFA_WEBAUTHN_ALLOW_INSECURE_ORIGIN = True
 EXPORTS = replace(EXPORTS, allowed_networks=(*EXPORTS.allowed_networks, *LOOPBACK_NETWORKS))
+EXPORTS = replace(EXPORTS, sync_allowed_networks=(*EXPORTS.sync_allowed_networks, *LOOPBACK_NETWORKS))
 if not read_variable("EXPORT_SECOND_FACTOR"):
     EXPORTS = replace(EXPORTS, second_factor=False)

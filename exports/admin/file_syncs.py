@@ -182,7 +182,7 @@ class HttpsSyncForm(FileSyncForm):
         try:
             if split_url(url)[0].auth:
                 raise forms.ValidationError("Remove the user name and password from the address, and enter them below.")
-            find_addresses(url)
+            find_addresses(url, get_settings().sync_networks)
         except NotificationError as error:
             raise forms.ValidationError(str(error)) from None
         return url

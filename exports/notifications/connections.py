@@ -13,7 +13,7 @@ from urllib3.util import Url, make_headers, parse_url
 
 from exports.conf import get_settings
 from exports.errors import ExportError
-from exports.support.network import AddressError, OutboundConnection, is_listed, resolve
+from exports.support.network import AddressError, AllowedNetworks, OutboundConnection, is_listed, resolve
 
 TIMEOUT_SECONDS: Final = 15.0
 """The total time allowed for one webhook request.
@@ -38,18 +38,17 @@ def split_url(url: str) -> tuple[Url, str, int]:
     return parts, parts.host.strip("[]"), parts.port or DEFAULT_PORTS[parts.scheme]
 
 
-def find_addresses(url: str) -> list[str]:
-    """Return the IP addresses to which a webhook may be sent, or raise NotificationError.
+def find_addresses(url: str, networks: AllowedNetworks) -> list[str]:
+    """Return the IP addresses to which a request for `url` may be sent, or raise NotificationError.
 
-    Unencrypted HTTP is accepted only within EXPORT_ALLOWED_NETWORKS.
+    Unencrypted HTTP is accepted only within `networks`.
     """
     parts, host, port = split_url(url)
-    networks = get_settings().allowed_networks
     try:
         addresses = resolve(host, port, networks, TIMEOUT_SECONDS / 3)
     except AddressError as error:
         raise NotificationError(str(error)) from error
-    if parts.scheme == "http" and not all(is_listed(address, networks) for address in addresses):
+    if parts.scheme == "http" and not all(is_listed(address, networks.private) for address in addresses):
         raise NotificationError("The URL must start with https://.")
     return addresses
 
@@ -91,7 +90,8 @@ def _send_request(url: str, body: bytes, headers: dict[str, str]) -> tuple[int, 
     protocol = h11.Connection(h11.CLIENT)
     request = h11.Request(method="POST", target=parts.request_uri, headers=list(headers.items()))
     with OutboundConnection(TIMEOUT_SECONDS, get_settings().outbound_proxy) as connection, closing(connection):
-        stream = connection.connect(find_addresses(url), port, tls_hostname=host if parts.scheme == "https" else "")
+        addresses = find_addresses(url, get_settings().partner_networks)
+        stream = connection.connect(addresses, port, tls_hostname=host if parts.scheme == "https" else "")
         stream.sendall(protocol.send(request) + protocol.send(h11.Data(body)) + protocol.send(h11.EndOfMessage()))
         # Stop after the headers: the response body is not needed, and could be endless.
         while not isinstance(event := protocol.next_event(), h11.Response):

@@ -13,7 +13,7 @@ from concurrent.futures import Future
 from contextlib import suppress
 from contextvars import ContextVar
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_address, ip_network
-from typing import Final, Self
+from typing import Final, NamedTuple, Self
 
 from exports.support.proxy import ProxyError, parse_proxy
 
@@ -27,6 +27,13 @@ before_remote_wait: Final[ContextVar[Callable[[], None]]] = ContextVar("before_r
 
 It frees the thread's database connection, and a worker's slot.
 """
+
+
+class AllowedNetworks(NamedTuple):
+    """The private networks that one kind of connection may reach, and the setting that lists them."""
+
+    private: Sequence[Network]
+    setting_name: str
 
 
 class AddressError(Exception):
@@ -58,28 +65,18 @@ def _is_public(address: IPv4Address | IPv6Address) -> bool:
     return address.sixtofour is None and address.teredo is None and not address.is_site_local
 
 
-def resolve(
-    host: str,
-    port: int,
-    allowed_networks: Sequence[Network],
-    timeout_seconds: float,
-    *,
-    setting_name: str = "EXPORT_ALLOWED_NETWORKS",
-) -> list[str]:
-    """Return the host's allowed IP addresses, in the resolver's order.
-
-    An address is allowed if it is public or in `allowed_networks`. `setting_name` appears in the error
-    message as the setting that defines those networks.
+def resolve(host: str, port: int, networks: AllowedNetworks, timeout_seconds: float) -> list[str]:
+    """Return those of the host's IP addresses that are public or in `networks`, in the resolver's order.
 
     Raises:
         AddressError: The lookup failed, or none of the addresses is allowed.
     """
     addresses = _look_up(host, port, timeout_seconds)
-    allowed = [address for address in addresses if is_allowed(address, allowed_networks)]
+    allowed = [address for address in addresses if is_allowed(address, networks.private)]
     if not allowed:
         raise AddressError(
-            f"{host} resolves to {', '.join(addresses)}, which is not allowed. "
-            f"To reach a private address, add its network to the setting {setting_name} and restart the application."
+            f"{host} resolves to {', '.join(addresses)}, which is not allowed. To reach a private address, "
+            f"add its network to the setting {networks.setting_name} and restart the application."
         )
     return allowed
 

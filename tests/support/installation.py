@@ -57,7 +57,11 @@ def run_service(command: list[str], environment: Mapping[str, str], log: Path) -
 def make_run(directory: Path, port: int, log: Path) -> Iterator[Process]:
     # --old-file keeps make from reinstalling packages while other tests use them.
     command = ["make", "--old-file=.venv/.has-demo", "run", f"RUN_DIR={directory}"]
-    environment = {"WEB_BIND": f"127.0.0.1:{port}", "EXPORT_ALLOWED_NETWORKS": "127.0.0.0/8"}
+    environment = {
+        "WEB_BIND": f"127.0.0.1:{port}",
+        "EXPORT_ALLOWED_NETWORKS": "127.0.0.0/8",
+        "EXPORT_SYNC_ALLOWED_NETWORKS": "127.0.0.0/8",
+    }
     environment["XDG_STATE_HOME"] = str(log.parent / "state")
     with run_service(command, environment, log) as service:
         service.wait_for("Serving until Ctrl-C.", TIMEOUT_SECONDS)

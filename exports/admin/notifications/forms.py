@@ -8,6 +8,7 @@ from django.http import HttpRequest
 from exports.admin.base.access import current_user, tenant_scope
 from exports.admin.base.forms import conditional, hide_only_tenant
 from exports.admin.selections import PartnerField
+from exports.conf import get_settings
 from exports.feed_kinds import FeedKind
 from exports.models import Channel, Destination, Interval, Subscription, Tenant
 from exports.notifications.connections import NotificationError, find_addresses
@@ -76,7 +77,7 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
             self._clean_email_recipient()
             return
         try:
-            find_addresses(values["url"])
+            find_addresses(values["url"], get_settings().partner_networks)
         except NotificationError as error:
             self.add_error("url", str(error))
 

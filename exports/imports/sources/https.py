@@ -1,4 +1,4 @@
-"""Downloads a file from an HTTPS address, under the rules for webhooks: private addresses, TLS and the proxy."""
+"""Downloads a file from an HTTPS address, through the outbound proxy if there is one."""
 
 import socket
 from collections.abc import Generator, Iterator
@@ -81,7 +81,8 @@ def _get(url: str, headers: dict[str, str]) -> Generator[bytes, None, str]:
     request = h11.Request(method="GET", target=parts.request_uri, headers=list(headers.items()))
     with closing(OutboundConnection(MAX_SILENCE_SECONDS, get_settings().outbound_proxy)) as connection:
         with connection:
-            peer = connection.connect(find_addresses(url), port, tls_hostname=host if parts.scheme == "https" else "")
+            addresses = find_addresses(url, get_settings().sync_networks)
+            peer = connection.connect(addresses, port, tls_hostname=host if parts.scheme == "https" else "")
         peer.settimeout(MAX_SILENCE_SECONDS)
         peer.sendall(protocol.send(request) + protocol.send(h11.EndOfMessage()))
         for event in _receive(protocol, peer):

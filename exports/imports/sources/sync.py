@@ -52,13 +52,7 @@ def _build_request(sync: DatabaseSync) -> dict[str, object]:
     """
     settings = get_settings()
     password = decrypt(bytes(sync.ciphertext), settings.credential_keys).password
-    addresses = resolve(
-        sync.host,
-        sync.port,
-        settings.sync_allowed_networks,
-        RESOLVE_TIMEOUT_SECONDS,
-        setting_name="EXPORT_SYNC_ALLOWED_NETWORKS",
-    )
+    addresses = resolve(sync.host, sync.port, settings.sync_networks, RESOLVE_TIMEOUT_SECONDS)
     return {
         **{name: getattr(sync, name) for name in ("host", "port", "database", "username", "ca_certificate", "query")},
         "addresses": addresses,

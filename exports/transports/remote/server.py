@@ -29,7 +29,7 @@ class ServerTransport(Transport, Generic[Session]):
     @classmethod
     @abstractmethod
     def open_folder(cls, terms: ConnectionTerms, credential: Credential | None, tenant_id: UUID) -> RemoteSession:
-        """Sign in outside any contract, only to read. Raise PartnerUnavailableError on failure."""
+        """Sign in for a sync, within its allowed networks. Raise PartnerUnavailableError on failure."""
 
     @abstractmethod
     def open_session(self) -> Session:

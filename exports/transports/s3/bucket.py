@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 from uuid import UUID
 
 from exports.delivery.evidence import Upload
+from exports.support.network import AllowedNetworks
 from exports.transports.s3.channel import Channel
 from exports.transports.s3.credentials import AccessKey, assume_role
 from exports.transports.s3.errors import NoResponseError, NotSentError, RefusedError
@@ -40,9 +41,9 @@ class Head:
 class Bucket:
     """Any thread may call any method."""
 
-    def __init__(self, terms: S3Terms, key: AccessKey | None, tenant_id: UUID) -> None:
+    def __init__(self, terms: S3Terms, key: AccessKey | None, tenant_id: UUID, networks: AllowedNetworks) -> None:
         self.terms: Final = terms
-        self.channel: Final = Channel(terms.timeout_seconds, terms.deadline_seconds)
+        self.channel: Final = Channel(terms.timeout_seconds, terms.deadline_seconds, networks)
         self._key: Final = key
         self._tenant_id: Final = tenant_id
         self._lock: Final = threading.Lock()

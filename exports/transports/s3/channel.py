@@ -17,7 +17,14 @@ from urllib.parse import urlsplit
 import h11
 
 from exports.conf import get_settings
-from exports.support.network import AddressError, OutboundConnection, before_remote_wait, is_listed, resolve
+from exports.support.network import (
+    AddressError,
+    AllowedNetworks,
+    OutboundConnection,
+    before_remote_wait,
+    is_listed,
+    resolve,
+)
 from exports.support.printable import make_printable
 from exports.transports.s3.errors import NoResponseError, NotSentError
 from exports.transports.s3.terms import DEFAULT_PORTS
@@ -50,7 +57,8 @@ class Response:
 class Channel:
     """The requests of one session. Any thread may call any method."""
 
-    def __init__(self, timeout_seconds: float, deadline_seconds: float) -> None:
+    def __init__(self, timeout_seconds: float, deadline_seconds: float, networks: AllowedNetworks) -> None:
+        self._networks: Final = networks
         self._timeout_seconds: Final = timeout_seconds
         self._connections: Final[set[OutboundConnection]] = set()
         self.set_deadline(deadline_seconds)
@@ -88,14 +96,14 @@ class Channel:
     def _connect(self, connection: OutboundConnection, url: str) -> socket.socket:
         parts = urlsplit(url)
         host, port = str(parts.hostname), parts.port or DEFAULT_PORTS[parts.scheme]
-        networks = get_settings().allowed_networks
+        networks = self._networks
         if time.monotonic() >= self._deadline:
             raise NotSentError(f"There was no time left for a request to {parts.netloc}.")
         before_remote_wait.get()()
         try:
             with connection:
                 addresses = resolve(host, port, networks, connection.remaining_seconds)
-                if parts.scheme == "http" and not all(is_listed(address, networks) for address in addresses):
+                if parts.scheme == "http" and not all(is_listed(address, networks.private) for address in addresses):
                     raise NotSentError("The endpoint must start with https://.")
                 return connection.connect(addresses, port, tls_hostname=host if parts.scheme == "https" else "")
         except AddressError as error:

@@ -9,6 +9,7 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Final
 from uuid import UUID
 
+from exports.conf import get_settings
 from exports.contracts.connection import ConnectionTerms
 from exports.contracts.contract import Contract
 from exports.delivery.control_files import render_control_file
@@ -57,7 +58,8 @@ class S3Transport(RemoteTransport[S3Session]):
     @classmethod
     def open_folder(cls, terms: ConnectionTerms, credential: Credential | None, tenant_id: UUID) -> S3Session:
         assert isinstance(terms, S3Terms)  # noqa: S101 - a caller's bug
-        return S3Session(Bucket(terms, credential if isinstance(credential, AccessKey) else None, tenant_id))
+        key = credential if isinstance(credential, AccessKey) else None
+        return S3Session(Bucket(terms, key, tenant_id, get_settings().sync_networks))
 
     def open_session(self) -> S3Session:
         session = S3Session(_open_bucket(self._terms, self.destination.tenant_id))
@@ -144,7 +146,8 @@ class S3Transport(RemoteTransport[S3Session]):
 
 def _open_bucket(terms: S3Terms, tenant_id: UUID) -> Bucket:
     try:
-        return Bucket(terms, None if terms.role_arn else read_credential(AccessKey, terms), tenant_id)
+        key = None if terms.role_arn else read_credential(AccessKey, terms)
+        return Bucket(terms, key, tenant_id, get_settings().partner_networks)
     except SecretError as error:
         raise NotSentError(str(error)) from error
 

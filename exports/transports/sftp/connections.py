@@ -13,7 +13,7 @@ from uuid import UUID
 from exports import metrics
 from exports.conf import get_settings
 from exports.support.credentials import Secret, SecretError
-from exports.support.network import before_remote_wait
+from exports.support.network import AllowedNetworks, before_remote_wait
 from exports.support.stop_signal import StopSignal
 from exports.transports.remote.credentials import read_credential
 from exports.transports.sftp.client.connection import ConnectError, ConnectFailure, SftpConnection
@@ -41,13 +41,15 @@ def open_session(terms: SftpTerms, stop: StopSignal | None = None) -> SftpSessio
         raise
 
 
-def connect(terms: SftpTerms, secret: Secret, stop: StopSignal | None = None) -> SftpSession:
-    """Open a session with the given credential.
+def connect(
+    terms: SftpTerms, secret: Secret, stop: StopSignal | None = None, *, networks: AllowedNetworks | None = None
+) -> SftpSession:
+    """Open a session with the given credential. The `networks` default to those of partners.
 
     Raises:
         ConnectError: Connecting failed, exceeded the contract's timeout, or was interrupted by `stop`.
     """
-    connection = _create_connection(terms.host, terms.port, terms.timeout_seconds)
+    connection = _create_connection(terms.host, terms.port, terms.timeout_seconds, networks)
     unregister = stop.on_set(connection.abort) if stop else lambda: None
     try:
         connection.open(terms.user, secret, terms.host_keys)
@@ -56,19 +58,23 @@ def connect(terms: SftpTerms, secret: Secret, stop: StopSignal | None = None) ->
     return SftpSession(terms, connection)
 
 
-def fetch_host_key(host: str, port: int, timeout_seconds: float = 15.0) -> str:
+def fetch_host_key(
+    host: str, port: int, timeout_seconds: float = 15.0, *, networks: AllowedNetworks | None = None
+) -> str:
     """Return a server's host key as a public key line, or raise ConnectError.
 
     The key is untrusted until a user has verified its fingerprint with the partner.
     """
-    return _create_connection(host, port, timeout_seconds).fetch_host_key(HOST_KEY_TYPES)
+    return _create_connection(host, port, timeout_seconds, networks).fetch_host_key(HOST_KEY_TYPES)
 
 
-def _create_connection(host: str, port: int, timeout_seconds: float) -> SftpConnection:
+def _create_connection(
+    host: str, port: int, timeout_seconds: float, networks: AllowedNetworks | None
+) -> SftpConnection:
     settings = get_settings()
-    return SftpConnection(
-        host, port, timeout_seconds, allowed_networks=settings.allowed_networks, proxy_url=settings.outbound_proxy
-    )
+    if networks is None:
+        networks = settings.partner_networks
+    return SftpConnection(host, port, timeout_seconds, allowed_networks=networks, proxy_url=settings.outbound_proxy)
 
 
 def _read_secret(terms: SftpTerms) -> Secret:

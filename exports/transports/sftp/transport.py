@@ -7,6 +7,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Final
 from uuid import UUID
 
+from exports.conf import get_settings
 from exports.contracts.connection import ConnectionTerms
 from exports.delivery.evidence import Evidence, PublishedFile
 from exports.delivery.facts import Case
@@ -41,7 +42,7 @@ class SftpTransport(RemoteTransport[SftpSession]):
     def open_folder(cls, terms: ConnectionTerms, credential: Credential | None, tenant_id: UUID) -> SftpSession:  # noqa: ARG003
         assert isinstance(terms, SftpTerms)  # noqa: S101 - a caller's bug
         assert isinstance(credential, Secret)  # noqa: S101 - a caller's bug
-        return connect(terms, credential)
+        return connect(terms, credential, networks=get_settings().sync_networks)
 
     def open_session(self) -> SftpSession:
         return open_session(self._terms)

@@ -11,6 +11,7 @@ from uuid import uuid4
 import boto3
 
 from config.dev.bucket_server import BucketAccount
+from exports.conf import get_settings
 from exports.delivery.evidence import Reply
 from exports.delivery.facts import ExpectedFile
 from exports.transports.s3.bucket import Bucket
@@ -57,7 +58,9 @@ def run(bench: Bench) -> Iterator[Figure]:
 
 def _upload(account: BucketAccount, source: Path) -> None:
     terms = S3Terms(bucket=BUCKET, endpoint=account.endpoint)
-    bucket = Bucket(terms, AccessKey(account.access_key_id, account.secret_access_key), uuid4())
+    bucket = Bucket(
+        terms, AccessKey(account.access_key_id, account.secret_access_key), uuid4(), get_settings().partner_networks
+    )
     expected = ExpectedFile(source.name, source.stat().st_size, "0" * 64)
     upload = OpenUpload(bucket, bucket.create_upload(source.name, expected.sha256), expected, lambda: source.open("rb"))
     upload.send_parts()

@@ -451,6 +451,27 @@ def test_https_failures_name_their_cause_and_change_nothing(
     fails_with("larger than")
     monkeypatch.delenv("SSL_CERT_FILE")
     fails_with("certificate")
-    settings.EXPORTS = replace(settings.EXPORTS, allowed_networks=())
-    fails_with("EXPORT_ALLOWED_NETWORKS")
+    settings.EXPORTS = replace(settings.EXPORTS, sync_allowed_networks=())
+    fails_with("EXPORT_SYNC_ALLOWED_NETWORKS")
     assert read_values(tenant, "notes") == {"a": "1"}
+
+
+@pytest.mark.representative("https")
+@pytest.mark.parametrize("engine", ["https", "sftp", "s3"])
+def test_sync_cannot_read_from_a_network_that_was_opened_for_partners(
+    engine: str, manager: RoleClient, site: FileServer, partner: PartnerAccount, settings: Any
+) -> None:
+    bucket = {"bucket": "crm", "pattern": "*", "access_key_id": "AKIAEXAMPLE", "secret_access_key": "example"}
+    servers: dict[str, dict[str, Any]] = {
+        "https": {"url": f"{site.url}/status"},
+        "sftp": describe_folder(partner),
+        "s3": bucket | {"endpoint": site.url},
+    }
+    submit_form(manager, f"{NEW}{engine}", name="CRM", **servers[engine])
+    settings.EXPORTS = replace(settings.EXPORTS, sync_allowed_networks=())
+
+    run_imports()
+
+    assert settings.EXPORTS.allowed_networks
+    assert "EXPORT_SYNC_ALLOWED_NETWORKS" in ContactImport.objects.get(status="Failed").detail
+    assert not site.received

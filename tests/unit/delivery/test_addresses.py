@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from exports.conf import ExportSettings
 from exports.support.network import LOOPBACK_NETWORKS, AddressError, is_allowed, resolve
 
 ALLOWED = (*LOOPBACK_NETWORKS, ip_network("10.1.0.0/16"), ip_network("fc00::/64"))
@@ -69,13 +70,13 @@ def fake_resolver(*addresses: str) -> Any:
 
 def test_resolving_a_host_returns_only_allowed_addresses(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(socket, "getaddrinfo", fake_resolver("127.0.0.1", "8.8.8.8", "10.0.0.1"))
-    assert resolve("partner.example", 22, (), 5) == ["8.8.8.8"]
+    assert resolve("partner.example", 22, ExportSettings().partner_networks, 5) == ["8.8.8.8"]
 
 
 def test_address_error_names_the_rejected_address(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(socket, "getaddrinfo", fake_resolver("10.0.0.1"))
     with pytest.raises(AddressError, match=r"10\.0\.0\.1.*EXPORT_ALLOWED_NETWORKS"):
-        resolve("partner.example", 22, (), 5)
+        resolve("partner.example", 22, ExportSettings().partner_networks, 5)
 
 
 def test_slow_dns_lookup_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -87,5 +88,5 @@ def test_slow_dns_lookup_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
 
     monkeypatch.setattr(socket, "getaddrinfo", hanging)
     with pytest.raises(AddressError, match="not resolved within"):
-        resolve("partner.example", 22, (), 0.2)
+        resolve("partner.example", 22, ExportSettings().partner_networks, 0.2)
     never.set()

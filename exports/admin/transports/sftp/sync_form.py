@@ -8,6 +8,7 @@ from exports.admin.base.forms import SecretTextarea
 from exports.admin.base.views import Notice
 from exports.admin.file_syncs import FolderSyncForm, secret_input
 from exports.admin.partners.forms import KEY_TEXT, MAX_PASTED_LENGTH
+from exports.conf import get_settings
 from exports.contracts.checks import check_host
 from exports.support.credentials import Credential, Secret
 from exports.transports.sftp.client.connection import ConnectError
@@ -59,9 +60,11 @@ class SftpSyncForm(FolderSyncForm):
         if data["host_keys"]:
             return super().read_server()
         try:
-            self._show_keys([fetch_host_key(check_host(data["host"]), data["port"], FETCH_TIMEOUT_SECONDS)])
+            host = check_host(data["host"])
+            key = fetch_host_key(host, data["port"], FETCH_TIMEOUT_SECONDS, networks=get_settings().sync_networks)
         except (ValueError, ConnectError) as error:
             raise forms.ValidationError({"host": str(error)}) from None
+        self._show_keys([key])
         advice = "Get the fingerprint from the server's operator. If it matches, select it and enter the credential."
         self.next_step = Notice("blue", "Verify the server's host key.", (advice, "Nothing has been saved yet."))
         return None

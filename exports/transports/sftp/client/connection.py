@@ -13,7 +13,13 @@ from paramiko.ssh_exception import IncompatiblePeer
 from exports.compat.ssh_transport import Transport
 from exports.errors import PartnerUnavailableError
 from exports.support.credentials import Secret
-from exports.support.network import AddressError, Network, OutboundConnection, before_remote_wait, resolve
+from exports.support.network import (
+    AddressError,
+    AllowedNetworks,
+    OutboundConnection,
+    before_remote_wait,
+    resolve,
+)
 from exports.support.printable import make_printable
 from exports.transports.sftp.client.authentication import AuthenticationError, authenticate
 from exports.transports.sftp.client.channel import ConnectionLostError, SftpChannel, UnexpectedTextError
@@ -70,7 +76,7 @@ class SftpConnection:
     _transport: Transport
 
     def __init__(
-        self, host: str, port: int, timeout_seconds: float, *, allowed_networks: Sequence[Network], proxy_url: str
+        self, host: str, port: int, timeout_seconds: float, *, allowed_networks: AllowedNetworks, proxy_url: str
     ) -> None:
         self._host: Final = host
         self._port: Final = port
