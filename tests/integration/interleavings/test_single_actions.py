@@ -13,7 +13,8 @@ from tests.support.interleavings.setups import SETUPS
 pytestmark = pytest.mark.django_db
 
 
-@pytest.mark.representative("asked to stop")
+# In a second attempt, only the attempt's ID keeps the first from writing, because the status is the one it expects.
+@pytest.mark.representative("running again", "delivering again", "unknown again", "completed again")
 @pytest.mark.parametrize("name", SETUPS)
 def test_in_memory_model_predicts_the_result_of_each_single_action(harness: Harness, name: str) -> None:
     setup = SETUPS[name]

@@ -3,6 +3,7 @@
 The paths of its code are checked with those of all other pages, in test_documentation.py.
 """
 
+import ast
 import re
 
 from config.embedded.processes import PROJECT
@@ -37,3 +38,18 @@ def test_every_cited_test_exists_in_its_file() -> None:
 
     assert [name for _, name in cited] == re.findall(r"`(test_\w+)`", PAGE), "a test is cited without its file"
     assert [(file, name) for file, name in cited if f"\ndef {name}(" not in (PROJECT / file).read_text()] == []
+
+
+def test_every_cited_test_runs_in_make_test() -> None:
+    left_out = []
+    for file, name in find_cited_tests(PAGE):
+        marks: list[ast.expr] = []
+        for node in ast.parse((PROJECT / file).read_text()).body:
+            if isinstance(node, ast.FunctionDef) and node.name == name:
+                marks += node.decorator_list
+            elif isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == "pytestmark":
+                marks += node.value.elts if isinstance(node.value, ast.List) else [node.value]
+        if {ast.unparse(mark) for mark in marks} & {"pytest.mark.exhaustive", "pytest.mark.soak"}:
+            left_out.append(name)
+
+    assert left_out == []
