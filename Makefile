@@ -35,7 +35,7 @@ help:
 	@echo "make clean         Delete .venv, caches and demo data, but never run-data"
 
 # Stamp files record when each set of requirements was installed.
-.venv/.has-demo: requirements/base.txt requirements/demo.txt requirements/install.sh
+.venv/.has-demo: requirements/base.txt requirements/demo.txt requirements/install.sh requirements/install.py
 	@sh requirements/install.sh base demo
 	@touch $@
 

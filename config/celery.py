@@ -5,6 +5,7 @@ import os
 import signal
 import sys
 from collections.abc import Collection
+from datetime import UTC, datetime
 from importlib import import_module
 from typing import Any
 
@@ -104,7 +105,12 @@ def _make_beat_schedule() -> dict[str, dict[str, Any]]:
     jobs = {
         job.name: _make_beat_entry(job.name, job.queue, job.seconds) for job in settings.BACKGROUND_JOBS if job.queue
     }
-    return jobs | {f"{PING}_{queue}": _make_beat_entry(PING, queue, ping_seconds) for queue in QUEUES}
+    for queue in QUEUES:
+        ping = _make_beat_entry(PING, queue, ping_seconds)
+        # Beat would wait a whole interval first, and the installation is not ready until the pings arrive.
+        ping["last_run_at"] = datetime.fromtimestamp(0, UTC)
+        jobs[f"{PING}_{queue}"] = ping
+    return jobs
 
 
 def _make_beat_entry(task: str, queue: str, seconds: float) -> dict[str, Any]:

@@ -20,35 +20,11 @@ find_python() {
     return 1
 }
 
-if ! .venv/bin/python -m pip --version >/dev/null 2>&1; then
+if ! .venv/bin/python -c 'import pip' >/dev/null 2>&1; then
     python=$(find_python)
     echo "creating .venv with $("$python" --version) ($python)"
     rm -rf .venv
     "$python" -m venv .venv
 fi
 
-run_pip() {
-    .venv/bin/python -m pip install --disable-pip-version-check --no-input --progress-bar off \
-        --no-compile --only-binary :all: --require-hashes "$@" 2>&1
-    echo "pip exited with $?"
-}
-
-# Print a dot for each package, and pip's errors if it fails.
-show_progress() {
-    awk '
-        /^pip exited with / { code = $4; next }
-        /^Collecting / { printf "."; fflush() }
-        /^ERROR|^WARNING|rror: / { errors = errors substr($0, 1, 500) "\n" }
-        END { print ""; if (code != 0) { printf "%s", errors; exit 1 } }
-    '
-}
-
-printf 'installing %s ' "$*"
-for name in "$@"; do
-    set -- "$@" -r "requirements/$name.txt"
-    shift
-done
-run_pip "$@" | show_progress || {
-    echo "The packages could not be installed. See pip's errors above." >&2
-    exit 1
-}
+exec .venv/bin/python requirements/install.py "$@"

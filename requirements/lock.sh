@@ -11,7 +11,7 @@ lock() {
         --universal --python-version 3.11 --generate-hashes --no-header --no-annotate "$@"
 }
 
-for name in base demo moto test; do
+for name in uv base demo moto test; do
     lock "$name" "$@"
 done
 lock bench --no-deps "$@"

@@ -77,7 +77,9 @@ class WorkerActivity:
         self._lock = threading.Lock()
         self._concurrency = 1
         self._seen: set[str] = set()
+        self._ever_seen: set[str] = set()
         self._queue_by_thread: dict[int, str] = {}
+        self.heartbeat: PeriodicThread | None = None
         self.find_problem: Callable[[], str] = str
         """Returns why this worker cannot take work although it is running, or an empty string."""
 
@@ -91,10 +93,15 @@ class WorkerActivity:
     def mark_seen(self, component: str) -> None:
         """Record that a component, such as a Celery queue, is working.
 
-        The worker's next heartbeat includes this component.
+        The worker's next heartbeat includes this component. The first time, that heartbeat is recorded at once,
+        because a starting installation waits for it.
         """
         with self._lock:
+            is_new = component not in self._ever_seen
+            self._ever_seen.add(component)
             self._seen.add(component)
+        if is_new and self.heartbeat is not None:
+            self.heartbeat.wake()
 
     def collect(self) -> set[str]:
         """Return the names of the components, such as queues, that have been active since the last call.
@@ -112,8 +119,8 @@ class WorkerActivity:
 
     def _on_task_started(self, task: "Task[..., object]", **_: object) -> None:
         queue = str((task.request.delivery_info or {})["routing_key"])
+        self.mark_seen(queue)
         with self._lock:
-            self._seen.add(queue)
             self._queue_by_thread[threading.get_ident()] = queue
 
     def _on_task_finished(self, **_: object) -> None:
@@ -142,7 +149,8 @@ def record_worker_heartbeat() -> None:
 
 
 def start_worker_heartbeat() -> None:
-    PeriodicThread("heartbeat", record_worker_heartbeat, get_settings().heartbeat_seconds).start()
+    worker_activity.heartbeat = PeriodicThread("heartbeat", record_worker_heartbeat, get_settings().heartbeat_seconds)
+    worker_activity.heartbeat.start()
 
 
 def start_web_heartbeat() -> None:

@@ -56,15 +56,21 @@ class PeriodicThread:
         self._work = work
         self._every_seconds = every_seconds
         self._stopped = threading.Event()
+        self._woken = threading.Event()
         self._thread = threading.Thread(target=self._run, name=name, daemon=True)
 
     def start(self) -> Self:
         self._thread.start()
         return self
 
+    def wake(self) -> None:
+        """Run the work now, or directly after its current run."""
+        self._woken.set()
+
     def stop(self, timeout: float = 30.0) -> None:
         """Stop the thread, and wait up to `timeout` seconds for its current run to finish."""
         self._stopped.set()
+        self.wake()
         self._thread.join(timeout)
 
     def _run(self) -> None:
@@ -76,7 +82,8 @@ class PeriodicThread:
                 context = {"job": self._name, "error": type(error).__name__, "detail": str(error)}
                 logger.warning("periodic_job_failed", extra=context)
                 connections.close_all()
-            self._stopped.wait(self._every_seconds)
+            self._woken.wait(self._every_seconds)
+            self._woken.clear()
         connections.close_all()
 
 

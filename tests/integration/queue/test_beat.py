@@ -11,6 +11,7 @@ from django.utils import timezone
 from config import celery
 from config.celery import BoundedScheduler, app
 from config.dev.stack import Stack
+from exports.conf import QUEUES
 from exports.models import ExportJob, Schedule
 from tests.support.factories import DestinationFactory, ScheduleFactory
 from tests.support.faults.relay import AcceptMode, Relay
@@ -59,6 +60,15 @@ def test_schedule_runs_once_despite_restarts_and_duplicate_schedulers(stack: Sta
             worker.until(Schedule.objects.exclude(next_run_at=due_at).exists)
 
     assert ExportJob.objects.get().id == schedule.export_id(due_at)
+
+
+def test_celery_beat_pings_every_queue_as_soon_as_it_starts(empty_broker: redis.Redis) -> None:
+    beat = BoundedScheduler(app)
+    for _ in QUEUES:
+        beat.tick()
+    beat.close()
+
+    assert {queue: empty_broker.llen(queue) for queue in QUEUES} == dict.fromkeys(QUEUES, 1)
 
 
 def test_celery_beat_stops_publishing_tasks_to_a_full_queue(

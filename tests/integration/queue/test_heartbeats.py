@@ -15,6 +15,7 @@ from exports.conf import get_settings
 from exports.models import ProcessHeartbeat
 from exports.queue import dispatcher
 from exports.states import Status
+from exports.support.periodic import PeriodicThread
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.monitoring import set_heartbeats
 from tests.support.processes import running_beat, running_celery_worker, running_dispatcher, worker_environment
@@ -100,6 +101,18 @@ def test_each_database_role_can_record_its_heartbeat(alias: str) -> None:
     row = ProcessHeartbeat.objects.get()
     assert (row.process_id, row.role) == (get_process_name("kind"), f"exports_{alias}")
     assert row.seen_at > row.started_at
+
+
+def test_first_ping_is_recorded_without_waiting_for_the_next_heartbeat() -> None:
+    activity = heartbeats.WorkerActivity()
+    recorded: list[set[str]] = []
+    activity.heartbeat = PeriodicThread("heartbeat", lambda: recorded.append(activity.collect()), 3600).start()
+    try:
+        wait_until(lambda: recorded == [set()])
+        activity.mark_seen("bulk")
+        wait_until(lambda: recorded == [set(), {"bulk"}])
+    finally:
+        activity.heartbeat.stop()
 
 
 def test_heartbeats_are_deleted_after_an_hour() -> None:
