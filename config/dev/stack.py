@@ -19,7 +19,7 @@ from config.env import URL_VARIABLE
 from config.local_installation import SETTINGS_FILE, format_env_file
 from exports.support.credentials import new_key
 
-_DRAIN_SECONDS = "10"  # Sample exports take only a second or two.
+DRAIN_SECONDS = 10  # Sample exports take only a second or two.
 _POLL_SECONDS = 0.2
 
 
@@ -95,7 +95,7 @@ class Stack:
         self.manage(environment, "migrate", "--no-input", "--skip-checks")
 
     def prepare(self) -> dict[str, str]:
-        environment = self.get_environment() | {"EXPORT_DRAIN_SECONDS": _DRAIN_SECONDS}
+        environment = self.get_environment() | {"EXPORT_DRAIN_SECONDS": str(DRAIN_SECONDS)}
         account = self.partner.add_account("partner")
         for name in ("host", "port", "host_key", "username", "password", "directory"):
             environment[f"DEVSTACK_PARTNER_{name.upper()}"] = str(getattr(account, name))

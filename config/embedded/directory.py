@@ -66,6 +66,15 @@ def find_free_port(count: int = 1) -> int:
     raise DevstackError(f"No port of {SERVER_PORTS} is free on {LOOPBACK}; stop a server on one of them.")
 
 
+def find_console_port() -> int:
+    """Reserve the first free port of `CONSOLE_PORTS`, as `find_free_port()` does, and return it."""
+    for port in CONSOLE_PORTS:
+        with contextlib.suppress(OSError, DevstackError):
+            _reserve(port)
+            return port
+    raise DevstackError(f"No port of {CONSOLE_PORTS} is free on {LOOPBACK}; stop a server on one of them.")
+
+
 def _reserve(port: int) -> None:
     with socket.socket(type=socket.SOCK_DGRAM) as reservation:
         reservation.bind((LOOPBACK, port))
@@ -128,6 +137,17 @@ class StackDirectory:
             self._save(name, make())
         return str(self._state[name])
 
+    def get_earlier_port(self, server: str) -> int | None:
+        return self._state.get(f"{server} port")
+
+    def choose_port(self, server: str, *, may_reuse: bool = True) -> int:
+        """Return the port that a server had before, if it is free. Otherwise, choose and store another."""
+        port = self.get_earlier_port(server)
+        if port is None or not may_reuse or is_listening(port):
+            port = find_free_port()
+            self._save(f"{server} port", port)
+        return port
+
     def start_server(
         self, name: str, command: Callable[[int], Sequence[str | Path]], ready: str, **options: Any
     ) -> int:
@@ -143,16 +163,12 @@ class StackDirectory:
         Raises:
             DevstackError: Every attempt failed.
         """
-        port = self._state.get(f"{name} port")
-        for _ in range(_MAX_START_ATTEMPTS):
-            if port is None or is_listening(port):
-                port = find_free_port()
-                self._save(f"{name} port", port)
+        for attempt in range(_MAX_START_ATTEMPTS):
+            port = self.choose_port(name, may_reuse=attempt == 0)
             self._servers[name] = partial(self._try_server, name, command(port), ready, options)
             process = self._servers[name]()
             if process.is_running():
                 return port
-            port = None
             time.sleep(1)
         raise DevstackError(f"{name} did not start: {process.read_last_lines()}")
 

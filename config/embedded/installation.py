@@ -7,7 +7,6 @@ import os
 import secrets
 import socket
 import sys
-import time
 from collections.abc import Callable
 from contextlib import ExitStack, closing
 from pathlib import Path
@@ -16,20 +15,21 @@ from typing import NoReturn
 from config.backups.database import UPGRADE_TIMEOUT_SECONDS
 from config.embedded.backups import DailyBackups
 from config.embedded.broker import Broker
-from config.embedded.directory import CONSOLE_PORTS, RESTORING_FILE, StackDirectory, is_ready, listen_on_free_port
+from config.embedded.directory import (
+    RESTORING_FILE,
+    StackDirectory,
+    find_console_port,
+)
 from config.embedded.high_water_mark import keep_high_water_mark
 from config.embedded.postgres import DATABASE, Postgres
-from config.embedded.processes import DevstackError, Process, sleep_or_stop, wait_until, write_private
+from config.embedded.processes import DevstackError, write_private
+from config.embedded.service import run_service
 from config.env import URL_VARIABLE, VARIABLES, Environment, read_environment, read_variable
 from config.local_installation import SETTINGS_FILE, format_env_file, load_defaults, read_env_file
-from config.process_group import EXIT_TIMEOUT_SECONDS
-from config.processes import STARTUP_ERROR_PREFIX
 
 Report = Callable[[str], None]
 
 MANAGE = (sys.executable, "manage.py")
-POLL_SECONDS = 0.5
-READY_TIMEOUT_SECONDS = 180
 SETTINGS_TEMPLATE = """\
 # The settings of this installation; see docs/settings.md. Restart `make run` after a change.
 
@@ -70,24 +70,15 @@ def run_installation(path: Path, report: Report) -> NoReturn:
         report("Setting up the database" if is_new else "Updating the database. After an upgrade, this takes a while.")
         setup = [*MANAGE, "setup", "--verbosity=0"]
         setup_output = processes.run("setup", setup, UPGRADE_TIMEOUT_SECONDS, environment=os.environ)
-        report("Starting the console and workers")
-        service = processes.start("serve", [*MANAGE, "serve"], os.environ)
-        try:
-            _wait_until_ready(service, host, port)
+        with run_service(directory, os.environ, (host, port), export_settings.drain_seconds, report) as service:
             report(f"\nConsole   {settings['PUBLIC_URL']}")
             report(f"Settings  {directory.path / SETTINGS_FILE}")
-            report(f"Log       {service.log}")
+            report(f"Log       {service.process.log}")
             report(f"Backups   {backups.path if backups.is_enabled else 'off'}")
             report(f"\n{setup_output}Serving until Ctrl-C.")
             while True:
-                sleep_or_stop(POLL_SECONDS)
-                directory.restart_exited_servers(report)
-                if not service.is_running():
-                    raise DevstackError(f"serve exited unexpectedly: {service.read_last_lines()}")
-                processes.rotate_logs()
+                service.supervise()
                 backups.poll()
-        finally:
-            processes.stop(["serve"], export_settings.drain_seconds + EXIT_TIMEOUT_SECONDS)
 
 
 def _load_settings(directory: StackDirectory) -> None:
@@ -110,8 +101,9 @@ def _choose_address() -> tuple[str, int]:
     A free port is chosen automatically unless WEB_BIND or PUBLIC_URL is set.
     """
     host, _, port = Environment().web_bind.rpartition(":")
-    is_fixed = read_variable("WEB_BIND") or read_variable("PUBLIC_URL")
-    with socket.create_server((host, int(port))) if is_fixed else listen_on_free_port(CONSOLE_PORTS) as listener:
+    if not read_variable("WEB_BIND") and not read_variable("PUBLIC_URL"):
+        return host, find_console_port()
+    with socket.create_server((host, int(port))) as listener:
         return host, listener.getsockname()[1]
 
 
@@ -130,11 +122,3 @@ def _start_servers(directory: StackDirectory, cleanup: ExitStack, report: Report
         broker = Broker(directory)
         broker.start()
         os.environ["BROKER_URL"] = broker.url()
-
-
-def _wait_until_ready(service: Process, host: str, port: int) -> None:
-    deadline = time.monotonic() + READY_TIMEOUT_SECONDS
-    while not is_ready(host, port):
-        if wait_until(lambda: not service.is_running(), POLL_SECONDS) or time.monotonic() > deadline:
-            errors = [line for line in service.read_output().splitlines() if line.startswith(STARTUP_ERROR_PREFIX)]
-            raise DevstackError("\n".join(errors) or f"The installation did not start: {service.read_last_lines()}")

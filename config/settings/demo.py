@@ -3,9 +3,10 @@
 from pathlib import Path
 from typing import Any
 
-from config.settings.base import TEMPLATES
+from config.settings.base import INSTALLED_APPS, TEMPLATES
 from config.settings.local import *  # noqa: F403 - settings are inherited as a whole
 
+INSTALLED_APPS = [*INSTALLED_APPS, "config.dev.demo"]
 ROOT_URLCONF = "config.dev.demo.urls"
 
 _engine: dict[str, Any] = TEMPLATES[0]

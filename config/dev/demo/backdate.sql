@@ -5,7 +5,7 @@ WITH shifts AS (
            interval '1 day' * (row_number() OVER newest_first - 1)
            + interval '197 minutes' * dense_rank() OVER (ORDER BY destination_id) AS age
     FROM export_jobs
-    WHERE id = ANY(%(ids)s::uuid[])
+    WHERE id = ANY(%(ids)s::uuid[]) AND status = 'Completed'
     WINDOW newest_first AS (PARTITION BY destination_id ORDER BY expected_file_name DESC)
 ), events AS (
     UPDATE export_attempt_events e SET recorded_at = recorded_at - age FROM shifts s WHERE e.job_id = s.id

@@ -1,16 +1,21 @@
-"""The names of the demo's partners. A partner's SFTP username is the first word of its name, in lower case."""
+"""The names of the demo's partners."""
 
-MAILING_HOUSE = "Postkontor mailing house"
-AD_PLATFORM = "Adline audiences"
-ANALYTICS = "Seeblick analytics"
-NEWSLETTER = "Mailwerk newsletters"
-CATALOGUE = "Druckhaus catalogues"
-FORMER_PARTNER = "Brieftaube (disabled)"
-NEW_PARTNER = "Neuwerk insurance"
-PRINT_SHOP = "Stempel print shop"
-SILENT_PARTNER = "Hafenbote magazine"
-SLOW_PARTNER = "Schneckenpost"
-WRONG_COLUMNS = "Treuhaus loyalty programme"
+MAILING_HOUSE = "Oakfield mailing house"
+AD_PLATFORM = "Brightside advertising"
+ANALYTICS = "Lakeview analytics"
+NEWSLETTER = "Bluebird newsletters"
+CATALOGUE = "Maple catalogues"
+FORMER_PARTNER = "Pigeon Post (disabled)"
+NEW_PARTNER = "Newbridge insurance"
+PRINT_SHOP = "Corner print shop"
+SILENT_PARTNER = "Harbour magazine"
+SLOW_PARTNER = "Snail Mail"
+WRONG_COLUMNS = "Evergreen loyalty programme"
 
 LOYALTY_COLUMNS = ("external_id", "email")
 MISSING_FIELD = "loyalty_number"
+
+
+def get_account_name(partner: str) -> str:
+    """Return a partner's SFTP username, which is also the name of its folder in DIR/partner."""
+    return partner.split(maxsplit=1)[0].lower()

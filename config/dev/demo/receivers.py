@@ -54,8 +54,8 @@ class _MailHandler(StreamRequestHandler):
 
 
 class WebhookReceiver(_Server, ThreadingHTTPServer):
-    def __init__(self, handler: type[BaseHTTPRequestHandler] | None = None) -> None:
-        super().__init__((LOOPBACK, 0), handler or _WebhookHandler)
+    def __init__(self, handler: type[BaseHTTPRequestHandler] | None = None, port: int = 0) -> None:
+        super().__init__((LOOPBACK, port), handler or _WebhookHandler)
         self.secret = ""
         self.events: list[Any] = []
         self.url = f"http://{LOOPBACK}:{self.server_address[1]}/events"

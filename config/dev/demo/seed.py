@@ -48,10 +48,10 @@ from exports.states import TERMINAL
 from exports.support.credentials import Credential, Secret
 from exports.transports.remote.transport import get_remote_class
 
-_ACTOR = "user:demo"
+ACTOR = "user:demo"
 _REASON = "Set up for the demo."
 _LISTED_INTERVAL = 30
-_TOKEN_LIFETIME = timedelta(days=1)  # Each start of the demo issues new tokens.
+_TOKEN_LIFETIME = timedelta(days=365)  # Later starts of the demo use the tokens of the first.
 
 SAMPLE_COLUMNS = ("external_id", "email", "given_name", "family_name", "phone", "company", "country", "notes")
 """The default columns for a sample destination. The JSON plan passed to `seed()` can override them."""
@@ -109,7 +109,7 @@ def seed_contacts(tenant: Tenant, count: int) -> None:
 
 def seed_list(spec: Mapping[str, Any], tenant: Tenant, count: int) -> None:
     if not IdentifierList.objects.filter(tenant=tenant, name=spec["name"]).exists():
-        target = create_list(tenant.id, spec["name"], ListKind(spec["kind"]), _ACTOR)
+        target = create_list(tenant.id, spec["name"], ListKind(spec["kind"]), ACTOR)
         rows = islice(make_contacts(tenant.slug, count), 0, None, _LISTED_INTERVAL)
         result = _import_rows(tenant, rows, name=f"{spec['name']}.csv", target=ImportTarget.LIST, target_list=target)
         assert result.added, result.status  # noqa: S101
@@ -122,7 +122,7 @@ def _import_rows(tenant: Tenant, rows: Iterator[dict[str, str]], **options: Any)
         writer.writeheader()
         writer.writerows(chain([first], rows))
         file.seek(0)
-        return import_file(tenant.id, file, created_by=_ACTOR, **options)
+        return import_file(tenant.id, file, created_by=ACTOR, **options)
 
 
 def seed_user(spec: Mapping[str, Any], tenants: Iterable[Tenant]) -> None:
@@ -195,7 +195,7 @@ def store_contract(destination: Destination, spec: Mapping[str, Any], latest_num
     # The proposal's connection test runs later, once a worker has started.
     credential_id = None
     if destination.traits.has_server:
-        credential_id = store_credential(destination, _choose_secret(spec), _ACTOR).id
+        credential_id = store_credential(destination, _choose_secret(spec), ACTOR).id
     _propose(destination, make_contract(spec, credential_id), latest_number, approve=spec["is_agreed"])
 
 
@@ -208,14 +208,12 @@ def change_columns(destination: Destination, columns: Sequence[str]) -> None:
 
 
 def _propose(destination: Destination, contract: Contract, latest_number: int, *, approve: bool) -> None:
-    version = propose_contract(
-        destination, contract, expected_version=latest_number, reason=_REASON, proposed_by=_ACTOR
-    )
+    version = propose_contract(destination, contract, expected_version=latest_number, reason=_REASON, proposed_by=ACTOR)
     assert version is not None, "there are no concurrent changes"  # noqa: S101
     if not approve:
         return
     result = decide_contract(
-        version, Approval.CONFIRMED, decided_by=_ACTOR, reason=_REASON, allow_same_user=True, allow_untested=True
+        version, Approval.CONFIRMED, decided_by=ACTOR, reason=_REASON, allow_same_user=True, allow_untested=True
     )
     assert result is ApprovalResult.RECORDED, result  # noqa: S101
 

@@ -51,7 +51,13 @@ INEFFECTIVE_CANCELLATIONS: Mapping[str, str] = {
 
 
 def build_timeline(history: History) -> list[Entry]:
-    entries = [*_list_decisions(history), *_list_holds(history), *_list_events(history), *_list_downloads(history)]
+    entries = [
+        *_list_decisions(history),
+        *_list_holds(history),
+        *_list_sweeps(history),
+        *_list_events(history),
+        *_list_downloads(history),
+    ]
     # The sort is stable, so entries with the same time keep their causal order.
     return sorted(entries, key=lambda entry: entry.at)[::-1]
 
@@ -108,6 +114,15 @@ def _describe_delay(hold: Hold, history: History) -> Iterator[Entry]:
         else:
             seconds = round((hold.until - hold.created_at).total_seconds())
             yield Entry(hold.until, f"Waited {seconds:,} s for a cancellation")
+
+
+def _list_sweeps(history: History) -> Iterator[Entry]:
+    """Yield one entry for all sweeps, because only their number and the time of the last wake-up are stored."""
+    job = history.job
+    # The sweeper also wakes exports that the policy holds back, which explains nothing while they wait.
+    if job.sweep_count and job.attempt_count:
+        times = "once" if job.sweep_count == 1 else f"{job.sweep_count:,} times"
+        yield Entry(job.woken_at, f"Woken again. The sweeper repeated its message to the workers {times}")
 
 
 def _list_events(history: History) -> Iterator[Entry]:

@@ -1,9 +1,21 @@
 """Follow each demo scenario in a browser, starting from the console's overview page."""
 
+from collections.abc import Iterator
+
 import pytest
 from playwright.sync_api import Browser, Page
 
+from config.processes import PROCESSES
 from tests.support.demo import Demo, running_demo
+from tests.support.installation import manage
+
+pytestmark = pytest.mark.soak
+
+
+@pytest.fixture(scope="module")
+def demo() -> Iterator[Demo]:
+    with running_demo() as running:
+        yield running
 
 
 def start(page: Page, demo: Demo, scenario: str, action: str = "") -> None:
@@ -31,7 +43,7 @@ def follow_scenarios(page: Page, demo: Demo) -> None:
     start(page, demo, "Stop a running export")
     submit(page, "Stop requested in time.")
     page.locator("#badge", has_text="Stopped").wait_for(timeout=60_000)
-    assert not list(demo.directory.glob("partner/schneckenpost/*.csv"))
+    assert not list(demo.directory.glob("partner/snail/*.csv"))
 
     start(page, demo, "Cancel too late")
     submit(page, "Too late to stop")
@@ -46,7 +58,7 @@ def follow_scenarios(page: Page, demo: Demo) -> None:
     page.locator("#action-form button[type=submit]").click()
     page.get_by_role("button", name="Send now").click()
     page.locator(".notice", has_text="Delivered.").first.wait_for(timeout=60_000)
-    assert len(list(demo.directory.glob("partner/treuhaus/*.csv"))) == 1
+    assert len(list(demo.directory.glob("partner/evergreen/*.csv"))) == 1
 
     start(page, demo, "Reconcile an outcome", "Reconcile")
     page.get_by_label("It arrived").check()
@@ -56,7 +68,36 @@ def follow_scenarios(page: Page, demo: Demo) -> None:
     submit(page, "root recorded that it did not arrive", reference="Ticket 8", reason="Lost at the partner.")
 
 
-@pytest.mark.soak
-def test_every_demo_scenario_ends_with_the_expected_outcome(chromium: Browser) -> None:
-    with running_demo() as demo:
-        follow_scenarios(demo.sign_in(chromium), demo)
+def test_every_demo_scenario_ends_with_the_expected_outcome(chromium: Browser, demo: Demo) -> None:
+    follow_scenarios(demo.sign_in(chromium), demo)
+
+
+@pytest.mark.parametrize(
+    ("scenario", "story", "kills", "action"),
+    [
+        ("The broker loses its messages", "The sweeper repeated its message", 0, "Sent a new wake-up message"),
+        ("The worker dies while preparing", "Queued again after our worker was lost", 1, "1 queued again"),
+        ("The worker dies while sending", "Worker lost", 1, "1 found to be delivered"),
+    ],
+)
+def test_demo_recovers_from_a_real_fault_and_sends_one_file(
+    chromium: Browser, demo: Demo, *, scenario: str, story: str, kills: int, action: str
+) -> None:
+    def count_kills() -> int:
+        return (demo.directory / "logs/serve.log").read_text().count('"exit_status": -9')
+
+    page = demo.sign_in(chromium)
+    files_before = set(demo.directory.glob("partner/maple/*"))
+    kills_before = count_kills()
+
+    start(page, demo, scenario)
+    page.locator("#badge", has_text="Delivered").wait_for(timeout=60_000)
+
+    (file,) = set(demo.directory.glob("partner/maple/*")) - files_before
+    assert file.name in page.inner_text("main")
+    assert story in page.inner_text("main")
+    assert count_kills() == kills_before + kills
+    page.goto(f"{demo.url}health/")
+    assert action in page.inner_text("#jobs")
+    assert set(page.locator("#processes tbody th").all_inner_texts()) == PROCESSES.keys() - {"beat", "retention"}
+    assert "violations: 0" in manage({"DEMO_DIR": str(demo.directory)}, "audit_exports")

@@ -14,16 +14,24 @@ import tempfile
 import textwrap
 from pathlib import Path
 
+import psycopg
 import pytest
 import requests
 
-from config.dev.demo.run import SAMPLES, find_problem
-from config.embedded.directory import find_free_port, is_listening
-from config.embedded.processes import PROJECT
+from config.dev.demo.run import require_earlier_ports
+from config.dev.demo.samples import SAMPLES, find_problem
+from config.embedded.directory import StackDirectory, find_free_port, is_listening
+from config.embedded.processes import PROJECT, DevstackError
 from config.local_installation import read_env_file
 from tests.support.installation import TIMEOUT_SECONDS, manage, run_service, wait_for
 from tests.support.plugins.servers import remove_abandoned_stacks
-from tests.support.servers.stack_process import STOP_SECONDS, RunningCommand, find_processes
+from tests.support.servers.stack_process import (
+    STOP_SECONDS,
+    RunningCommand,
+    find_processes,
+    get_database_url,
+    run_stack,
+)
 
 pytestmark = pytest.mark.processes
 CONTENT = b"a,b\n1,2\n"
@@ -82,15 +90,7 @@ def test_interrupting_a_devstack_migration_leaves_no_processes(directory: Path) 
 
 
 @pytest.mark.soak
-def test_demo_still_runs_with_the_changes_from_the_tutorial(directory: Path, tmp_path: Path) -> None:
-    """The demo runs twice: first unchanged, then with the code changes from the tutorial.
-
-    During the second run, port 8000 is already in use.
-    """
-    run = RunningCommand("manage.py", "demo", directory, "--once")
-    assert run.wait() == 0, run.output
-    assert_every_outcome(run, directory)
-
+def test_demo_runs_with_the_changes_from_the_tutorial(directory: Path, tmp_path: Path) -> None:
     apply_first_change(tmp_path)
     with contextlib.ExitStack() as listening:
         with contextlib.suppress(OSError):  # The port is already in use.
@@ -100,8 +100,39 @@ def test_demo_still_runs_with_the_changes_from_the_tutorial(directory: Path, tmp
         assert run.stop(signal.SIGINT) == 0, run.output
     assert_every_outcome(run, directory)
     assert re.search(r"Console +http://127\.0\.0\.1:80(?!00)\d\d/admin/", run.output)
-    headers = {path.read_text().partition("\n")[0] for path in (directory / "partner/postkontor").iterdir()}
-    assert sorted("birth_year" in header for header in headers) == [False, True]
+    (header,) = {path.read_text().partition("\n")[0] for path in (directory / "partner/oakfield").iterdir()}
+    assert "birth_year" in header
+
+
+@pytest.mark.soak
+def test_restarted_demo_repeats_no_sample_and_keeps_changes(directory: Path) -> None:
+    def query(statement: str) -> list[tuple[object, ...]]:
+        with psycopg.connect(get_database_url(directory), dbname="exports") as connection:
+            return connection.execute(statement).fetchall()
+
+    interrupted = RunningCommand("manage.py", "demo", directory, "--once")
+    interrupted.read_until(f"running an export: {SAMPLES[2].title}")
+    query("UPDATE schedules SET cron_line = '0 6 * * 1' RETURNING id")
+    query("DELETE FROM auth_user_groups RETURNING id")
+    assert interrupted.stop(signal.SIGINT) == 130, interrupted.output
+
+    for _ in range(2):
+        run = RunningCommand("manage.py", "demo", directory, "--once")
+        assert run.wait() == 0, run.output
+        assert_every_outcome(run, directory)
+
+    with run_stack(directory):
+        assert query("SELECT count(*) FROM export_jobs") == [(len(SAMPLES) + 1,)]
+        assert query("SELECT cron_line FROM schedules") == [("0 6 * * 1",)]
+        assert query("SELECT id FROM auth_user_groups") == []
+
+
+def test_demo_refuses_to_move_a_partner_whose_port_is_taken(directory: Path) -> None:
+    with contextlib.closing(StackDirectory(directory)) as opened:
+        port = opened.choose_port("partner")
+        require_earlier_ports(opened)
+        with socket.create_server(("127.0.0.1", port)), pytest.raises(DevstackError, match=f"uses port {port}"):
+            require_earlier_ports(opened)
 
 
 def assert_every_outcome(run: RunningCommand, directory: Path) -> None:
@@ -165,4 +196,4 @@ def test_pytest_stops_servers_left_over_from_a_killed_run(tmp_path: Path, monkey
 
 def test_tutorial_changes_can_be_applied_to_the_current_code(tmp_path: Path) -> None:
     apply_first_change(tmp_path)
-    assert "birth_year" in (tmp_path / "config/dev/demo/run.py").read_text()
+    assert "birth_year" in (tmp_path / "config/dev/demo/plan.py").read_text()

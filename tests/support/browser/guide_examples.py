@@ -36,7 +36,7 @@ def follow_guides(demo: Demo, browser: Browser) -> None:
     add_print_shop(priya, tom)
     send_mailing(maria)
     upload_register(ben)
-    add_call_centre(priya, tom, get_account(demo, "neuwerk"))
+    add_call_centre(priya, tom, get_account(demo, "newbridge"))
     schedule_calls(priya)
     cancel_export(maria)
     send_calls(maria)
@@ -280,7 +280,7 @@ def send_only_changes(page: Page) -> None:
 
 
 def fetch_files(page: Page, demo: Demo) -> None:
-    account = get_account(demo, "brieftaube")
+    account = get_account(demo, "pigeon")
     file = demo.directory / "partner" / account["user"] / "contacts-2027-01-31.csv"
     file.write_bytes(SUPPORTERS.read_bytes())
     os.utime(file, (0, file.stat().st_mtime - 3_600))  # A newer file might still be growing.
@@ -319,7 +319,7 @@ def resolve_problems(demo: Demo, browser: Browser) -> None:
     submit(page, "Reconcile an outcome")
     page.reload()  # Removes the demo's hint.
     save(page, "unknown", find_top(page), page.locator("#stages"))
-    file = max(demo.directory.glob("partner/hafenbote/*.csv"))
+    file = max(demo.directory.glob("partner/harbour/*.csv"))
     page.get_by_text("More", exact=True).click()
     follow(page, "Add evidence to the record")
     page.get_by_label("The file is there", exact=True).check()
