@@ -213,7 +213,8 @@ def start_background_threads(sender: Any, **_: object) -> None:
     from exports.operations.prometheus import serve_counters  # noqa: PLC0415 - requires loaded apps
 
     queues = sender.app.amqp.queues.consume_from
-    heartbeats.start_worker_heartbeat()
+    name, _at, _host = sender.hostname.partition("@")
+    heartbeats.start_worker_heartbeat(name)
     jobs.waker.start([job for job in settings.BACKGROUND_JOBS if job.queue in queues])
     serve_counters()
     startup.freeze_gc(runs_imports="imports" in queues)

@@ -41,9 +41,9 @@ class ProcessType:
         return [sys.executable, "-m", *self.get_arguments(bind)]
 
 
-def _celery_worker(queue: str, threads: int) -> str:
+def _celery_worker(queue: str, threads: int, name: str = "") -> str:
     unused = "--without-gossip --without-mingle --without-heartbeat"
-    return f"celery -A config --quiet worker -Q {queue} -c {threads} -n {queue}@%h {unused}"
+    return f"celery -A config --quiet worker -Q {queue} -c {threads} -n {name or queue}@%h {unused}"
 
 
 _PARTNER_SECRETS = ("BROKER_URL", "CREDENTIAL_KEYS", "EXPORT_OUTBOUND_PROXY")
@@ -52,7 +52,7 @@ _PARTNER_SECRETS = ("BROKER_URL", "CREDENTIAL_KEYS", "EXPORT_OUTBOUND_PROXY")
 PROCESSES = {
     "worker": ProcessType(
         "Builds and delivers files.",
-        _celery_worker("exports", threads=4),
+        _celery_worker("exports", threads=4, name="worker"),
         roles=("worker",),
         secrets=(*_PARTNER_SECRETS, "PGP_SIGNING_KEY"),
     ),
@@ -70,7 +70,7 @@ PROCESSES = {
     ),
     "partners": ProcessType(
         "Tests connections and polls partners for acknowledgments.",
-        _celery_worker("acknowledgments", threads=32),
+        _celery_worker("acknowledgments", threads=32, name="partners"),
         roles=("acknowledger",),
         secrets=_PARTNER_SECRETS,
     ),

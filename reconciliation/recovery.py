@@ -20,6 +20,7 @@ from django.db import DatabaseError, InterfaceError, connection
 from structlog.contextvars import bound_contextvars
 
 from exports import metrics
+from exports.background.jobs import record_action
 from exports.conf import get_settings
 from exports.database.lost_response import Failure, classify_failure
 from exports.delivery.evidence import HistoryLost, LaterCheck, encode
@@ -79,6 +80,17 @@ class Result(StrEnum):
     FAILED = "failed"
 
 
+TAKEOVERS = {
+    Result.REQUEUED: "queued again",
+    Result.RETURNED: "handed back by a worker and queued again",
+    Result.STOPPED: "stopped as requested",
+    Result.EXHAUSTED: "with no attempts left",
+    Result.COMPLETED: "found to be delivered",
+    Result.NOT_DELIVERED: "found not to be delivered",
+    Result.OUTCOME_UNKNOWN: "with an unknown outcome",
+}
+"""The results that change an export, as the Health page words them."""
+
 for _result in Result:
     metrics.takeovers.labels(_result)  # Start at zero, or Prometheus would miss the first increment.
 
@@ -101,7 +113,14 @@ def recover() -> dict[str, int]:
     counts = {result.value: run.results[result] for result in Result} | {"unfinished": unfinished}
     if any(counts.values()):
         logger.info("recovery_finished", extra=counts)
+    _record_takeovers(run.results)
     return counts
+
+
+def _record_takeovers(results: Counter[Result]) -> None:
+    takeovers = [f"{results[result]:,} {words}" for result, words in TAKEOVERS.items() if results[result]]
+    if takeovers:
+        record_action("reconciliation.recover", f"Took over interrupted exports: {', '.join(takeovers)}.")
 
 
 def find_expired_attempts() -> list[ExportJob]:

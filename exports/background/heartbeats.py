@@ -50,8 +50,8 @@ MAX_AGE_SECONDS = {
 }
 """The maximum heartbeat age of each component, as used by the readiness check."""
 _RECORD = """
-    INSERT INTO process_heartbeats AS heartbeat (process_id, role, problem)
-    SELECT unnest(%(names)s::text[]), %(role)s::text, %(problem)s::text
+    INSERT INTO process_heartbeats AS heartbeat (process_id, role, label, problem)
+    SELECT unnest(%(names)s::text[]), %(role)s::text, %(label)s::text, %(problem)s::text
     ON CONFLICT (process_id) DO UPDATE
     SET seen_at = excluded.seen_at, problem = excluded.problem,
         started_at = CASE WHEN excluded.seen_at - heartbeat.seen_at > make_interval(secs => %(max_age)s::float8)
@@ -64,9 +64,9 @@ def get_process_name(kind: str) -> str:
     return f"{kind}:{socket.gethostname()}:{os.getpid()}:{secrets.token_hex(3)}"
 
 
-def record_heartbeats(names: Iterable[str], problem: str = "") -> None:
+def record_heartbeats(names: Iterable[str], problem: str = "", label: str = "") -> None:
     """Record that the named processes or queues are alive. Rows are written in sorted order to avoid deadlocks."""
-    values = {"names": sorted(set(names)), "role": get_role_name(connection), "problem": problem}
+    values = {"names": sorted(set(names)), "role": get_role_name(connection), "label": label, "problem": problem}
     execute(_RECORD, values | {"max_age": MAX_QUEUE_AGE_SECONDS})
 
 
@@ -140,16 +140,17 @@ def receive_ping() -> None:
         worker_activity.mark_seen(BEAT)
 
 
-def record_worker_heartbeat() -> None:
+def record_worker_heartbeat(label: str) -> None:
     active = worker_activity.collect()
     for queue in active - {BEAT}:
         metrics.last_task.labels(queue).set_to_current_time()
     names = [get_process_name(settings.EXPORT_ROLE), *active.intersection(MAX_AGE_SECONDS)]
-    record_heartbeats(names, worker_activity.find_problem())
+    record_heartbeats(names, worker_activity.find_problem(), label)
 
 
-def start_worker_heartbeat() -> None:
-    worker_activity.heartbeat = PeriodicThread("heartbeat", record_worker_heartbeat, get_settings().heartbeat_seconds)
+def start_worker_heartbeat(label: str) -> None:
+    record = partial(record_worker_heartbeat, label)
+    worker_activity.heartbeat = PeriodicThread("heartbeat", record, get_settings().heartbeat_seconds)
     worker_activity.heartbeat.start()
 
 
@@ -186,7 +187,7 @@ class ComponentStatus:
 
 @dataclass(frozen=True, slots=True)
 class ProcessStatus:
-    kind: str
+    name: str
     host: str
     pid: str
     seen_at: datetime
@@ -202,14 +203,14 @@ def read_heartbeats() -> tuple[list[ComponentStatus], list[ProcessStatus]]:
     rows = ProcessHeartbeat.objects.annotate(now=ClockTimestamp()).order_by("-seen_at", "process_id")
     ages: dict[str, float] = {}
     processes = []
-    for name, seen_at, problem, now in rows.values_list("process_id", "seen_at", "problem", "now"):
-        kind, *address = name.split(":")
-        age = (now - seen_at).total_seconds()
+    for row in rows:
+        kind, *address = row.process_id.split(":")
+        age = (row.now - row.seen_at).total_seconds()
         ages.setdefault(kind, age)  # The first row of each kind is the newest.
         if address:
-            processes.append(
-                ProcessStatus(kind, address[0], address[1], seen_at, age <= MAX_PROCESS_AGE_SECONDS, problem)
-            )
+            host, pid = address[:2]
+            is_alive = age <= MAX_PROCESS_AGE_SECONDS
+            processes.append(ProcessStatus(row.label or kind, host, pid, row.seen_at, is_alive, row.problem))
     return [ComponentStatus(name, ages.get(name), max_age) for name, max_age in MAX_AGE_SECONDS.items()], processes
 
 

@@ -49,6 +49,10 @@ _RECORD: Final = """
     VALUES (%(name)s::text, %(problem)s::text, CASE WHEN %(problem)s::text = '' THEN clock_timestamp() END)
     ON CONFLICT (name) DO UPDATE
     SET problem = excluded.problem, succeeded_at = coalesce(excluded.succeeded_at, job.succeeded_at)"""
+_RECORD_ACTION: Final = """
+    INSERT INTO background_jobs (name, last_action, acted_at)
+    VALUES (%(name)s::text, %(action)s::text, clock_timestamp())
+    ON CONFLICT (name) DO UPDATE SET last_action = excluded.last_action, acted_at = excluded.acted_at"""
 
 _local_locks: Final[dict[str, threading.Lock]] = {}
 
@@ -88,6 +92,15 @@ def run_and_record(name: str, work: Callable[[], T]) -> T:
         raise
     execute(_RECORD, {"name": name, "problem": ""})
     return result
+
+
+def record_action(name: str, action: str) -> None:
+    """Record what a job has just done. Every tenant sees this on the Health page, so it must name nobody."""
+    try:
+        execute(_RECORD_ACTION, {"name": name, "action": action})
+    except (DatabaseError, InterfaceError) as error:  # The work itself is committed.
+        logger.warning("job_action_not_recorded", extra={"job": name, "error": type(error).__name__})
+        connection.close()
 
 
 def find_job(name: str) -> Job:

@@ -59,8 +59,8 @@ NOTICE = (
 FILE_DELETION = "ciphertext deleted_at deletion_cause"
 TEST_RESULT = "started_at finished_at report"
 USER = "password last_login is_superuser username first_name last_name email is_staff is_active date_joined"
-HEARTBEAT = insert("process_id role started_at seen_at problem") | {"UPDATE": "role started_at seen_at problem"}
-JOB_STATE = "running_in started_at succeeded_at problem"
+HEARTBEAT = insert("process_id role label started_at seen_at problem") | {"UPDATE": "role started_at seen_at problem"}
+JOB_STATE = "running_in started_at succeeded_at problem last_action acted_at"
 BACKGROUND_JOB = insert(f"name {JOB_STATE}") | update(JOB_STATE)
 
 # The authentication tables of Django and django-allauth.

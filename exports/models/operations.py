@@ -130,6 +130,8 @@ class ProcessHeartbeat(models.Model):
 
     process_id = models.TextField(primary_key=True)
     role = models.TextField()
+    label = models.TextField(db_default="")
+    """The name of a Celery worker, such as "imports". Its ID names only its database role, which others share."""
     started_at = models.DateTimeField(db_default=ClockTimestamp())
     """Since when the heartbeats have come without an outage."""
     seen_at = models.DateTimeField(db_default=ClockTimestamp())
@@ -154,6 +156,9 @@ class BackgroundJob(models.Model):
     succeeded_at = models.DateTimeField(null=True)
     problem = models.TextField(db_default="")
     """The type of the exception that ended the last run, or an empty string."""
+    last_action = models.TextField(db_default="")
+    """What the job did when it last found work, as a sentence for the Health page."""
+    acted_at = models.DateTimeField(null=True)
 
     class Meta:
         db_table = "background_jobs"

@@ -18,8 +18,10 @@ from uuid import UUID
 from django.db import DatabaseError, InterfaceError, connection
 from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.db.models.functions import Now
+from django.template.defaultfilters import pluralize
 
 from exports import metrics
+from exports.background.jobs import record_action
 from exports.conf import get_settings
 from exports.models import ExportJob, OutboxMessage
 from exports.queue import holds
@@ -65,6 +67,8 @@ def run() -> SweepResult:
     swept = run_once(get_settings().sweep_batch, time_budget_seconds=get_settings().sweep_every_seconds)
     if swept.woken or not swept.finished:
         logger.info("sweep_finished", extra=asdict(swept))
+    if swept.woken:
+        _record_woken(swept.woken)
     return swept
 
 
@@ -109,8 +113,13 @@ def wake_stranded() -> int:
         woken += holds.wake(destination.id, batch, before, job_id=None)
     if woken:
         logger.info("stranded_exports_woken", extra={"woken": len(woken)})
+        _record_woken(len(woken))
         _report_stranded(woken)
     return len(woken)
+
+
+def _record_woken(count: int) -> None:
+    record_action("exports.sweep", f"Sent a new wake-up message for {count:,} queued export{pluralize(count)}.")
 
 
 def _report_stranded(woken: Sequence[UUID]) -> None:

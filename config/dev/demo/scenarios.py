@@ -239,7 +239,7 @@ def _ask_partner(job: ExportJob) -> str:
 @contextmanager
 def _pause_worker() -> Iterator[None]:
     """Keep the worker from taking messages. Otherwise, none would stay in the broker long enough to be lost."""
-    workers = [f"{EXPORTS_QUEUE}@{socket.gethostname()}"]
+    workers = [f"worker@{socket.gethostname()}"]
     control = current_app.control
     try:
         _wait_until(

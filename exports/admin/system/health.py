@@ -1,7 +1,7 @@
 """The Health page, and the "Needs attention" items for outages and stalled work."""
 
 from collections.abc import Iterator
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from django.http import HttpRequest
 from django.urls import reverse
@@ -77,6 +77,21 @@ def _describe(request: HttpRequest, stall: health.Stall) -> AttentionItem:
     return AttentionItem("amber", stall.work.label, stall.subject, reason, stall.since, action, url)
 
 
+class JobSummary(NamedTuple):
+    label: str
+    purpose: str
+    state: models.BackgroundJob | None
+    is_failing: bool
+
+
+def _summarize_job(request: HttpRequest, name: str, label: str, purpose: str) -> JobSummary:
+    state = models.BackgroundJob.objects.filter(name=name).first()
+    if state is None:
+        return JobSummary(label, purpose, None, is_failing=False)
+    is_stalled = any(stall.item == state for stall in get_stalls(request))
+    return JobSummary(label, purpose, state, is_failing=is_stalled or bool(state.problem))
+
+
 class HealthView(Page[Any]):
     parent = navigation.HEALTH
     permission = "view_exportjob"
@@ -85,15 +100,21 @@ class HealthView(Page[Any]):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         outages = {outage.component: outage for outage in _get_outages(self.request)}
         components = {component.name: component for component in _get_components(self.request)}
+        _, processes = read_heartbeats()
+        processes.sort(key=lambda process: (not process.is_alive, process.name, process.host, process.pid))
+        jobs = [
+            _summarize_job(self.request, "reconciliation.recover", "Recovery", "Takes over when a worker dies."),
+            _summarize_job(self.request, "exports.sweep", "Sweeper", "Replaces messages that may have been lost."),
+        ]
         return super().get_context_data(
             components=[
                 (label, components.get(name), outages.get(name))
                 for name, (label, _reason) in health.OUTAGES.items()
                 if name in components or name in outages
             ],
-            processes=sorted(
-                read_heartbeats()[1], key=lambda each: (not each.is_alive, each.kind, each.host, each.pid)
-            ),
+            processes=processes,
+            jobs=jobs,
+            job_obstacle=health.find_obstacle(health.Work.RECOVERY, _get_outages(self.request)),
             records=[entry for entry in RAW_RECORDS if may(self.request, entry.permission)],
             last_backup=find_last_backup(),
             is_backup_overdue=bool(find_overdue_backup()),
