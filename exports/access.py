@@ -191,3 +191,8 @@ def create_groups(app_config: AppConfig, using: str, **_: Any) -> None:
 def can_approve(user: User, tenant_ids: Iterable[UUID]) -> bool:
     scope = find_tenant_scope(user)
     return all(map(scope.covers, tenant_ids)) and user.groups.filter(name=APPROVERS).exists()
+
+
+def can_propose(user: User, tenant_id: UUID) -> bool:
+    """Return whether a user may be the author of a tenant's contracts. An inactive user may not."""
+    return find_tenant_scope(user).covers(tenant_id) and user.has_perm("exports.add_destinationcontract")

@@ -182,6 +182,14 @@ class ClientViewSet(GenericViewSet[Any]):
         return token.approver
 
     @cached_property
+    def issuer(self) -> User | None:
+        """The user who issued this request's token, if known. From now on, the request's writes also check them."""
+        token = cast("ClientToken", self.request.auth)
+        if token.issued_by_id is not None:
+            self._guards.enter_context(guard_writes(Actor.of_user(token.issued_by_id)))
+        return token.issued_by
+
+    @cached_property
     def scope(self) -> TenantScope:
         token: Any = self.request.auth
         return TenantScope(frozenset(token.tenant_ids) - {None})

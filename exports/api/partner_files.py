@@ -1,6 +1,6 @@
 """The API endpoints that read and apply partner files."""
 
-from typing import Any, ClassVar, Final, cast
+from typing import Any, ClassVar, Final
 from uuid import UUID
 
 from django.shortcuts import get_object_or_404
@@ -10,14 +10,14 @@ from rest_framework.exceptions import PermissionDenied
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from exports.access import actor_name
+from exports.access import actor_name, can_propose
 from exports.actions.partner_files import DEFAULT_REASON, apply_partner_file, export_partner
 from exports.actions.partner_format import PartnerFile, PartnerFileError
 from exports.api import schema
 from exports.api.clients import ClientViewSet
 from exports.api.errors import error_response
 from exports.api.strict import StrictSerializer, TenantQuery
-from exports.models import ClientScope, ClientToken, Destination
+from exports.models import ClientScope, Destination
 from exports.queries.exports import as_uuid
 from exports.support.credentials import SecretError
 
@@ -78,14 +78,17 @@ class PartnerFileViewSet(ClientViewSet):
             return error_response(409, "NoContract", str(error))
 
     @schema.operation("apply_partner_file", APPLY_RESPONSES, TenantQuery, request=ApplyPartnerBody)
-    def apply(self, request: Request) -> Response:
+    def apply(self, _request: Request) -> Response:
         """Add the partner that a file names unless it exists, and propose whatever the file changes.
 
         The user who issued the token counts as the author, who cannot approve. A repeated request changes nothing.
         """
         body = self.read_body(ApplyPartnerBody)
-        if (issuer := cast("ClientToken", request.auth).issued_by) is None:
+        issuer = self.issuer
+        if issuer is None:
             raise PermissionDenied("It is not known who issued this token. Issue a new one in the console.")
+        if not can_propose(issuer, self.tenant.id):
+            raise PermissionDenied("The user who issued this token may no longer propose contracts. Issue a new one.")
         try:
             proposal = apply_partner_file(
                 self.tenant,

@@ -18,13 +18,20 @@ from django.utils import timezone
 
 from exports.access import TenantScope, actor_name
 from exports.admin.base import navigation
-from exports.admin.base.access import audit, may, require_permission, selected_scope, tenant_scope
+from exports.admin.base.access import (
+    PREVIEW_AUDIT_INTERVAL,
+    audit,
+    may,
+    require_permission,
+    selected_scope,
+    tenant_scope,
+)
 from exports.admin.base.lists import paginate
 from exports.admin.base.views import REFRESH_HEADER, AttentionItem, Page
 from exports.admin.privacy.matches import ask_about, describe_matches
 from exports.admin.privacy.search import BUSY
 from exports.choices import LinkState
-from exports.models import PrivacyLink, PrivacyNotice, PrivacyRequest, RequestKind
+from exports.models import AuditEntry, PrivacyLink, PrivacyNotice, PrivacyRequest, RequestKind
 from exports.models.audit import format_contact_numbers
 from exports.privacy.requests import DecidedError, decide_match
 from exports.privacy.subjects import Match, SubjectError, find_matches
@@ -86,8 +93,17 @@ def view_matches(request: HttpRequest, shown: PrivacyRequest) -> list[Match]:
 
 
 def audit_viewing(request: HttpRequest, shown: PrivacyRequest, numbers: list[int]) -> None:
-    if numbers and REFRESH_HEADER not in request.headers:
-        audit(request, "Viewed matches", shown, format_contact_numbers(numbers))
+    """Record who saw which contacts. When the page refreshes itself, a recent entry for the same ones is enough."""
+    if not numbers:
+        return
+    action = "Viewed matches"
+    detail = format_contact_numbers(numbers)
+    # Any client can send the header, so it alone must not prevent an entry.
+    if REFRESH_HEADER in request.headers:
+        recent = AuditEntry.objects.about(shown).filter(recorded_at__gt=timezone.now() - PREVIEW_AUDIT_INTERVAL)
+        if recent.filter(actor=actor_name(request.user), action=action, detail=detail).exists():
+            return
+    audit(request, action, shown, detail)
 
 
 class DecisionForm(forms.Form):

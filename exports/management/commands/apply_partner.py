@@ -8,7 +8,7 @@ from typing import Any
 from django.contrib.auth.models import User
 from django.core.management.base import BaseCommand, CommandError
 
-from exports.access import actor_name
+from exports.access import actor_name, can_propose
 from exports.actions.partner_files import DEFAULT_REASON, apply_partner_file
 from exports.actions.partner_format import PartnerFile
 from exports.errors import ExportError
@@ -37,6 +37,8 @@ class Command(BaseCommand):
         author = User.objects.filter(username=options["author"], is_active=True).first()
         if tenant is None or author is None:
             raise CommandError("--tenant must be a tenant's slug, and --author an active user's name.")
+        if not can_propose(author, tenant.id):
+            raise CommandError(f"{author} may not propose contracts for {tenant}. Name an administrator in --author.")
         try:
             proposal = apply_partner_file(
                 tenant,

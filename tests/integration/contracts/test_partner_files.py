@@ -16,7 +16,16 @@ from exports.conf import get_settings
 from exports.contracts.contract import list_groups
 from exports.contracts.versions import read_contract
 from exports.files.selections import build_selection, save_selection
-from exports.models import AuditEntry, Destination, DestinationContract, DestinationSecret, Schedule, Selection, Tenant
+from exports.models import (
+    AuditEntry,
+    Destination,
+    DestinationContract,
+    DestinationSecret,
+    Membership,
+    Schedule,
+    Selection,
+    Tenant,
+)
 from exports.support.credentials import decrypt_as, new_key
 from exports.transports.s3.credentials import AccessKey
 from tests.support.console.pages import fields_of, sign_in_as, signed_in, submit_form, text_of
@@ -324,3 +333,18 @@ def test_each_transport_takes_its_own_credential_and_a_role_needs_none(api: Api)
 
     with_role = api.apply(bucket + 'role_arn = "arn:aws:iam::123456789012:role/inbox"\n')
     assert (with_role.status_code, with_role.json()["notes"], get_latest().credential_id) == (201, [], None)
+
+
+@pytest.mark.parametrize("lost", ["account", "role", "tenant"])
+def test_token_proposes_nothing_once_its_issuer_may_not(api: Api, ann: User, lost: str) -> None:
+    if lost == "account":
+        User.objects.filter(id=ann.id).update(is_active=False)
+    elif lost == "role":
+        ann.groups.clear()
+    else:
+        Membership.objects.filter(user=ann).delete()
+
+    response = api.apply(FILE)
+
+    assert response.status_code == 403
+    assert not Destination.objects.exists()

@@ -175,3 +175,15 @@ def test_privacy_pages_enforce_permissions_and_tenant_isolation(recipient: Recip
         officer.get(f"{page}partners/{DestinationFactory.create(tenant=other).id}/dismiss-removal/").status_code == 404
     )
     assert "No requests yet" in text_of(outsider.get(LIST))
+
+
+def test_refresh_header_does_not_hide_a_view_from_the_audit_log(recipient: Recipient, officer: RoleClient) -> None:
+    request = suppress(recipient.tenant, external_id=ID)
+    colleague = signed_in(UserFactory.create(tenants=[recipient.tenant], role="Privacy officers"))
+
+    for web_client in (officer, officer, colleague):
+        assert web_client.get(f"{LIST}{request.id}/", headers={"X-Refresh": "1"}).status_code == 200
+
+    first, second = AuditEntry.objects.filter(action="Viewed matches")
+    assert first.actor != second.actor
+    assert first.detail == f"Contact numbers: {Contact.objects.get(external_id=ID).id}"
