@@ -158,3 +158,6 @@ class FeedKind(StrEnum):
     STOPPED = ("export.Stopped", ROUTINE, "Stopped before delivery", "It will not be sent.")
     CANCELED = ("export.Canceled", ROUTINE, "Cancelled before it started", "It will not be sent.")
     COMPLETED = ("export.Completed", ROUTINE, "Delivered", "The partner has the file.")
+
+
+PROBLEM_KINDS: Final = [kind.value for kind in FeedKind if kind.is_problem]

@@ -99,7 +99,7 @@ class Subscription(models.Model):
     """Recent attempts to send a notification, newest first.
 
     Each entry contains the time, any error, and how many events the notification covered. It also
-    identifies the first of those events by number and kind.
+    identifies the first of those events by number and kind, and says whether all of them were routine.
     """
 
     class Meta:

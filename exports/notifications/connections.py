@@ -4,27 +4,37 @@ import http.client
 import io
 import socket
 from contextlib import closing
+from datetime import timedelta
 from typing import Final
 from urllib.parse import unquote
 
 import h11
-from urllib3.exceptions import LocationParseError
-from urllib3.util import Url, make_headers, parse_url
+from urllib3.exceptions import InvalidHeader, LocationParseError
+from urllib3.util import Retry, Url, make_headers, parse_url
 
 from exports.conf import get_settings
 from exports.errors import ExportError
 from exports.support.network import AddressError, AllowedNetworks, OutboundConnection, is_listed, resolve
+from exports.support.proxy import PERCENT_ENCODING_HINT
 
 TIMEOUT_SECONDS: Final = 15.0
 """The total time allowed for one webhook request.
 
 The Standard Webhooks specification recommends at least 15 seconds.
 """
+INVALID_URL: Final = f"Enter a valid URL. {PERCENT_ENCODING_HINT}"
 DEFAULT_PORTS: Final = {"http": 80, "https": 443}
 
 
 class NotificationError(ExportError):
-    """A notification could not be delivered. The error message is shown to users."""
+    """A notification could not be delivered. The error message is shown to users.
+
+    `retry_after` is how long the receiver has asked us to wait.
+    """
+
+    def __init__(self, message: str, retry_after: timedelta = timedelta(0)) -> None:
+        super().__init__(message)
+        self.retry_after: Final = retry_after
 
 
 def split_url(url: str) -> tuple[Url, str, int]:
@@ -32,7 +42,7 @@ def split_url(url: str) -> tuple[Url, str, int]:
     try:
         parts = parse_url(url)
     except LocationParseError:
-        raise NotificationError("Enter a valid URL.") from None  # The original message may contain a password.
+        raise NotificationError(INVALID_URL) from None  # The original message may contain a password.
     if parts.scheme not in DEFAULT_PORTS or not parts.host:
         raise NotificationError("The URL must start with https://.")
     return parts, parts.host.strip("[]"), parts.port or DEFAULT_PORTS[parts.scheme]
@@ -60,17 +70,28 @@ def post(url: str, body: bytes, headers: dict[str, str]) -> None:
         NotificationError: The request failed or the status was not 2xx. Redirects are not followed, to prevent SSRF.
     """
     try:
-        status, reason = _send_request(url, body, headers)
+        response = _send_request(url, body, headers)
     except (OSError, h11.ProtocolError) as error:
         raise NotificationError(f"No complete response was received ({error}).") from error
+    status = response.status_code
     if http.client.MULTIPLE_CHOICES <= status < http.client.BAD_REQUEST:
         raise NotificationError(f"The receiver returned {status}, a redirect. Enter the URL that it redirects to.")
     if not http.client.OK <= status < http.client.MULTIPLE_CHOICES:
-        raise NotificationError(f"The receiver returned {status} {reason}.")
+        reason = response.reason.decode("latin-1")
+        raise NotificationError(f"The receiver returned {status} {reason}.", _read_retry_after(response))
 
 
-def _send_request(url: str, body: bytes, headers: dict[str, str]) -> tuple[int, str]:
-    """Send an HTTP request and return the response's status code and reason phrase.
+def _read_retry_after(response: h11.Response) -> timedelta:
+    """Return the wait in the Retry-After header, which has seconds or a date. It is zero if missing or invalid."""
+    value = dict(response.headers).get(b"retry-after", b"0").decode("latin-1")
+    try:
+        return timedelta(seconds=Retry().parse_retry_after(value))
+    except (InvalidHeader, ValueError, OverflowError):
+        return timedelta(0)
+
+
+def _send_request(url: str, body: bytes, headers: dict[str, str]) -> h11.Response:
+    """Send an HTTP request and return the response's status and headers.
 
     This function opens the connection itself, so the request goes to the IP address that passed the SSRF
     check. It uses the h11 library because h11 only encodes and parses HTTP and never opens a connection.
@@ -97,7 +118,7 @@ def _send_request(url: str, body: bytes, headers: dict[str, str]) -> tuple[int, 
         while not isinstance(event := protocol.next_event(), h11.Response):
             if event is h11.NEED_DATA:
                 protocol.receive_data(_receive(stream, connection))
-        return event.status_code, event.reason.decode("latin-1")
+        return event
 
 
 def _receive(stream: socket.socket, connection: OutboundConnection) -> bytes:

@@ -57,7 +57,7 @@ def handle_success(subscription: Subscription, events: Sequence[FeedEvent], dura
 
 
 def handle_failure(
-    subscription: Subscription, events: Sequence[FeedEvent], problem: str, now: datetime
+    subscription: Subscription, events: Sequence[FeedEvent], problem: str, now: datetime, retry_after: timedelta
 ) -> dict[str, object]:
     """Handle a failed notification by scheduling a retry or disabling the subscription.
 
@@ -65,10 +65,9 @@ def handle_failure(
     """
     since = subscription.failing_since or now
     failed_for = now - since
-    changes: dict[str, object] = {
-        "failing_since": since,
-        "due_at": ClockTimestamp() + get_retry_delay(failed_for, MIN_RETRY_DELAY, MAX_RETRY_DELAY),
-    }
+    backoff = get_retry_delay(failed_for, MIN_RETRY_DELAY, MAX_RETRY_DELAY)
+    delay = max(backoff, min(retry_after, MAX_RETRY_DELAY))
+    changes: dict[str, object] = {"failing_since": since, "due_at": ClockTimestamp() + delay}
     if subscription.channel != Channel.MAIL and failed_for >= MAX_RETRY_PERIOD:
         _report(subscription, FeedKind.SWITCHED_OFF, problem)
         return changes | {"is_active": False}

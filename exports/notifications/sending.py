@@ -26,7 +26,7 @@ from exports.background.backlogs import Backlog, lease_next
 from exports.background.tenant_threads import TenantThreads, list_tenants
 from exports.conf import get_settings
 from exports.errors import describe_internal_error, redact
-from exports.feed_kinds import FeedKind
+from exports.feed_kinds import PROBLEM_KINDS, FeedKind
 from exports.models import Channel, Destination, FeedEvent, RefusedEvent, Subscription, Tenant
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import NotificationError, post
@@ -34,6 +34,7 @@ from exports.notifications.feed import number_events
 from exports.notifications.messages import as_chat, as_json, as_text, get_subject, summarize_events
 from exports.notifications.retries import find_refused, handle_failure, handle_success
 from exports.notifications.subscribe import AUTH_BACKEND, find_unsubscribed_administrators, subscribe_administrators
+from exports.sql import execute
 from exports.support.credentials import SecretError, decrypt
 from exports.support.failpoints import failpoint
 from exports.support.printable import make_printable
@@ -66,6 +67,18 @@ UNNUMBERED_EVENTS = Backlog(FeedEvent.objects.filter(number=None), F("recorded_a
 """An event that has a subscriber wakes the job. The others can wait, because reading the feed numbers them too."""
 BACKLOGS = (UNNUMBERED_EVENTS, MESSAGES)
 
+# A message about routine events must not keep an alarm waiting for the rest of the interval.
+_HURRY_PROBLEMS = """
+UPDATE subscriptions s SET due_at = clock_timestamp()
+WHERE s.newest > s.cursor AND s.due_at > clock_timestamp() AND s.channel <> 'webhook' AND s.failing_since IS NULL
+  AND s.recent_attempts -> 0 -> 'is_routine' = 'true'
+  AND EXISTS (SELECT FROM feed_events e
+              WHERE e.tenant_id = s.tenant_id AND e.number > s.cursor
+                AND e.kind = ANY (%(kinds)s::text[]) AND s.kinds ? e.kind
+                AND (s.destination_id IS NULL OR s.destination_id = e.destination_id))
+RETURNING s.id
+"""
+
 _threads = TenantThreads()
 
 
@@ -84,6 +97,7 @@ def find_unreachable(tenants: QuerySet[Tenant]) -> QuerySet[Tenant]:
 
 def _find_due_tenants() -> list[UUID]:
     number_events()
+    execute(_HURRY_PROBLEMS, {"kinds": PROBLEM_KINDS})
     return list_tenants(MESSAGES.find_due(), "tenant_id", "due_at")
 
 
@@ -99,6 +113,7 @@ def send_next(tenant_id: UUID | None = None) -> bool:
     refused = find_refused(subscription)
     events = [refused.event] if refused else _find_events(subscription)
     problem = None
+    retry_after = timedelta(0)
     started_at = time.monotonic()
     try:
         if events:
@@ -106,11 +121,13 @@ def send_next(tenant_id: UUID | None = None) -> bool:
             failpoint("notification.before")
     except (NotificationError, SecretError, OSError) as error:  # smtplib's errors are OSErrors
         problem = make_printable(str(error))
+        if isinstance(error, NotificationError):
+            retry_after = error.retry_after
         logger.info("notification_failed", extra={"subscription_id": subscription.id, "detail": problem})
     except Exception as error:  # one subscription must not block the others
         problem = describe_internal_error(error)
         logger.exception("notification_failed", exc_info=redact(error), extra={"subscription_id": subscription.id})
-    _record(subscription, events, problem, timedelta(seconds=time.monotonic() - started_at))
+    _record(subscription, events, problem, timedelta(seconds=time.monotonic() - started_at), retry_after)
     failpoint("notification.after")
     return True
 
@@ -161,23 +178,29 @@ def sign(subscription: Subscription, event_id: str, body: bytes) -> dict[str, st
     return {"webhook-id": event_id, "webhook-timestamp": str(int(now.timestamp())), "webhook-signature": signatures}
 
 
-def _record(subscription: Subscription, events: Sequence[FeedEvent], problem: str | None, duration: timedelta) -> None:
+def _record(
+    subscription: Subscription,
+    events: Sequence[FeedEvent],
+    problem: str | None,
+    duration: timedelta,
+    retry_after: timedelta,
+) -> None:
     """Record the result of sending a notification, and release this worker's lease on the subscription.
 
     Do nothing if the worker has already lost that lease.
     """
     now = cast("datetime", subscription.lease_expires_at) - LEASE  # the database's time when sending began
-    attempt = {"at": now.isoformat(), "count": len(events), "problem": problem}
+    is_routine = not any(event.kind in PROBLEM_KINDS for event in events)
+    attempt = {"at": now.isoformat(), "count": len(events), "problem": problem, "is_routine": is_routine}
     new_attempts = [attempt | {"number": event.number, "kind": event.kind} for event in events[:1]]
     leased = Subscription.objects.filter(id=subscription.id, lease_expires_at=subscription.lease_expires_at)
     with transaction.atomic():
         if not leased.select_for_update().exists():
             return
-        changes = (
-            handle_success(subscription, events, duration)
-            if problem is None
-            else handle_failure(subscription, events, problem, now)
-        )
+        if problem is None:
+            changes = handle_success(subscription, events, duration)
+        else:
+            changes = handle_failure(subscription, events, problem, now, retry_after)
         leased.update(
             lease_expires_at=None,
             recent_attempts=[*new_attempts, *subscription.recent_attempts][:MAX_LOGGED_ATTEMPTS],

@@ -14,7 +14,7 @@ from django.db import IntegrityError, transaction
 from django.db.models import Case, Exists, F, OuterRef, Q, QuerySet, When
 
 from exports.conf import get_settings
-from exports.feed_kinds import FeedKind
+from exports.feed_kinds import PROBLEM_KINDS, FeedKind
 from exports.models import Channel, FeedEvent, RefusedEvent, Subscription, SubscriptionSecret, Tenant
 from exports.models.base import ClockTimestamp
 from exports.notifications.feed import lock_numbering, number_events
@@ -51,10 +51,9 @@ def find_unsubscribed_administrators(tenants: QuerySet[Tenant]) -> list[tuple[UU
 
 def subscribe_administrators() -> None:
     """Subscribe owners and administrators to their tenants' problems, however they came by their access."""
-    kinds = [kind for kind in FeedKind if kind.is_problem]
     for tenant_id, user_id in find_unsubscribed_administrators(Tenant.objects.all()):
         with suppress(IntegrityError):  # A concurrent run was first.
-            subscribe(Subscription(tenant_id=tenant_id, user_id=user_id, kinds=kinds, is_default=True))
+            subscribe(Subscription(tenant_id=tenant_id, user_id=user_id, kinds=PROBLEM_KINDS, is_default=True))
 
 
 def change_subscription(subscription: Subscription, field_names: Iterable[str]) -> None:

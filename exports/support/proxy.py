@@ -14,6 +14,10 @@ from urllib.parse import unquote, urlsplit
 import h11
 from socksio import ProtocolError, socks5
 
+PERCENT_ENCODING_HINT: Final = (
+    "Percent-encode special characters in the password, such as # (%23), / (%2F), ? (%3F), @ (%40) and % (%25)."
+)
+
 _SOCKS_ADDRESS_BYTES: Final = {1: 4, 4: 16}
 """The length in bytes of an IPv4 or IPv6 address, keyed by SOCKS5 address type."""
 
@@ -83,13 +87,15 @@ class Proxy:
 
 def parse_proxy(url: str) -> Proxy:
     """Parse a proxy URL, or raise ValueError."""
-    message = "Use socks5://[user:password@]host:port or http://[user:password@]host:port."
+    message = f"Use socks5://[user:password@]host:port or http://[user:password@]host:port. {PERCENT_ENCODING_HINT}"
     try:
         parts = urlsplit(url)
         port = parts.port
     except ValueError:
         raise ValueError(message) from None  # The original message may contain the password.
-    if parts.scheme not in ("socks5", "http") or not parts.hostname or not port or parts.path.strip("/") or parts.query:
+    if parts.scheme not in ("socks5", "http") or not parts.hostname or not port:
+        raise ValueError(message)
+    if parts.path.strip("/") or parts.query or parts.fragment:
         raise ValueError(message)
     return Proxy(parts.scheme, parts.hostname, port, unquote(parts.username or ""), unquote(parts.password or ""))
 

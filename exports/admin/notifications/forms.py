@@ -11,7 +11,7 @@ from exports.admin.selections import PartnerField
 from exports.conf import get_settings
 from exports.feed_kinds import FeedKind
 from exports.models import Channel, Destination, Interval, Subscription, Tenant
-from exports.notifications.connections import NotificationError, find_addresses
+from exports.notifications.connections import INVALID_URL, NotificationError, find_addresses
 
 MANAGE_WEBHOOKS: Final = "exports.change_client"
 """The permission to manage webhooks and chat channels. A user's own email notifications do not require it."""
@@ -28,6 +28,7 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
         forms.URLField(
             label="URL",
             assume_scheme="https",
+            error_messages={"invalid": INVALID_URL},
             help_text="The endpoint of the webhook, Slack or Teams. Leave empty for email.",
         )
     )
@@ -36,7 +37,10 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
         choices=Interval.choices,
         coerce=int,
         initial=Interval.HOUR,
-        help_text="The first event is sent at once, later ones in a digest. Webhooks are never delayed.",
+        help_text=(
+            "The first event and the first problem are sent at once, later ones in a digest. "
+            "Webhooks are never delayed."
+        ),
     )
 
     class Meta:

@@ -25,7 +25,10 @@ BEGIN
         SELECT d.tenant_id, d.id, 'contract.Proposed', NEW.reason
         FROM public.destinations d WHERE d.id = NEW.destination_id;
     WHEN 'contact_imports' THEN
-        -- A routine preview has no detail: the user who requested it is already on its page.
+        -- The result of a preview is no event, because the user who requested it is on its page.
+        IF OLD.status = 'Running' AND OLD.needs_review AND OLD.confirmed_by = '' AND starts_with(OLD.created_by, 'user:') THEN
+            RETURN NULL;
+        END IF;
         IF NEW.status <> OLD.status AND NEW.status IN ('Failed', 'Waiting') AND NEW.detail <> '' THEN
             INSERT INTO public.feed_events (tenant_id, kind, detail) VALUES (NEW.tenant_id, 'import.' || NEW.status, NEW.detail);
         END IF;

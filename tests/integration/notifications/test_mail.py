@@ -11,6 +11,7 @@ from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import CommandError
 from django.urls import reverse
 from django.utils import timezone
@@ -19,14 +20,14 @@ from config.dev.demo.receivers import MailServer
 from config.service_urls import mail_options
 from exports.choices import HoldCause
 from exports.feed_kinds import FeedKind
-from exports.models import DestinationContract, FeedEvent, Membership, PrivacyNotice, Subscription
+from exports.models import ContactImport, DestinationContract, FeedEvent, Membership, PrivacyNotice, Subscription
 from exports.notifications import sending, watch
 from exports.notifications.subscribe import change_subscription
 from exports.privacy import processing
 from exports.queue.holds import hold_destination
 from tests.support import privacy
 from tests.support.console.pages import sign_in_as, submit_form, text_of
-from tests.support.contacts import import_text
+from tests.support.contacts import import_text, run_imports
 from tests.support.factories import (
     BackgroundJobFactory,
     ExportFactory,
@@ -310,3 +311,33 @@ def test_overdue_backup_is_mailed_once(configured_server: MailServer, settings: 
 
     (mail,) = configured_server.mails
     assert mail["Subject"].startswith("Backup overdue")
+
+
+@pytest.mark.parametrize(("content", "status"), [(b"id\n1\n", "Waiting"), (b"id,city\n1,Bonn\n1,Ulm\n", "Failed")])
+def test_preview_that_a_user_is_watching_sends_no_email(
+    server: MailServer, tenant: Tenant, content: bytes, status: str
+) -> None:
+    import_text(tenant, "id\n1\n2\n3\n4\n")
+    SubscriptionFactory.create(tenant=tenant, by_email=True, kinds=list(FeedKind))
+    manager = sign_in_as("Contact managers", tenant)
+    upload = manager.post("/admin/imports/new/", {"file": SimpleUploadedFile("crm.csv", content), "mode": "full"})
+    submit_form(manager, upload["Location"])
+    run_imports()
+
+    send_all()
+
+    assert ContactImport.objects.exclude(detail="").get().status == status
+    assert server.mails == []
+
+
+def test_routine_email_does_not_delay_the_first_alarm(server: MailServer, destination: Destination) -> None:
+    kinds = [FeedKind.CANCELED, FeedKind.UNREACHABLE]
+    SubscriptionFactory.create(tenant=destination.tenant, by_email=True, kinds=kinds)
+    counts = []
+
+    for kind in (FeedKind.CANCELED, FeedKind.CANCELED, FeedKind.MISSED, FeedKind.UNREACHABLE, FeedKind.UNREACHABLE):
+        FeedEventFactory.create(tenant=destination.tenant, destination=destination, kind=kind)
+        run_as("worker", sending.run)
+        counts.append(len(server.mails))
+
+    assert counts == [1, 1, 1, 2, 2]

@@ -427,3 +427,22 @@ def test_webhook_attempt_is_not_recorded_after_lease_loss(
 
     assert results == [False, True]
     assert len(refresh(webhook).recent_attempts) == 1
+
+
+@pytest.mark.parametrize(("value", "minutes"), [("1800", 30), ("Fri, 31 Dec 2100 23:59:59 GMT", 360), ("soon", 0)])
+def test_chat_message_waits_as_long_as_the_receiver_asks(destination: Destination, value: str, minutes: int) -> None:
+    class RateLimitedHandler(BaseHTTPRequestHandler):
+        def do_POST(self) -> None:
+            self.rfile.read(int(self.headers["Content-Length"]))
+            self.send_response_only(429)
+            self.send_header("Retry-After", value)
+            self.end_headers()
+
+    with WebhookReceiver(RateLimitedHandler) as slack:
+        chat = SubscriptionFactory.create(tenant=destination.tenant, channel=Channel.SLACK, url=slack.url)
+        cancel(ExportFactory.create(destination=destination))
+        send_all()
+
+    chat = refresh(chat)
+    assert chat.failing_since
+    assert (chat.due_at - chat.failing_since) // timedelta(minutes=1) == minutes
