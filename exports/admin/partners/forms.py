@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import astuple, dataclass
 from enum import StrEnum
 from importlib import import_module
-from typing import TYPE_CHECKING, Any, ClassVar, Final
+from typing import TYPE_CHECKING, Any, ClassVar, Final, NamedTuple
 
 from django import forms
 from django.http import HttpRequest, QueryDict
@@ -163,6 +163,14 @@ class StepForm(forms.Form):
                 self.add_error(name if name in self.fields else None, f"{get_label(name)}: {message}")
 
 
+class Handout(NamedTuple):
+    """A text that a user copies for the partner to set up its side."""
+
+    title: str
+    instruction: str
+    text: str
+
+
 class ConnectionForm(StepForm):
     """The base of each transport's form for the first step of the editor. `template` renders the step."""
 
@@ -191,9 +199,8 @@ class ConnectionForm(StepForm):
         raise NotImplementedError
 
     @classmethod
-    def list_handouts(cls, contract: Contract, destination: Destination) -> dict[str, str]:  # noqa: ARG003
-        """Return the texts, by title, that a user copies for the partner to set up its side."""
-        return {}
+    def list_handouts(cls, contract: Contract, destination: Destination) -> list[Handout]:  # noqa: ARG003
+        return []
 
     @classmethod
     def begin(cls, request: HttpRequest, draft: Draft) -> None:

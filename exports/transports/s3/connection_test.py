@@ -129,7 +129,7 @@ class ConnectionTest:
         try:
             found = self._session.find(self._name, self._terms.test_folder)
         except RefusedError as error:
-            raise PartnerUnavailableError(f"The test file cannot be read. Ask for s3:GetObject. {error}") from error
+            raise PartnerUnavailableError(f"The test file cannot be read. {error}") from error
         if found.found is Found.ABSENT:
             self._add_step("read", "The partner collected the test file before it could be read.", passed=False)
         elif found.sha256 == _SHA256:
@@ -162,7 +162,8 @@ class ConnectionTest:
         try:
             self._bucket.delete(self._key)
         except RequestError:
-            self._add_step("remove", f"We may not delete {self._key}. Ask the partner to delete it.", passed=False)
+            text = f"We may not delete {self._key}. Ask the partner to delete it, or to allow s3:DeleteObject."
+            self._add_step("remove", text, passed=False)
         else:
             self._add_step("remove", "The test file was deleted.")
 

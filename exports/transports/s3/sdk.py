@@ -1,6 +1,7 @@
 """Makes calls with botocore, which signs and parses. `Channel` sends, and one call is never more than one request."""
 
 import io
+import re
 import threading
 from collections.abc import Callable, Mapping
 from contextvars import ContextVar
@@ -20,13 +21,26 @@ from exports.transports.s3.errors import NoResponseError, NotSentError, RefusedE
 
 _PASSING_FAULTS: Final = frozenset({"408", "429", "RequestTimeout", "BadDigest", "IncompleteBody", "Throttling"})
 _REMEDIES: Final = {
-    "AccessDenied": "Ask the partner to check our permissions and, on Amazon S3, the bucket owner's account ID.",
     "AuthorizationHeaderMalformed": "Check the region.",
     "InvalidAccessKeyId": "Enter a valid access key.",
     "NoSuchBucket": "Check the bucket's name.",
     "RequestTimeTooSkewed": "Check the clock of this installation.",
     "SignatureDoesNotMatch": "Enter the secret access key again.",
 }
+_PERMISSIONS: Final = {
+    "abort_multipart_upload": "s3:AbortMultipartUpload",
+    "assume_role": "sts:AssumeRole",
+    "complete_multipart_upload": "s3:PutObject",
+    "create_multipart_upload": "s3:PutObject",
+    "delete_object": "s3:DeleteObject",
+    "get_object": "s3:GetObject",
+    "head_object": "s3:GetObject",
+    "list_objects_v2": "s3:ListBucket",
+    "put_object": "s3:PutObject",
+    "upload_part": "s3:PutObject",
+}
+"""The permission that each operation needs. Across accounts, Amazon's refusal says only "Access Denied"."""
+_MAX_MESSAGE_LENGTH: Final = 1_000
 
 _get_session: Final = cache(botocore.session.get_session)
 _session_lock: Final = threading.Lock()  # Clients are thread-safe, but creating one is not.
@@ -80,7 +94,7 @@ class Service:
         except RequestError:
             raise
         except ClientError as error:
-            raise _explain(error.response.get("Error", {}), responses[0]) from error
+            raise _explain(error.response.get("Error", {}), responses[0], operation) from error
         except Exception as error:
             if responses:  # The parsers raise many unrelated types.
                 raise NoResponseError("The server's response is not an S3 response. Check the endpoint.") from error
@@ -102,17 +116,40 @@ def _to_bytes(value: str | bytes) -> bytes:
     return value.encode() if isinstance(value, str) else value
 
 
-def _explain(details: Mapping[str, Any], response: Response) -> RequestError:
+def _explain(details: Mapping[str, Any], response: Response, operation: str) -> RequestError:
     status = HTTPStatus.INTERNAL_SERVER_ERROR if response.status < HTTPStatus.MULTIPLE_CHOICES else response.status
     if status < HTTPStatus.BAD_REQUEST:
         return _explain_redirect(response)
     code = make_printable(details.get("Code") or str(response.status), 60)
-    text = make_printable(details.get("Message") or "", 120).rstrip(".")
-    message = f"The server responded “{f'{code}: {text}' if text else code}”. {_REMEDIES.get(code, '')}".rstrip()
+    if code == "NotImplemented" and status == HTTPStatus.BAD_REQUEST:  # as from Google Cloud Storage
+        status = HTTPStatus.NOT_IMPLEMENTED
+
+    text = make_printable(details.get("Message") or "", _MAX_MESSAGE_LENGTH).rstrip(".")
+    quotation = f"{code}: {text}" if text else code
+    message = f"The server responded “{quotation}”."
+    if code in {"AccessDenied", "403"}:  # The response to HEAD has no body, and so no code.
+        # The remedy comes first, because evidence and holds keep only the start of a long message.
+        message = f"{_explain_denial(operation, text)} {message}"
+    elif code in _REMEDIES:
+        message = f"{message} {_REMEDIES[code]}"
+
     is_server_fault = status >= HTTPStatus.INTERNAL_SERVER_ERROR and status != HTTPStatus.NOT_IMPLEMENTED
     if is_server_fault or not _PASSING_FAULTS.isdisjoint({code, str(status)}):
         return NoResponseError(message)
     return RefusedError(message, status, code)
+
+
+def _explain_denial(operation: str, text: str) -> str:
+    if named := re.search(r"not authorized to perform:? (\w+:\w+)", text):
+        if "explicit deny" in text:
+            return f"A policy denies us {named[1]}. Ask the partner to exempt us from it."
+        return f"Ask the partner to allow {named[1]}."
+
+    permission = _PERMISSIONS[operation]
+    remedy = f"Ask the partner to allow {permission}."
+    if permission == "s3:PutObject":
+        remedy += " A bucket with a KMS key also needs kms:GenerateDataKey and kms:Decrypt."
+    return f"{remedy} On Amazon S3, also check the bucket owner's account ID."
 
 
 def _explain_redirect(response: Response) -> RefusedError:

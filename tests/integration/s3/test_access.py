@@ -221,10 +221,13 @@ def test_connection_test_catches_a_server_that_ignores_conditions(make_bucket_pa
 
 @pytest.mark.exhaustive
 @ONLY_MOTO
-def test_server_that_rejects_conditions_works_with_the_suggested_term(make_bucket_partner: MakePartner) -> None:
+@pytest.mark.parametrize("status", [501, 400])
+def test_server_that_rejects_conditions_works_with_the_suggested_term(
+    make_bucket_partner: MakePartner, status: int
+) -> None:
     partner = make_bucket_partner(has_gateway=True)
     partner.gateway.default = lambda call: (
-        make_error(501, "NotImplemented") if "if-none-match" in call.headers else call.forward()
+        make_error(status, "NotImplemented") if "if-none-match" in call.headers else call.forward()
     )
 
     partner.change_contract(**run_test(partner).suggest_changes(partner.transport.contract.connection))
@@ -241,3 +244,35 @@ def test_connection_test_catches_a_server_that_does_not_abort(make_bucket_partne
 
     assert "accepts data for an aborted upload" in run_test(partner).problem
     assert (run_test(partner).problem, partner.gateway.count("complete")) == ("", 0)
+
+
+KMS_DENIAL = (
+    f"User: arn:aws:sts::{OWNER}:assumed-role/inbox/contact-exports-0b0e7c1c-5d0e-4a55-9d3c-7f6f1f0a2b3c is not "
+    f"authorized to perform: kms:Decrypt on resource: arn:aws:kms:eu-west-2:{OWNER}:key/1f2e3d4c-0000-4000-8000-5b6a "
+    "because no identity-based policy allows the kms:Decrypt action"
+)
+
+
+@pytest.mark.representative
+@ONLY_MOTO
+@pytest.mark.parametrize(
+    ("operation", "message", "permission"),
+    [
+        ("part", KMS_DENIAL, "kms:Decrypt"),
+        ("create", "Access Denied", "s3:PutObject"),
+        ("abort", "Access Denied", "s3:AbortMultipartUpload"),
+        ("head", "", "s3:GetObject"),
+    ],
+    ids=["kms", "put", "abort", "get"],
+)
+def test_connection_test_names_the_missing_permission(
+    make_bucket_partner: MakePartner, operation: str, message: str, permission: str
+) -> None:
+    partner = make_bucket_partner(has_gateway=True)
+    body = f"<Error><Code>AccessDenied</Code><Message>{message}</Message></Error>"
+    partner.gateway.inject(operation, lambda _: Answer(403, body.encode()))
+
+    problem = run_test(partner).problem
+
+    assert f"Ask the partner to allow {permission}." in problem
+    assert message in problem

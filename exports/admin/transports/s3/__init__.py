@@ -10,7 +10,7 @@ from django.http import HttpRequest, QueryDict
 from exports.access import actor_name
 from exports.actions.change_contract import store_credential
 from exports.admin.file_syncs import FolderSyncForm
-from exports.admin.partners.forms import ConnectionForm
+from exports.admin.partners.forms import ConnectionForm, Handout
 from exports.conf import get_settings
 from exports.contracts.contract import Contract
 from exports.models import Destination
@@ -19,6 +19,15 @@ from exports.transports.s3.credentials import ROLES_DISABLED, AccessKey
 from exports.transports.s3.policies import make_bucket_policy, make_lifecycle_rule, make_trust_policy
 from exports.transports.s3.terms import get_terms
 
+_POLICY_INSTRUCTION: Final = (
+    "Ask the partner to add these statements to the bucket's existing policy. Applied alone, they replace it. "
+    "If the bucket encrypts with a KMS key, even by default, we also need kms:GenerateDataKey and kms:Decrypt on it. "
+    "We cannot meet a policy that requires an ACL, tags or the encryption header AES256."
+)
+_RULE_INSTRUCTION: Final = (
+    "Ask the partner to add this rule to the bucket's existing ones. Applied alone, it replaces them."
+)
+_TRUST_INSTRUCTION: Final = "Ask the partner to add this statement to the role's trust policy."
 _INVALID_KEY: Final = {"invalid": "Remove spaces and accented characters."}
 
 
@@ -57,11 +66,17 @@ class S3Form(ConnectionForm):
         return "" if terms.get("credential_id") or terms.get("role_arn") else "Enter an access key."
 
     @classmethod
-    def list_handouts(cls, contract: Contract, destination: Destination) -> dict[str, str]:
-        documents = {"Bucket policy": make_bucket_policy(contract), "Lifecycle rule": make_lifecycle_rule(contract)}
+    def list_handouts(cls, contract: Contract, destination: Destination) -> list[Handout]:
+        policy = json.dumps(make_bucket_policy(contract), indent=2)
+        rule = json.dumps(make_lifecycle_rule(contract), indent=2)
+        handouts = [
+            Handout("Bucket policy for the partner", _POLICY_INSTRUCTION, policy),
+            Handout("Lifecycle rule for the partner", _RULE_INSTRUCTION, rule),
+        ]
         if get_terms(contract).role_arn:
-            documents["Trust policy"] = make_trust_policy(get_settings().aws_role_arn, destination.tenant_id)
-        return {f"{title} for the partner": json.dumps(each, indent=2) for title, each in documents.items()}
+            trust = json.dumps(make_trust_policy(get_settings().aws_role_arn, destination.tenant_id), indent=2)
+            handouts.append(Handout("Trust policy for the partner", _TRUST_INSTRUCTION, trust))
+        return handouts
 
     def clean(self) -> None:
         uses_role = bool(self.cleaned_data.get("role_arn")) and "role_arn" not in self.inapplicable
