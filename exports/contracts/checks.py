@@ -18,6 +18,12 @@ _URL_WITH_CREDENTIALS: Final = re.compile(r"https?://[^/?#]*@")
 _NAME_CHARACTERS: Final = re.compile(r"[A-Za-z0-9._-]*", re.ASCII)
 _MAX_HOST_LENGTH: Final = 253  # RFC 1035
 _MAX_PATH_BYTES: Final = 1024
+_OTHER_FORMAT: Final = re.compile(
+    r"(\.(?:xls[xmb]?|ods|numbers|docx?|pdf|xml|jsonl?|parquet|avro|vcf|dbf|7z|rar|tar|tgz|bz2|xz))"
+    r"(?:\.(?:gz|zip|pgp|gpg|asc))*$",
+    re.IGNORECASE,
+)
+"""The extension of a format that we do not write. Others, such as .DAT, may be required by the partner."""
 _MAX_PATTERN_LENGTH: Final = 120  # Keeps expanded temporary names below the usual limit of 255 bytes.
 
 
@@ -90,6 +96,8 @@ def check_file_name(value: str) -> str:
         raise ValueError("Use only these placeholders: {key} {nnn} {yyyy} {yy} {mm} {dd} {hh} {mi} {ss} {unix}.")
     if len(set(parts)) < len(parts):
         raise ValueError("Use each placeholder only once. {mm} is the month and {mi} is the minute.")
+    if other_format := _OTHER_FORMAT.search(value):
+        raise ValueError(f"The file is CSV text, so it would not open as {other_format[1]}. Use .csv or .txt instead.")
     check_pattern(example, "")
     return value
 
@@ -97,7 +105,8 @@ def check_file_name(value: str) -> str:
 @cache
 def list_time_zones() -> frozenset[str]:
     """Return the names of all time zones. The result is cached, because the lookup opens about 600 files."""
-    return frozenset(zoneinfo.available_timezones())
+    # "localtime" differs between machines, and some lack it.
+    return frozenset(zoneinfo.available_timezones() - {"localtime"})
 
 
 def check_time_zone(value: str) -> str:

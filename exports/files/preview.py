@@ -55,6 +55,8 @@ class Preview:
     """A sample of the contacts whose data cannot be encoded. Empty if the user may not view contacts."""
     empty_columns: str
     """A warning about the columns that are mostly empty, if there are any and the user may view contacts."""
+    empty_rows: int
+    """The number of rows without any contact data, or 0 if the user may not view contacts."""
     idle_exclusions: list[str]
     """Warnings about conditions that leave nobody out. Empty if the user may not view contacts."""
 
@@ -104,6 +106,7 @@ def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool =
         has_unencodable=bool(unencodable),
         unencodable_contacts=unencodable if show_contacts else [],
         empty_columns="" if is_sample else query.describe_empty_columns(),
+        empty_rows=0 if is_sample else query.count_empty_rows(),
         idle_exclusions=list(describe_idle_exclusions(contract.filters, query.fields)) if show_contacts else [],
     )
 

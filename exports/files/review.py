@@ -46,6 +46,7 @@ class Review:
     """Examples of the contacts that the file's encoding cannot represent."""
     empty_columns: str
     """A warning about the columns that are mostly empty, if there are any."""
+    empty_rows: int
     idle_exclusions: list[str]
     """Warnings about conditions that leave nobody out."""
     largest_groups: list[Group]
@@ -77,6 +78,7 @@ def review_file(query: ContactQuery, destination_id: UUID, page: int = 1) -> Rev
         invalid_contacts=query.find_unmatched_invalid(MAX_LISTED_CONTACTS) if counts.unmatched_invalid else [],
         unencodable_contacts=query.find_unencodable(MAX_LISTED_CONTACTS),
         empty_columns=query.describe_empty_columns(),
+        empty_rows=query.count_empty_rows(),
         idle_exclusions=list(describe_idle_exclusions([*contract.filters, *query.conditions], query.fields)),
         largest_groups=_list_largest_groups(query),
     )

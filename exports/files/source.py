@@ -23,7 +23,7 @@ from exports.contacts.conditions import (
     find_list_conditions,
     walk,
 )
-from exports.contacts.fields import get_fields, is_invalid_sql, is_spreadsheet_error_sql
+from exports.contacts.fields import EXTERNAL_ID, get_fields, is_invalid_sql, is_spreadsheet_error_sql
 from exports.contracts.column_formats import ColumnFormat
 from exports.contracts.contract import ContentTerms
 from exports.contracts.file_format import Encoding
@@ -245,6 +245,18 @@ class ContactQuery:
         ]
         scope = f"the first {len(rows):,}" if len(rows) == MAX_INSPECTED_ROWS else f"the {len(rows):,}"
         return f"These columns are empty for most of {scope} selected contacts: {', '.join(empty)}." if empty else ""
+
+    def count_empty_rows(self) -> int:
+        """Return the number of selected contacts for which every column with contact data is empty."""
+        columns = [column for column in self.contract.columns if column.has_contact_data]
+        # Every contact has an ID, so most contracts need no query.
+        if not columns or any(column.field == EXTERNAL_ID for column in columns):
+            return 0
+        query = self.select(sql.SQL("count(*)"))
+        for column in columns:
+            query += sql.SQL(" AND coalesce({}, '') = ''").format(compose_cell(column, self.fields, self.contract))
+        ((count,),) = execute(query.as_string(), prepare=False)
+        return int(count)
 
     def find_unmatched_invalid(self, limit: int) -> list[ContactReference]:
         """Return up to `limit` contacts that the filters exclude only because of an invalid field value."""

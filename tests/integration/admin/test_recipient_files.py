@@ -135,3 +135,19 @@ def test_default_country_must_be_a_code(code: str) -> None:
 )
 def test_pgp_key_with_damaged_armor_is_loaded(pasted: str) -> None:
     assert check_keys(pasted) == check_keys(KEY)
+
+
+@pytest.mark.representative
+@pytest.mark.parametrize("name", ["calls.xlsx", "CALLS_{nnn}.XLS", "calls.json.gz.pgp"])
+def test_file_name_cannot_promise_another_format(owner: RoleClient, download: Destination, name: str) -> None:
+    assert "The file is CSV text" in text_of(submit_form(owner, url(download, "file"), file_name=name))
+
+
+def test_editor_counts_the_rows_that_would_be_empty(owner: RoleClient, download: Destination) -> None:
+    rows = ["1,a@example.org", "2,b@example.org", "3,c@example.org", "4,", "5,n/a@"]
+    import_text(download.tenant, "\n".join(["id,email", *rows]))
+
+    lines = build_with_preset(owner, download, "google-customer-match").splitlines()
+
+    empty = [line for line in lines if not line.strip(b'",')]
+    assert f"{len(empty)} rows would be empty" in text_of(owner.get(url(download, "selection"), follow=True))
