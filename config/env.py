@@ -190,7 +190,10 @@ class Environment(_Settings):
     @model_validator(mode="after")
     def _validate_combinations(self) -> Self:
         if self.database_url and not self.master_secret:
-            raise ValueError("DATABASE_URL requires MASTER_SECRET; generate one with `openssl rand -hex 32`")
+            raise ValueError(
+                "DATABASE_URL requires MASTER_SECRET. An existing installation needs its own, which every backup has. "
+                "For a new one, generate it with `openssl rand -hex 32`"
+            )
         if self.broker_url.startswith("sentinel://") and not self.broker_master:
             raise ValueError("sentinel:// requires BROKER_MASTER, the name of the monitored master")
         return self

@@ -1,4 +1,4 @@
-"""Finds the local installation created by `make run` or `make demo`.
+"""Finds the local installation created by `make run`, `make demo` or the systemd unit.
 
 Management commands can then run without configuration.
 """
@@ -7,12 +7,13 @@ import os
 import re
 import shlex
 import sys
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from django.core.exceptions import ImproperlyConfigured
 
-from config.env import BASE_DIR
+from config.env import BASE_DIR, VARIABLES, read_variable
+from config.processes import is_passed_on
 
 DIRECTORIES = {"RUN_DIR": "run-data", "DEMO_DIR": "demo-data"}
 """The default data directories, keyed by environment variable.
@@ -25,6 +26,10 @@ SETTINGS_FILE = "settings.env"
 A directory that contains this file holds real data. That data must never be deleted or mixed with
 sample data.
 """
+RESTORING_FILE = "restoring"
+"""The name of a file that exists until `make restore` has finished in the directory."""
+BACKUPS_DIRECTORY = "backups"
+SYSTEMD_UNIT = Path("/etc/systemd/system/contact-exports.service")
 
 # shlex would also take a `#` inside a word for a comment, which a shell does not.
 _QUOTED_OR_COMMENT = re.compile(
@@ -32,16 +37,32 @@ _QUOTED_OR_COMMENT = re.compile(
 )
 
 
+def _parse_assignments(text: str) -> Iterator[tuple[str, str]]:
+    for word in shlex.split(_QUOTED_OR_COMMENT.sub(r"\g<quoted>", text)):
+        name, value = word.split("=", 1)
+        yield name, value
+
+
 def parse_env_file(text: str) -> dict[str, str]:
     """Parse `NAME=value` lines with shell quoting, or raise ValueError. Lines that start with `#` are comments."""
-    return dict(word.split("=", 1) for word in shlex.split(_QUOTED_OR_COMMENT.sub(r"\g<quoted>", text)))
+    return dict(_parse_assignments(text))
 
 
 def read_env_file(path: Path) -> dict[str, str]:
+    """Return a file's variables. If it gives a setting twice, as `NAME` or `NAME_FILE`, warn and use the later line."""
     try:
-        return parse_env_file(path.read_text(encoding="utf-8"))
+        assignments = list(_parse_assignments(path.read_text(encoding="utf-8")))
     except ValueError:
         raise ImproperlyConfigured(f"{path} must contain NAME=value lines. Quote values that contain spaces.") from None
+
+    variables: dict[str, str] = {}
+    for name, value in assignments:
+        setting = name.removesuffix("_FILE")
+        for earlier in variables.keys() & {setting, f"{setting}_FILE"}:
+            sys.stderr.write(f"Warning: {path} sets {earlier}, and later {name}. Only the later line applies.\n")
+            del variables[earlier]
+        variables[name] = value
+    return variables
 
 
 def format_env_file(variables: Mapping[str, str]) -> str:
@@ -60,22 +81,67 @@ def load_defaults(variables: Mapping[str, str]) -> None:
             os.environ[name] = value
 
 
-def _names_database(variables: Mapping[str, str]) -> bool:
+def is_database_configured(variables: Mapping[str, str] = os.environ) -> bool:
     return any(value and name.removesuffix("_FILE").endswith("DATABASE_URL") for name, value in variables.items())
 
 
-def find_embedded_installation() -> Path | None:
-    """Return the directory of `make run`, which need not exist, or None if the database is external.
+def is_real_installation(directory: Path) -> bool:
+    """Return whether a data directory belongs to `make run`, even if it has lost its settings."""
+    return any((directory / name).exists() for name in (SETTINGS_FILE, BACKUPS_DIRECTORY))
 
-    If the directory's own settings name the external database, they are loaded.
+
+def get_backup_directory(parent: Path = BASE_DIR) -> Path:
+    """Return BACKUP_DIR, or else `backups` in `parent`. The daily backups of `make run` are in its data directory."""
+    if configured := read_variable("BACKUP_DIR"):
+        return BASE_DIR / Path(configured).expanduser()
+    return parent.resolve() / BACKUPS_DIRECTORY
+
+
+def load_run_settings(directory: Path) -> None:
+    """Load the settings of `make run` and their defaults, if the directory has any."""
+    file = directory / SETTINGS_FILE
+    if not file.exists():
+        return
+    settings = read_env_file(file)
+    unknown = [name for name in settings if name.removesuffix("_FILE") not in VARIABLES and not is_passed_on(name)]
+    if unknown:
+        raise ImproperlyConfigured(f"Unknown settings in {file}: {', '.join(unknown)}. See docs/settings.md.")
+    load_defaults(settings)
+    load_defaults({"EXPORT_SPOOL_DIR": str(directory.resolve() / "spool"), "EXPORT_DAILY_BACKUPS": "7"})
+
+
+def _load_service_settings() -> bool:
+    """Load the settings of the systemd unit if it runs this copy of the project, and return whether it does."""
+    if any(os.environ.get(name) for name in DIRECTORIES):
+        return False
+    try:
+        unit = dict(re.findall(r"^(\w+)=(.+)$", SYSTEMD_UNIT.read_text(), re.MULTILINE))
+    except OSError:
+        return False
+    if "EnvironmentFile" not in unit or Path(unit.get("WorkingDirectory", "/")).resolve() != BASE_DIR:
+        return False
+
+    file = Path(unit["EnvironmentFile"].removeprefix("-"))
+    try:
+        load_defaults(read_env_file(file))
+    except PermissionError:
+        raise ImproperlyConfigured(f"You may not read the settings in {file}. Run this command as root.") from None
+    except FileNotFoundError:
+        raise ImproperlyConfigured(f"{file} is missing. Put it back, with the same MASTER_SECRET.") from None
+    return True
+
+
+def load_installation_settings() -> Path | None:
+    """Load the settings of the installation to back up or restore, which may be stopped.
+
+    Return the directory of `make run`, which need not exist, or None for another kind of installation.
     """
-    if _names_database(os.environ):
+    if is_database_configured() or _load_service_settings():
         return None
     directory = Path(os.environ.get("RUN_DIR") or BASE_DIR / DIRECTORIES["RUN_DIR"])
-    file = directory / SETTINGS_FILE
-    if file.exists() and _names_database(settings := read_env_file(file)):
-        load_defaults(settings)
-        return None
+    # An unfinished restore may have left the settings of another archive.
+    if not (directory / RESTORING_FILE).exists():
+        load_run_settings(directory)
     return directory
 
 
@@ -86,7 +152,7 @@ def use_local_installation() -> None:
     the main one is used, even when it is not running. This way, a user does not accidentally import real
     data into the demo.
     """
-    if _names_database(os.environ):
+    if is_database_configured() or _load_service_settings():
         return
     chosen = [Path(os.environ[name]) for name in DIRECTORIES if os.environ.get(name)]
     for directory in chosen or [BASE_DIR / name for name in DIRECTORIES.values()]:

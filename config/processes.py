@@ -3,6 +3,7 @@
 `manage.py serve`, `make run`, `make demo` and the files in deploy/ all use these definitions.
 """
 
+import fnmatch
 import os
 import sys
 from collections.abc import Mapping
@@ -46,7 +47,11 @@ def _celery_worker(queue: str, threads: int, name: str = "") -> str:
     return f"celery -A config --quiet worker -Q {queue} -c {threads} -n {name or queue}@%h {unused}"
 
 
-_PARTNER_SECRETS = ("BROKER_URL", "CREDENTIAL_KEYS", "EXPORT_OUTBOUND_PROXY")
+AWS_VARIABLES = "AWS_*"
+"""Stands for the variables from which botocore takes the installation's own identity, to assume a partner's role."""
+
+_CONNECTION_SECRETS = ("BROKER_URL", "CREDENTIAL_KEYS", "EXPORT_OUTBOUND_PROXY")
+_PARTNER_SECRETS = (*_CONNECTION_SECRETS, AWS_VARIABLES)
 
 # A worker has more threads than its queue has jobs, so that no job waits for another.
 PROCESSES = {
@@ -78,13 +83,13 @@ PROCESSES = {
         "Starts scheduled exports and runs bulk actions.",
         _celery_worker("bulk", threads=4),
         roles=("api", "reconciler"),
-        secrets=("BROKER_URL", "CREDENTIAL_KEYS"),
+        secrets=("BROKER_URL",),
     ),
     "imports": ProcessType(
         "Runs imports and syncs, which can take minutes.",
         _celery_worker("imports", threads=IMPORT_THREADS),
         roles=("api",),
-        secrets=_PARTNER_SECRETS,
+        secrets=_CONNECTION_SECRETS,
     ),
     "retention": ProcessType(
         "Deletes expired data once a day.",
@@ -103,7 +108,7 @@ PROCESSES = {
         "Serves the console and the API.",
         "gunicorn config.asgi --bind {bind} --config python:config.gunicorn_settings",
         roles=("api", "reconciler"),
-        secrets=(*_PARTNER_SECRETS, "SECRET_KEY", "MAIL_URL", "OIDC_CLIENT_SECRET", "EXPORT_METRICS_TOKEN"),
+        secrets=(*_CONNECTION_SECRETS, "SECRET_KEY", "MAIL_URL", "OIDC_CLIENT_SECRET", "EXPORT_METRICS_TOKEN"),
     ),
 }
 
@@ -145,16 +150,23 @@ def select_settings(name: str, variables: Mapping[str, str]) -> dict[str, str]:
     if urls and not variables.get(urls[0]):
         raise ImproperlyConfigured(f"The {name} process needs DATABASE_URL and MASTER_SECRET, or {urls[0]}.")
     allowed = (VARIABLES.keys() - SECRETS).union(urls, process.secrets)
+    if AWS_VARIABLES in process.secrets:
+        allowed.update(fnmatch.filter(variables, AWS_VARIABLES))
     selected = {key: value for key, value in variables.items() if value and key in allowed}
     return selected | {"EXPORT_ROLE": process.roles[0] if process.roles else "worker"}
 
 
 def select_system_variables(variables: Mapping[str, str]) -> dict[str, str]:
-    return {
-        key: value
-        for key, value in variables.items()
-        if key.upper() in _SYSTEM_VARIABLES or key.startswith(_SYSTEM_PREFIXES)
-    }
+    return {name: value for name, value in variables.items() if _is_system_variable(name)}
+
+
+def is_passed_on(name: str) -> bool:
+    """Return whether a variable reaches a process although it is not one of the application's settings."""
+    return _is_system_variable(name) or fnmatch.fnmatch(name, AWS_VARIABLES)
+
+
+def _is_system_variable(name: str) -> bool:
+    return name.upper() in _SYSTEM_VARIABLES or name.startswith(_SYSTEM_PREFIXES)
 
 
 def build_environment(name: str, variables: Mapping[str, str]) -> dict[str, str]:

@@ -1,6 +1,8 @@
 """Parsers that turn the URLs of external services into settings.
 
-Each raises ValueError for an invalid URL, with a message that never contains the password.
+Each raises ValueError for an invalid URL, with a message that never contains any part of the password. A reserved
+character in a password moves parts of it into the host, the port or the path. Such a URL must be rejected here, because
+connection errors quote those.
 """
 
 import re
@@ -9,6 +11,8 @@ from urllib.parse import parse_qsl, unquote, urlencode, urlsplit
 
 from psycopg import ProgrammingError
 from psycopg.conninfo import conninfo_to_dict
+
+from exports.support.proxy import PERCENT_ENCODING_HINT
 
 LOOPBACK_HOSTS = frozenset({"localhost", "127.0.0.1", "[::1]"})
 MAIL_PORTS = {"smtp": 25, "smtp+tls": 587, "smtps": 465, "smtp+ssl": 465}
@@ -26,14 +30,29 @@ LIBPQ_DEFAULTS = {
 }
 
 
+def _explain_format(expected: str) -> ValueError:
+    return ValueError(f"expected {expected}. {PERCENT_ENCODING_HINT}")
+
+
 def parse_database_url(url: str) -> dict[str, Any]:
     """Return the libpq parameters of a `postgresql://` URL or a `key=value` connection string."""
+    malformed = _explain_format("postgresql://user:password@host:port/database")
+    # libpq looks for the "@" only up to the first slash.
+    authority, _, path_and_query = url.partition("://")[2].partition("/")
+    path = path_and_query.partition("?")[0]
+    if authority.count("@") > 1 or "@" in path:
+        raise malformed
     try:
         parameters = conninfo_to_dict(url)
-    except ProgrammingError as error:
+    except (ProgrammingError, UnicodeError) as error:
         # libpq's other messages quote the URL.
         unknown = re.search(r'invalid URI query parameter: "\w+"', str(error))
-        raise ValueError(unknown[0] if unknown else "expected postgresql://user:password@host:port/database") from None
+        if unknown and "@" not in path_and_query:
+            raise ValueError(unknown[0]) from None
+        raise malformed from None
+    if not re.fullmatch(r"[\d,]*", str(parameters.get("port", ""))):
+        raise malformed
+
     if "," in str(parameters.get("host") or parameters.get("hostaddr")):
         parameters.setdefault("target_session_attrs", "primary")
     return parameters
@@ -61,10 +80,10 @@ def parse_broker_url(url: str) -> str:
 
     Without these options, Celery would accept any certificate.
     """
-    node = r"://([^@/?#;]*@)?([\w.-]+|\[[\da-f:]+\])(:\d+)?(/\d*)?"
+    node = r"://([^@/?#;\[\]]*@)?([\w.-]+|\[[\da-f:]+\])(:\d+)?(/\d*)?"
     address, _, query = url.partition("?")
-    if not re.fullmatch(f"rediss?{node}|sentinel{node}(;sentinel{node})*", address):
-        raise ValueError("expected redis://, rediss:// or sentinel://, then :password@host:port/number")
+    if not re.fullmatch(f"rediss?{node}|sentinel{node}(;sentinel{node})*", address) or "@" in query:
+        raise _explain_format("redis://, rediss:// or sentinel://, then :password@host:port/number")
     if not url.startswith("rediss://"):
         if query:
             raise ValueError("only rediss:// accepts options")
@@ -79,15 +98,15 @@ def parse_broker_url(url: str) -> str:
 
 def mail_options(url: str) -> dict[str, Any]:
     """Return Django's EMAIL_* settings for `scheme://user:password@host:port`."""
-    parts = urlsplit(url)
+    try:
+        parts = urlsplit(url)
+        port = parts.port
+    except ValueError:  # Its message may quote the password.
+        raise _explain_format("scheme://user:password@host:port, with a number as the port") from None
     if parts.scheme not in MAIL_PORTS:
         raise ValueError("use smtps:// or smtp+ssl:// (TLS), smtp+tls:// (STARTTLS) or smtp:// (unencrypted)")
     if not parts.hostname or parts.path.strip("/") or parts.query or parts.fragment:
-        raise ValueError("expected scheme://user:password@host:port, without a path or options")
-    try:
-        port = parts.port
-    except ValueError:  # Its message quotes the text after the colon, which is the password if "@host" is missing.
-        raise ValueError("expected scheme://user:password@host:port, with a number as the port") from None
+        raise _explain_format("scheme://user:password@host:port, without a path or options")
     if parts.scheme == "smtp" and parts.password and get_host(url) not in LOOPBACK_HOSTS:
         raise ValueError("smtp:// would send the password unencrypted; use smtps:// or smtp+tls://")
     return {

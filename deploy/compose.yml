@@ -12,8 +12,13 @@ services:
       BROKER_URL: redis://:${REDIS_PASSWORD:?run start.sh first}@redis/0
       EXPORT_PROXY_COUNT: ${EXPORT_PROXY_COUNT:-1}
     ports: ["127.0.0.1:8000:8000"]
-    # Uploads and imports use /scratch, because /tmp is memory.
-    volumes: ["spool:/spool", "scratch:/scratch", "backups:/backups"]
+    volumes:
+      - spool:/spool
+      # Uploads and imports use /scratch, because /tmp is memory.
+      - scratch:/scratch
+      - backups:/backups
+      # The files that settings such as BACKUP_PGP_KEY_FILE name.
+      - ./files:/etc/contact-exports:ro
     # `serve` waits for EXPORT_DRAIN_SECONDS plus 20 seconds.
     stop_grace_period: 150s
     read_only: true
@@ -44,6 +49,8 @@ services:
 
 volumes:
   postgres:
+    # A restore needs an empty database. With another name, it gets one and the old data is kept.
+    name: ${DATABASE_VOLUME:-${COMPOSE_PROJECT_NAME}_postgres}
   redis:
   spool:
   scratch:

@@ -1,14 +1,19 @@
 """Middleware for the Content Security Policy, the monitoring endpoints, and errors that any request can meet."""
 
+import logging
 from collections.abc import Callable
 from typing import Final
 
+from django.conf import settings
 from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import render
 from django.urls import Resolver404, resolve
 from django.utils.deprecation import MiddlewareMixin
 
+from exports.conf import get_settings
 from exports.errors import NewerDataError, NoSpaceError
+
+logger = logging.getLogger(__name__)
 
 GetResponse = Callable[[HttpRequest], HttpResponse]
 
@@ -21,6 +26,33 @@ POLICY: Final = (
 MONITORING_PATHS: Final = ("/healthz/", "/metrics")
 BODY_ERROR: Final = "exports.body_error"
 """The key in `request.META` under which the server passes the NoSpaceError that kept it from storing the body."""
+PROXY_ADVICE: Final = (
+    "The reverse proxy did not say that this request came over HTTPS. It must send the header "
+    "X-Forwarded-Proto: https, and pass on the Host header. See docs/guides/install.md for an example."
+)
+
+
+def explain_proxy_headers(get_response: GetResponse) -> GetResponse:
+    """Answer with advice instead of a redirect to HTTPS that would lead to the same redirect again."""
+
+    def middleware(request: HttpRequest) -> HttpResponse:
+        if not settings.SECURE_SSL_REDIRECT or request.is_secure() or request.path_info.startswith(MONITORING_PATHS):
+            return get_response(request)
+        if not _is_scheme_hidden(request):
+            return get_response(request)
+        logger.warning("proxy_header_missing", extra={"detail": PROXY_ADVICE})
+        return HttpResponse(PROXY_ADVICE, "text/plain; charset=utf-8", status=400)
+
+    return middleware
+
+
+def _is_scheme_hidden(request: HttpRequest) -> bool:
+    """Return whether a request that seems to be plain HTTP came through a proxy that may have received HTTPS."""
+    if "Sec-Fetch-Mode" in request.headers:  # Browsers send this only over HTTPS, and to loopback.
+        return True
+    if "X-Forwarded-Proto" in request.headers:
+        return False
+    return get_settings().proxy_count > 0 or "X-Forwarded-For" in request.headers
 
 
 def content_security_policy(get_response: GetResponse) -> GetResponse:

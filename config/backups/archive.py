@@ -14,8 +14,8 @@ from typing import IO
 
 from pydantic import AwareDatetime, BaseModel
 
-from config.env import URL_VARIABLE, VARIABLES
-from config.local_installation import format_env_file, parse_env_file
+from config.env import BASE_DIR, URL_VARIABLE, VARIABLES
+from config.local_installation import BACKUPS_DIRECTORY, format_env_file, get_backup_directory, parse_env_file
 from exports.contracts.pgp import RecipientKey
 from exports.database import schema
 from exports.errors import ExportError
@@ -25,7 +25,8 @@ MANIFEST = "manifest.json"
 SETTINGS = "settings.env"
 DUMP = "database.dump"
 ENCRYPTED_SUFFIX = ".gpg"
-DAILY_PREFIX = "contact-exports-daily-"
+PREFIX = "contact-exports-"
+DAILY_PREFIX = f"{PREFIX}daily-"
 
 PORTABLE_SETTINGS = frozenset(VARIABLES) - {
     *("DATABASE_URL", "ADMIN_DATABASE_URL", *URL_VARIABLE.values(), "BROKER_URL", "BROKER_MASTER"),
@@ -65,9 +66,32 @@ class Archive:
     """The names that are not in `PORTABLE_SETTINGS`. A variable such as PYTHONPATH could run the archive's code."""
 
 
-def list_daily_backups(directory: Path) -> list[Path]:
-    """Return the daily archives in a directory, newest first."""
-    return sorted(directory.glob(f"{DAILY_PREFIX}*Z.zip*"), reverse=True)
+def list_daily_backups(*directories: Path) -> list[Path]:
+    """Return the daily archives in the directories, newest first."""
+    return _list_files(directories, f"{DAILY_PREFIX}*Z.zip*")
+
+
+def describe_plain_archives(run_directory: Path | None) -> str:
+    """Return a warning that names the unencrypted archives in the usual places, or "" if there are none.
+
+    They are not deleted, because only a person can know that the private key for the newer ones exists.
+    """
+    directories = [get_backup_directory(), BASE_DIR / BACKUPS_DIRECTORY]
+    if run_directory:
+        directories.append(run_directory / BACKUPS_DIRECTORY)
+    archives = _list_files(directories, f"{PREFIX}*Z.zip")
+    if not archives:
+        return ""
+    lines = ["Warning: earlier archives are not encrypted. Once you have decrypted a new one as a test, delete them:"]
+    lines += [f"    rm {shlex.quote(str(archive))}" for archive in archives]
+    return "\n".join(lines)
+
+
+def _list_files(directories: Sequence[Path], pattern: str) -> list[Path]:
+    files: set[Path] = set()
+    for directory in directories:
+        files.update(directory.resolve().glob(pattern))
+    return sorted(files, key=lambda file: file.name, reverse=True)
 
 
 def write_archive(
@@ -126,7 +150,8 @@ def open_archive(path: Path) -> Iterator[Archive]:
     with path.open("rb") as stream:
         if stream.read(1) in _PGP_FIRST_BYTES:
             raise BackupError(
-                f"{path} is encrypted. Decrypt it first: gpg --output backup.zip --decrypt {shlex.quote(str(path))}"
+                f"{path} is encrypted. Decrypt it first, and delete the plain copy after the restore: "
+                f"(umask 077; gpg --output backup.zip --decrypt {shlex.quote(str(path))})"
             )
         try:
             file = zipfile.ZipFile(stream)

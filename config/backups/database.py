@@ -5,6 +5,7 @@ import shutil
 import subprocess
 import sys
 from contextlib import suppress
+from datetime import datetime
 from functools import partial
 from pathlib import Path
 from typing import IO, Any, cast
@@ -73,6 +74,13 @@ def back_up(url: str, path: Path) -> int:
     return unreadable
 
 
+def read_installation_time(url: str) -> datetime:
+    """Return when the installation was first set up. A restore keeps that time."""
+    with _connect(url) as connection:
+        ((installed_at,),) = connection.execute("SELECT min(applied) FROM django_migrations").fetchall()
+    return cast("datetime", installed_at)
+
+
 def _read_recipients() -> list[RecipientKey]:
     text = read_variable("BACKUP_PGP_KEY")
     with suppress(ValueError):
@@ -139,7 +147,8 @@ def _check_target(url: str, manifest: Manifest) -> int:
         if _has_tables(connection):
             raise BackupError(
                 f"The database {connection.info.dbname} already has an installation, and a restore never replaces "
-                "data. Name a new or empty database in DATABASE_URL."
+                "data. Name a new or empty database in DATABASE_URL. With Docker Compose, name a new volume in "
+                "DATABASE_VOLUME instead. See docs/guides/restore-a-backup.md."
             )
         version = _get_version(connection)
     if version < manifest.postgres_version:

@@ -16,7 +16,7 @@ from config.embedded.directory import StackDirectory
 from config.embedded.postgres import ADMIN, DATABASE, Postgres
 from config.embedded.processes import DevstackError, sleep_or_stop, write_private
 from config.env import URL_VARIABLE
-from config.local_installation import SETTINGS_FILE, format_env_file
+from config.local_installation import format_env_file, is_real_installation
 from exports.support.credentials import new_key
 
 DRAIN_SECONDS = 10  # Sample exports take only a second or two.
@@ -37,7 +37,7 @@ class Stack:
         postgres_options: Sequence[str] = (),
         report: Callable[[str], None] = lambda _line: None,
     ) -> None:
-        if (path / SETTINGS_FILE).exists():
+        if is_real_installation(path):
             raise DevstackError(f"{path} holds a real installation. Choose another directory.")
         self.directory = StackDirectory(path)
         self.processes = self.directory.processes

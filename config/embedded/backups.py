@@ -12,12 +12,20 @@ from pathlib import Path
 import psycopg
 
 from config.backups import database
-from config.backups.archive import Archive, BackupError, list_daily_backups
-from config.embedded.directory import RESTORING_FILE, StackDirectory
-from config.embedded.postgres import DATABASE, Postgres, find_postgres_programs, read_data_version
+from config.backups.archive import ENCRYPTED_SUFFIX, Archive, BackupError, describe_plain_archives, list_daily_backups
+from config.embedded.directory import LOOPBACK, StackDirectory, read_state
+from config.embedded.postgres import ADMIN, DATABASE, Postgres, find_postgres_programs, read_data_version
 from config.embedded.processes import Process, write_private
-from config.env import BASE_DIR, read_environment
-from config.local_installation import SETTINGS_FILE, format_env_file, load_defaults, read_env_file
+from config.env import Environment, read_environment
+from config.local_installation import (
+    RESTORING_FILE,
+    SETTINGS_FILE,
+    format_env_file,
+    get_backup_directory,
+    is_database_configured,
+    load_defaults,
+    read_env_file,
+)
 from config.postgres_programs import find_programs, read_major_version
 from exports.conf import BACKUP_EVERY_SECONDS
 
@@ -28,10 +36,10 @@ _SETTINGS_HEADER = "# The settings of this installation; see docs/settings.md. R
 
 @contextmanager
 def open_database(path: Path) -> Iterator[str]:
-    """Yield the superuser's URL of an installation's database. If its server is stopped, run it for the block."""
+    """Yield the URL of an installation's database. If its server is stopped, run it for the block."""
     data = path / "postgres/data"
     version = read_data_version(data)
-    if version is None or (path / RESTORING_FILE).exists():
+    if version is None:
         raise BackupError(f"{path} has no database to back up. For an external database, set DATABASE_URL.")
     if url := _find_running_server(path):
         yield url
@@ -39,7 +47,12 @@ def open_database(path: Path) -> Iterator[str]:
     with closing(StackDirectory(path)) as directory:
         postgres = Postgres(directory, _find_older_programs(version))
         postgres.start()
-        yield postgres.url(database=DATABASE)
+        if ADMIN in read_state(path):
+            yield postgres.url(database=DATABASE)
+        else:
+            # The superuser's password is lost, but the owner's is derived from the master secret.
+            os.environ["DATABASE_URL"] = f"postgresql://{LOOPBACK}:{postgres.port}/{DATABASE}"
+            yield Environment().get_role_url("owner")
 
 
 def _find_running_server(path: Path) -> str | None:
@@ -92,18 +105,34 @@ def restore_directory(path: Path, archive: Archive) -> None:
 class DailyBackups:
     """Runs `manage.py backup --daily` beside `make run`, whenever the newest daily archive is a day old.
 
-    Create it before the servers' addresses are in the environment, so that it backs up as `make backup` would.
+    The command gets `shell_environment`, in which `make run` was started, and reads the settings itself. It therefore
+    does the same when someone runs it by hand to see why it fails.
     """
 
-    def __init__(self, directory: StackDirectory, report: Callable[[str], None]) -> None:
+    def __init__(
+        self, directory: StackDirectory, shell_environment: dict[str, str], report: Callable[[str], None]
+    ) -> None:
         environment, export_settings = read_environment()
-        self.path = BASE_DIR / Path(environment.backup_dir or directory.path / "backups").expanduser()
+        self.path = get_backup_directory(directory.path)
         self.is_enabled = export_settings.daily_backups > 0
-        self._environment = os.environ | {"RUN_DIR": str(directory.path), "BACKUP_DIR": str(self.path)}
+        self._environment = shell_environment | {"RUN_DIR": str(directory.path)}
+        if is_database_configured(shell_environment):
+            # The command would not look for a directory.
+            self._environment = os.environ | {"BACKUP_DIR": str(self.path)}
+        self._is_encrypted = bool(environment.backup_pgp_key)
+        self._run_directory = directory.path
         self._processes = directory.processes
         self._report = report
         self._process: Process | None = None
         self._look_at = 0.0
+
+    def describe(self) -> str:
+        """Return where the archives go and whether they are encrypted, for the start-up message."""
+        if not self.is_enabled:
+            return "off"
+        if not self._is_encrypted:
+            return str(self.path)
+        return f"{self.path} (encrypted)\n{describe_plain_archives(self._run_directory)}".rstrip()
 
     def poll(self) -> None:
         """Start a backup that is due, or report one that has failed. This never waits for a backup."""
@@ -122,7 +151,10 @@ class DailyBackups:
 
     def _is_due(self) -> bool:
         try:
-            ages = [abs(time.time() - file.stat().st_mtime) for file in list_daily_backups(self.path)]
+            archives = list_daily_backups(self.path)
+            if self._is_encrypted:
+                archives = [file for file in archives if file.suffix == ENCRYPTED_SUFFIX]
+            ages = [abs(time.time() - file.stat().st_mtime) for file in archives]
         except OSError:
             return True  # The command reports the cause.
         return all(age > BACKUP_EVERY_SECONDS - _RETRY_SECONDS for age in ages)

@@ -15,17 +15,14 @@ from pathlib import Path
 from typing import Any
 
 from config.embedded.processes import DevstackError, Process, Processes, sleep_or_stop, wait_until, write_private
-from config.local_installation import SETTINGS_FILE
+from config.local_installation import is_real_installation
 
 LOOPBACK = "127.0.0.1"
 SERVER_PORTS = range(23_000, 25_000)
 """Above the ports of common servers, and below those that a kernel assigns to connections and to `bind()` with 0."""
 
 CONSOLE_PORTS = range(8000, 8100)
-RESTORING_FILE = "restoring"
-"""The name of a file that exists until `make restore` has finished in the directory."""
-
-_STATE_FILE = "passwords-and-ports.json"
+STATE_FILE = "passwords-and-ports.json"
 _START_TIMEOUT_SECONDS = 120  # PostgreSQL may have to replay its WAL after a crash.
 _MAX_START_ATTEMPTS = 3
 
@@ -95,6 +92,14 @@ def listen_on_free_port(ports: Iterable[int]) -> socket.socket:
     raise DevstackError(f"No port of {ports} is free on {LOOPBACK}; stop a server on one of them.")
 
 
+def read_state(path: Path) -> dict[str, Any]:
+    """Return the passwords and ports that are stored in a data directory."""
+    try:
+        return dict(json.loads((path / STATE_FILE).read_text()))
+    except (FileNotFoundError, ValueError):  # A power failure can leave the file empty.
+        return {}
+
+
 class StackDirectory:
     """The embedded servers' data directory, locked for exclusive use.
 
@@ -119,8 +124,8 @@ class StackDirectory:
         self.env_file.unlink(missing_ok=True)
         self.processes = Processes(self.path)
         self.processes.stop_all()
-        self._state_file = self.path / _STATE_FILE
-        self._state: dict[str, Any] = json.loads(self._state_file.read_text()) if self._state_file.exists() else {}
+        self._state_file = self.path / STATE_FILE
+        self._state = read_state(self.path)
         self._servers: dict[str, Callable[[], Process]] = {}
 
     @property
@@ -223,9 +228,9 @@ def main() -> None:
     Refuse to delete a real installation or an unrelated directory.
     """
     path = Path(sys.argv[1])
-    if (path / SETTINGS_FILE).exists():
+    if is_real_installation(path):
         sys.exit(f"{path} holds a real installation; nothing was deleted.")
-    if not (path / _STATE_FILE).exists():
+    if not (path / STATE_FILE).exists():
         sys.exit(f"{path} is not the directory of a devstack; nothing was deleted.")
     StackDirectory(path).remove()
 

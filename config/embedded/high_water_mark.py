@@ -59,8 +59,13 @@ def keep_high_water_mark(url: str, path: Path, report: Callable[[str], None]) ->
         thread.join(2 * _TIMEOUT_SECONDS)
 
 
+def get_state_directory() -> Path:
+    """Return where `make run` keeps what must outlast a data directory. Raise RuntimeError if the user has no home."""
+    return Path(os.environ.get("XDG_STATE_HOME") or Path.home() / ".local/state", "contact-exports").resolve()
+
+
 def _create_state_directory(path: Path) -> Path:
-    marks = Path(os.environ.get("XDG_STATE_HOME") or Path.home() / ".local/state", "contact-exports").resolve()
+    marks = get_state_directory()
     if marks.is_relative_to(path):
         raise OSError(f"{marks} would be copied with it.")
     marks.mkdir(mode=0o700, parents=True, exist_ok=True)

@@ -15,17 +15,14 @@ from typing import NoReturn
 from config.backups.database import UPGRADE_TIMEOUT_SECONDS
 from config.embedded.backups import DailyBackups
 from config.embedded.broker import Broker
-from config.embedded.directory import (
-    RESTORING_FILE,
-    StackDirectory,
-    find_console_port,
-)
+from config.embedded.directory import StackDirectory, find_console_port
 from config.embedded.high_water_mark import keep_high_water_mark
+from config.embedded.integrity import check_installation, remember_disk
 from config.embedded.postgres import DATABASE, Postgres
 from config.embedded.processes import DevstackError, write_private
 from config.embedded.service import run_service
 from config.env import URL_VARIABLE, VARIABLES, Environment, read_environment, read_variable
-from config.local_installation import SETTINGS_FILE, format_env_file, load_defaults, read_env_file
+from config.local_installation import SETTINGS_FILE, format_env_file, load_defaults, load_run_settings
 
 Report = Callable[[str], None]
 
@@ -49,15 +46,17 @@ def run_installation(path: Path, report: Report) -> NoReturn:
     This function never returns. It raises ShutdownRequestedError when the process receives a shutdown
     signal.
     """
-    if (path / RESTORING_FILE).exists():
-        raise DevstackError(f"The restore into {path} did not finish. Run `make restore` again.")
-    is_new = not (path / SETTINGS_FILE).exists()
-    if is_new and (path / "postgres").exists():
-        raise DevstackError(f"{path} has a database but no {SETTINGS_FILE}. Restore it, or choose another RUN_DIR.")
+    shell_environment = dict(os.environ)
+    _load_settings(path)
+    check_installation(path)
     with closing(StackDirectory(path)) as directory, ExitStack() as cleanup:
-        _load_settings(directory)
+        remember_disk(path)
+        is_new = not (path / SETTINGS_FILE).exists()
+        if is_new:
+            write_private(path / SETTINGS_FILE, SETTINGS_TEMPLATE.format(secret=secrets.token_hex(32)))
+            load_run_settings(path)
         _, export_settings = read_environment()
-        backups = DailyBackups(directory, report)
+        backups = DailyBackups(directory, shell_environment, report)
         host, port = _choose_address()
         load_defaults({"WEB_BIND": f"{host}:{port}", "PUBLIC_URL": f"http://localhost:{port}"})
         _start_servers(directory, cleanup, report)
@@ -69,29 +68,24 @@ def run_installation(path: Path, report: Report) -> NoReturn:
         processes = directory.processes
         report("Setting up the database" if is_new else "Updating the database. After an upgrade, this takes a while.")
         setup = [*MANAGE, "setup", "--verbosity=0"]
-        setup_output = processes.run("setup", setup, UPGRADE_TIMEOUT_SECONDS, environment=os.environ)
+        # Setup refuses an empty database if there are backups of another.
+        setup_environment = os.environ | {"BACKUP_DIR": str(backups.path)}
+        setup_output = processes.run("setup", setup, UPGRADE_TIMEOUT_SECONDS, environment=setup_environment)
         with run_service(directory, os.environ, (host, port), export_settings.drain_seconds, report) as service:
             report(f"\nConsole   {settings['PUBLIC_URL']}")
             report(f"Settings  {directory.path / SETTINGS_FILE}")
             report(f"Log       {service.process.log}")
-            report(f"Backups   {backups.path if backups.is_enabled else 'off'}")
+            report(f"Backups   {backups.describe()}")
             report(f"\n{setup_output}Serving until Ctrl-C.")
             while True:
                 service.supervise()
                 backups.poll()
 
 
-def _load_settings(directory: StackDirectory) -> None:
+def _load_settings(path: Path) -> None:
     if inherited := [name for name in URL_VARIABLE.values() if read_variable(name)]:
         raise DevstackError(f"{inherited[0]} is set and points to another installation. Unset it, or use a new shell.")
-    file = directory.path / SETTINGS_FILE
-    if not file.exists():
-        write_private(file, SETTINGS_TEMPLATE.format(secret=secrets.token_hex(32)))
-    settings = read_env_file(file)
-    if unknown := [name for name in settings if name.removesuffix("_FILE") not in VARIABLES]:
-        raise DevstackError(f"Unknown settings in {file}: {', '.join(unknown)}. See docs/settings.md.")
-    load_defaults(settings)
-    load_defaults({"EXPORT_SPOOL_DIR": str(directory.path / "spool"), "EXPORT_DAILY_BACKUPS": "7"})
+    load_run_settings(path)
     os.environ["DJANGO_SETTINGS_MODULE"] = "config.settings.base"
 
 

@@ -169,8 +169,8 @@ class Postgres:
         """
         if root.is_symlink() and not root.exists():
             directory = self._directory.path
-            message = f"The database of {directory} was in {root.readlink()} and is gone; delete {directory}."
-            raise DevstackError(message)
+            message = f"The database of {directory} was in {root.readlink()} and is gone."
+            raise DevstackError(f"{message} Mount its disk, or move the directory away to start with an empty one.")
         if root.exists():
             return
         root.mkdir(mode=0o700)

@@ -46,6 +46,7 @@ INSTALLED_APPS = [
 ]
 
 MIDDLEWARE = [
+    "exports.middleware.explain_proxy_headers",
     "django.middleware.security.SecurityMiddleware",
     "exports.middleware.content_security_policy",
     "exports.middleware.serve_monitoring_early",

@@ -361,7 +361,10 @@ def _find_notifications(scope: TenantScope) -> Iterator[Stall]:
 
 def _find_backups(_scope: TenantScope) -> Iterator[Stall]:
     if since := find_overdue_backup():
-        reason = "No backup has succeeded for more than a day. Run `manage.py backup --daily` to see why."
+        reason = (
+            "No backup has succeeded for more than a day. To see why, run `.venv/bin/python manage.py backup --daily`. "
+            "In a container, leave out `.venv/bin/`."
+        )
         yield Stall(Work.BACKUPS, None, "Daily backup", since, Cause.MISSED, reason)
 
 

@@ -154,7 +154,13 @@ def _evaluate_policy(job: ExportJob) -> policy.Decision | None:
         configured = policy.get_policy()
         if type(configured) is not policy.BuiltInPolicy:
             stored = ExportJob.objects.find_for_policy(job.id)
-            return configured.evaluate(stored) if stored else None
+            if stored is None:
+                return None
+            decision = configured.evaluate(stored)
+            # Only workers have the signing key, so it always seems to be missing here.
+            if decision == policy.PolicyHold(policy.NO_SIGNING_KEY):
+                return None
+            return decision
         tenant = job.tenant
         destination = job.destination
         reasons = tuple(policy.find_rejection_reasons(is_active=tenant.is_active, is_enabled=destination.is_enabled))

@@ -4,7 +4,6 @@ import os
 import re
 import signal
 import subprocess
-import sys
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
@@ -114,8 +113,10 @@ def replace_program(directory: Path, name: str, ending: str) -> dict[str, str]:
 
 def compare_servers(source: dict[str, str], target: dict[str, str], directory: Path) -> str:
     """Run the guide's commands that list what a restore has lost."""
-    path = os.pathsep.join(map(str, (PROJECT, Path(sys.executable).parent, find_postgres_programs(), os.defpath)))
+    path = os.pathsep.join(map(str, (find_postgres_programs(), os.defpath)))
     environment = target | {"OLD_SERVER": source["MIGRATION_DATABASE_URL"], "PATH": path}
+    for name in (".venv", "manage.py"):
+        (directory / name).symlink_to(PROJECT / name)
     command = ["/bin/sh", "-ec", get_example("reference/backups.md", "OLD_SERVER", "sh")]
     return subprocess.run(
         command, cwd=directory, env=environment, stdout=subprocess.PIPE, text=True, check=False, timeout=TIMEOUT_SECONDS
@@ -231,3 +232,21 @@ def test_daily_backup_replaces_the_oldest_one_only_if_it_succeeds(source: dict[s
     assert {file for file in directory.iterdir() if not file.stat().st_size} == {*kept, manual}
     assert len(list(directory.iterdir())) == 4
     assert BackgroundJob.objects.get(name="backup").succeeded_at
+
+
+@pytest.mark.exhaustive
+def test_backups_of_a_lost_database_prevent_a_new_one_and_are_never_replaced(
+    source: dict[str, str], target: dict[str, str], tmp_path: Path
+) -> None:
+    archive = tmp_path / "contact-exports-daily-20200101T000000Z.zip"
+    archive.touch()
+    os.utime(archive, (0, 0))
+    settings = {"BACKUP_DIR": str(tmp_path), "EXPORT_DAILY_BACKUPS": "1"}
+    settings |= {"BROKER_URL": "redis://127.0.0.1:1", "PUBLIC_URL": "http://localhost"}
+
+    assert "The database is empty, but there is a backup" in fail(target | settings, "setup")
+    with connect(target) as database:
+        assert database.execute(TABLES).fetchall() == []
+
+    assert "older than this installation" in manage(source | settings, "backup", "--daily")
+    assert archive.exists()

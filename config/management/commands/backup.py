@@ -9,9 +9,14 @@ from typing import Any
 from django.core.management.base import CommandError
 
 from config.backups import database
-from config.backups.archive import DAILY_PREFIX, ENCRYPTED_SUFFIX, list_daily_backups
+from config.backups.archive import DAILY_PREFIX, ENCRYPTED_SUFFIX, PREFIX, describe_plain_archives, list_daily_backups
 from config.env import BASE_DIR, read_environment
-from config.local_installation import SETTINGS_FILE, find_embedded_installation, load_defaults, read_env_file
+from config.local_installation import (
+    BACKUPS_DIRECTORY,
+    get_backup_directory,
+    is_database_configured,
+    load_installation_settings,
+)
 from config.management.base import ArchiveCommand
 
 UNENCRYPTED = (
@@ -33,34 +38,74 @@ class Command(ArchiveCommand):
         parser.add_argument("--daily", action="store_true", help="keep only the last EXPORT_DAILY_BACKUPS of this kind")
 
     def handle(self, *_: Any, path: Path | None, daily: bool, **__: Any) -> None:
-        opening = _open_database(find_embedded_installation())
+        run_directory = load_installation_settings()
+        opening = _open_database(run_directory)
         environment, export_settings = read_environment()
-        if path is None:
-            path = BASE_DIR / Path(environment.backup_dir or "backups").expanduser()
-            path.mkdir(mode=0o700, exist_ok=True)
-        if daily and not (export_settings.daily_backups and path.is_dir()):
-            raise CommandError("--daily needs a directory, and the number of backups to keep in EXPORT_DAILY_BACKUPS.")
-        suffix = ENCRYPTED_SUFFIX if environment.backup_pgp_key else ""
-        name = f"{DAILY_PREFIX if daily else 'contact-exports-'}{datetime.now(UTC):%Y%m%dT%H%M%SZ}.zip{suffix}"
-        file = _choose_file(path.expanduser(), name)
+        if daily and not export_settings.daily_backups:
+            raise CommandError("Daily backups are off. Set EXPORT_DAILY_BACKUPS to the number of archives to keep.")
+
+        target = path.expanduser() if path else _prepare_directory(run_directory, is_daily=daily)
+        if daily and not target.is_dir():
+            raise CommandError(f"--daily needs an existing directory, and {target} is not one.")
+        is_encrypted = bool(environment.backup_pgp_key)
+        file = _choose_file(target, _make_name(is_daily=daily, is_encrypted=is_encrypted))
+
         with opening as url:
             unreadable = database.back_up(url, file)
+            installed_at = database.read_installation_time(url)
         self.report(f"Wrote {file} ({file.stat().st_size / 1e6:,.1f} MB).")
-        self.report(ENCRYPTED if suffix else UNENCRYPTED)
+        self.report(ENCRYPTED if is_encrypted else UNENCRYPTED)
         if unreadable:
             raise CommandError(
                 f"Its keys cannot decrypt {unreadable} of the stored credentials. "
                 "Set MASTER_SECRET and CREDENTIAL_KEYS as the application has them, and back up again."
             )
+
         if daily:
-            _delete_old_backups(file, export_settings.daily_backups)
+            directories = [file.parent]
+            if path is None:
+                # The archives from before BACKUP_DIR was set must expire too.
+                directories.append((run_directory or BASE_DIR) / BACKUPS_DIRECTORY)
+            self._delete_old_backups(directories, file, export_settings.daily_backups, installed_at)
+        if is_encrypted and (warning := describe_plain_archives(run_directory)):
+            self.report(warning)
+
+    def _delete_old_backups(self, directories: list[Path], newest: Path, keep: int, installed_at: datetime) -> None:
+        earlier = [file for file in list_daily_backups(*directories) if not file.samefile(newest)]
+        for file in earlier[keep - 1 :]:
+            if file.stat().st_mtime < installed_at.timestamp():
+                # It may be all that is left of a lost database.
+                self.report(f"Kept {file}, because it is older than this installation.")
+            else:
+                file.unlink()
+
+        for directory in directories:
+            for file in directory.glob(f".{DAILY_PREFIX}*.partial"):  # A killed backup leaves its data there.
+                file.unlink()
 
 
-def _delete_old_backups(newest: Path, keep: int) -> None:
-    others = [file for file in list_daily_backups(newest.parent) if file != newest]
-    abandoned = newest.parent.glob(f".{DAILY_PREFIX}*.partial")  # A killed backup leaves its data there.
-    for file in (*others[keep - 1 :], *abandoned):
-        file.unlink()
+def _prepare_directory(run_directory: Path | None, *, is_daily: bool) -> Path:
+    """Return the directory for an archive if the command names none, and create it if necessary."""
+    if run_directory is None:
+        directory = get_backup_directory()
+        directory.mkdir(mode=0o700, exist_ok=True)
+        return directory
+
+    from config.embedded import integrity  # noqa: PLC0415 - only `make run` has this package
+
+    directory = get_backup_directory(run_directory if is_daily else BASE_DIR)
+    integrity.check_disk(directory)
+    directory.mkdir(mode=0o700, exist_ok=True)
+    integrity.remember_disk(directory)
+    return directory
+
+
+def _make_name(*, is_daily: bool, is_encrypted: bool) -> str:
+    prefix = DAILY_PREFIX if is_daily else PREFIX
+    name = f"{prefix}{datetime.now(UTC):%Y%m%dT%H%M%SZ}.zip"
+    if is_encrypted:
+        name += ENCRYPTED_SUFFIX
+    return name
 
 
 def _choose_file(path: Path, name: str) -> Path:
@@ -73,14 +118,18 @@ def _choose_file(path: Path, name: str) -> Path:
     return path.absolute()
 
 
-def _open_database(directory: Path | None) -> AbstractContextManager[str]:
-    if directory is None:
+def _open_database(run_directory: Path | None) -> AbstractContextManager[str]:
+    if run_directory is None or is_database_configured():
         if url := read_environment()[0].get_role_url("owner"):
             return nullcontext(url)
         raise CommandError("Set DATABASE_URL and MASTER_SECRET, or MIGRATION_DATABASE_URL.")
-    if not (directory / SETTINGS_FILE).exists():
-        raise CommandError(f"{directory} has no installation. Set RUN_DIR, or DATABASE_URL and MASTER_SECRET.")
-    load_defaults(read_env_file(directory / SETTINGS_FILE))
-    from config.embedded.backups import open_database  # noqa: PLC0415 - only `make run` has the embedded servers
+    if not run_directory.exists():
+        raise CommandError(
+            f"{run_directory} has no installation. If `make run` uses another directory, set RUN_DIR. "
+            "For other kinds of installation, see docs/guides/back-up.md."
+        )
 
-    return open_database(directory)
+    from config.embedded import backups, integrity  # noqa: PLC0415 - only `make run` has this package
+
+    integrity.check_data(run_directory)
+    return backups.open_database(run_directory)

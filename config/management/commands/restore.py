@@ -8,7 +8,7 @@ from typing import Any
 
 from config.backups import database
 from config.backups.archive import open_archive
-from config.local_installation import find_embedded_installation
+from config.local_installation import SETTINGS_FILE, is_database_configured, load_installation_settings
 from config.management.base import ArchiveCommand
 
 NEXT_STEPS = """\
@@ -17,7 +17,11 @@ Restored the backup of {time:%Y-%m-%d %H:%M:%S} UTC. All exports are frozen unti
 Later changes are missing: exports that were sent or cancelled since are unfinished again, people who were erased since
 are back, and newer objections are unknown. See docs/guides/restore-a-backup.md.
 
-Make sure that the old installation is stopped. Then start this one with `{start}`, and follow the console's banner."""
+Make sure that the old installation is stopped. Then start this one {start}, and follow the console's banner."""
+RESTORED_KEY = """\
+New backups are encrypted with the same key as this one, whose text is now in {file}.
+To use a key from a file, add BACKUP_PGP_KEY_FILE at the end of those settings.
+"""
 
 
 class Command(ArchiveCommand):
@@ -32,11 +36,17 @@ class Command(ArchiveCommand):
         with open_archive(path.expanduser()) as archive:
             if archive.ignored_settings:
                 self.report(f"Ignoring settings that a backup may not set: {archive.ignored_settings}")
-            if directory := find_embedded_installation():
+            directory = load_installation_settings()
+            if directory is None or is_database_configured():
+                database.restore(archive)
+            else:
                 from config.embedded.backups import restore_directory  # noqa: PLC0415 - only `make run` has these servers
 
                 restore_directory(directory, archive)
-            else:
-                database.restore(archive)
-        start = f"make run RUN_DIR={shlex.quote(str(directory))}" if directory else "manage.py setup && manage.py serve"
+                if "BACKUP_PGP_KEY" in archive.settings:
+                    self.report(RESTORED_KEY.format(file=directory / SETTINGS_FILE))
+
+        start = "as usual"
+        if directory:
+            start = f"with `make run RUN_DIR={shlex.quote(str(directory))}`"
         self.report(NEXT_STEPS.format(time=archive.manifest.created_at.astimezone(UTC), start=start))

@@ -9,6 +9,8 @@ from django.core.management import call_command
 from django.core.management.base import BaseCommand, CommandError
 from django.db import OperationalError, connection
 
+from config.backups.archive import list_daily_backups
+from config.local_installation import get_backup_directory
 from exports.background.heartbeats import is_any_process_running
 from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
@@ -43,6 +45,7 @@ class Command(BaseCommand):
         _require_full_stop()
         step_verbosity = max(0, verbosity - 1)
         call_command("provision_roles", reset_passwords=reset_passwords, verbosity=step_verbosity)
+        _refuse_lost_database()
         call_command("migrate", interactive=False, verbosity=step_verbosity)
         try:
             rehash_contacts(self.stdout.write)  # At any verbosity, because it changes how people are matched.
@@ -71,3 +74,17 @@ def _require_full_stop() -> None:
             "Stop all of them, on every machine, and run `manage.py setup` again."
         )
     connection.close()  # The next session gets the role's defaults as they are after provisioning.
+
+
+def _refuse_lost_database() -> None:
+    """Raise CommandError if the database is empty although this installation has made daily backups."""
+    if not get_settings().daily_backups:
+        return
+    archives = list_daily_backups(get_backup_directory())
+    if archives and "django_migrations" not in connection.introspection.table_names():
+        raise CommandError(
+            f"The database is empty, but there is a backup of an earlier one: {archives[0]}. "
+            "Check DATABASE_URL, and that the database's disk is mounted. "
+            "If the database is lost, follow docs/guides/restore-a-backup.md. "
+            "To start a new installation instead, move the daily backups to another directory."
+        )

@@ -32,6 +32,7 @@ from exports.background import broker
 from tests.support.console.pages import text_of
 from tests.support.constants import PASSWORD
 from tests.support.dependencies import skip_or_fail
+from tests.support.gnupg import run_gnupg
 from tests.support.installation import TIMEOUT_SECONDS, make_run, manage, run_python, seed_partner, wait_for
 from tests.support.processes import Process
 from tests.support.rewinds import REVIEW_URL, finish_review, submit_decisions
@@ -41,6 +42,7 @@ from tests.support.servers.stack_process import find_processes
 pytestmark = pytest.mark.processes
 
 SETTINGS = f"MASTER_SECRET={'m' * 32}\nEXPORT_SECOND_FACTOR=false\nEXPORT_HEARTBEAT_SECONDS=0.5\n"
+DAILY_BACKUP = 'RUN_DIR="$ROOT/run data" .venv/bin/python manage.py backup --daily'
 OLD_PROGRAMS = Path("/usr/lib/postgresql/15/bin")
 
 
@@ -234,7 +236,7 @@ def test_printed_commands_move_an_installation_from_an_older_postgres(partner: P
 
     refusal = run_shell('make run RUN_DIR="$ROOT/run data"', root).stderr
     assert "has a PostgreSQL 15 database" in refusal
-    succeed("\n".join(re.findall(r"^    (.+)$", refusal, re.MULTILINE)), root)
+    succeed(find_printed_commands(refusal), root)
 
     assert (root / "run data-15/postgres/data/PG_VERSION").read_text() == "15\n"
     assert find_processes(root) == []
@@ -251,3 +253,51 @@ def test_printed_commands_move_an_installation_from_an_older_postgres(partner: P
 def test_make_run_refuses_an_unfinished_restore(tmp_path: Path) -> None:
     (tmp_path / "restoring").touch()
     assert "Run `make restore` again" in run_python({}, "manage.py", "run", tmp_path).stderr
+
+
+@pytest.fixture
+def stopped(root: Path) -> Path:
+    """Return the directory of an installation that is not running and has one daily backup."""
+    directory = root / "run data"
+    settings = {"MASTER_SECRET": "m" * 32, "BROKER_URL": "redis://127.0.0.1:1", "PUBLIC_URL": "http://localhost"}
+    with closing(StackDirectory(directory)) as opened:
+        (directory / "settings.env").write_text(SETTINGS)
+        postgres = Postgres(opened, options=NON_DURABLE_OPTIONS)
+        postgres.start()
+        manage(settings | {"DATABASE_URL": postgres.url(database=DATABASE)}, "setup")
+    succeed(DAILY_BACKUP, root)
+    return directory
+
+
+def find_printed_commands(output: str) -> str:
+    return "\n".join(re.findall(r"^    (.+)$", output, re.MULTILINE))
+
+
+@pytest.mark.exhaustive
+def test_printed_commands_recover_lost_settings_and_passwords(stopped: Path, root: Path) -> None:
+    (archive,) = stopped.glob("backups/*")
+    for name in ("settings.env", "passwords-and-ports.json"):
+        (stopped / name).unlink()
+        refusal = run_shell('make run RUN_DIR="$ROOT/run data"', root).stderr
+
+        succeed(find_printed_commands(refusal).replace("ARCHIVE", f"'{archive}'"), root)
+
+        assert (stopped / name).exists()
+    assert read_env_file(stopped / "settings.env")["MASTER_SECRET"] in SETTINGS
+    assert (root / "run data-damaged/backups" / archive.name).exists()
+
+
+@pytest.mark.exhaustive
+def test_plain_archives_are_named_and_expire_after_backups_are_moved_and_encrypted(stopped: Path, root: Path) -> None:
+    (plain,) = stopped.glob("backups/*")
+    with run_gnupg() as gnupg:
+        (root / "key.asc").write_text(gnupg.make_key("ops@example.org"))
+    added = f"BACKUP_DIR='{root}/disk'\nBACKUP_PGP_KEY_FILE='{root}/key.asc'\nEXPORT_DAILY_BACKUPS=2\n"
+    (stopped / "settings.env").write_text(SETTINGS + added)
+
+    assert f"rm '{plain}'" in succeed(DAILY_BACKUP, root)
+    assert plain.exists()
+    succeed(DAILY_BACKUP, root)
+
+    assert not plain.exists()
+    assert [file.suffix for file in root.glob("disk/*")] == [".gpg", ".gpg"]

@@ -9,9 +9,11 @@ from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from pysequoia import Tsk
 
 from exports.conf import get_settings
-from exports.queue.policy import Allow, PolicyHold, Reject
+from exports.queries.holds import find_hold
+from exports.queue.policy import Allow, BuiltInPolicy, PolicyHold, Reject
 from tests.support.docs.pages import get_example
 from tests.support.factories import DestinationFactory, ExportFactory, Recipient
 from tests.support.queries import evaluate_policy
@@ -50,3 +52,13 @@ def test_example_policy_can_return_allow_hold_and_reject_decisions(
     assert evaluate_policy(ExportFactory.create(destination=recipient.destination)) == PolicyHold(
         "Exports are not sent on Sundays.", until=datetime(2030, 1, 7, tzinfo=UTC)
     )
+
+
+def test_console_does_not_miss_the_signing_key_under_a_custom_policy(acme: ModuleType, settings: Any) -> None:
+    vars(acme)["Policy"] = type("Policy", (BuiltInPolicy,), {})
+    settings.EXPORTS = replace(get_settings(), policy="acme.Policy", signing_key="")
+    terms = {"pgp_keys": str(Tsk.generate("files@partner.example").extract_certificate()), "signed": True}
+    job = ExportFactory.create(destination=DestinationFactory.create(approved=True, terms=terms))
+
+    assert isinstance(evaluate_policy(job), PolicyHold)
+    assert find_hold(job) == (None, ())

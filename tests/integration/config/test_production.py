@@ -14,7 +14,9 @@ from django.conf import settings
 from django.test import Client
 plain, page = Client().get("/admin/account/login/"), Client().get("/admin/account/login/", secure=True)
 cookie = page.cookies["csrftoken"]
+proxies = [{"X-Forwarded-For": "192.0.2.1"}, {"X-Forwarded-Proto": "http", "Sec-Fetch-Mode": "navigate"}]
 print(json.dumps({
+    "proxied": [Client().get("/admin/", headers=headers).content.decode() for headers in proxies],
     "plain": [plain.status_code, plain.headers.get("Location", "")],
     "status": page.status_code,
     "headers": dict(page.headers),
@@ -58,3 +60,7 @@ def test_response_has_security_header(response: dict[str, Any], header: str, exp
 @pytest.mark.parametrize("cookie", ["csrf", "session"])
 def test_cookies_have_the_secure_httponly_and_samesite_attributes(response: dict[str, Any], cookie: str) -> None:
     assert response[cookie] == [True, True, "Lax"]
+
+
+def test_proxy_that_hides_https_gets_advice_instead_of_endless_redirects(response: dict[str, Any]) -> None:
+    assert ["X-Forwarded-Proto: https" in text for text in response["proxied"]] == [True, True]

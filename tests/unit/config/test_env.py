@@ -2,17 +2,20 @@
 
 import os
 from collections.abc import Iterator
+from itertools import product
 from pathlib import Path
 from unittest import mock
+from urllib.parse import quote, unquote, urlsplit
 
 import pytest
 from django.core.exceptions import ImproperlyConfigured
 from django.core.management import call_command
 
 from config import local_installation
-from config.env import URL_VARIABLE, read_environment
+from config.env import BASE_DIR, URL_VARIABLE, read_environment
 from config.processes import build_environment, resolve_variables
 from config.service_urls import parse_database_url
+from tests.support.installation import run_python
 
 REQUIRED = {
     "DATABASE_URL": "postgresql://admin:hunter2@db/exports?sslmode=verify-full",
@@ -118,3 +121,72 @@ def test_local_installations_are_searched_in_priority_order(
     local_installation.use_local_installation()
 
     assert os.environ.get("MAIL_FROM") == expected
+
+
+@pytest.mark.parametrize(
+    ("name", "template"),
+    [
+        ("DATABASE_URL", "postgresql://admin:{}@db:5432/exports"),
+        ("BROKER_URL", "redis://:{}@broker/0"),
+        ("BROKER_URL", "rediss://default:{}@broker/0"),
+        ("MAIL_URL", "smtps://user:{}@mail"),
+        ("EXPORT_OUTBOUND_PROXY", "http://user:{}@proxy:3128"),
+    ],
+)
+def test_password_with_reserved_characters_arrives_whole_or_is_explained(name: str, template: str) -> None:
+    for start, first, second in product(("zq", "987"), "#/?@[%", "#/?@]="):
+        password = f"{start}{first}zq{second}zq"
+        url = template.format(password)
+        os.environ.update(REQUIRED | {name: url})
+        if problem := find_problem():
+            assert "Percent-encode" in problem, password
+            assert "zq" not in problem
+            assert "987" not in problem
+        elif name == "DATABASE_URL":
+            assert parse_database_url(url)["password"] == password
+        else:
+            assert unquote(urlsplit(url).password or "") == password
+
+    os.environ[name] = template.format(quote("p#ss/w0rd?", safe=""))
+    assert find_problem() == ""
+
+
+def find_problem() -> str:
+    try:
+        read_environment()
+    except ImproperlyConfigured as error:
+        return str(error)
+    return ""
+
+
+def test_older_time_zone_names_need_no_files_of_the_system() -> None:
+    result = run_python({"PYTHONTZPATH": ""}, "-c", "import zoneinfo; zoneinfo.ZoneInfo('US/Eastern')")
+
+    assert result.stderr == ""
+
+
+def test_added_key_file_replaces_a_restored_key(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    (tmp_path / "key").write_text("new")
+    lines = f"BACKUP_PGP_KEY='old\nkey'\nAWS_PROFILE=exports\nBACKUP_PGP_KEY_FILE={tmp_path}/key\n"
+    (tmp_path / "settings.env").write_text(lines)
+
+    local_installation.load_run_settings(tmp_path)
+
+    assert read_environment()[0].backup_pgp_key == "new"
+    assert os.environ["AWS_PROFILE"] == "exports"
+    assert "Only the later line applies" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("load", ["use_local_installation", "load_installation_settings"])
+def test_commands_use_the_settings_of_the_systemd_unit_only_in_its_directory(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, load: str
+) -> None:
+    unit = (BASE_DIR / "deploy/contact-exports.service").read_text()
+    (tmp_path / "unit").write_text(unit.replace("=/etc/", f"={tmp_path}/").replace("=/opt/", f"={tmp_path}/"))
+    (tmp_path / "contact-exports.env").write_text(local_installation.format_env_file(REQUIRED))
+    monkeypatch.setattr(local_installation, "SYSTEMD_UNIT", tmp_path / "unit")
+
+    for project, expected in [("another-clone", None), ("contact-exports", REQUIRED["DATABASE_URL"])]:
+        monkeypatch.setattr(local_installation, "BASE_DIR", tmp_path / project)
+        getattr(local_installation, load)()
+        assert os.environ.get("DATABASE_URL") == expected

@@ -6,6 +6,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
+import pytest
 import yaml
 from django.core.management import get_commands
 
@@ -51,6 +52,25 @@ def test_rerunning_the_start_script_preserves_generated_secrets_and_user_setting
     file.write_text(file.read_text() + "OIDC_NAME=Acme")
     assert [start(), start("https://exports.example.org"), start("https://other.example.org")] == [0, 0, 2]
     assert read_env_file(file) == generated | {"OIDC_NAME": "Acme"}
+
+
+@pytest.mark.parametrize(
+    ("docker", "advice"),
+    [('[ "$1" != volume ] || echo contact-exports_postgres', "lacks its secrets"), ('[ "$2" != run ]', "/files")],
+    ids=["lost settings", "invalid settings"],
+)
+def test_start_script_leaves_the_installation_alone_if_it_could_not_start(
+    tmp_path: Path, docker: str, advice: str
+) -> None:
+    (tmp_path / "docker").write_text(f'#!/bin/sh\necho "$@" >>calls\n{docker}\n')
+    (tmp_path / "docker").chmod(0o755)
+    command = [shutil.copy(DEPLOY / "start.sh", tmp_path), "https://exports.example.org"]
+    environment = {"PATH": f"{tmp_path}:{os.defpath}"}
+
+    result = subprocess.run(command, env=environment, capture_output=True, text=True, check=False, timeout=60)
+
+    assert advice in result.stderr
+    assert "compose up" not in (tmp_path / "calls").read_text()
 
 
 def test_systemd_unit_file_is_valid(tmp_path: Path) -> None:
