@@ -20,6 +20,7 @@ from config.dev.demo.receivers import MailServer
 from config.service_urls import mail_options
 from exports.choices import HoldCause
 from exports.feed_kinds import FeedKind
+from exports.imports.lifecycle import start_sync
 from exports.models import ContactImport, DestinationContract, FeedEvent, Membership, PrivacyNotice, Subscription
 from exports.notifications import sending, watch
 from exports.notifications.subscribe import change_subscription
@@ -34,6 +35,7 @@ from tests.support.factories import (
     FeedEventFactory,
     RecipientFactory,
     SubscriptionFactory,
+    SyncFactory,
     TenantFactory,
     UserFactory,
 )
@@ -313,20 +315,19 @@ def test_overdue_backup_is_mailed_once(configured_server: MailServer, settings: 
     assert mail["Subject"].startswith("Backup overdue")
 
 
-@pytest.mark.parametrize(("content", "status"), [(b"id\n1\n", "Waiting"), (b"id,city\n1,Bonn\n1,Ulm\n", "Failed")])
-def test_preview_that_a_user_is_watching_sends_no_email(
-    server: MailServer, tenant: Tenant, content: bytes, status: str
-) -> None:
+def test_preview_that_a_user_is_watching_sends_no_email(server: MailServer, tenant: Tenant) -> None:
     import_text(tenant, "id\n1\n2\n3\n4\n")
     SubscriptionFactory.create(tenant=tenant, by_email=True, kinds=list(FeedKind))
     manager = sign_in_as("Contact managers", tenant)
-    upload = manager.post("/admin/imports/new/", {"file": SimpleUploadedFile("crm.csv", content), "mode": "full"})
+    upload = manager.post("/admin/imports/new/", {"file": SimpleUploadedFile("crm.csv", b"id\n1\n"), "mode": "full"})
     submit_form(manager, upload["Location"])
+    unreachable = SyncFactory.create(tenant=tenant, host="127.0.0.1", port=1)
+    run_as("api", start_sync, unreachable, "user:mia", needs_review=True)
     run_imports()
 
     send_all()
 
-    assert ContactImport.objects.exclude(detail="").get().status == status
+    assert {record.status for record in ContactImport.objects.exclude(detail="")} == {"Waiting", "Failed"}
     assert server.mails == []
 
 
