@@ -41,32 +41,37 @@ HEADER = (
 EXPORTED = ("external_id", "email", "given_name", "family_name", "street", "postal_code", "city", "phone", "birthday")
 FORMATTED = (*EXPORTED[:-2], {"field": "phone", "format": "e164"}, {"field": "birthday", "format": "dd.mm.yyyy"})
 POOL_SIZE = 5_000
+MAX_HOUSE_NUMBER = 500
 
 
-def get_crm_file(directory: Path, count: int, day: int) -> Path:
+def get_crm_file(directory: Path, count: int, day: int, score_increase: int = 0) -> Path:
     """Return the sample CRM file for a given day, generating the file unless it is cached.
 
-    The files for consecutive days differ in 1% of their rows.
+    The files for consecutive days differ in 1% of their rows. `score_increase` changes one number in every row.
     """
-    path = directory / f"crm-{count}-day-{day}.csv"
+    path = directory / f"crm-{count}-day-{day}-score-{score_increase}.csv"
     if not path.exists():
         draft = path.with_suffix(".part")
         with draft.open("w", newline="", encoding="utf-8") as file:
             writer = csv.writer(file)
             writer.writerow(HEADER)
-            writer.writerows(_make_rows(count, day))
+            writer.writerows(_make_rows(count, day, score_increase))
         draft.rename(path)
     return path
 
 
-def _make_rows(count: int, day: int) -> Iterator[tuple[object, ...]]:
+def _make_rows(count: int, day: int, score_increase: int) -> Iterator[tuple[object, ...]]:
     fake = Faker("de_DE")
     generator = random.Random(0)  # noqa: S311 - test data
     fake.seed_instance(0)
-    makers = (fake.user_name, fake.first_name, fake.last_name, fake.company, fake.street_address, fake.city, fake.job)
+    makers = (fake.user_name, fake.first_name, fake.last_name, fake.company, fake.city, fake.job)
     pools = [[make() for _ in range(POOL_SIZE)] for make in makers]
+    street_names = [fake.unique.street_name() for _ in range(POOL_SIZE)]
     for n in range(count):
-        user, given_name, family_name, company, street, city, job = map(generator.choice, pools)
+        user, given_name, family_name, company, city, job = map(generator.choice, pools)
+        # Every address differs, so that no cache makes parsing look cheaper than it is.
+        house, street_index = divmod(n, POOL_SIZE)
+        street = f"{street_names[street_index]} {1 + (house + street_index) % MAX_HOUSE_NUMBER}"
         notes = "" if n % 100 else f"called on day {day}, will call back"
         birthday = f"{1940 + n % 65}-{1 + n % 12:02}-{1 + n % 28:02}"
         yield (
@@ -85,7 +90,7 @@ def _make_rows(count: int, day: int) -> Iterator[tuple[object, ...]]:
             birthday,
             n % 10 > 0,
             n % 50 == 0,
-            n % 997,
+            n % 997 + score_increase,
             "2024-03-01",
             f"owner {n % 40}",
             "retail",

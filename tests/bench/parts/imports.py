@@ -5,11 +5,15 @@ with a plain script.
 """
 
 import hashlib
+import os
 import time
 from collections.abc import Iterator
 from concurrent.futures import Executor
 from pathlib import Path
+from statistics import median
+from typing import NamedTuple
 
+import psutil
 from django.test import override_settings
 
 from config import startup
@@ -21,6 +25,7 @@ from tests.bench.bench import Bench
 from tests.bench.contacts import get_tenant, time_import, upload, vacuum
 from tests.bench.crm_file import FORMATTED, HEADER, deliver_with_script, get_crm_file
 from tests.bench.results import Figure, compare, get_peak_memory, measure_seconds, percentile
+from tests.bench.usage import read_cpu
 from tests.bench.workload import create_destination, deliver, run_partner
 from tests.support.factories import TenantFactory, UserFactory
 from tests.support.roles import RoleClient
@@ -33,6 +38,16 @@ MIN_SPEEDUP_OVER_SCRIPT = 2.5
 MAX_BYSTANDER_SECONDS = 5
 MAX_MEMORY_MIB = 300
 MAX_PAGE_MS = 300
+MIB = 1024 * 1024
+
+
+class Cost(NamedTuple):
+    """What one import took: the elapsed time, the CPU time of each side, and the size of its write-ahead log."""
+
+    seconds: float
+    python_seconds: float
+    database_seconds: float
+    wal_mib: float
 
 
 def run(bench: Bench) -> Iterator[Figure]:
@@ -45,24 +60,31 @@ def run(bench: Bench) -> Iterator[Figure]:
         worker.submit(time_import).result()
         small_peak = worker.submit(get_peak_memory).result()
         tenant = get_tenant(count)
-        yield _measure_first_import(bench, tenant, worker)
+        yield from _measure_first_import(bench, tenant, worker)
         yield from _measure_daily_job(bench, tenant, worker)
+        yield from _measure_worst_night(bench, tenant, worker)
         peak = worker.submit(get_peak_memory).result()
     detail = f"{small_peak:.0f} MiB after {small_count:,} rows"
     yield Figure("worker's peak memory", peak, "MiB", at_most=MAX_MEMORY_MIB, detail=detail)
     yield from _measure_pages(tenant, count)
     yield _measure_bystander(bench)
+    bench.delete_tenants()  # Other parts expect the first file's scores, and a table that has not been rewritten.
 
 
-def _measure_first_import(bench: Bench, tenant: Tenant, worker: Executor) -> Figure:
+def _measure_first_import(bench: Bench, tenant: Tenant, worker: Executor) -> Iterator[Figure]:
     count = bench.sizes.contacts
     file = get_crm_file(bench.directory, count, day=0)
     copy_seconds = _time_copy(bench, file)
+    size_before = _get_database_mib(bench)
     upload(tenant, file)
-    seconds = worker.submit(time_import).result()
+    cost = _run_import(bench, worker)
     vacuum(bench)
-    rounds = [(seconds, copy_seconds)]
-    return compare(f"first import of {count:,} contacts", "times COPY", rounds, at_most=MAX_FIRST_RATIO_TO_COPY)
+
+    title = f"first import of {count:,} contacts"
+    yield compare(title, "times COPY", [(cost.seconds, copy_seconds)], at_most=MAX_FIRST_RATIO_TO_COPY)
+    yield _describe_costs(title, [cost])
+    detail = f"the file has {file.stat().st_size / MIB:,.0f} MiB"
+    yield Figure("database space for those contacts", _get_database_mib(bench) - size_before, "MiB", detail=detail)
 
 
 def _measure_bystander(bench: Bench) -> Figure:
@@ -93,6 +115,7 @@ def _measure_daily_job(bench: Bench, tenant: Tenant, worker: Executor) -> Iterat
     The routine is repeated for several rounds, alternating between two CRM files. It is compared with a
     plain script that delivers the same data. Both anchors run in each round, because a machine's speed drifts.
     """
+    costs = []
     imports = []
     jobs = []
     script_output = bench.directory / "script.csv"
@@ -102,17 +125,60 @@ def _measure_daily_job(bench: Bench, tenant: Tenant, worker: Executor) -> Iterat
         for day in range(1, bench.rounds + 1):
             file = get_crm_file(bench.directory, bench.sizes.contacts, day % 2)
             upload_seconds = measure_seconds(upload, tenant, file)
-            import_seconds = worker.submit(time_import).result()
+            cost = _run_import(bench, worker)
+            costs.append(cost)
             assert ContactImport.objects.latest("created_at").changed == bench.sizes.contacts // 100
-            job_seconds = upload_seconds + import_seconds + measure_seconds(deliver, destination)
-            imports.append((import_seconds, _time_copy(bench, file)))
+            job_seconds = upload_seconds + cost.seconds + measure_seconds(deliver, destination)
+            imports.append((cost.seconds, _time_copy(bench, file)))
             jobs.append((measure_seconds(deliver_with_script, file, script_output, partner), job_seconds))
     with script_output.open("rb") as content:
         digest = hashlib.file_digest(content, "sha256").digest()
     script_output.unlink()
     assert ExportJob.objects.latest("created_at").expected_file_sha256 == digest, "The script's file differs."
     yield compare("daily full import, 1% changed", "times COPY", imports, at_most=MAX_RATIO_TO_COPY)
+    yield _describe_costs("daily full import, 1% changed", costs)
     yield compare("upload, import and export", "of the script's speed", jobs, at_least=MIN_SPEEDUP_OVER_SCRIPT)
+
+
+def _measure_worst_night(bench: Bench, tenant: Tenant, worker: Executor) -> Iterator[Figure]:
+    """Measure the imports from a CRM that recomputes every contact's score."""
+    count = bench.sizes.contacts
+    last_day = bench.rounds % 2
+    size_before = _get_database_mib(bench)
+    costs = []
+    for night in range(1, bench.rounds + 1):
+        upload(tenant, get_crm_file(bench.directory, count, last_day, score_increase=night % 2))
+        costs.append(_run_import(bench, worker))
+        assert ContactImport.objects.latest("created_at").changed == count
+        vacuum(bench)
+    yield _describe_costs("full import, one number changed in every row", costs)
+    yield Figure("database growth on those nights", _get_database_mib(bench) - size_before, "MiB")
+
+
+def _run_import(bench: Bench, worker: Executor) -> Cost:
+    process = psutil.Process(worker.submit(os.getpid).result())
+    with bench.session() as admin:
+        ((wal_start,),) = admin.execute("SELECT pg_current_wal_lsn()")
+        before = read_cpu(bench, process)
+        seconds = worker.submit(time_import).result()
+        after = read_cpu(bench, process)
+        ((wal_bytes,),) = admin.execute("SELECT pg_current_wal_lsn() - %s::pg_lsn", [wal_start])
+    return Cost(seconds, after.application - before.application, after.database - before.database, int(wal_bytes) / MIB)
+
+
+def _describe_costs(title: str, costs: list[Cost]) -> Figure:
+    usual = Cost._make(median(values) for values in zip(*costs, strict=True))
+    detail = (
+        f"Python {usual.python_seconds:.2f} s, PostgreSQL {usual.database_seconds:.2f} s; "
+        f"{usual.seconds:.2f} s elapsed; {usual.wal_mib:,.0f} MiB of WAL"
+    )
+    return Figure(f"{title}, CPU time", usual.python_seconds + usual.database_seconds, "s", detail=detail)
+
+
+def _get_database_mib(bench: Bench) -> float:
+    with bench.session() as admin:
+        ((size,),) = admin.execute("SELECT pg_database_size(current_database())")
+    return int(size) / MIB
 
 
 def _time_copy(bench: Bench, path: Path) -> float:
