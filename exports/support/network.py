@@ -12,7 +12,9 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import Future
 from contextlib import suppress
 from contextvars import ContextVar
+from functools import lru_cache
 from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network, ip_address, ip_network
+from pathlib import Path
 from typing import Final, NamedTuple, Self
 
 from exports.support.proxy import ProxyError, parse_proxy
@@ -144,7 +146,7 @@ class OutboundConnection:
         connection.settimeout(self.remaining_seconds)
         if not tls_hostname:
             return connection
-        context = ssl.create_default_context()
+        context = _get_tls_context()
         secure = context.wrap_socket(connection, server_hostname=tls_hostname, do_handshake_on_connect=False)
         self._track(secure)
         secure.do_handshake()
@@ -201,3 +203,18 @@ def shut_down(connection: socket.socket | None) -> None:
         with suppress(OSError):
             # SSLSocket.shutdown() is not thread-safe.
             socket.socket.shutdown(connection, socket.SHUT_RDWR)
+
+
+def _get_tls_context() -> ssl.SSLContext:
+    """Return a shared context, because loading the trusted certificates takes about 30 ms of CPU time.
+
+    They are loaded again when their file or folder has changed, so trusting or removing one needs no restart.
+    """
+    paths = ssl.get_default_verify_paths()
+    store_version = tuple((path, Path(path).stat().st_ctime_ns) for path in (paths.cafile, paths.capath) if path)
+    return _load_tls_context(store_version)
+
+
+@lru_cache(maxsize=1)
+def _load_tls_context(_store_version: object) -> ssl.SSLContext:
+    return ssl.create_default_context()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import socket
+import ssl
 import subprocess
 import sys
 import time
@@ -13,6 +14,7 @@ from datetime import timedelta
 from http.server import BaseHTTPRequestHandler
 from itertools import chain, cycle
 from typing import TYPE_CHECKING, Any, ClassVar
+from unittest.mock import patch
 
 import pytest
 from django.utils import timezone
@@ -28,6 +30,7 @@ from exports.notifications.subscribe import issue_secret, redeliver
 from tests.support.factories import DestinationFactory, ExportFactory, FeedEventFactory, SubscriptionFactory
 from tests.support.processes import worker_environment
 from tests.support.roles import run_as
+from tests.support.servers.tls import make_certificate
 from tests.support.subscriptions import enable_tls, make_due, refresh, send_all
 from tests.support.transitions import cancel
 
@@ -198,6 +201,26 @@ def test_https_webhook_requires_a_trusted_certificate(
     make_due(subscription)
     assert send_all() == 1
     assert get_export_ids(receiver) == [str(job)]
+
+
+def test_certificate_store_is_loaded_once_and_again_after_it_changes(
+    receiver: WebhookReceiver, tenant: Tenant, destination: Destination, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+) -> None:
+    monkeypatch.setenv("SSL_CERT_FILE", enable_tls(receiver, tmp_path))
+    subscription = SubscriptionFactory.create(tenant=tenant, url=receiver.url)
+    receiver.secret = run_as("api", issue_secret, subscription)
+    with patch("ssl.create_default_context", wraps=ssl.create_default_context) as load:
+        for _ in range(2):
+            cancel(ExportFactory.create(destination=destination))
+            assert send_all() == 1
+    assert load.call_count == 1
+
+    make_certificate(tmp_path)  # replaces the trusted one
+    cancel(ExportFactory.create(destination=destination))
+    send_all()
+
+    assert "certificate verify failed" in refresh(subscription).recent_attempts[0]["problem"]
+    assert len(receiver.events) == 2
 
 
 def test_stalled_tls_handshake_times_out(
