@@ -5,7 +5,6 @@ from functools import lru_cache
 from typing import Final
 from uuid import UUID
 
-from django.db.models import Q
 from psycopg import sql
 
 from exports.choices import NAME_ROLES, FieldRole, FieldType
@@ -14,7 +13,6 @@ from exports.contacts.matching.addresses import read_postal_code
 from exports.contacts.matching.identifiers import get_hasher
 from exports.contacts.normalization import fold
 from exports.models import Contact, ContactField, ContactStore
-from exports.models.contacts import LOOKUP_HASHES
 from exports.sql import execute
 
 MAX_TERM_LENGTH: Final = 100
@@ -31,9 +29,11 @@ _WORD: Final = re.compile(r"(?<!\S)\S+@\S+|\w+")
 _PHONE: Final = re.compile(r"(\+|00)([\d ()/.-]+)")
 # MATERIALIZED hides the LIMIT from the planner, which would otherwise scan the table in the hope of early matches.
 _SEARCH: Final = sql.SQL("""
-WITH matching AS MATERIALIZED (SELECT id FROM contacts contact WHERE tenant_id = {} AND {})
+WITH matching AS MATERIALIZED (SELECT id FROM {} contact WHERE tenant_id = {} AND {})
 SELECT id FROM matching LIMIT {}
 """)
+# OFFSET 0 prevents a hash join, which would read all contacts for a common name.
+_CONTACTS_BY_LOOKUP: Final = sql.SQL("contact_lookups, LATERAL (SELECT * FROM contacts WHERE id = contact_id OFFSET 0)")
 
 
 def count_contacts(store: ContactStore) -> int:
@@ -72,13 +72,13 @@ def search_contacts(tenant_id: UUID, text: str, limit: int) -> list[Contact]:
 
     Exact matches are found by hash, so the search also finds deleted contacts and former email addresses.
     """
-    contacts = Contact.all_objects.alias(lookup_hashes=LOOKUP_HASHES).filter(tenant_id=tenant_id)
+    contacts = Contact.all_objects.filter(tenant_id=tenant_id)
     hasher = get_hasher(tenant_id)
-    is_exact = Q(id_hash=hasher.hash_id(text))
+    exact = contacts.filter(id_hash=hasher.hash_id(text))
     if hashes := hasher.hash_emails(text) + hasher.hash_phones(text):
-        is_exact |= Q(lookup_hashes__overlap=hashes)
+        exact = exact.union(contacts.filter(lookup__hashes__overlap=hashes))
     # Ordered, for the same reason as _SEARCH.
-    found: list[Contact] = list(contacts.filter(is_exact).order_by("updated_at")[:limit])
+    found: list[Contact] = list(exact.order_by("updated_at")[:limit])
 
     phone = _PHONE.fullmatch(text)
     words = re.sub(r"\(0\)|\D", "", phone[2]) if phone else text
@@ -88,8 +88,10 @@ def search_contacts(tenant_id: UUID, text: str, limit: int) -> list[Contact]:
 
 def find_by_name(tenant_id: UUID, name: str, postal_code: str, limit: int) -> list[Contact]:
     """Return up to `limit` live contacts with all words of `name` and with `postal_code`. Either may be empty."""
+    source = sql.SQL("contacts")
     conditions = []
     if terms := split_terms(name)[:MAX_SEARCH_TERMS]:
+        source = _CONTACTS_BY_LOOKUP
         conditions.append(sql.SQL("search_terms @@ {}::tsquery").format(" & ".join(map(_quote_term, terms))))
     if code := read_postal_code(postal_code):
         if (field := get_roles(get_fields(tenant_id)).get(FieldRole.POSTAL_CODE)) is None:
@@ -99,7 +101,7 @@ def find_by_name(tenant_id: UUID, name: str, postal_code: str, limit: int) -> li
         conditions.append(sql.SQL("translate(lower({}), ' -.', '') ~ {}").format(original_sql(field), pattern))
     if not conditions:
         return []
-    query = _SEARCH.format(tenant_id, sql.SQL(" AND ").join(conditions), limit)
+    query = _SEARCH.format(source, tenant_id, sql.SQL(" AND ").join(conditions), limit)
     numbers = [number for (number,) in execute(query.as_string(), prepare=False)]
     return sorted(Contact.objects.filter(id__in=numbers), key=str)
 

@@ -5,30 +5,21 @@ Contacts are added and updated through `ContactWriter`, so values from all sourc
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass, replace
-from enum import StrEnum
-from functools import lru_cache
-from typing import Any, Final, NamedTuple
+from typing import Final, NamedTuple
 from uuid import UUID
 
 from django.db import transaction
 from django.db.models import F
 from pydantic_core import to_json
 
-from exports.choices import FieldType
-from exports.contacts.field_types import get_parser
-from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
+from exports.contacts.changes import Change, ChangeReader, Keys, Outcome, Saved, Stored
+from exports.contacts.fields import get_fields
 from exports.contacts.list_matches import find_postal_lists, match_contacts
 from exports.contacts.locks import lock_store
-from exports.contacts.matching.identifiers import IdentifierReader, Identifiers, get_hasher
+from exports.contacts.matching.identifiers import Identifiers, get_hasher
 from exports.contacts.matching.links import Linker
-from exports.contacts.normalization import (
-    DEFAULT_OPTIONS,
-    ParseOptions,
-    Parser,
-)
-from exports.contacts.phones import normalize_phone
-from exports.contacts.search import is_searchable, split_terms
+from exports.contacts.normalization import DEFAULT_OPTIONS, ParseOptions
+from exports.contacts.parsing import Values
 from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.models import ContactStore
 from exports.sql import Row, execute
@@ -39,110 +30,76 @@ BATCH_SIZE: Final = 2_000
 Batching saves round trips. A batch of this size still finishes well within the statement timeout.
 """
 MAX_ID_LENGTH: Final = 255
-MAX_CACHED_VALUES: Final = 1_024
-
-_REPETITIVE_TYPES: Final = (FieldType.BOOLEAN, FieldType.COUNTRY, FieldType.DATE, FieldType.NUMBER, FieldType.TAGS)
-
-Values = list[str | None]
 
 _HASHES: Final = ", ".join(Identifiers._fields)
-_HASH_TYPES: Final = ", ".join(f"{each} bigint{'[]' * each.endswith('hashes')}" for each in Identifiers._fields)
-_NEW_HASHES: Final = ", ".join(f"{each} = given.{each}" for each in Identifiers._fields if each != "id_hash")
+_HASH_TYPES: Final = ", ".join(
+    f"{name} bigint[]" if name.endswith("_hashes") else f"{name} bigint" for name in Identifiers._fields
+)
+_SET_HASHES: Final = ", ".join(f"{name} = given.{name}" for name in Identifiers._fields if name != "id_hash")
 
 # IS TRUE keeps the planner from reading all of the tenant's contacts, which it takes for none during a first import.
 _SELECT: Final = f"""
-SELECT id, external_id IS NOT NULL, originals, normalized, row_hash, {_HASHES}
+SELECT originals, normalized, id, external_id IS NOT NULL, row_hash, keys_digest, {_HASHES}
 FROM contacts WHERE id_hash = ANY (%(hashes)b::bigint[]) AND (tenant_id = %(tenant_id)s) IS TRUE
 """
-_INPUT_ROWS: Final = f"""
+_GIVEN: Final = f"""
 json_to_recordset(%(rows)s::json) AS given (
-    id bigint, external_id text, originals text[], normalized text[], has_invalid boolean,
-    search_terms text[], row_hash bytea, is_changed boolean, {_HASH_TYPES})
+    id bigint, originals text[], normalized text[], has_invalid boolean, row_hash bytea, is_changed boolean,
+    external_id text, search_terms text[], keys_digest bigint, {_HASH_TYPES})
 """
 _INSERT: Final = f"""
-INSERT INTO contacts (tenant_id, external_id, originals, normalized, has_invalid, search_terms, row_hash, {_HASHES})
-SELECT %(tenant_id)s, external_id, originals, normalized, has_invalid, array_to_tsvector(search_terms), row_hash,
-       {_HASHES}
-FROM {_INPUT_ROWS}
-RETURNING external_id, id
+WITH given AS (SELECT * FROM {_GIVEN}),
+inserted AS (
+    INSERT INTO contacts (tenant_id, external_id, originals, normalized, has_invalid, row_hash, keys_digest, {_HASHES})
+    SELECT %(tenant_id)s, external_id, originals, normalized, has_invalid, row_hash, keys_digest, {_HASHES} FROM given
+    RETURNING id, external_id, id_hash, exports_lookup_hashes(contacts) AS hashes),
+indexed AS (
+    INSERT INTO contact_lookups (contact_id, hashes, search_terms)
+    SELECT inserted.id, hashes, array_to_tsvector(search_terms) FROM given JOIN inserted USING (id_hash))
+SELECT external_id, id FROM inserted
 """
-_UPDATE: Final = f"""
-UPDATE contacts AS contact
-SET external_id = given.external_id, originals = given.originals, normalized = given.normalized,
-    has_invalid = given.has_invalid, {_NEW_HASHES},
-    search_terms = array_to_tsvector(given.search_terms), row_hash = given.row_hash, deleted_at = NULL,
-    updated_at = CASE WHEN given.is_changed THEN clock_timestamp() ELSE contact.updated_at END
-FROM {_INPUT_ROWS}
-WHERE contact.id = given.id
-RETURNING contact.id
+_SET_VALUES: Final = """
+originals = given.originals, normalized = given.normalized, has_invalid = given.has_invalid, row_hash = given.row_hash,
+updated_at = CASE WHEN given.is_changed THEN clock_timestamp() ELSE contacts.updated_at END
+"""
+_UPDATE_VALUES: Final = f"UPDATE contacts SET {_SET_VALUES} FROM {_GIVEN} WHERE contacts.id = given.id"
+# The lookup hashes come from the updated row, because a trigger adds its former email addresses.
+_UPDATE_VALUES_AND_KEYS: Final = f"""
+WITH updated AS (
+    UPDATE contacts
+    SET {_SET_VALUES}, {_SET_HASHES},
+        keys_digest = given.keys_digest, external_id = given.external_id, deleted_at = NULL
+    FROM {_GIVEN}
+    WHERE contacts.id = given.id
+    RETURNING contacts.id, exports_lookup_hashes(contacts), array_to_tsvector(given.search_terms))
+INSERT INTO contact_lookups AS lookup (contact_id, hashes, search_terms)
+SELECT * FROM updated
+ON CONFLICT (contact_id) DO UPDATE SET hashes = excluded.hashes, search_terms = excluded.search_terms
+WHERE (lookup.hashes, lookup.search_terms) IS DISTINCT FROM (excluded.hashes, excluded.search_terms)
 """
 # Only live contacts are merged into households, so a tombstone keeps no hashes for that.
 _DELETE: Final = f"""
-UPDATE contacts
-SET external_id = NULL, originals = '{{}}', normalized = '{{}}', has_invalid = false, search_terms = NULL,
-    row_hash = NULL, family_name_hash = NULL, mailbox_hash = NULL,
-    updated_at = clock_timestamp(), deleted_at = clock_timestamp()
-WHERE tenant_id = %(tenant_id)s AND id = ANY (%(numbers)b::bigint[]) AND external_id IS NOT NULL
-RETURNING {_HASHES}
+WITH deleted AS (
+    UPDATE contacts
+    SET external_id = NULL, originals = '{{}}', normalized = '{{}}', has_invalid = false, keys_digest = NULL,
+        row_hash = NULL, family_name_hash = NULL, mailbox_hash = NULL,
+        updated_at = clock_timestamp(), deleted_at = clock_timestamp()
+    WHERE tenant_id = %(tenant_id)s AND id = ANY (%(numbers)b::bigint[]) AND external_id IS NOT NULL
+    RETURNING id, {_HASHES}),
+unindexed AS (
+    UPDATE contact_lookups SET search_terms = NULL WHERE contact_id = ANY (ARRAY(SELECT id FROM deleted)))
+SELECT {_HASHES} FROM deleted
 """
 
 
-class Outcome(StrEnum):
-    ADDED = "added"
-    CHANGED = "changed"
-    UNCHANGED = "unchanged"
-    ERASED = "erased"
-
-
-class Change(NamedTuple):
-    """New values for one contact.
-
-    `values` maps the key of each contact field to its new value. A field that is not listed keeps its
-    current value. A blank string clears a field. `unstored` holds further values that only identify the person,
-    such as a second email address. Earlier ones are kept with a field's value, unless its key is in `complete`.
-    """
-
-    external_id: str
-    values: Mapping[str, str]
-    row_hash: bytes | None = None
-    unstored: Sequence[tuple[FieldType, str]] = ()
-    complete: Collection[str] = ()
-
-
-class Stored(NamedTuple):
-    """A contact or tombstone as it is in the database. The lists have one element for each field position.
-
-    A contact that has never existed has the number 0 and no identifiers.
-    """
-
-    number: int
-    is_live: bool
-    originals: Values
-    normalized: Values
-    row_hash: bytes | None
-    identifiers: Identifiers | None
-
-
-@dataclass(slots=True)
-class Saved:
-    """The result of saving one contact. `invalid` has the keys of the fields whose values could not be parsed."""
-
-    outcome: Outcome
-    number: int | None
-    invalid: list[str]
-    before: Stored
-    originals: Values
-    normalized: Values
-
-
 class Prepared(NamedTuple):
-    """A parsed batch that has not been written. `results` is keyed by external ID."""
+    """A parsed batch that has not been written. The dictionaries are keyed by external ID."""
 
     results: dict[str, Saved]
-    rows: list[bytes]
-    """The rows of `_INPUT_ROWS`, already as JSON, because PostgreSQL is idle while `write()` runs Python."""
-    identifiers: list[tuple[Identifiers | None, Identifiers]]
-    """Each contact's identifiers before the change, unless it was not live, and after it."""
+    rows: dict[str, bytes]
+    """The rows of `_GIVEN`, already as JSON, because PostgreSQL is idle while `write()` runs Python."""
+    new_identifiers: dict[str, Identifiers]
+    """Only for the contacts whose keys were computed."""
 
 
 class ContactWriter:
@@ -153,37 +110,29 @@ class ContactWriter:
     """
 
     def __init__(self, tenant_id: UUID, options: ParseOptions, linker: Linker) -> None:
-        self._linker = linker
         self._tenant_id = tenant_id
-        self._options = options
+        self._linker = linker
         self._hasher = get_hasher(tenant_id)
         self._postal_lists = find_postal_lists(tenant_id)
-        all_fields = get_fields(tenant_id)
-        self._reader = IdentifierReader(self._hasher, all_fields)
-        fields = {each.position - 1: each for each in all_fields.values() if each.key != EXTERNAL_ID}
-        self._width = max(fields, default=-1) + 1
-        self._absent = Stored(
-            0, is_live=False, originals=self._pad([]), normalized=self._pad([]), row_hash=None, identifiers=None
-        )
-        self._fields = {
-            each.key: (index, _make_parser(each.type, replace(options, currency=each.currency)))
-            for index, each in fields.items()
-        }
-        self._keys = {index: each.key for index, each in fields.items()}
-        self._emails = {index: each.key for index, each in fields.items() if each.type == FieldType.EMAIL}
-        self._phones = {index: each.key for index, each in fields.items() if each.type == FieldType.PHONE}
-        self._country = next((index for index, each in fields.items() if each.type == FieldType.COUNTRY), None)
-        self._searchable = [index for index, each in fields.items() if is_searchable(each)]
+        fields = get_fields(tenant_id)
+        self._reader = ChangeReader(self._hasher, fields, options)
+        self._no_values: Values = [None] * max(field.position for field in fields.values())
 
     def save(self, changes: Sequence[Change]) -> list[Saved]:
-        return self.write(self.prepare(changes, self.load([change.external_id for change in changes])))
+        stored = self.load([change.external_id for change in changes])
+        return self.write(self.prepare(changes, stored))
 
     def load(self, external_ids: Sequence[str]) -> dict[str, Stored]:
-        ids = {self._hasher.hash_id(external_id): external_id for external_id in external_ids}
+        ids_by_hash = {self._hasher.hash_id(external_id): external_id for external_id in external_ids}
         found = {}
-        for number, is_live, originals, normalized, row_hash, *hashes in self._execute(_SELECT, hashes=list(ids)):
-            values = self._pad(originals), self._pad(normalized)
-            found[ids[hashes[0]]] = Stored(number, is_live, *values, row_hash, Identifiers(*hashes))
+        for row in self._execute(_SELECT, hashes=list(ids_by_hash)):
+            originals, normalized, number, is_live, row_hash, keys_digest, *hashes = row
+            # A stored array lacks the fields that were added after it was written.
+            originals += self._no_values[len(originals) :]
+            normalized += self._no_values[len(normalized) :]
+            identifiers = Identifiers._make(hashes)
+            external_id = ids_by_hash[identifiers.id_hash]
+            found[external_id] = Stored(originals, normalized, number, is_live, row_hash, keys_digest, identifiers)
         return found
 
     def prepare(self, changes: Sequence[Change], stored: Mapping[str, Stored]) -> Prepared:
@@ -192,33 +141,41 @@ class ContactWriter:
         Raises:
             ContactDataError: A change contains an unknown field.
         """
-        results, rows, identifiers = prepared = Prepared({}, [], [])
+        absent = Stored(self._no_values, self._no_values)
+        batch = Prepared({}, {}, {})
         for change in changes:
-            before = stored.get(change.external_id, self._absent)
-            results[change.external_id], row, after = self._prepare(change, before)
-            rows.append(row)
-            identifiers.append((before.identifiers if before.is_live else None, after))
-        return prepared
+            saved = self._reader.read_values(change, stored.get(change.external_id, absent))
+            keys = self._reader.read_keys(change, saved)
+            batch.results[change.external_id] = saved
+            batch.rows[change.external_id] = _make_row(change, saved, keys)
+            if keys:
+                batch.new_identifiers[change.external_id] = keys.identifiers
+        return batch
 
-    def write(self, prepared: Prepared) -> list[Saved]:
+    def write(self, batch: Prepared) -> list[Saved]:
         """Save a batch, except erased people, and return the results in the order of its changes."""
-        results, rows, identifiers = prepared
-        erased = self._linker.screen(identifiers)
-        updates, inserts = [], []
-        for saved, row, (_, after) in zip(results.values(), rows, identifiers, strict=True):
-            if after.id_hash in erased:
-                saved.outcome, saved.number = Outcome.ERASED, None
+        erased = self._screen(batch)
+        value_updates, key_updates, inserts = [], [], []
+        for external_id, saved in batch.results.items():
+            identifiers = batch.new_identifiers.get(external_id)
+            if identifiers is None:
+                value_updates.append(batch.rows[external_id])
+            elif identifiers.id_hash in erased:
+                saved.outcome = Outcome.ERASED
+                saved.number = None
             elif saved.number:
-                updates.append(row)
+                key_updates.append(batch.rows[external_id])
             else:
-                inserts.append(row)
-        if updates:
-            self._execute(_UPDATE, rows=_join_json(updates))
-        if inserts:
-            for external_id, number in self._execute(_INSERT, rows=_join_json(inserts)):
-                results[external_id].number = number
-        self._match_lists([each.number for each in results.values() if each.number])
-        return list(results.values())
+                inserts.append(batch.rows[external_id])
+
+        self._write_rows(_UPDATE_VALUES, value_updates)
+        self._write_rows(_UPDATE_VALUES_AND_KEYS, key_updates)
+        for external_id, number in self._write_rows(_INSERT, inserts):
+            batch.results[external_id].number = number
+
+        with_new_keys = [batch.results[external_id] for external_id in batch.new_identifiers]
+        self._match_lists([saved.number for saved in with_new_keys if saved.number])
+        return list(batch.results.values())
 
     def delete(self, numbers: Collection[int]) -> int:
         """Clear contacts' data, and return how many were live. A tombstone with their identifiers' hashes remains."""
@@ -227,102 +184,47 @@ class ContactWriter:
         self._match_lists(numbers)
         return len(deleted)
 
+    def _screen(self, batch: Prepared) -> set[int]:
+        """Tell the linker about a batch's new identifiers, and return the ID hashes of the erased people in it."""
+        changes = []
+        for external_id, after in batch.new_identifiers.items():
+            stored = batch.results[external_id].before
+            before = stored.identifiers if stored.is_live else None
+            changes.append((before, after))
+        return self._linker.screen(changes)
+
     def _match_lists(self, numbers: Collection[int]) -> None:
-        for each in self._postal_lists:
-            match_contacts(each, numbers)
+        if numbers:
+            for postal_list in self._postal_lists:
+                match_contacts(postal_list, numbers)
 
-    def _prepare(self, change: Change, stored: Stored) -> tuple[Saved, bytes, Identifiers]:
-        """Compute a contact's new values from `change`, without saving them.
-
-        Return the outcome (a `Saved` object), the database row to write, and its identifiers.
-        """
-        originals, normalized = self._parse(change.values, stored)
-        if not stored.is_live:
-            outcome = Outcome.ADDED
-        elif originals == stored.originals and normalized == stored.normalized:
-            outcome = Outcome.UNCHANGED
-        else:
-            outcome = Outcome.CHANGED
-        invalid = [key for index, key in self._keys.items() if not normalized[index] and originals[index]]
-        identifiers = self._identify(change, stored, originals, normalized)
-        row: dict[str, Any] = {
-            "id": stored.number or None,
-            "external_id": change.external_id,
-            "originals": originals,
-            "normalized": normalized,
-            "has_invalid": bool(invalid),
-            "search_terms": split_terms(" ".join([normalized[index] or "" for index in self._searchable])),
-            "row_hash": _bytea(change.row_hash) if change.row_hash else None,
-            "is_changed": outcome is not Outcome.UNCHANGED,
-        }
-        row.update(zip(Identifiers._fields, identifiers, strict=True))
-        return Saved(outcome, row["id"], invalid, stored, originals, normalized), to_json(row), identifiers
-
-    def _identify(self, change: Change, stored: Stored, originals: Values, normalized: Values) -> Identifiers:
-        """Return a contact's new identifiers. Those of unstored values stay while a field of their type does."""
-        country = self._get_own_country(originals, normalized) or self._options.default_country
-        new = self._reader.read(change.external_id, originals, normalized, country, change.unstored)
-        if stored.identifiers is None:
-            return new
-        for name, keys in (("email_hashes", self._emails), ("phone_hashes", self._phones)):
-            kept = (key for index, key in keys.items() if _is_same_value(index, stored, originals, normalized))
-            if any(key not in change.complete for key in kept):
-                old = self._reader.read(change.external_id, stored.originals, stored.normalized, country)
-                unstored = set(getattr(stored.identifiers, name)) - set(getattr(old, name))
-                getattr(new, name)[:] = sorted({*getattr(new, name), *unstored})
-        return new
-
-    def _parse(self, values: Mapping[str, str], stored: Stored) -> tuple[Values, Values]:
-        """Merge `values` into a contact's stored values, and return the original and normalized results."""
-        if unknown := values.keys() - self._fields.keys():
-            raise ContactDataError(f"Unknown fields: {', '.join(sorted(unknown))}.")
-        originals = stored.originals.copy()
-        normalized = stored.normalized.copy()
-        old_country = self._get_own_country(originals, normalized)
-        for key, text in values.items():
-            index, parse = self._fields[key]
-            if not text or text.isspace():
-                originals[index] = normalized[index] = None
-                continue
-            originals[index] = text
-            if index not in self._phones:
-                normalized[index] = None if text in SPREADSHEET_ERRORS else parse(text)
-                if normalized[index] == "":  # an empty list of tags
-                    originals[index] = normalized[index] = None
-        country = self._get_own_country(originals, normalized)
-        has_new_country = country not in {None, old_country}  # without a country, a number stays as it was read
-        for index, key in self._phones.items():
-            if (phone := originals[index]) and (key in values or has_new_country):
-                normalized[index] = normalize_phone(
-                    phone, self._options.default_country if country is None else country
-                )
-        return originals, normalized
-
-    def _get_own_country(self, originals: Values, normalized: Values) -> str | None:
-        """Return the country code that is stored with a contact.
-
-        Return None if the contact has no country. Return an empty string if the stored country is invalid.
-        """
-        if self._country is None or originals[self._country] is None:
-            return None
-        return normalized[self._country] or ""
-
-    def _pad(self, values: Sequence[str | None]) -> Values:
-        return [*values, *[None] * (self._width - len(values))]
+    def _write_rows(self, statement: str, rows: list[bytes]) -> list[Row]:
+        if not rows:
+            return []
+        items = b",".join(rows).decode()
+        return self._execute(statement, rows=f"[{items}]")
 
     def _execute(self, statement: str, **parameters: object) -> list[Row]:
         return execute(statement, {"tenant_id": self._tenant_id, **parameters}, prepare=False)
 
 
-def _is_same_value(index: int, stored: Stored, originals: Values, normalized: Values) -> bool:
-    pairs = (originals, stored.originals), (normalized, stored.normalized)
-    return any(new[index] and new[index] == old[index] for new, old in pairs)
-
-
-def _make_parser(field_type: str, options: ParseOptions) -> Parser:
-    """Return the parser for a field type. For types with repetitive values, the parser caches its results."""
-    parser = get_parser(field_type, options)
-    return lru_cache(MAX_CACHED_VALUES)(parser) if field_type in _REPETITIVE_TYPES else parser
+def _make_row(change: Change, saved: Saved, keys: Keys | None) -> bytes:
+    """Return a row of `_GIVEN` as JSON. The columns that it omits are NULL."""
+    row: dict[str, object] = {
+        "id": saved.number,
+        "originals": saved.originals,
+        "normalized": saved.normalized,
+        "has_invalid": bool(saved.invalid),
+        "is_changed": saved.outcome is not Outcome.UNCHANGED,
+    }
+    if change.row_hash:
+        row["row_hash"] = "\\x" + change.row_hash.hex()
+    if keys:
+        row["external_id"] = change.external_id
+        row["search_terms"] = keys.search_terms
+        row["keys_digest"] = keys.digest
+        row.update(zip(Identifiers._fields, keys.identifiers, strict=True))
+    return to_json(row)
 
 
 def is_valid_id(text: str) -> bool:
@@ -332,14 +234,6 @@ def is_valid_id(text: str) -> bool:
         and text == text.strip()
         and text not in SPREADSHEET_ERRORS
     )
-
-
-def _join_json(rows: list[bytes]) -> str:
-    return f"[{b','.join(rows).decode()}]"
-
-
-def _bytea(value: bytes) -> str:
-    return "\\x" + value.hex()
 
 
 @contextmanager

@@ -31,7 +31,7 @@ def update(columns: str) -> Privileges:
 EVENT = "job_id attempt_id kind observed_by detail recorded_at outcome explanation"
 WAKE_UP = "message_id kind job_id tenant_id destination_id created_at"
 CONTACT = (
-    "external_id originals normalized has_invalid email_hashes phone_hashes postal_hash name_hash search_terms"
+    "external_id originals normalized has_invalid email_hashes phone_hashes postal_hash name_hash keys_digest"
     " full_name_hash family_name_hash address_hash building_hash mailbox_hash near_hashes"
     " near_phone_hashes row_hash updated_at deleted_at"
 )
@@ -174,6 +174,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "schedule_runs": insert("schedule_id due_at outcome job_id recorded_at"),
         # A contact keeps its number, tenant and ID hash permanently (I14): deleting it leaves a tombstone.
         "contacts": insert(f"tenant_id id_hash {CONTACT}") | update(CONTACT),
+        "contact_lookups": insert(ALL) | update("hashes search_terms"),
         "contact_fields": insert("tenant_id key label type currency role position")
         | update("key label type currency role")
         | {"DELETE": ALL},
@@ -249,6 +250,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "database_rewinds": READ,
         "rewind_scans": READ,
         "contacts": READ,
+        "contact_lookups": READ,
         "contact_fields": READ,
         "contact_stores": READ,
         "contact_imports": {

@@ -4,7 +4,7 @@ The limits are far above a day's changes in a CRM. They are shares, with a minim
 tenant with ten contacts.
 """
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -16,10 +16,11 @@ from django.db.models import Max
 from psycopg import sql
 
 from exports.choices import NAME_ROLES, FieldRole, FieldType, Operator
+from exports.contacts.changes import Saved
 from exports.contacts.conditions import Condition, Entry, walk
 from exports.contacts.fields import get_fields, normalized_sql
 from exports.contacts.spreadsheets import IdSpellings
-from exports.contacts.store import BATCH_SIZE, Saved
+from exports.contacts.store import BATCH_SIZE
 from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
 from exports.files.conditions import Fields, compose_entry
@@ -128,30 +129,39 @@ class Checks:
 
     def observe(self, changed: Sequence[Saved], added_ids: Sequence[str]) -> None:
         self._added_ids += added_ids[: BATCH_SIZE - len(self._added_ids)]
-        self._strangers += sum(map(self._is_someone_else, changed))
+        changes_by_index = defaultdict(list)
+        for saved in changed:
+            if self._is_someone_else(saved):
+                self._strangers += 1
+            for index in saved.changed:
+                old = _Value(saved.before.originals[index], saved.before.normalized[index])
+                new = _Value(saved.originals[index], saved.normalized[index])
+                changes_by_index[index].append((old, new))
         for watch in self._watches.values():
-            index = watch.contact_field.position - 1
-            in_order = [
-                (
-                    _Value(old.originals[index], old.normalized[index]),
-                    _Value(new.originals[index], new.normalized[index]),
-                )
-                for old, new in ((each.before, each) for each in changed)
-                if old.originals[index] != new.originals[index] or old.normalized[index] != new.normalized[index]
-            ]
-            changes = Counter(in_order)
-            if _is_identity(watch.contact_field):
-                watch.slipped += _count_slipped([(old.normalized, new.normalized) for old, new in in_order])
-            for (before, after), contacts in changes.items():
-                watch.has_value.count(before=bool(before.normalized), after=bool(after.normalized), contacts=contacts)
-                watch.replaced += contacts * _is_replaced(before.normalized, after.normalized)
-            if watch.conditions:
-                self._observe_conditions(watch, changes)
+            self._observe_field(watch, changes_by_index[watch.contact_field.position - 1])
 
     def _is_someone_else(self, saved: Saved) -> bool:
         """Return whether a contact keeps none of its names and email addresses. A marriage keeps the given name."""
-        pairs = [(old, saved.normalized[index]) for index in self._identity if (old := saved.before.normalized[index])]
-        return sum(_is_replaced(old, new) for old, new in pairs) > 1 and all(old != new for old, new in pairs)
+        replaced = 0
+        for index in self._identity:
+            old, new = saved.before.normalized[index], saved.normalized[index]
+            if old and old == new:
+                return False
+            if _is_replaced(old, new):
+                replaced += 1
+        return replaced > 1
+
+    def _observe_field(self, watch: _Watch, in_order: list[tuple[_Value, _Value]]) -> None:
+        """Count a field's changes, given as (old, new) values in the order of the file."""
+        if _is_identity(watch.contact_field):
+            watch.slipped += _count_slipped([(old.normalized, new.normalized) for old, new in in_order])
+        changes = Counter(in_order)
+        for (old, new), contacts in changes.items():
+            watch.has_value.count(before=bool(old.normalized), after=bool(new.normalized), contacts=contacts)
+            if _is_replaced(old.normalized, new.normalized):
+                watch.replaced += contacts
+        if watch.conditions:
+            self._observe_conditions(watch, changes)
 
     def _observe_conditions(self, watch: _Watch, changes: Counter[tuple[_Value, _Value]]) -> None:
         # A date such as "last modified" or "last order" moves forward as a matter of course.

@@ -113,7 +113,7 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
     """Return the stored values of a contact field as a `Table`, as if they came from an imported file.
 
     The import pipeline uses this table to convert or delete the field. There is one row for each contact
-    that has a value, or for every contact if the field's role changes.
+    that has a value, or for every contact if the change can affect the keys of the others.
     If the field is being deleted, the values are replaced with empty strings.
     """
     field = _get_changeable_field(tenant_id, settings)
@@ -121,6 +121,9 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
     values = contacts.values_list("external_id", f"originals__{field.position - 1}")
     total = contacts.count()
     line = 0
+    # Another field may lose the role, or become the first country field, which is the one that counts.
+    types = {field.type, settings.field_types.get(field.key)}
+    affects_all = settings.field_role is not None or FieldType.COUNTRY in types
 
     def read_rows() -> Iterator[Row]:
         nonlocal line
@@ -128,7 +131,7 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
         while page := list(values.filter(external_id__gt=after)[:BATCH_SIZE]):
             for external_id, value in page:
                 line += 1
-                if value or settings.field_role is not None:
+                if value or affects_all:
                     yield line, [external_id, "" if settings.deletes_field else value or ""]
             after = page[-1][0]
 
@@ -160,6 +163,9 @@ def changing_field(tenant_id: UUID, settings: ImportSettings) -> Iterator[None]:
         field.type = settings.field_types[field.key]
         field.currency = settings.currency if field.type == FieldType.NUMBER else ""
         field.save(update_fields=["type", "currency"])
+    elif field.type == FieldType.COUNTRY:  # The next country field must already count while contacts are rewritten.
+        field.type = FieldType.TEXT
+        field.save(update_fields=["type"])
 
     yield
 

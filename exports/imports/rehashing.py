@@ -9,9 +9,10 @@ from uuid import UUID
 from django.db.models import F
 
 from exports.choices import FieldRole, FieldType, ListKind
+from exports.contacts.changes import Change
 from exports.contacts.fields import EXTERNAL_ID, get_fields
 from exports.contacts.normalization import DEFAULT_OPTIONS
-from exports.contacts.store import BATCH_SIZE, Change, ContactWriter, changing_contacts
+from exports.contacts.store import BATCH_SIZE, ContactWriter, changing_contacts
 from exports.imports.mapping import suggest_role
 from exports.models import Contact, ContactStore, IdentifierList
 

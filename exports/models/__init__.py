@@ -4,7 +4,7 @@ The five tables of the export protocol are defined in the module `exports.models
 """
 
 from exports.models.audit import AuditEntry
-from exports.models.contacts import Contact, ContactField, ContactStore
+from exports.models.contacts import Contact, ContactField, ContactLookup, ContactStore
 from exports.models.decisions import BulkAction, BulkActionItem, Dismissal
 from exports.models.destinations import (
     ConnectionTest,
@@ -65,6 +65,7 @@ __all__ = [
     "ContactField",
     "ContactImport",
     "ContactImportChunk",
+    "ContactLookup",
     "ContactStore",
     "ContractDecision",
     "ContractDraft",

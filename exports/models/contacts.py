@@ -111,10 +111,7 @@ def create_default_fields(*, instance: Tenant, created: bool, using: str, **_: A
 
 
 class LookupHashes(models.Func):
-    """The hashes by which a contact can be looked up, as one array, so that imports maintain only one index.
-
-    A postal address is combined with the name by XOR, because it identifies no one alone.
-    """
+    """The expression of an index that `ContactLookup` has replaced. Only released migrations use it."""
 
     arg_joiner = " || "
     template = "(%(expressions)s)"
@@ -123,13 +120,6 @@ class LookupHashes(models.Func):
     def __init__(self, *more: str | models.Func) -> None:
         name_and_postal = models.Func("name_hash", "postal_hash", template=self.template, arg_joiner=" # ")
         super().__init__("email_hashes", "phone_hashes", "former_email_hashes", name_and_postal, *more)
-
-
-# The first migration uses the class without arguments.
-LOOKUP_HASHES: Final = LookupHashes(
-    models.Func("full_name_hash", "address_hash", arg_joiner=" # ", template=LookupHashes.template),
-    "near_hashes",
-)
 
 
 class LiveContactManager(models.Manager["Contact"]):
@@ -179,7 +169,8 @@ class Contact(models.Model):
 
     Files that were built from an earlier revision contain another person under this contact's number.
     """
-    search_terms = SearchVectorField(null=True)
+    keys_digest = models.BigIntegerField(null=True)
+    """A digest of what the hashes and search terms were computed from. See `exports.contacts.changes`."""
     row_hash = models.BinaryField(null=True)
     """A hash of the imported row and the import settings.
 
@@ -203,9 +194,6 @@ class Contact(models.Model):
             models.UniqueConstraint(fields=("id_hash", "tenant"), name="uq_contacts_id_hash"),
         )
         indexes = (
-            # Every lookup reads the whole pending list (in kB).
-            GinIndex(LOOKUP_HASHES, name="ix_x_contacts_identifiers", gin_pending_list_limit=64),
-            GinIndex(fields=("search_terms",), name="ix_x_contacts_search"),
             models.Index(fields=("tenant",), condition=models.Q(has_invalid=True), name="ix_x_contacts_invalid"),
         )
 
@@ -244,3 +232,31 @@ class Contact(models.Model):
         if field.position == 0:
             return self.external_id
         return values[field.position - 1] if field.position <= len(values) else None
+
+
+class ContactLookup(models.Model):
+    """What a contact or a tombstone can be looked up by. The statement that writes the contact also writes this row.
+
+    PostgreSQL adds an updated row to every index of its table again. On `contacts`, the two indexes here would cost
+    about 15 entries for each change to any value.
+    """
+
+    contact = models.OneToOneField(
+        Contact, on_delete=models.DO_NOTHING, primary_key=True, db_constraint=False, related_name="lookup"
+    )
+    hashes = ArrayField(models.BigIntegerField())
+    """The result of the SQL function `exports_lookup_hashes` for the contact."""
+    search_terms = SearchVectorField(null=True)
+    """Words from the contact's values, and therefore NULL for a tombstone."""
+
+    class Meta:
+        db_table = "contact_lookups"
+        default_permissions = ()
+        indexes = (
+            # A pending list saves little when most keys are unique, and every lookup would have to read it.
+            GinIndex(fields=("hashes",), name="ix_x_contact_lookups_hashes", fastupdate=False),
+            GinIndex(fields=("search_terms",), name="ix_x_contact_lookups_search"),
+        )
+
+    def __str__(self) -> str:
+        return f"Lookup of contact {self.contact_id}"

@@ -33,7 +33,6 @@ from exports.contacts.phones import normalize_phone
 from exports.contacts.spreadsheets import IdSpellings
 from exports.errors import ExportError
 from exports.models import Contact, PrivacyIdentifier, PrivacyLink, PrivacyRequest
-from exports.models.contacts import LOOKUP_HASHES
 
 MAX_MATCHES: Final = 500
 """The maximum number of contacts that a new request can match, since a user must be able to review them.
@@ -254,10 +253,10 @@ def find_shared(request: PrivacyRequest, hashes: Iterable[int]) -> set[int]:
     The person's own contacts count as one name. A value that was entered is never shared.
     """
     entered = request.identifiers.filter(source=ENTERED).values_list("hash", flat=True)
-    contacts = Contact.all_objects.alias(lookup_hashes=LOOKUP_HASHES).exclude(id__in=request.ever_confirmed_ids)
+    contacts = Contact.all_objects.exclude(id__in=request.ever_confirmed_ids)
     names = Count(Coalesce("full_name_hash", "name_hash", "id"), distinct=True)
     return {
         each
         for each in set(hashes) - set(entered)
-        if 1 + contacts.filter(lookup_hashes__overlap=[each]).aggregate(names=names)["names"] >= MIN_SHARING_NAMES
+        if 1 + contacts.filter(lookup__hashes__overlap=[each]).aggregate(names=names)["names"] >= MIN_SHARING_NAMES
     }

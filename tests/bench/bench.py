@@ -81,7 +81,7 @@ class Bench:
     def delete_tenants(self) -> None:
         """Delete all tenants and their data, including contacts cached for benchmarks."""
         with self.session() as admin:
-            admin.execute("TRUNCATE tenants CASCADE")
+            admin.execute("TRUNCATE tenants, contact_lookups CASCADE")
 
     def start_child(self) -> ProcessPoolExecutor:
         """Start a separate Django process, and return an executor for it.

@@ -58,4 +58,4 @@ def time_import() -> float:
 def vacuum(bench: Bench) -> None:
     """Vacuum the contact tables now, so that autovacuum does not run during a measurement."""
     with bench.session() as admin:
-        admin.execute("VACUUM ANALYZE contacts, contact_import_chunks, delta_rows")
+        admin.execute("VACUUM ANALYZE contacts, contact_lookups, contact_import_chunks, delta_rows")

@@ -16,9 +16,11 @@ BEGIN
             SELECT FROM unnest(OLD.email_hashes || OLD.phone_hashes) kept (hash)
             WHERE kept.hash = ANY (NEW.email_hashes || NEW.phone_hashes)
               AND (SELECT count(DISTINCT holder) < 10 FROM (
-                       SELECT coalesce(full_name_hash, id) AS holder FROM public.contacts
-                       WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash) || (full_name_hash # address_hash) || near_hashes) @> ARRAY[kept.hash]
-                         AND external_id IS NOT NULL AND kept.hash <> ALL (former_email_hashes) LIMIT 200) holders)
+                       SELECT coalesce(full_name_hash, id) AS holder
+                       FROM public.contact_lookups lookup,
+                       LATERAL (SELECT * FROM public.contacts WHERE id = lookup.contact_id OFFSET 0) contact
+                       WHERE lookup.hashes @> ARRAY[kept.hash]
+                         AND external_id IS NOT NULL AND kept.hash = ANY (email_hashes || phone_hashes) LIMIT 200) holders)
         ) THEN
             SELECT revision + 1 INTO STRICT NEW.first_revision FROM public.contact_stores WHERE tenant_id = NEW.tenant_id;
         END IF;

@@ -1,5 +1,4 @@
--- Purpose: Finds the contacts, live or deleted, that hold each hash. The indexed expression is `LOOKUP_HASHES`. Hashes
--- are keyed by tenant.
+-- Purpose: Finds the contacts, live or deleted, that hold each hash. Hashes are keyed by tenant.
 -- Locks: none.
 -- Role: the caller's.
 -- Returns: each hash's holders, and whether live contacts with `min_names` names share it. The holders of a shared
@@ -13,6 +12,8 @@ LANGUAGE sql STABLE SET jit = off SET enable_seqscan = off AS $$
     LATERAL (SELECT count(DISTINCT coalesce(full_name_hash, id))
                         FILTER (WHERE external_id IS NOT NULL AND given.hash <> ALL (former_email_hashes)) AS names,
                     array_agg(id) FILTER (WHERE given.is_entered OR given.hash <> ALL (former_email_hashes)) AS numbers
-             FROM public.contacts
-             WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash) || (full_name_hash # address_hash) || near_hashes) @> ARRAY[given.hash]) holders
+             FROM public.contact_lookups lookup,
+             -- OFFSET 0 forces an index lookup per contact, even while the statistics are out of date.
+             LATERAL (SELECT * FROM public.contacts WHERE id = lookup.contact_id OFFSET 0) contact
+             WHERE lookup.hashes @> ARRAY[given.hash]) holders
 $$;

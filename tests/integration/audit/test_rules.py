@@ -75,6 +75,7 @@ SECOND_REQUEST = "(SELECT id FROM cancellation_requests WHERE job_id = %(job)s A
 
 CONFIRMED_LINK = """INSERT INTO privacy_links (request_id, contact_id, state, first_revision, excluded_at, confirmed_at)
     VALUES (%(job)s, 1 << 30, 'Confirmed', 0, '2000-01-01', '2000-01-01')"""
+TOMBSTONE = "INSERT INTO contacts (tenant_id, id_hash, email_hashes) VALUES (%(job)s, 1, '{2}') RETURNING id"
 KNOWN_ADDRESS = "INSERT INTO privacy_identifiers (hash, request_id, source, kind) VALUES (2, %(job)s, 0, 'email')"
 NOTICE = """INSERT INTO privacy_notices (id, request_id, destination_id, export_ids, contact_ids, account, problem,
                                          sent_to, dismissed_by, dismissed_reason)
@@ -123,6 +124,14 @@ VIOLATIONS: dict[str, list[tuple[History, str]]] = {
     ],
     "suppressed_contact_sent": [(valid_histories.delivering, privacy_request("Objection"))],
     "list_matches_outdated": [(valid_histories.running, "INSERT INTO list_matches VALUES (%(job)s, 1)")],
+    "contact_lookup_outdated": [
+        (valid_histories.running, TOMBSTONE),
+        (valid_histories.running, f"WITH c AS ({TOMBSTONE}) INSERT INTO contact_lookups SELECT id, '{{3}}' FROM c"),
+        (
+            valid_histories.running,
+            f"WITH c AS ({TOMBSTONE}) INSERT INTO contact_lookups SELECT id, '{{2}}', 'adler' FROM c",
+        ),
+    ],
     "notice_missing": [(valid_histories.delivering, privacy_request("Objection"))],
     "person_not_followed": [(valid_histories.delivering, privacy_request("Objection", KNOWN_ADDRESS))],
     "unconfirmed_contact_named": [(valid_histories.delivering, privacy_request("Objection", NOTICE))],

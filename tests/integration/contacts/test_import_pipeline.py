@@ -116,7 +116,7 @@ def test_import_parses_only_changed_rows(tenant: Tenant) -> None:
     with patch("exports.contacts.normalization.normalize_email", return_value="parsed") as normalize:
         assert "0 added, 1 changed, 2 unchanged" in import_text(tenant, make_csv("123"))
         assert normalize.call_count == 1
-        with patch("exports.imports.pipeline.PARSER_VERSION", "next"):
+        with patch("exports.contacts.changes.PARSER_VERSION", "next"):
             assert "0 added, 2 changed, 1 unchanged" in import_text(tenant, make_csv("123"))
 
 

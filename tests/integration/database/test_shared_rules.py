@@ -9,9 +9,6 @@ from datetime import timedelta
 from typing import get_args
 from uuid import uuid4
 
-import pytest
-from django.db import connection
-
 from config.embedded.processes import PROJECT
 from exports.choices import AUTOMATIC_HOLDS, FieldRole, FieldType
 from exports.contacts.matching.rules import MIN_SHARING_NAMES
@@ -19,8 +16,6 @@ from exports.delivery.evidence import Evidence, NotPublishedReason
 from exports.feed_kinds import FeedKind
 from exports.files.contact_set import PART_SIZE, ContactSet
 from exports.files.counts import BuildCounts
-from exports.models import Contact
-from exports.models.contacts import LOOKUP_HASHES
 from exports.privacy.processing import COMMIT_MARGIN
 from exports.states import TERMINAL, Status
 from tests.support.database.guards import Sandbox
@@ -76,14 +71,6 @@ def test_constants_agree() -> None:
     assert find(r"count\(DISTINCT holder\) < (\d+)", "contacts_follow_person") == {str(MIN_SHARING_NAMES)}
     margins = find(r"interval '(\d+) minute'", "export_jobs_reopen_requests", "suppressed_contact_sent")
     assert {timedelta(minutes=int(each)) for each in margins} == {COMMIT_MARGIN}
-
-
-@pytest.mark.parametrize("function", ["exports_find_holders", "contacts_follow_person"])
-def test_functions_look_contacts_up_by_the_indexed_expression(function: str) -> None:
-    query = Contact.all_objects.all().query
-    indexed, _ = query.get_compiler(connection=connection).compile(LOOKUP_HASHES.resolve_expression(query))
-
-    assert indexed.replace('"contacts".', "").replace('"', "") + " @>" in SQL_FILES[function]
 
 
 def test_sql_finds_and_clears_the_bits_that_python_sets(sandbox: Sandbox) -> None:

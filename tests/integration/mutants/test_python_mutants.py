@@ -33,6 +33,7 @@ _DOWNLOAD_RACES = "downloads/test_races.py"
 _DOWNLOAD_REJECTIONS = "downloads/test_rejections.py"
 _BUCKETS = "s3/test_faults.py::test_"
 _FAULTY_RESPONSES = f"{_BUCKETS}no_faulty_response_causes_a_duplicate_or_a_false_outcome"
+_UNCHANGED_DATA = "contacts/test_unchanged_data.py"
 _POSTAL_LISTS = "lists/test_postal_lists.py"
 GUARDS = [
     (
@@ -42,6 +43,11 @@ GUARDS = [
         _POSTAL_LISTS,
     ),
     ("contacts.store", "in self._postal_lists:", "in []:", _POSTAL_LISTS),
+    ("contacts.changes", "identifying_values, country,", "identifying_values,", _UNCHANGED_DATA),
+    ("contacts.changes", "country, change.unstored))", "country))", _UNCHANGED_DATA),
+    ("contacts.changes", "(PARSER_VERSION, identifying)", "PARSER_VERSION", _UNCHANGED_DATA),
+    ("contacts.changes", "search_terms, None)", "search_terms, digest)", _UNCHANGED_DATA),
+    ("imports.column_plan", "[self.settings.parse_options, ", "[", _UNCHANGED_DATA),
     (
         "transports.s3.abandoned_uploads",
         "if each.intents]",

@@ -7,9 +7,10 @@ import pytest
 from django.db import transaction
 
 from config.dev.partner import PartnerAccount
+from exports.contacts.changes import Change
 from exports.contacts.fields import get_fields
 from exports.contacts.normalization import DEFAULT_OPTIONS
-from exports.contacts.store import Change, ContactWriter, changing_contacts, save_contacts
+from exports.contacts.store import ContactWriter, changing_contacts, save_contacts
 from exports.imports.field_changes import rename_field
 from exports.models import Contact, PrivacyRequest
 from exports.privacy.requests import record_objections

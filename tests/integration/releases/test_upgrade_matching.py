@@ -10,8 +10,9 @@ from django.db import connection
 from psycopg import sql
 
 from config.dev.stack import Stack
+from exports.contacts.changes import Outcome
 from exports.contacts.matching.identifiers import Details, Hasher
-from exports.contacts.store import Outcome, save_contacts
+from exports.contacts.store import save_contacts
 from exports.database.schema import find_mismatch
 from exports.files.source import ContactQuery
 from exports.models import Contact, IdentifierList, Tenant

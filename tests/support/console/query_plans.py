@@ -20,6 +20,7 @@ GROWS_WITH_EXPORTS = frozenset(
         "authorized_files",
         "cancellation_requests",
         "contacts",
+        "contact_lookups",
         "creation_requests",
         "deliveries",
         "django_session",

@@ -1,0 +1,94 @@
+"""Parses a contact's new values, and merges them into the stored ones."""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from functools import lru_cache
+from typing import Final
+
+from exports.choices import FieldType
+from exports.contacts.field_types import get_parser
+from exports.contacts.fields import ContactDataError
+from exports.contacts.normalization import ParseOptions, Parser
+from exports.contacts.phones import normalize_phone
+from exports.contacts.values import SPREADSHEET_ERRORS
+from exports.models import ContactField
+
+MAX_CACHED_VALUES: Final = 1_024
+
+_REPETITIVE_TYPES: Final = (FieldType.BOOLEAN, FieldType.COUNTRY, FieldType.DATE, FieldType.NUMBER, FieldType.TAGS)
+
+Values = list[str | None]
+"""A contact's original or normalized values. A field's index is its position minus one."""
+
+
+class ValueParser:
+    """Parses the values of a tenant's `fields`, which must not include the external ID."""
+
+    def __init__(self, fields: list[ContactField], options: ParseOptions) -> None:
+        self._default_country = options.default_country
+        self._keys = {field.position - 1: field.key for field in fields}
+        self._parsers = {field.key: (field.position - 1, _make_parser(field, options)) for field in fields}
+        self._phones = index_fields(fields, FieldType.PHONE)
+        self._country = min(index_fields(fields, FieldType.COUNTRY), default=None)
+
+    def merge(self, values: Mapping[str, str], old_originals: Values, old_normalized: Values) -> tuple[Values, Values]:
+        """Return a contact's original and normalized values after it has been given `values`, by field key.
+
+        Raises:
+            ContactDataError: A key is not that of a field.
+        """
+        if not values.keys() <= self._parsers.keys():
+            unknown = sorted(values.keys() - self._parsers.keys())
+            raise ContactDataError(f"Unknown fields: {', '.join(unknown)}.")
+
+        originals = old_originals.copy()
+        normalized = old_normalized.copy()
+        for key, text in values.items():
+            index, parse = self._parsers[key]
+            originals[index] = text
+            if not text or text.isspace():
+                originals[index] = normalized[index] = None
+            elif text in SPREADSHEET_ERRORS:
+                normalized[index] = None
+            elif index not in self._phones:
+                normalized[index] = parse(text)
+                if normalized[index] == "":  # an empty list of tags
+                    originals[index] = normalized[index] = None
+
+        # Phone numbers come last, because they depend on the country.
+        country = self._get_own_country(originals, normalized)
+        # If the country is removed, a stored number stays as it was read.
+        has_new_country = country is not None and country != self._get_own_country(old_originals, old_normalized)
+        if country is None:
+            country = self._default_country
+        for index, key in self._phones.items():
+            phone = originals[index]
+            if phone and (key in values or has_new_country):
+                normalized[index] = normalize_phone(phone, country)
+        return originals, normalized
+
+    def list_invalid(self, originals: Values, normalized: Values) -> list[str]:
+        """Return the keys of the fields whose values could not be parsed."""
+        return [key for index, key in self._keys.items() if not normalized[index] and originals[index]]
+
+    def guess_country(self, originals: Values, normalized: Values) -> str:
+        """Return a contact's country, or the default country if its own is missing or invalid."""
+        return self._get_own_country(originals, normalized) or self._default_country
+
+    def _get_own_country(self, originals: Values, normalized: Values) -> str | None:
+        """Return a contact's country code, None if it has none, or an empty string if it is invalid."""
+        if self._country is None or originals[self._country] is None:
+            return None
+        return normalized[self._country] or ""
+
+
+def index_fields(fields: Iterable[ContactField], field_type: FieldType) -> dict[int, str]:
+    """Return the keys of the fields of one type, by their indexes in `Values`."""
+    return {field.position - 1: field.key for field in fields if field.type == field_type}
+
+
+def _make_parser(field: ContactField, options: ParseOptions) -> Parser:
+    parser = get_parser(field.type, replace(options, currency=field.currency))
+    if field.type in _REPETITIVE_TYPES:
+        return lru_cache(MAX_CACHED_VALUES)(parser)
+    return parser
