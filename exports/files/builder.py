@@ -135,10 +135,13 @@ def build(
     try:
         uses_lists = bool(find_list_conditions([*contract.filters, *conditions]))
         is_merged = bool(contract.one_row_per or one_row_per)
-        settings = SETTINGS | (LARGE_MEMORY if is_merged or uses_lists else {})
+        settings = dict(SETTINGS)
+        if is_merged or uses_lists:
+            settings |= LARGE_MEMORY
         if uses_lists and not is_merged and numbers is None:
             # The planner assumes that a list removes most contacts, and would sort the rest on disk.
             settings["enable_sort"] = "off"
+
         if contract.only_changes:
             query = ContactQuery.load(tenant_id, contract, conditions, numbers, one_row_per)
             statements = _compose_delta_build(query, job_id, attempt_id)
@@ -149,6 +152,7 @@ def build(
             labels = tuple(execute(_LABELS, {"tenant_id": tenant_id})) if contract.filters else ()
             queries = _get_cached_queries(tenant_id, contract, contract_id, today, labels)
             statements = _compose_full_build(queries, settings, attempt_id)
+
         copy.check_stop()
         with create_file(job_id, attempt_id) as stream, _borrow_connection() as connection:
             written = _HashedFile(stream)
@@ -157,10 +161,19 @@ def build(
                     packed.write(block)
                     progress(copy.rows, written.size)
                     copy.check_stop()
+
         path = get_settings().spool_dir / file_name(job_id, attempt_id)
         revision = copy.statistics.pop("revision", 0)
         counts = BuildCounts.model_validate({"selected": copy.rows} | copy.statistics)
-        return ExportFile(path, copy.rows, written.size, written.digest.digest(), copy.contacts, counts, revision)
+        return ExportFile(
+            path=path,
+            rows=copy.rows,
+            bytes=written.size,
+            sha256=written.digest.digest(),
+            contacts=copy.contacts,
+            counts=counts,
+            revision=revision,
+        )
     except ExportError:
         raise
     except Exception as error:  # noqa: BLE001 - any message may quote a contact
@@ -280,6 +293,7 @@ class _CopyReader:
             self._wait(server, select.POLLIN | select.POLLOUT)
         while self._read_result(server) is not ExecStatus.COPY_OUT:
             pass
+        # A header record may need the row count. A delta reports it as `rows`, and a full file as `selected`.
         expected_rows = self.statistics.pop("rows", self.statistics.get("selected", 0))
         yield begin_file(self._contract, self._name, self._day, expected_rows)
         is_last = False
@@ -313,9 +327,9 @@ class _CopyReader:
             if length > 0:
                 lines.append(line)
                 size += length
-            elif length < 0:
+            elif length < 0:  # libpq's sign for the end of the COPY.
                 return lines, True
-            else:
+            else:  # No complete line has arrived yet.
                 self._wait(server)
         return lines, False
 
@@ -327,14 +341,19 @@ class _CopyReader:
 
         The extra cell consists of \x and 16 hexadecimal digits. It is quoted if the contract quotes all cells.
         """
-        quote_length = int(self._contract.quotes_all)
-        digits = slice(2 + quote_length, 18 + quote_length)
+        quote = '"' if self._contract.quotes_all else ""
+        digits_start = len(quote + r"\x")
+        digits_end = digits_start + 16
+        digits = slice(digits_start, digits_end)
         numbers = [line[digits] for line in lines]
         if self._contract.only_changes:
             numbers = [number for number in numbers if number != deltas.REMOVAL_NUMBER]
         self.contacts.add(b"".join(numbers))
-        cells = slice(19 + 2 * quote_length, -1)
-        return self._line_end.join([*[line[cells] for line in lines], b""])
+
+        cells_start = digits_end + len(quote + self._contract.delimiter)
+        cells = slice(cells_start, -1)  # COPY ends each line with LF.
+        rows = [line[cells] for line in lines]
+        return self._line_end.join([*rows, b""])  # The empty item gives the last row its line ending.
 
     def _wait(self, server: PGconn, events: int = select.POLLIN) -> None:
         """Wait briefly for the PostgreSQL socket to be ready, then read any data that has arrived.
@@ -371,10 +390,12 @@ def _translate_error(error: Exception, contract: ContentTerms, row: int) -> Expo
     cause = error.__cause__ if isinstance(error, django.db.Error) else error
     if isinstance(cause, psycopg.Error | _QueryError):
         state = cause.sqlstate or ""
-        if state not in _FAILURES and state[:2] in _INTERRUPTIONS:
-            return BuildInterruptedError(_INTERRUPTIONS[state[:2]])
-        refused = (f"The database refused the build's query (SQLSTATE {state}).", "")
-        return ExportBuildError(*_FAILURES.get(state, refused))
+        if state in _FAILURES:
+            return ExportBuildError(*_FAILURES[state])
+        state_class = state[:2]
+        if state_class in _INTERRUPTIONS:
+            return BuildInterruptedError(_INTERRUPTIONS[state_class])
+        return ExportBuildError(f"The database refused the build's query (SQLSTATE {state}).")
     if isinstance(error, OSError):
         name = errno.errorcode.get(error.errno or 0, type(error).__name__)
         message = f"The file could not be written to the spool directory: {name}."

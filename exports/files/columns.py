@@ -74,20 +74,20 @@ def count_cut_cells(fields: Fields, contract: ContentTerms) -> sql.Composed | No
 
     Return None if no column has a maximum length.
     """
-    limited = [column for column in contract.columns if column.max_length]
-    count = sql.SQL("count(*) FILTER (WHERE length({}) > {})")
-    by_title = {
-        title: sql.SQL(" + ").join(
-            count.format(_compose_text(each, fields, contract), each.max_length)
-            for each in limited
-            if each.title == title
-        )
-        for title in dict.fromkeys(column.title for column in limited)
-    }
-    return compose_counts(by_title) if limited else None
+    template = sql.SQL("count(*) FILTER (WHERE length({}) > {})")
+    by_title: dict[str, sql.Composable] = {}
+    for column in contract.columns:
+        if not column.max_length:
+            continue
+        count = template.format(_compose_text(column, fields, contract), column.max_length)
+        if column.title in by_title:  # Several columns can have the same header.
+            count = sql.SQL("{} + {}").format(by_title[column.title], count)
+        by_title[column.title] = count
+    return compose_counts(by_title) if by_title else None
 
 
 def compose_counts(counts: Mapping[str, sql.Composable]) -> sql.Composed:
+    """Return the SQL for a JSON object of the given counts, without those that are zero."""
     # jsonb_build_object() takes at most 50 pairs.
     pairs = [sql.SQL(" || jsonb_build_object({}, nullif({}, 0))").format(key, count) for key, count in counts.items()]
     return sql.SQL("jsonb_strip_nulls(jsonb_build_object(){})").format(sql.Composed(pairs))
@@ -99,29 +99,40 @@ def _compose_text(column: Column, fields: Fields, contract: ContentTerms) -> sql
     definition = FORMATS[column.format]
     value: sql.Composable
     if joined:
-        parts = sql.SQL(", ").join(_compose_trimmed(each) for each in (field, *joined))
+        parts = sql.SQL(", ").join(_compose_trimmed(part) for part in (field, *joined))
         value = sql.SQL("concat_ws({}, {})").format(column.separator, parts)
     elif column.line:
         lines = sql.SQL("(regexp_split_to_array({}, {}))").format(_compose_trimmed(field), _BETWEEN_LINES)
         is_last = column.line == contract.list_lines(column.field)[-1]
-        value = sql.SQL("array_to_string({}[{}:], ', ')" if is_last else "{}[{}]").format(lines, column.line)
+        if is_last:  # The field's last column takes all remaining lines.
+            value = sql.SQL("array_to_string({}[{}:], ', ')").format(lines, column.line)
+        else:
+            value = sql.SQL("{}[{}]").format(lines, column.line)
     else:
         value = sql.SQL(definition.sql).format(
             *column.words, value=normalized_sql(field), stored=_compose_stored(field)
         )
-    if definition.is_free_text and (column.max_length or contract.encoding not in {Encoding.UTF_8, Encoding.UTF_8_SIG}):
-        value = _compose_nfc(value, [field, *joined])
-    if definition.is_free_text and (replacement := _LINE_BREAK_REPLACEMENTS.get(contract.line_breaks)):
-        value = sql.SQL("regexp_replace({}, {}, {}, 'g')").format(value, _LINE_BREAK, replacement)
+
+    if definition.is_free_text:
+        is_utf_8 = contract.encoding in {Encoding.UTF_8, Encoding.UTF_8_SIG}
+        if column.max_length or not is_utf_8:
+            value = _compose_nfc(value, [field, *joined])
+        if replacement := _LINE_BREAK_REPLACEMENTS.get(contract.line_breaks):
+            value = sql.SQL("regexp_replace({}, {}, {}, 'g')").format(value, _LINE_BREAK, replacement)
     return _escape_formula(value, contract)
 
 
 def _compose_nfc(value: sql.Composable, fields: list[ContactField]) -> sql.Composed:
     """Join letters with their combining accents, which a cut would drop and a one-byte encoding lacks."""
+    stored = sql.SQL(", ").join(original_sql(field) for field in fields)
+    if len(fields) > 1:
+        stored = sql.SQL("concat({})").format(stored)
     # Most values are ASCII. The limit is needed because sorting a run of accents takes quadratic time.
-    stored = sql.SQL("concat({})").format(sql.SQL(", ").join(map(original_sql, fields)))
-    template = "CASE WHEN octet_length({0}) BETWEEN length({0}) + 1 AND {2} THEN normalize({1}) ELSE {1} END"
-    return sql.SQL(template).format(stored if len(fields) > 1 else original_sql(fields[0]), value, _MAX_NFC_BYTES)
+    template = sql.SQL(
+        "CASE WHEN octet_length({stored}) BETWEEN length({stored}) + 1 AND {limit} "
+        "THEN normalize({value}) ELSE {value} END"
+    )
+    return template.format(stored=stored, value=value, limit=_MAX_NFC_BYTES)
 
 
 def _compose_stored(field: ContactField) -> sql.Composed:
@@ -138,7 +149,9 @@ def compose_constant(text: str, contract: ContentTerms) -> sql.Composed:
 
 def escape_formula(value: object) -> object:
     """Prevent a spreadsheet from evaluating a CSV cell as a formula. `_escape_formula()` does the same in SQL."""
-    return f"'{value}" if isinstance(value, str) and value.startswith(tuple(FORMULA_STARTS)) else value
+    if isinstance(value, str) and value.startswith(tuple(FORMULA_STARTS)):
+        return f"'{value}"
+    return value
 
 
 def _escape_formula(value: sql.Composable, contract: ContentTerms) -> sql.Composable:
@@ -150,5 +163,6 @@ def _escape_formula(value: sql.Composable, contract: ContentTerms) -> sql.Compos
 
 def _finish_cell(value: sql.Composable, contract: ContentTerms) -> sql.Composed:
     # COPY writes NULL as nothing and '' as "". A single column needs the quotes, because readers skip empty lines.
-    quotes_empty = contract.quotes_all or len(contract.columns) == 1
-    return sql.SQL("coalesce({}, '')" if quotes_empty else "nullif({}, '')").format(value)
+    if contract.quotes_all or len(contract.columns) == 1:
+        return sql.SQL("coalesce({}, '')").format(value)
+    return sql.SQL("nullif({}, '')").format(value)

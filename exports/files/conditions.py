@@ -89,12 +89,13 @@ def compose_entry(entry: Entry, fields: Fields, time_zone: str = "UTC", *, or_in
         SelectionError: A field or list is unknown, or an operator or a value is not valid for the field's type.
     """
     predicates: list[sql.Composable] = []
-    for each in walk([entry]):
-        if each.field in LIST_FIELDS:
-            predicates.append(compose_list_condition(each, fields, or_invalid=or_invalid))
+    for condition in walk([entry]):
+        if condition.field in LIST_FIELDS:
+            predicates.append(compose_list_condition(condition, fields, or_invalid=or_invalid))
         else:
-            predicates.append(_compose_comparison(each, fields, time_zone))
-            predicates += [is_invalid_sql(fields[each.field])] if or_invalid else []
+            predicates.append(_compose_comparison(condition, fields, time_zone))
+            if or_invalid:
+                predicates.append(is_invalid_sql(fields[condition.field]))
     return sql.SQL("({})").format(sql.SQL(" OR ").join(predicates))
 
 
@@ -107,11 +108,17 @@ def _compose_comparison(condition: Condition, fields: Fields, time_zone: str) ->
         )
 
     today = datetime.now(ZoneInfo(time_zone)).date()
-    operands = [each for text in condition.values for each in list_operands(text, condition.operator, field, today)]
+    operands: list[str] = []
+    for text in condition.values:
+        operands += list_operands(text, condition.operator, field, today)
+
     template = _TEMPLATES[condition.operator]
     start = today
     if template is _ANNIVERSARY:
-        start, end = (today, date.fromisoformat(operands[0])) if operands else _get_month(condition.operator, today)
+        if operands:  # "Within n days", whose operand is the last of those days.
+            end = date.fromisoformat(operands[0])
+        else:
+            start, end = _get_month(condition.operator, today)
         operands = _list_anniversaries(start, end)
     if condition.include_empty:
         template += " OR {original} IS NULL"
@@ -128,14 +135,18 @@ def _get_month(operator: Operator, today: date) -> tuple[date, date]:
     first = today.replace(day=1)
     if operator is Operator.ANNIVERSARY_NEXT_MONTH:
         first = (first + timedelta(days=31)).replace(day=1)
-    return first, first.replace(day=calendar.monthrange(first.year, first.month)[1])
+    _, days_in_month = calendar.monthrange(first.year, first.month)
+    return first, first.replace(day=days_in_month)
 
 
 def _list_anniversaries(start: date, end: date) -> list[str]:
     """Return the days of a period as `mm-dd`. In a common year, 29 February is celebrated on the 28th."""
-    days = [start + timedelta(days=offset) for offset in range(min((end - start).days, 366) + 1)]
-    has_leap_day = any((day.month, day.day) == (2, 28) and not calendar.isleap(day.year) for day in days)
-    return [f"{day:%m-%d}" for day in days] + ["02-29"] * has_leap_day
+    last_offset = min((end - start).days, 366)  # After a year, the days repeat.
+    days = [start + timedelta(days=offset) for offset in range(last_offset + 1)]
+    anniversaries = [f"{day:%m-%d}" for day in days]
+    if any((day.month, day.day) == (2, 28) and not calendar.isleap(day.year) for day in days):
+        anniversaries.append("02-29")
+    return anniversaries
 
 
 def label_entries(entries: Sequence[Entry], fields: Fields) -> list[str]:
@@ -143,39 +154,56 @@ def label_entries(entries: Sequence[Entry], fields: Fields) -> list[str]:
 
     Labels that would be equal also name their comparisons, as in "Street contains …", and then their position.
     """
-    short = [_label_entry(each, fields, with_comparisons=False) for each in entries]
-    labels = [
-        _label_entry(each, fields, with_comparisons=short.count(label) > 1)
-        for each, label in zip(entries, short, strict=True)
-    ]
-    return [f"{each} (condition {number})" if labels.count(each) > 1 else each for number, each in enumerate(labels, 1)]
+    short_labels = [_label_entry(entry, fields, with_comparisons=False) for entry in entries]
+    labels = []
+    for entry, short_label in zip(entries, short_labels, strict=True):
+        is_ambiguous = short_labels.count(short_label) > 1
+        labels.append(_label_entry(entry, fields, with_comparisons=is_ambiguous))
+
+    unique_labels = []
+    for number, label in enumerate(labels, 1):
+        if labels.count(label) > 1:
+            unique_labels.append(f"{label} (condition {number})")
+        else:
+            unique_labels.append(label)
+    return unique_labels
 
 
 def _label_entry(entry: Entry, fields: Fields, *, with_comparisons: bool) -> str:
-    labels = (_label_condition(each, fields, with_comparison=with_comparisons) for each in walk([entry]))
+    labels = (_label_condition(condition, fields, with_comparison=with_comparisons) for condition in walk([entry]))
     return " or ".join(dict.fromkeys(labels))
 
 
 def _label_condition(condition: Condition, fields: Fields, *, with_comparison: bool) -> str:
-    if condition.field not in LIST_FIELDS:
-        name, comparison = get_field(condition.field, fields).label, OPERATOR_LABELS[condition.operator]
-        ellipsis = " …" if condition.values and "…" not in comparison else ""
-        return f"{name} {comparison}{ellipsis}" if with_comparison else name
-    # The label describes the contacts that are left out.
-    return f"{'Not on' if condition.operator is Operator.ON_LIST else 'On'} {condition.values[0]}"
+    if condition.field in LIST_FIELDS:
+        # The label describes the contacts that are left out, so it says the opposite of the condition.
+        list_name = condition.values[0]
+        if condition.operator is Operator.ON_LIST:
+            return f"Not on {list_name}"
+        return f"On {list_name}"
+
+    name = get_field(condition.field, fields).label
+    if not with_comparison:
+        return name
+    comparison = OPERATOR_LABELS[condition.operator]
+    if condition.values and "…" not in comparison:
+        comparison += " …"
+    return f"{name} {comparison}"
 
 
 def compose_merge_key(rule: OneRowPer, fields: Fields) -> sql.Composable:
-    """Return the expression that merged contacts share. It is NULL for an empty, invalid or placeholder key.
+    """Return the key by which "one row per" merges contacts. It is NULL if it is empty, invalid or a placeholder.
 
-    Two letters are a smaller harm than none, so only equal keys merge.
+    Only equal keys merge, not similar ones: sending a household two letters is a smaller harm than sending it none.
     """
     if rule.field in ADDRESS_RULES:
-        if not get_roles(fields).keys() >= {FieldRole.STREET, FieldRole.POSTAL_CODE}:
+        roles = get_roles(fields)
+        if FieldRole.STREET not in roles or FieldRole.POSTAL_CODE not in roles:
             label = ADDRESS_RULES[rule.field].lower()
             raise SelectionError(f"One row per {label} needs fields with the roles Street and Postal code.")
-        is_household = rule.field == HOUSEHOLD
-        return sql.SQL("(contact.mailbox_hash # contact.family_name_hash)" if is_household else "contact.mailbox_hash")
+        if rule.field == HOUSEHOLD:
+            return sql.SQL("(contact.mailbox_hash # contact.family_name_hash)")  # In PostgreSQL, # is XOR.
+        return sql.SQL("contact.mailbox_hash")
     key = _compose_key(get_field(rule.field, fields))
     return sql.SQL("CASE WHEN NOT {} THEN {} END").format(compose_is_placeholder(rule, fields), key)
 
@@ -236,8 +264,10 @@ def _parse_operand(text: str, operator: Operator, field: ContactField, today: da
     if operator in WITH_DAYS:
         if not text.isdecimal() or int(text) > MAX_DAYS:
             raise SelectionError(f"{field.label}: enter a number of days from 0 to {MAX_DAYS}.")
-        is_past = operator in {Operator.WITHIN_DAYS, Operator.OLDER_THAN_DAYS}
-        return (today + timedelta(days=-int(text) if is_past else int(text))).isoformat()
+        days = timedelta(days=int(text))
+        if operator in {Operator.WITHIN_DAYS, Operator.OLDER_THAN_DAYS}:
+            return (today - days).isoformat()
+        return (today + days).isoformat()
     if operator is Operator.CONTAINS and field.type == FieldType.PHONE:
         digits = re.sub(r"[\s()./-]", "", text)
         if not re.fullmatch(r"\+?[1-9][0-9]*", digits):
@@ -245,7 +275,9 @@ def _parse_operand(text: str, operator: Operator, field: ContactField, today: da
         return digits
     # A line break as the separator keeps one tag whole, even if it contains a comma.
     options = ParseOptions(tag_separator="\n", currency=field.currency)
-    operand = normalize(FieldType.TEXT if operator is Operator.CONTAINS else field.type, text, options)
+    # A fragment need not be a valid value of the field's type.
+    value_type = FieldType.TEXT if operator is Operator.CONTAINS else field.type
+    operand = normalize(value_type, text, options)
     if operand is None:
         raise SelectionError(f"{field.label}: enter a valid {field.type} value, such as {TYPES[field.type].example}.")
     return operand

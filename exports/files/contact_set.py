@@ -32,10 +32,12 @@ class ContactSet:
         last = max(decoded)
         part = first // PART_SIZE
         # Imports assign consecutive numbers, so this fast path is the usual one.
-        if last - first + 1 == len(decoded) == len(set(decoded)) and part == last // PART_SIZE:
+        is_consecutive = last - first + 1 == len(decoded) == len(set(decoded))
+        if is_consecutive and part == last // PART_SIZE:
             self._fill(part, first % PART_SIZE, len(decoded))
             return
         bits = self._get_part(part)
+        # A number's lowest 3 bits select the bit, the next 13 the byte, and the rest the part.
         for number in decoded:
             if number >> 16 != part:
                 part = number >> 16
@@ -48,7 +50,9 @@ class ContactSet:
         begin = first // 8
         end = (first + count + 7) // 8
         old = int.from_bytes(bits[begin:end], "little")
-        bits[begin:end] = (old | ((1 << count) - 1) << first % 8).to_bytes(end - begin, "little")
+        ones = (1 << count) - 1
+        new = old | (ones << (first % 8))
+        bits[begin:end] = new.to_bytes(end - begin, "little")
 
     def _get_part(self, part: int) -> bytearray:
         if part not in self._parts:

@@ -113,16 +113,20 @@ class BuildCounts(BaseModel):
     @property
     def contract_size(self) -> int:
         """The number of contacts that the contract selects, ignoring a one-off selection and "one row per"."""
-        merged = sum(each.count for each in self.exclusions if each.step is StepKind.ONE_ROW_PER)
-        return self.selected + merged if self.before_narrowing is None else self.before_narrowing
+        if self.before_narrowing is not None:
+            return self.before_narrowing
+        merged = sum(exclusion.count for exclusion in self.exclusions if exclusion.step is StepKind.ONE_ROW_PER)
+        return self.selected + merged
 
     @property
     def rows(self) -> int:
-        return self.selected if self.added is None else self.added + self.changed + self.removed
+        if self.added is None:  # A full file.
+            return self.selected
+        return self.added + self.changed + self.removed
 
     @property
     def waterfall(self) -> list[WaterfallLine]:
-        remaining = self.selected + sum(each.count for each in self.exclusions)
+        remaining = self.selected + sum(exclusion.count for exclusion in self.exclusions)
         lines = [WaterfallLine(StepKind.ALL_CONTACTS, "All contacts", None, remaining)]
         for step, label, change in self._list_changes():
             remaining += change
@@ -130,10 +134,13 @@ class BuildCounts(BaseModel):
         return [*lines, WaterfallLine(StepKind.ROWS, "Rows in the file", None, self.rows)]
 
     def _list_changes(self) -> Iterator[tuple[StepKind, str, int]]:
-        for each in self.exclusions:
-            yield each.step, each.label, each.invalid - each.count
-            if each.invalid:
-                yield StepKind.INVALID_VALUES, f"{each.label}: unknown, because a value is invalid", -each.invalid
+        """Yield the step, the label and the change of each line between the waterfall's first and last."""
+        for exclusion in self.exclusions:
+            with_valid_values = exclusion.count - exclusion.invalid
+            yield exclusion.step, exclusion.label, -with_valid_values
+            if exclusion.invalid:
+                label = f"{exclusion.label}: unknown, because a value is invalid"
+                yield StepKind.INVALID_VALUES, label, -exclusion.invalid
         if self.added is None:
             return
         if self.empty_keys:

@@ -164,9 +164,9 @@ def _compose_changes(query: ContactQuery, destination_id: sql.Composable) -> sql
 def _compose_counts(query: ContactQuery) -> sql.Composed:
     # Unchanged rows do not count as cut, or one long value would hold every later delta.
     counts = count_cut_cells(query.fields, query.contract)
-    cut = (
-        sql.SQL("(SELECT {} FROM changes r {})").format(counts, _CONTACT) if counts else sql.SQL("jsonb_build_object()")
-    )
+    cut: sql.Composable = sql.SQL("jsonb_build_object()")
+    if counts:
+        cut = sql.SQL("(SELECT {} FROM changes r {})").format(counts, _CONTACT)
     return _COUNTS.format(has_removal_rows=not query.contract.omit_removals, cut=cut)
 
 

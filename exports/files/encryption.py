@@ -118,7 +118,9 @@ def _pipe_through(command: list[str], environment: dict[str, str], target: IO[by
         copying.result()
         if code := process.wait():
             message = "The encryption process ended unexpectedly."
-            raise BuildInterruptedError(message) if code < 0 else ExportBuildError(message)
+            if code < 0:  # Killed by a signal, so the next attempt may succeed.
+                raise BuildInterruptedError(message)
+            raise ExportBuildError(message)
 
 
 def _copy_output(process: Popen[bytes], target: IO[bytes]) -> None:

@@ -55,14 +55,26 @@ def _find_unknown(condition: Condition, fields: Fields) -> list[str]:
     """Return the condition's values that no contact has. Reading stops once each has been seen, usually early."""
     field = get_field(condition.field, fields)
     is_tags = field.type == FieldType.TAGS
-    operator = Operator.HAS_ANY if is_tags else Operator.ONE_OF if len(condition.values) > 1 else Operator.IS
+    if is_tags:
+        operator = Operator.HAS_ANY
+    elif len(condition.values) > 1:
+        operator = Operator.ONE_OF
+    else:
+        operator = Operator.IS
+
     unknown = {text: list_operands(text, operator, field) for text in condition.values}
     while unknown:
         predicate = compose_entry(Condition(field=field.key, operator=operator, values=tuple(unknown)), fields)
         query = _SAMPLE.format(value=normalized_sql(field), tenant=field.tenant_id, predicate=predicate)
-        rows = execute(query.as_string(), prepare=False)
-        seen = {each for (value,) in rows for each in (value.split("\n") if is_tags else [value])}
-        if not (found := [text for text, operands in unknown.items() if not seen.isdisjoint(operands)]):
+        seen: set[str] = set()
+        for (value,) in execute(query.as_string(), prepare=False):
+            if is_tags:
+                seen.update(value.split("\n"))
+            else:
+                seen.add(value)
+
+        found = [text for text, operands in unknown.items() if seen.intersection(operands)]
+        if not found:
             break
         for text in found:
             del unknown[text]

@@ -63,4 +63,6 @@ def _render_header_row(contract: ContentTerms) -> str:
 
 def _encode_line(text: str, contract: ContentTerms) -> bytes:
     end = "\r\n" if contract.line_end is LineEnd.CRLF else "\n"
-    return (text + end).encode("utf-8" if contract.encoding is Encoding.UTF_8_SIG else contract.encoding)
+    # Python's utf-8-sig would start every line with a byte order mark.
+    encoding = "utf-8" if contract.encoding is Encoding.UTF_8_SIG else contract.encoding
+    return (text + end).encode(encoding)

@@ -120,6 +120,7 @@ def check_selection(selection: Selection, contract: Contract | None) -> None:
     if contract is not None and contract.is_sequential:
         raise SelectionError(SEQUENTIAL)
     fields = get_fields(selection.tenant_id)
+    # The SQL is composed only for the errors that this raises.
     for condition in get_conditions(selection):
         compose_entry(condition, fields)
     if rule := get_rule(selection):

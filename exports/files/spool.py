@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import BinaryIO, Final
+from typing import BinaryIO, Final, NamedTuple
 from uuid import UUID
 
 from exports.conf import get_settings
@@ -161,9 +161,17 @@ def file_name(job_id: UUID, attempt_id: UUID) -> str:
     return f"{job_id}.{attempt_id}.part"
 
 
-def parse_file_name(name: str) -> tuple[UUID, UUID] | None:
+class FileOwner(NamedTuple):
+    job_id: UUID
+    attempt_id: UUID
+
+
+def parse_file_name(name: str) -> FileOwner | None:
+    """Return the attempt to which a spool file belongs, or None if `name` is not that of a spool file."""
     match = _NAME.fullmatch(name)
-    return None if match is None else (UUID(match[1]), UUID(match[2]))
+    if match is None:
+        return None
+    return FileOwner(job_id=UUID(match[1]), attempt_id=UUID(match[2]))
 
 
 def log_not_removed(name: str, error: OSError) -> None:

@@ -24,11 +24,15 @@ def open_temporary(owner: str = "", max_bytes: int | None = None) -> IO[bytes]:
             and a tenant's imports run one at a time.
         max_bytes: The owner's budget, if it is less than half of the process's.
     """
-    share = get_settings().temporary_bytes // 2
-    return io.BufferedRandom(_ChargedFile(owner, min(share, max_bytes or share)))
+    budget = get_settings().temporary_bytes // 2
+    if max_bytes:
+        budget = min(budget, max_bytes)
+    return io.BufferedRandom(_ChargedFile(owner, budget))
 
 
 class _ChargedFile(io.FileIO):
+    """A temporary file that counts each write against its owner's budget."""
+
     def __init__(self, owner: str, max_bytes: int) -> None:
         self._owner = owner or f"thread:{threading.get_ident()}"
         self._is_import = not owner
@@ -41,7 +45,8 @@ class _ChargedFile(io.FileIO):
         settings = get_settings()
         size = len(data)
         # A sender's other requests end by themselves, but an import needs all its files at once.
-        if (_used[self._owner] if self._is_import else self._size) + size > self._max_bytes:
+        needed_bytes = _used[self._owner] if self._is_import else self._size
+        if needed_bytes + size > self._max_bytes:
             message = f"The data needs more than {self._max_bytes / 2**20:,.0f} MiB of temporary space. Split it."
             raise NoSpaceError(message, is_permanent=True)
         if shutil.disk_usage(tempfile.gettempdir()).free - size < settings.spool_min_free_bytes:
