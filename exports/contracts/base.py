@@ -36,8 +36,13 @@ class Terms(ContractPart):
     @classmethod
     def list_own_terms_first(cls) -> dict[str, FieldInfo]:
         """Return the terms of this class before the inherited ones, which is the reverse of Pydantic's order."""
-        owners = [each for each in cls.__mro__ if issubclass(each, Terms)]
-        names = sorted(cls.model_fields, key=lambda name: sum(name in owner.model_fields for owner in owners))
+        classes = [base for base in cls.__mro__ if issubclass(base, Terms)]
+
+        def count_classes_with(name: str) -> int:
+            # The further up a term is defined, the more classes have it.
+            return len([base for base in classes if name in base.model_fields])
+
+        names = sorted(cls.model_fields, key=count_classes_with)
         return {name: cls.model_fields[name] for name in names}
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
@@ -61,10 +66,13 @@ class ShownAs:
 
 @dataclass(frozen=True, slots=True)
 class Applies:
-    """In a term's `Annotated` type: a condition on earlier terms, without which the term has no meaning.
+    """A condition under which a term has a meaning. Put it in the term's `Annotated` type.
 
-    It holds if the text of any of `terms` contains `pattern`, or, if `is_negated`, of none. A cleared checkbox has no
-    text. options.js evaluates the same conditions, so the pattern must mean the same in JavaScript.
+    For example, `Applies.when("pgp_keys")` says that a term matters only if a PGP key is entered.
+
+    The condition holds if the text of any of the earlier `terms` contains `pattern`. `is_negated` reverses the result.
+    A cleared checkbox has no text. options.js evaluates the same conditions, so the pattern must mean the same in
+    JavaScript.
     """
 
     terms: tuple[str, ...]
@@ -80,7 +88,11 @@ class Applies:
         return cls(terms, pattern, is_negated=True)
 
     def holds(self, values: Mapping[str, Any]) -> bool:
-        return any(re.search(self.pattern, str(values.get(name) or "")) for name in self.terms) != self.is_negated
+        texts = [str(values.get(name) or "") for name in self.terms]
+        has_match = any(re.search(self.pattern, text) for text in texts)
+        if self.is_negated:
+            return not has_match
+        return has_match
 
 
 UNLESS_DOWNLOADED: Final = Applies.unless("kind", pattern=TransportKind.DOWNLOAD)

@@ -25,13 +25,15 @@ class ContentTerms(FileTerms, SelectionTerms):
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
         yield from super().find_conflicts()
-        written = "".join(
-            column.value + column.separator + (column.title if self.header else "") for column in self.columns
-        )
+        written = ""
+        for column in self.columns:
+            written += column.value + column.separator
+            if self.header:
+                written += column.title
         if missing := checks.find_missing_character(written, self.encoding):
             yield "columns", f"{self.encoding} has no {missing}. Choose another encoding or header."
         titles = "".join(column.title for column in self.columns)
-        if self.unquoted_header and {self.delimiter.value, '"'} & set(titles):
+        if self.unquoted_header and (self.delimiter.value in titles or '"' in titles):
             yield "unquoted_header", "A header that contains the delimiter or a quotation mark must be quoted."
 
     def final_name(self, delivery_key: str, file_time: datetime | None = None, number: int = 1) -> str:
@@ -49,9 +51,10 @@ class Contract(DeliveryTerms, ContentTerms):
 
     @classmethod
     def from_flat(cls, terms: Mapping[str, Any]) -> Self:
-        """Validate terms in which those of the connection stand among the others, as they do in forms and drafts.
+        """Validate a contract from one flat mapping, as forms and drafts have it.
 
-        They override any in `terms["connection"]`. The kind is SFTP unless it is given.
+        A connection's term, such as `host`, is a key like any other, and overrides the same term in
+        `terms["connection"]`. The kind is SFTP unless it is given.
         """
         flat = flatten(terms)
         own = {name: value for name, value in flat.items() if name in cls.model_fields}
@@ -67,7 +70,11 @@ class Contract(DeliveryTerms, ContentTerms):
     def shown_terms(self) -> dict[str, Any]:
         """Those of `flat_terms` that users edit and approve, in the editor's order."""
         terms = self.flat_terms
-        return {name: terms[name] for group in list_groups(self.connection.kind) for name in group.list_terms()}
+        shown = {}
+        for group in list_groups(self.connection.kind):
+            for name in group.list_terms():
+                shown[name] = terms[name]
+        return shown
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
         yield from super().find_conflicts()
@@ -85,8 +92,10 @@ class Contract(DeliveryTerms, ContentTerms):
 
     @property
     def name_for_selections(self) -> str:
-        """A file name under which exports could choose their contacts, if only the present name prevents that."""
-        return name_patterns.add_number(self.file_name) if self.is_sequential and not self.only_changes else ""
+        """The numbered file name to suggest if only a reusable name rules out one-off selections, or else ""."""
+        if self.is_sequential and not self.only_changes:
+            return name_patterns.add_number(self.file_name)
+        return ""
 
     @property
     def concurrency_limit(self) -> int:
@@ -95,9 +104,10 @@ class Contract(DeliveryTerms, ContentTerms):
 
 
 def flatten(terms: Mapping[str, Any]) -> dict[str, Any]:
-    """Return a contract's terms with those of its connection among the others. See `Contract.from_flat()`."""
+    """Return a contract's terms with those under "connection" moved to the top level. See `Contract.from_flat()`."""
     own = dict(terms)
-    return dict(own.pop("connection", {})) | own
+    connection = dict(own.pop("connection", {}))
+    return connection | own
 
 
 def list_groups(kind: str) -> tuple[type[Terms], ...]:
@@ -128,14 +138,15 @@ _MESSAGES: Final = {
 def list_problems(error: ValidationError) -> dict[str, list[str]]:
     """Return validation messages by field path, such as `host` or `filters.0.field`."""
     problems: dict[str, list[str]] = {}
-    for each in error.errors():
-        context = each.get("ctx", {})
-        if each["type"] == "conflict":
+    for detail in error.errors():
+        context = detail.get("ctx", {})
+        if detail["type"] == "conflict":
             found: dict[str, str] = context["fields"]
         else:
-            known = _MESSAGES.get(each["type"])
-            message = known.format_map(context) if known else each["msg"]
-            found = {".".join(map(str, each["loc"])).removeprefix("connection."): message}
+            known = _MESSAGES.get(detail["type"])
+            message = known.format_map(context) if known else detail["msg"]
+            path = ".".join(str(part) for part in detail["loc"])
+            found = {path.removeprefix("connection."): message}
         for field, text in found.items():
             problems.setdefault(field, []).append(text)
     return problems

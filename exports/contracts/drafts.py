@@ -27,8 +27,11 @@ from exports.stored_formats import DRAFT
 
 
 def get_defaults(kind: str) -> dict[str, Any]:
-    terms = {name: info for group in list_groups(kind) for name, info in group.list_terms().items()}
-    return {name: _get_default(info) for name, info in terms.items()}
+    defaults = {}
+    for group in list_groups(kind):
+        for name, info in group.list_terms().items():
+            defaults[name] = _get_default(info)
+    return defaults
 
 
 def _get_default(info: FieldInfo) -> object:
@@ -39,7 +42,7 @@ def _get_default(info: FieldInfo) -> object:
 
 def list_conditions(name: str) -> list[Applies]:
     """Return the conditions that must all hold for a term to apply."""
-    return [each for each in get_term(name).metadata if isinstance(each, Applies)]
+    return [annotation for annotation in get_term(name).metadata if isinstance(annotation, Applies)]
 
 
 def find_inapplicable(terms: Mapping[str, Any]) -> set[str]:
@@ -67,10 +70,14 @@ class Draft:
         self.destination = destination
         self.versions = versions
         self._defaults = get_defaults(destination.kind) | {"time_zone": timezone.get_current_timezone_name()}
-        suggested = dict(get_terms_class(destination.kind).suggested_terms)
-        self._base: dict[str, Any] = self._defaults | (flatten(versions.base.terms) if versions.base else suggested)
         if versions.base:
-            read_contract(versions.base.id)  # An edit would drop the options of a newer release.
+            base_terms = flatten(versions.base.terms)
+            # Raises NewerDataError, because an edit would drop the options of a newer release.
+            read_contract(versions.base.id)
+        else:
+            base_terms = dict(get_terms_class(destination.kind).suggested_terms)
+        self._base: dict[str, Any] = self._defaults | base_terms
+
         stored = ContractDraft.objects.filter(**self._key).first()
         if stored and stored.changes.keys() - {*self._defaults, "kind"}:
             raise NewerDataError(DRAFT.name)
@@ -120,13 +127,17 @@ def find_problems(terms: Mapping[str, Any]) -> list[tuple[str, str]]:
     The contract's terms are divided into groups, and each group is first validated on its own. Rules that span
     several groups are checked only if all groups are valid.
     """
-    groups = list_groups(terms["kind"])
-    return _validate([partial(_parse, group) for group in groups], terms) or _validate([Contract.from_flat], terms)
+    group_parsers = [partial(_parse, group) for group in list_groups(terms["kind"])]
+    if problems := _validate(group_parsers, terms):
+        return problems
+    return _validate([Contract.from_flat], terms)
 
 
 def make_preview_contract(terms: Mapping[str, Any]) -> ContentTerms:
     """Return the terms for previewing a draft's file, even if they conflict. Raise ValidationError for a bad value."""
-    return ContentTerms.model_construct(**dict(_parse(SelectionTerms, terms)), **dict(_parse(FileTerms, terms)))
+    selection_terms = dict(_parse(SelectionTerms, terms))
+    file_terms = dict(_parse(FileTerms, terms))
+    return ContentTerms.model_construct(**selection_terms, **file_terms)
 
 
 def _parse(group: type[Terms], terms: Mapping[str, Any]) -> Terms:
@@ -142,7 +153,12 @@ def _validate(
             parse(terms)
         except ValidationError as error:
             problems |= list_problems(error)
-    return [(path.partition(".")[0], message) for path, messages in problems.items() for message in messages]
+
+    pairs = []
+    for path, messages in problems.items():
+        term_name, _, _ = path.partition(".")
+        pairs += [(term_name, message) for message in messages]
+    return pairs
 
 
 def _normalize(name: str, value: object) -> object:

@@ -62,8 +62,16 @@ def match_extension(file_name: str, *, compression: str, is_encrypted: bool) -> 
     stem, packed, encrypted = _PACKED_NAME.fullmatch(file_name).groups()  # type: ignore[union-attr] # always matches
     if not (packed or encrypted or stem.lower().endswith((".csv", ".tsv", ".txt"))):
         return file_name
+
+    # An extension that already fits keeps its spelling, such as .GZ or .gpg.
     wanted = _EXTENSIONS.get(compression, "")
-    return stem + (packed if packed.lower() == wanted else wanted) + ((encrypted or ".pgp") if is_encrypted else "")
+    if packed.lower() != wanted:
+        packed = wanted
+    if not is_encrypted:
+        encrypted = ""
+    elif not encrypted:
+        encrypted = ".pgp"
+    return stem + packed + encrypted
 
 
 class FileTerms(Terms):

@@ -62,17 +62,23 @@ def may_coincide(pattern: str, other: str) -> bool:
     """Return whether two patterns can give the same name to exports with different delivery keys."""
     if "{key}" in pattern or "{key}" in other:
         return False
-    return any(
-        len(shape) == len(other_shape) and all(map(_may_be_same_character, shape, other_shape))
-        for shape, other_shape in product(_list_shapes(pattern), _list_shapes(other))
-    )
+    for shape, other_shape in product(_list_shapes(pattern), _list_shapes(other)):
+        if len(shape) == len(other_shape) and all(map(_may_be_same_character, shape, other_shape)):
+            return True
+    return False
 
 
 def _list_shapes(pattern: str) -> set[str]:
     """Return the pattern with "#" for each digit of its placeholders, once for each length of the sequence number."""
 
     def get_width(placeholder: str, digits: int) -> int:
-        return {"number": max(len(placeholder), digits), "unix": 10}.get(_get_part(placeholder), len(placeholder))
+        match _get_part(placeholder):
+            case "number":
+                return max(len(placeholder), digits)
+            case "unix":
+                return 10
+            case _:
+                return len(placeholder)
 
     def make_shape(digits: int) -> str:
         return PLACEHOLDER.sub(lambda match: "#" * get_width(match[1], digits), pattern)
@@ -81,7 +87,12 @@ def _list_shapes(pattern: str) -> set[str]:
 
 
 def _may_be_same_character(first: str, second: str) -> bool:
-    return first == second or (first + second).replace("#", "", 1) in set(string.digits)
+    """Compare two characters of shapes, in which "#" stands for any digit."""
+    if first == second:
+        return True
+    if first == "#":
+        return second in string.digits
+    return second == "#" and first in string.digits
 
 
 def format_name(pattern: str, key: str, local_time: datetime, number: int) -> str:
@@ -120,7 +131,8 @@ def parse_name(pattern: str, name: str) -> ParsedName | None:
             day = date(century + int(values["year"]), int(values["mm"]), int(values["dd"]))
         except ValueError:
             return None
-    return ParsedName(values.get("key"), day, int(values["number"]) if "number" in values else None)
+    number = int(values["number"]) if "number" in values else None
+    return ParsedName(values.get("key"), day, number)
 
 
 def convert_name(name: str, source_pattern: str, target_pattern: str) -> str | None:
@@ -135,14 +147,20 @@ def convert_name(name: str, source_pattern: str, target_pattern: str) -> str | N
 
 
 def _match(pattern: str, name: str) -> re.Match[str] | None:
-    # Splitting on a group alternates between literal text and placeholders.
-    pieces = PLACEHOLDER.split(pattern)
-    expression = "".join(_make_group(piece) if index % 2 else re.escape(piece) for index, piece in enumerate(pieces))
+    expression = ""
+    for index, piece in enumerate(PLACEHOLDER.split(pattern)):
+        # Splitting on a group alternates between literal text and placeholders.
+        is_placeholder = index % 2 == 1
+        expression += _make_group(piece) if is_placeholder else re.escape(piece)
     return re.fullmatch(expression, name, re.ASCII)
 
 
 def _get_part(placeholder: str) -> str:
-    return {"y": "year", "n": "number"}.get(placeholder[0], placeholder)
+    if placeholder.startswith("y"):
+        return "year"
+    if placeholder.startswith("n"):
+        return "number"
+    return placeholder
 
 
 def _make_group(placeholder: str) -> str:

@@ -98,7 +98,10 @@ def read_keys(text: str) -> tuple[RecipientKey, ...]:
 def _repair_armor(block: re.Match[str]) -> str:
     """Restore a key's layout. Email and web forms drop the empty line, and indent, quote or join the others."""
     begin, body, end = block.groups()
-    data = [word for line in body.splitlines() if ":" not in line for word in line.replace(">", " ").split()]
+    data: list[str] = []
+    for line in body.splitlines():
+        if ":" not in line:  # Skips headers, such as "Version: 2".
+            data += line.replace(">", " ").split()
     return "\n".join(("", begin, "", *data, end, ""))
 
 
@@ -134,17 +137,19 @@ def _read_key(certificate: Cert, text: str) -> RecipientKey:
 
 def _find_original_packets(text: str, fingerprint: str) -> list[Packet]:
     """Return a key's packets in the order in which they were pasted. Of several copies, return the most complete."""
-    keys: list[list[Packet]] = [[]]
+    keys: list[list[Packet]] = [[]]  # The first list takes any packets that precede the first key.
     for block in re.split("(?=-----BEGIN PGP)", text):
         with suppress(RuntimeError):  # text between the keys
             for packet in PacketPile.from_bytes(block.encode()):
                 if packet.tag == Tag.PublicKey:
                     keys.append([])
                 keys[-1].append(packet)
-    return max((key for key in keys[1:] if key[0].fingerprint == fingerprint), key=len, default=[])
+    copies = [packets for packets in keys[1:] if packets[0].fingerprint == fingerprint]
+    return max(copies, key=len, default=[])
 
 
 def _group_packets(packets: list[Packet]) -> list[_Component]:
+    """Return a certificate's primary key and then its subkeys, each with the self-signatures that follow it."""
     primary = packets[0]
     components: list[_Component] = []
     for packet in packets:

@@ -12,7 +12,8 @@ def check_record(template: str) -> str:
 
     Raise ValueError if the template has an unknown placeholder.
     """
-    if {"{", "}"} & set(_PLACEHOLDER.sub("", template)):
+    plain_text = _PLACEHOLDER.sub("", template)
+    if "{" in plain_text or "}" in plain_text:
         raise ValueError("Use only {yyyy}, {yy}, {mm}, {dd}, {name}, {tab}, {rows}, or {rows:9} for nine digits.")
     return template
 
@@ -21,6 +22,10 @@ def render_record(template: str, name: str, day: date, rows: int) -> str:
     parts = {"yyyy": f"{day:%Y}", "yy": f"{day:%y}", "mm": f"{day:%m}", "dd": f"{day:%d}", "name": name, "tab": "\t"}
 
     def substitute(match: re.Match[str]) -> str:
-        return parts[match["part"]] if match["part"] else str(rows).zfill(int(match["width"] or 0))
+        if match["part"]:
+            return parts[match["part"]]
+        if match["width"]:
+            return str(rows).zfill(int(match["width"]))
+        return str(rows)
 
     return _PLACEHOLDER.sub(substitute, template)

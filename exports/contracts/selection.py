@@ -145,11 +145,16 @@ class Column(ContractPart):
 def add_default_marker(terms: Mapping[str, Any]) -> dict[str, Any]:
     """Return unvalidated terms, with a change marker column added if they are for deltas that need one."""
     columns = terms.get("columns")
-    if terms.get("only_changes") is True and not terms.get("omit_removals") and isinstance(columns, list | tuple):
-        formats = [each.get("format") if isinstance(each, Mapping) else getattr(each, "format", "") for each in columns]
-        if ColumnFormat.CHANGE not in formats:
-            return {**terms, "columns": [*columns, dict(DEFAULT_MARKER)]}
-    return dict(terms)
+    needs_marker = terms.get("only_changes") is True and not terms.get("omit_removals")
+    if not needs_marker or not isinstance(columns, list | tuple):
+        return dict(terms)
+
+    for column in columns:
+        # Before validation, a column can be a mapping, a `Column` or just a field's key.
+        column_format = column.get("format") if isinstance(column, Mapping) else getattr(column, "format", "")
+        if column_format == ColumnFormat.CHANGE:
+            return dict(terms)
+    return {**terms, "columns": [*columns, dict(DEFAULT_MARKER)]}
 
 
 class SelectionTerms(Terms):
@@ -208,13 +213,16 @@ class SelectionTerms(Terms):
 
     def with_values(self, column_values: Mapping[str, str]) -> Self:
         """Return these terms as they apply to one export, whose entered values become fixed text."""
-        columns = [
-            column.model_copy(update={"format": ColumnFormat.CONSTANT, "value": column_values.get(column.header, "")})
-            if column.format is ColumnFormat.PER_EXPORT
-            else column
-            for column in self.columns
-        ]
-        return self.model_copy(update={"columns": tuple(columns)}) if column_values else self
+        if not column_values:
+            return self
+        columns = []
+        for column in self.columns:
+            if column.format is ColumnFormat.PER_EXPORT:
+                text = column_values.get(column.header, "")
+                columns.append(column.model_copy(update={"format": ColumnFormat.CONSTANT, "value": text}))
+            else:
+                columns.append(column)
+        return self.model_copy(update={"columns": tuple(columns)})
 
     def list_lines(self, field: str) -> list[int]:
         """Return the numbers of the lines of a field that have a column, in ascending order."""

@@ -35,21 +35,25 @@ def restore_contract(terms: Mapping[str, Any]) -> Contract:
 
 
 def _restore(annotation: Any, value: Any) -> Any:
-    origin, arguments = get_origin(annotation), get_args(annotation)
+    """Convert a JSON value to the type `annotation`, without running that type's validators."""
+    origin = get_origin(annotation)
+    arguments = get_args(annotation)
     if origin is Annotated:  # The metadata holds the validators and limits.
         return _restore(arguments[0], value)
     if origin is tuple:
-        return tuple(_restore(arguments[0], each) for each in _parse(list, value))
+        return tuple(_restore(arguments[0], item) for item in _parse(list, value))
     if origin in {Union, UnionType}:
         return _restore_member(arguments, value)
     if annotation is ConnectionTerms:
-        return _restore(get_terms_class(_parse(TransportKind, _parse(dict, value).get("kind"))), value)
+        kind = _parse(TransportKind, _parse(dict, value).get("kind"))
+        return _restore(get_terms_class(kind), value)
     if isinstance(annotation, type) and issubclass(annotation, BaseModel):
         return _restore_model(annotation, _parse(dict, value))
     return _parse(annotation, value)
 
 
 def _restore_member(members: tuple[Any, ...], value: Any) -> Any:
+    """Convert a JSON value to the first member of a union that it fits."""
     if value is None and NoneType in members:
         return None
     *others, last = (member for member in members if member is not NoneType)

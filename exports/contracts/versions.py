@@ -62,15 +62,12 @@ class Versions:
 
         If the proposal builds on earlier proposals that still await approval, their authors are included.
         """
-        return tuple(dict.fromkeys(version.created_by for version in takewhile(self._is_undecided, self.all)))
+        undecided = takewhile(self._is_undecided, self.all)
+        return tuple(dict.fromkeys(version.created_by for version in undecided))
 
     @property
     def approved(self) -> list[DestinationContract]:
-        return [
-            version
-            for version in self.all
-            if version == self.active or ((record := get_decision(version)) and record.decision == Approval.CONFIRMED)
-        ]
+        return [version for version in self.all if self._is_approved(version)]
 
     def redirects_credential(self, terms: Mapping[str, Any]) -> bool:
         """Return whether using `terms` would send a stored credential to a different server or account.
@@ -80,16 +77,22 @@ class Versions:
         """
         new = flatten(terms)
         credential_id = new.get("credential_id")
-        with_credential = [each for each in self.all if str(each.credential_id) == credential_id]
+        with_credential = [version for version in self.all if str(version.credential_id) == credential_id]
         if credential_id is None or not with_credential:
             return False
-        trusted = flatten(
-            (self.active if self.active and self.active in with_credential else with_credential[-1]).terms
-        )
-        return not all(
-            set(new[name]) <= set(trusted[name]) if isinstance(new[name], list) else new[name] == trusted[name]
-            for name in get_terms_class(new["kind"]).server_terms
-        )
+        if self.active and self.active in with_credential:
+            trusted = flatten(self.active.terms)
+        else:
+            trusted = flatten(with_credential[-1].terms)
+
+        for name in get_terms_class(new["kind"]).server_terms:
+            if isinstance(new[name], list):
+                # Removing an entry, such as a host key, sends the credential nowhere new.
+                if not set(new[name]).issubset(trusted[name]):
+                    return True
+            elif new[name] != trusted[name]:
+                return True
+        return False
 
     def may_test(self, version: DestinationContract) -> bool:
         """Return whether a connection test is allowed for a contract version.
@@ -100,6 +103,12 @@ class Versions:
         is_current = version in (self.active, self.proposed)
         return is_current and version.destination.traits.has_server and not self.redirects_credential(version.terms)
 
+    def _is_approved(self, version: DestinationContract) -> bool:
+        if version == self.active:
+            return True
+        record = get_decision(version)
+        return record is not None and record.decision == Approval.CONFIRMED
+
     def _is_undecided(self, version: DestinationContract) -> bool:
         return version != self.active and get_decision(version) is None
 
@@ -107,7 +116,7 @@ class Versions:
 def load_versions(destination: Destination) -> Versions:
     rows = DestinationContract.objects.filter(destination_id=destination.id)
     versions = tuple(rows.select_related("decision").order_by("-version"))
-    active = next((each for each in versions if each.id == destination.active_contract_id), None)
+    active = next((version for version in versions if version.id == destination.active_contract_id), None)
     return Versions(versions, active)
 
 
