@@ -129,7 +129,13 @@ class Temporary(StrEnum):
 class Facts:
     """The facts that determine whether one file was delivered.
 
-    The `accepted_is_delivered` and `immediate_pickup` fields are copied from the partner's contract.
+    Attributes:
+        announced: Whether the attempt recorded its intent to publish the file, or that record may have been lost.
+        directly: Whether the file was to be written under its final name, without a rename.
+        reply: The server's replies to the requests to publish, combined into one.
+        checked_in_time: Whether the attempt looked for the file within MAX_CHECK_DELAY_SECONDS of publishing it.
+        accepted_is_delivered: Copied from the partner's contract.
+        immediate_pickup: Copied from the partner's contract.
     """
 
     announced: bool
@@ -163,28 +169,35 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
     This function accepts any combination of evidence records, in any order.
     """
     evidence = list(_discount_after_fence(case))
-    announced = [each for each in evidence if isinstance(each, AboutToPublish)]
-    planned = [file for each in announced for file in each.files if file.final == expected.name]
-    published = [each for each in evidence if isinstance(each, Published)]
-    results = [file for each in published for file in each.files if file.final == expected.name]
-    directly = any(each.directly for each in announced)
-    # Lost history counts as one more publish request, whose response is unknown.
-    requests = len(planned) + (HistoryLost() in case.evidence)
+    announced = [record for record in evidence if isinstance(record, AboutToPublish)]
+    planned: list[FileToPublish] = []
+    for intent in announced:
+        planned += [file for file in intent.files if file.final == expected.name]
+
+    published = [record for record in evidence if isinstance(record, Published)]
+    results: list[PublishedFile] = []
+    for publication in published:
+        results += [file for file in publication.files if file.final == expected.name]
+
+    directly = any(record.directly for record in announced)
+    requests = len(planned)
+    if HistoryLost() in case.evidence:
+        # Lost history counts as one more publish request, whose response is unknown.
+        requests += 1
     reply = _read_reply(results, requests=requests)
+
     may_be_partial = directly and reply is not Reply.ACCEPTED
-    observed = [each.after for each in results] + _find_later_checks(evidence, expected.name)
+    observed = [result.after for result in results]
+    observed += _find_checks(evidence, LaterCheck, expected.name)
     after = _read_after(observed, planned, expected, may_be_partial=may_be_partial)
     if reply is not Reply.ACCEPTED and _may_be_from_replacement(case, after):
         after = After.UNKNOWN
     # An overwrite with identical bytes changes nothing visible, so it needs the server's response and a read-back.
-    is_read_back = any(is_same_file(each, expected, size_identifies=False) for each in observed)
+    is_read_back = any(is_same_file(check, expected, size_identifies=False) for check in observed)
     if case.terms.overwrites and reply is Reply.ACCEPTED and is_read_back:
         after = After.OURS_BY_CONTENT
-    findings = [
-        each.files[expected.name]
-        for each in evidence
-        if isinstance(each, FoundByReplacement) and expected.name in each.files
-    ]
+
+    findings = _find_checks(evidence, FoundByReplacement, expected.name)
     return Facts(
         announced=requests > 0,
         directly=directly,
@@ -196,7 +209,7 @@ def read_facts(case: Case, expected: ExpectedFile) -> Facts:
         accepted_is_delivered=case.terms.accepted_is_delivered,
         immediate_pickup=case.terms.immediate_pickup,
         # The record exists only if the delivery was identified, so a file without a hash needs no more than its size.
-        found_by_replacement=any(is_same_file(each, expected, size_identifies=True) for each in findings),
+        found_by_replacement=any(is_same_file(finding, expected, size_identifies=True) for finding in findings),
     )
 
 
@@ -223,19 +236,28 @@ def _discount_after_fence(case: Case) -> Iterator[Evidence]:
     """
     unknown = StatResult(found=Found.NO_RESPONSE)
     is_reusable = case.terms.has_reusable_name
-    discounted = {"temporary": unknown, "after": unknown} if is_reusable else {"temporary": unknown}
+    discounted = {"temporary": unknown}
+    if is_reusable:
+        discounted["after"] = unknown
+
     is_fenced = False
     for record in case.evidence:
-        is_fenced = is_fenced or isinstance(record, Fenced)
+        if isinstance(record, Fenced):
+            is_fenced = True
+        if is_fenced and is_reusable and isinstance(record, LaterCheck):
+            continue
         if is_fenced and isinstance(record, Published):
             files = tuple(_discount_response(case, file).model_copy(update=discounted) for file in record.files)
             yield record.model_copy(update={"files": files})
-        elif not (is_fenced and is_reusable and isinstance(record, LaterCheck)):
+        else:
             yield record
 
 
 def _discount_response(case: Case, file: PublishedFile) -> PublishedFile:
-    """Discount a confirmation, which a server may also give for an aborted upload once a later one has its name."""
+    """Return a fenced attempt's `file`, with the server's confirmation treated as a lost response.
+
+    A server may also confirm an aborted upload, once a later upload has taken its name.
+    """
     if Proof.CONFIRMATION in case.terms.proofs and file.response.reply is Reply.ACCEPTED:
         return file.model_copy(update={"response": ServerResponse(reply=Reply.NO_RESPONSE)})
     return file
@@ -249,7 +271,7 @@ def _read_reply(results: list[PublishedFile], *, requests: int) -> Reply:
     If any request was accepted, the result is `ACCEPTED`. Otherwise, if any reply was lost, the result is
     `NO_RESPONSE`, even if the server refused a retry.
     """
-    replies = [each.response.reply for each in results]
+    replies = [result.response.reply for result in results]
     if Reply.ACCEPTED in replies:
         return Reply.ACCEPTED
     if len(replies) < requests or Reply.NO_RESPONSE in replies:
@@ -258,12 +280,23 @@ def _read_reply(results: list[PublishedFile], *, requests: int) -> Reply:
 
 
 def _read_before(planned: list[FileToPublish]) -> Before:
-    found = planned[0].before.found if planned else Found.NO_RESPONSE
-    return {Found.ABSENT: Before.FREE, Found.PRESENT: Before.OTHER_FILE}.get(found, Before.UNKNOWN)
+    if not planned:
+        return Before.UNKNOWN
+    match planned[0].before.found:
+        case Found.ABSENT:
+            return Before.FREE
+        case Found.PRESENT:
+            return Before.OTHER_FILE
+        case _:
+            return Before.UNKNOWN
 
 
-def _find_later_checks(evidence: Sequence[Evidence], name: str) -> list[StatResult]:
-    return [each.files[name] for each in evidence if isinstance(each, LaterCheck) and name in each.files]
+def _find_checks(
+    evidence: Sequence[Evidence], kind: type[LaterCheck | FoundByReplacement], name: str
+) -> list[StatResult]:
+    """Return what the records of one kind found under the file name `name`."""
+    records = [record for record in evidence if isinstance(record, kind)]
+    return [record.files[name] for record in records if name in record.files]
 
 
 def _read_after(
@@ -275,30 +308,34 @@ def _read_after(
     used, even if the partner later removed the file. Otherwise, the last conclusive check is used.
     """
     before = planned[0].before if planned else None
-    found = [_compare(each, before, expected, may_be_partial=may_be_partial) for each in observed]
+    found = [_compare(check, before, expected, may_be_partial=may_be_partial) for check in observed]
     for proof in (After.OURS_BY_CONTENT, After.OURS_BY_SIZE):
         if proof in found:
             return proof
-    conclusive = [each for each in found if each is not After.UNKNOWN]
+    conclusive = [after for after in found if after is not After.UNKNOWN]
     return conclusive[-1] if conclusive else After.UNKNOWN
 
 
 def _compare(observed: StatResult, before: StatResult | None, expected: ExpectedFile, *, may_be_partial: bool) -> After:
+    """Tell from one check of the final name which file is there. `before` is the check made before publishing."""
+    if observed.found is Found.ABSENT:
+        return After.GONE
+    if observed.found is Found.HIDDEN:
+        return After.HIDDEN
     if observed.found is not Found.PRESENT:
-        return {Found.ABSENT: After.GONE, Found.HIDDEN: After.HIDDEN}.get(observed.found, After.UNKNOWN)
-    matches = observed.is_file and observed.sha256 is not None and observed.sha256.lower() == expected.sha256.lower()
+        return After.UNKNOWN
+
+    matches = is_same_file(observed, expected, size_identifies=False)
     if before is not None and before.found is Found.PRESENT:
         if _is_unchanged(observed, before):
             return After.AS_BEFORE
         return After.OURS_BY_CONTENT if matches else After.OTHER_FILE  # Size cannot prove an overwrite.
     if matches:
         return After.OURS_BY_CONTENT
-    if (
-        not observed.is_file
-        or observed.sha256 is not None
-        or observed.size not in (None, expected.size)
-        or may_be_partial
-    ):
+
+    has_other_hash = observed.sha256 is not None
+    has_other_size = observed.size is not None and observed.size != expected.size
+    if not observed.is_file or has_other_hash or has_other_size or may_be_partial:
         return After.OTHER_FILE
     return After.OURS_BY_SIZE
 
@@ -308,9 +345,11 @@ def _is_unchanged(observed: StatResult, before: StatResult) -> bool:
 
     The sizes must be equal. If both results include a hash, the hashes must be equal too.
     """
-    return observed.size == before.size and (
-        None in (observed.sha256, before.sha256) or observed.sha256 == before.sha256
-    )
+    if observed.size != before.size:
+        return False
+    if observed.sha256 is None or before.sha256 is None:
+        return True
+    return observed.sha256 == before.sha256
 
 
 def _read_temporary(results: list[PublishedFile], *, is_direct_and_unsent: bool) -> Temporary:
@@ -321,8 +360,15 @@ def _read_temporary(results: list[PublishedFile], *, is_direct_and_unsent: bool)
     """
     if is_direct_and_unsent:
         return Temporary.PRESENT
-    found = results[-1].temporary.found if results else Found.NO_RESPONSE
-    return {Found.PRESENT: Temporary.PRESENT, Found.ABSENT: Temporary.GONE}.get(found, Temporary.UNKNOWN)
+    if not results:
+        return Temporary.UNKNOWN
+    match results[-1].temporary.found:
+        case Found.PRESENT:
+            return Temporary.PRESENT
+        case Found.ABSENT:
+            return Temporary.GONE
+        case _:
+            return Temporary.UNKNOWN
 
 
 def find_acknowledgments(case: Case, binding: Binding) -> list[Acknowledged]:
@@ -333,4 +379,4 @@ def find_acknowledgments(case: Case, binding: Binding) -> list[Acknowledged]:
     """
     if case.terms.response_hours is None:
         return []
-    return [each for each in case.evidence if isinstance(each, Acknowledged) and each.binding is binding]
+    return [record for record in case.evidence if isinstance(record, Acknowledged) and record.binding is binding]
