@@ -5,7 +5,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from importlib import import_module
-from typing import TYPE_CHECKING, ClassVar, Protocol
+from typing import TYPE_CHECKING, ClassVar, NamedTuple, Protocol
 from uuid import UUID
 
 from exports.choices import TransportKind
@@ -20,8 +20,8 @@ if TYPE_CHECKING:
     from exports.worker.attempt import Attempt
 
 
-class Delivery(Protocol):
-    """The delivery of one built file. The worker calls `prepare()`, authorizes it, calls `run()`, and closes it."""
+class Transfer(Protocol):
+    """Sends one built file. The worker calls `prepare()`, authorizes the delivery, and calls `run()` and `close()`."""
 
     def prepare(self) -> bool:
         """Get ready, without sending contact data. Return False after releasing or ending the attempt.
@@ -39,7 +39,15 @@ class Delivery(Protocol):
         """Make `run()` end soon. This is called from another thread."""
 
     def close(self) -> None:
-        """Release what the delivery holds, whether or not it has run."""
+        """Release what the transfer holds, whether or not it has run."""
+
+
+class ScanResult(NamedTuple):
+    """What a search of the partner's server for delivered files found."""
+
+    names: set[str]
+    problem: str
+    """Why `names` may be incomplete, or an empty string."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,10 +81,10 @@ class Transport(ABC):
 
     @abstractmethod
     def is_ready(self, attempt: "Attempt") -> bool:
-        """Return whether the file is worth building now. The result and the errors are as in `Delivery.prepare()`."""
+        """Return whether the file is worth building now. The result and the errors are as in `Transfer.prepare()`."""
 
     @abstractmethod
-    def start(self, attempt: "Attempt", file: ExportFile) -> Delivery:
+    def start(self, attempt: "Attempt", file: ExportFile) -> Transfer:
         """Plan the delivery of a file, without contacting the partner."""
 
     @abstractmethod
@@ -106,8 +114,8 @@ class Transport(ABC):
         """
 
     @abstractmethod
-    def scan(self, predicted: Sequence[str]) -> tuple[set[str], str]:
-        """Return the names of the data files that the partner shows any trace of, and why the list may be incomplete.
+    def scan(self, predicted: Sequence[str]) -> ScanResult:
+        """Find the names of the data files that the partner shows any trace of.
 
         `predicted` has names to ask for in case the server hides the content of its folders.
         """

@@ -23,15 +23,17 @@ def run_attempt(attempt: Attempt, claimed_at: float) -> None:
         claimed_at: The value of `time.monotonic()` just before the worker sent the claim to the database.
     """
     with ExitStack() as cleanup:
+        # The callbacks run in reverse order, so the next export is woken last.
         cleanup.callback(attempt.wake_next)
         cleanup.enter_context(attempt.watch(claimed_at))
         prepared = prepare(attempt)
         if prepared is None:
             return
-        cleanup.callback(prepared.delivery.close)
+        cleanup.callback(prepared.transfer.close)
         cleanup.callback(prepared.file.delete)
         cleanup.callback(attempt.lease.finish)
-        cleanup.callback(attempt.worker.drain.on_drain_timeout(prepared.delivery.request_shutdown))
+        unregister_drain = attempt.worker.drain.on_drain_timeout(prepared.transfer.request_shutdown)
+        cleanup.callback(unregister_drain)
         cleanup.enter_context(metrics.phase_seconds.labels("deliver").time())
         attempt.progress_tracker.begin(Phase.UPLOADING, prepared.file.bytes)
-        prepared.delivery.run()
+        prepared.transfer.run()

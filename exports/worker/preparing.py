@@ -30,7 +30,7 @@ from exports.queue.holds import hold_for_review
 from exports.states import Authorization, FailureReason
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopReason
-from exports.transports.base import Delivery, get_transport
+from exports.transports.base import Transfer, get_transport
 from exports.worker.attempt import Attempt
 from exports.worker.contact_bitmap import record_piece, split_bitmap
 from exports.worker.file_checks import find_unaccepted_findings
@@ -48,13 +48,13 @@ _REBUILD_CAUSES: Final = {
 
 @dataclass(frozen=True, slots=True)
 class Prepared:
-    """An export that is ready to send: its local file, and the `Delivery` that will hand it over.
+    """An export that is ready to send: its local file, and the `Transfer` that will hand it over.
 
     The delivery has already been authorized.
     """
 
     file: ExportFile
-    delivery: Delivery
+    transfer: Transfer
 
 
 def prepare(attempt: Attempt) -> Prepared | None:
@@ -64,7 +64,7 @@ def prepare(attempt: Attempt) -> Prepared | None:
     recovery job.
     """
     file: ExportFile | None = None
-    delivery: Delivery | None = None
+    transfer: Transfer | None = None
     is_authorized = False
     # Few deliveries need the partner's row, so they do not pay for its query.
     destination = SimpleLazyObject(lambda: attempt.read(lambda: attempt.job.destination))
@@ -75,8 +75,8 @@ def prepare(attempt: Attempt) -> Prepared | None:
         file = _build(attempt)
         failpoint("build.after")  # Placed after the assignment, so that `finally` deletes the file.
         if not _hold_if_unsafe(attempt, file):
-            delivery = transport.start(attempt, file)
-            is_authorized = delivery.prepare() and _authorize(attempt, file)
+            transfer = transport.start(attempt, file)
+            is_authorized = transfer.prepare() and _authorize(attempt, file)
     except (
         BuildStoppedError,
         BuildInterruptedError,
@@ -90,9 +90,11 @@ def prepare(attempt: Attempt) -> Prepared | None:
             attempt.lease.finish()
             if file is not None:
                 file.delete()
-            if delivery is not None:
-                delivery.close()
-    return Prepared(file, delivery) if is_authorized and file and delivery else None
+            if transfer is not None:
+                transfer.close()
+    if is_authorized and file and transfer:
+        return Prepared(file, transfer)
+    return None
 
 
 def _end_unprepared(attempt: Attempt, error: Exception) -> None:
@@ -134,6 +136,7 @@ def _build(attempt: Attempt) -> ExportFile:
 
 
 def _hold_if_unsafe(attempt: Attempt, file: ExportFile) -> bool:
+    """Run the safety checks. If they find a problem, put the export on hold, end the attempt and return True."""
     findings = attempt.read(
         lambda: find_unaccepted_findings(attempt.job, attempt.contract, file.counts, attempt.selection)
     )

@@ -5,6 +5,7 @@ reordered or moved to another file.
 """
 
 import hashlib
+import math
 from collections.abc import Iterator
 from functools import partial
 from typing import Final
@@ -66,8 +67,10 @@ def read_file(job: ExportJob) -> Iterator[bytes]:
     ciphertext = StoredFile.objects.filter(job_id=job.id).values_list("ciphertext", flat=True).first()
     if ciphertext is None:
         raise FileUnreadableError
-    cipher = AESGCM(bytes.fromhex(decrypt(bytes(ciphertext), get_settings().credential_keys).password))
-    for index, _offset in enumerate(range(0, job.expected_file_bytes or 0, CHUNK_BYTES)):
+    secret = decrypt(bytes(ciphertext), get_settings().credential_keys)
+    cipher = AESGCM(bytes.fromhex(secret.password))
+    chunk_count = math.ceil((job.expected_file_bytes or 0) / CHUNK_BYTES)
+    for index in range(chunk_count):
         failpoint("download.before_chunk")
         try:
             chunk = StoredFileChunk.objects.get(file_id=job.id, index=index)

@@ -22,7 +22,7 @@ from exports.files.spool import ExportFile
 from exports.models import ExportAttemptEvent, ExportJob, Hold
 from exports.states import PublishingResult, Status, WriteResult
 from exports.support.failpoints import failpoint
-from exports.transports.base import Transport, end_outage
+from exports.transports.base import ScanResult, Transport, end_outage
 from exports.transports.download.storage import FileUnreadableError, store_file
 
 if TYPE_CHECKING:
@@ -46,7 +46,7 @@ class _NotStoredError(ExportError):
         self.evidence = evidence
 
 
-class DownloadDelivery:
+class DownloadTransfer:
     def __init__(self, attempt: "Attempt", file: ExportFile) -> None:
         self._attempt = attempt
         self._file = file
@@ -71,7 +71,10 @@ class DownloadDelivery:
     @transaction.atomic(durable=True)
     def _store(self) -> WriteResult:
         attempt = self._attempt
-        job_id, attempt_id, worker_id = attempt.job.id, attempt.writes.attempt_id, attempt.worker.worker_id
+        job_id = attempt.job.id
+        attempt_id = attempt.writes.attempt_id
+        worker_id = attempt.worker.worker_id
+
         # An erasure that committed during this transaction would miss the file.
         share_links(attempt.job.tenant_id)
         intent = ExportAttemptEvent.objects.record_publishing(
@@ -116,8 +119,8 @@ class DownloadTransport(Transport):
     def is_ready(self, attempt: "Attempt") -> bool:
         return True
 
-    def start(self, attempt: "Attempt", file: ExportFile) -> DownloadDelivery:
-        return DownloadDelivery(attempt, file)
+    def start(self, attempt: "Attempt", file: ExportFile) -> DownloadTransfer:
+        return DownloadTransfer(attempt, file)
 
     def test_connection(self, save: Callable[[ConnectionReport], None]) -> ConnectionReport:
         return ConnectionReport()
@@ -133,8 +136,8 @@ class DownloadTransport(Transport):
     def check_files(self, jobs: Sequence[ExportJob], observed_by: str) -> None:
         pass
 
-    def scan(self, predicted: Sequence[str]) -> tuple[set[str], str]:
-        return set(), "Downloads cannot be checked. Ask the downloaders which files they have passed on."
+    def scan(self, predicted: Sequence[str]) -> ScanResult:
+        return ScanResult(set(), "Downloads cannot be checked. Ask the downloaders which files they have passed on.")
 
     def put_notice(self, name: str, body: bytes) -> None:
         raise PartnerUnavailableError("The partner has no folder for notices. Contact the partner.")

@@ -17,7 +17,17 @@ from uuid import UUID
 from django.db.models import Q, QuerySet
 
 from exports.contracts.contract import Contract
-from exports.delivery.evidence import AboutToPublish, Acknowledged, Binding, Found, Published, Reply, StatResult, encode
+from exports.delivery.evidence import (
+    AboutToPublish,
+    Acknowledged,
+    Binding,
+    Found,
+    Published,
+    PublishedFile,
+    Reply,
+    StatResult,
+    encode,
+)
 from exports.delivery.facts import Case
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import find_same_name_exports, load_cases, load_contracts, read_expected_file
@@ -59,7 +69,9 @@ def list_awaited_responses(jobs: list[ExportJob], now: datetime) -> dict[str, li
     cases = load_cases(jobs)
     contracts = load_contracts(jobs)
     for job in jobs:
-        if (case := cases[job.id]) and (contract := contracts[job.id]):
+        case = cases[job.id]
+        contract = contracts[job.id]
+        if case and contract:
             terms = get_terms(contract)
             for file in _list_awaited(job, terms, case, now):
                 by_account[terms.account].append(AwaitedResponse(job, contract, case, file))
@@ -75,11 +87,12 @@ def collect_responses(session: RemoteSession, responses: list[AwaitedResponse]) 
     for response in responses:
         by_folder[response.file.folder].append(response)
     for folder, awaited in by_folder.items():
-        results = session.stat_many([each.file.name for each in awaited], folder)
-        for each in awaited:
-            result = results[each.file.name]
-            if result.is_file and result.found is (Found.ABSENT if each.file.disappears else Found.PRESENT):
-                _append(session, each, result)
+        results = session.stat_many([response.file.name for response in awaited], folder)
+        for response in awaited:
+            result = results[response.file.name]
+            expected = Found.ABSENT if response.file.disappears else Found.PRESENT
+            if result.is_file and result.found is expected:
+                _append(session, response, result)
 
 
 def _list_awaited(job: ExportJob, terms: RemoteTerms, case: Case, now: datetime) -> Iterator[ResponseFile]:
@@ -90,14 +103,20 @@ def _list_awaited(job: ExportJob, terms: RemoteTerms, case: Case, now: datetime)
     """
     cutoff = now - timedelta(hours=terms.acknowledgment_hours)
     is_in_time = job.delivery_authorized_at is not None and job.delivery_authorized_at > cutoff
-    recorded = {each.accepted for each in case.evidence if isinstance(each, Acknowledged)}
+    recorded = {record.accepted for record in case.evidence if isinstance(record, Acknowledged)}
     for file in terms.list_responses(case.files[0].name):
-        if file.accepted not in recorded and (not file.disappears or (is_in_time and _was_published(case, file.name))):
-            yield file
+        if file.accepted in recorded:
+            continue
+        if file.disappears and not (is_in_time and _was_published(case, file.name)):
+            continue
+        yield file
 
 
 def _was_published(case: Case, name: str) -> bool:
-    files = [file for each in case.evidence if isinstance(each, Published) for file in each.files if file.final == name]
+    files: list[PublishedFile] = []
+    for record in case.evidence:
+        if isinstance(record, Published):
+            files += [file for file in record.files if file.final == name]
     return any(file.response.reply is Reply.ACCEPTED or file.after.found is Found.PRESENT for file in files)
 
 
@@ -151,13 +170,16 @@ def _is_stale(session: RemoteSession, awaited: AwaitedResponse, hashes: set[str]
     """
     case = awaited.case
     file = awaited.file
-    announced = next((each for each in case.evidence if isinstance(each, AboutToPublish)), None)
-    before = announced.existing_responses.get(file.path) if announced else None
+    intents = [record for record in case.evidence if isinstance(record, AboutToPublish)]
+    if not intents:
+        return False
+    before = intents[0].existing_responses.get(file.path)
     if before is None:
         return False
     if before.sha256 is None or hashes != {case.files[0].sha256}:
         return True
-    return inspect_response(session, file).sha256 in (None, before.sha256)
+    current_hash = inspect_response(session, file).sha256
+    return current_hash is None or current_hash == before.sha256
 
 
 def _is_for_other_export(awaited: AwaitedResponse, hashes: set[str]) -> bool:
@@ -182,9 +204,16 @@ def _find_binding(awaited: AwaitedResponse, hashes: set[str]) -> Binding:
         - `Binding.KEY` if the response could refer to more than one delivery, or is otherwise unclear.
     """
     case = awaited.case
-    others = {file.sha256 for other in _find_other_candidates(awaited) if (file := read_expected_file(other))}
     own_hash = case.files[0].sha256
-    if (hashes == {own_hash} and own_hash not in others) or not (hashes or others):
+    other_hashes = set()
+    for other in _find_other_candidates(awaited):
+        other_file = read_expected_file(other)
+        if other_file:
+            other_hashes.add(other_file.sha256)
+
+    if not hashes and not other_hashes:
+        return Binding.ATTEMPT  # The response names no file, but no other delivery can be meant.
+    if hashes == {own_hash} and own_hash not in other_hashes:
         return Binding.ATTEMPT
     if case.original and hashes == {case.original.sha256} and case.original.sha256 != own_hash:
         return Binding.ORIGINAL

@@ -34,7 +34,9 @@ def find_overlap(destination: Destination, contract: Contract, *, has_access: bo
     versions = others.annotate(is_in_force=is_credible & is_active)
     for version in versions.select_related("destination").order_by("created_at"):
         other = read_contract(version.id)
-        overlap = other and compare_contracts(contract, other)
+        if other is None:
+            continue
+        overlap = compare_contracts(contract, other)
         if overlap and (version.is_in_force or _has_open_deliveries(version)):
             return OverlappingDestination(version.destination, overlap)
     return None

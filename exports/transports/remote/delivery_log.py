@@ -84,7 +84,7 @@ class DeliveryLog:
 
     @property
     def has_intent(self) -> bool:
-        return any(isinstance(each, AboutToPublish) for each in self.case.evidence)
+        return any(isinstance(record, AboutToPublish) for record in self.case.evidence)
 
     def note(self, record: Evidence) -> None:
         """Add a record to the case. Storing it is left to the caller."""
@@ -102,17 +102,27 @@ class DeliveryLog:
         self.note(intent)
 
     def record_abort(self, reason: NotPublishedReason, text: str = "") -> None:
-        """Record why the delivery ends early. After an intent, a file may have arrived, so it claims no more."""
-        self.record(Interrupted(step=reason, text=text) if self.has_intent else NotPublished(reason=reason, text=text))
+        """Record why the delivery ends early."""
+        if self.has_intent:
+            # A file may have arrived, so `NotPublished` would claim too much.
+            self.record(Interrupted(step=reason, text=text))
+        else:
+            self.record(NotPublished(reason=reason, text=text))
 
     def check_earlier_acknowledgment(self, session: RemoteSession, terms: RemoteTerms) -> None:
         """Record an acknowledgment of the original, whose file the partner may have collected by now."""
-        if not self.case.original_acknowledged and (record := find_earlier_acknowledgment(session, terms, self.case)):
+        if self.case.original_acknowledged:
+            return
+        record = find_earlier_acknowledgment(session, terms, self.case)
+        if record:
             self._recorder.append_to_original(record)
             self.case = replace(self.case, original_acknowledged=True)
 
     def find_obstacle(self, observed: dict[str, StatResult]) -> NotPublishedReason | None:
-        """Return the reason not to publish, if any. If it is the original's delivery, tell the original's history."""
+        """Return the reason not to publish, or None.
+
+        If the reason is that the original export was delivered, also store that as evidence about the original.
+        """
         reason = find_obstacle(self.case, observed)
         if reason is NotPublishedReason.ORIGINAL_DELIVERED:
             self._recorder.append_to_original(FoundByReplacement(files=observed))

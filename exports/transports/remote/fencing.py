@@ -88,7 +88,8 @@ def _was_sequential(contract_id: UUID) -> bool:
 
     The result is cached, because contract versions are immutable.
     """
-    return bool(execute(_WAS_SEQUENTIAL, {"contract_id": contract_id}, prepare=False)[0][0])
+    [(was_sequential,)] = execute(_WAS_SEQUENTIAL, {"contract_id": contract_id}, prepare=False)
+    return bool(was_sequential)
 
 
 def _find_attempts_for_key(attempt: Attempt) -> list[EarlierAttempt]:
@@ -128,6 +129,7 @@ def record_fence(attempt: Attempt, job: ExportJob) -> None:
 
 
 def _load_attempt(attempt: Attempt, job: ExportJob, *, must_wait: bool) -> EarlierAttempt:
+    """Load the attempt of the earlier export `job`. With `must_wait`, it may publish until its delivery deadline."""
     contract = load_contract(job) or attempt.contract
     harmless_at = time.monotonic()
     if must_wait and job.delivery_authorized_at:

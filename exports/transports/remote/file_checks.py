@@ -21,17 +21,18 @@ def check_files(transport: ServerTransport[Session], jobs: Sequence[ExportJob], 
             case = load_case(job)
             if case is None:
                 continue
-            needs_control_files = job.status == Status.OUTCOME_UNKNOWN and are_control_files_missing(case)
-            record_intent = partial(_record_intent, job, observed_by=observed_by)
-            if needs_control_files and (
-                published := tuple(transport.publish_missing_files(session, case, job.get_attempt_id(), record_intent))
-            ):
-                _append(job, Published(files=published), observed_by)
+            if job.status == Status.OUTCOME_UNKNOWN and are_control_files_missing(case):
+                record_intent = partial(_record_intent, job, observed_by=observed_by)
+                published = tuple(transport.publish_missing_files(session, case, job.get_attempt_id(), record_intent))
+                if published:
+                    _append(job, Published(files=published), observed_by)
+
             failpoint("recover.stat.before")
             files = {file.name: session.inspect(file.name) for file in case.files}
             failpoint("recover.stat.after")
-            if failures := [stat.text for stat in files.values() if stat.found is Found.NO_RESPONSE]:
-                raise PartnerUnavailableError(failures[0])
+            for stat in files.values():
+                if stat.found is Found.NO_RESPONSE:
+                    raise PartnerUnavailableError(stat.text)
             _append(job, LaterCheck(files=files), observed_by)
 
 

@@ -52,10 +52,12 @@ def _list_responses(contract: Contract) -> list[str]:
 
 def _may_collide(paths: list[str], other_paths: list[str]) -> bool:
     """Return whether a path pattern of each list can name the same file."""
-    return any(
-        folder == other_folder and name_patterns.may_coincide(name, other_name)
-        for (folder, name), (other_folder, other_name) in product(map(_split, paths), map(_split, other_paths))
-    )
+    for path, other_path in product(paths, other_paths):
+        folder, name = _split(path)
+        other_folder, other_name = _split(other_path)
+        if folder == other_folder and name_patterns.may_coincide(name, other_name):
+            return True
+    return False
 
 
 def _split(path: str) -> tuple[str, str]:

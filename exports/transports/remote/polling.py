@@ -37,7 +37,8 @@ It is long because many servers block an IP address after repeated failures.
 
 
 def poll(transport: ServerTransport[Session], outage: Hold | None, now: datetime) -> list[ExportJob]:
-    destination, contract = transport.destination, transport.contract
+    destination = transport.destination
+    contract = transport.contract
     since = destination.responses_unread_since or destination.polled_at or now
     # Checked first, so that a delivery that ends in between is seen by one of the two queries.
     is_delivering = ExportJob.objects.filter(destination_id=destination.id, status=Status.DELIVERING).exists()
@@ -46,10 +47,12 @@ def poll(transport: ServerTransport[Session], outage: Hold | None, now: datetime
     row = Destination.objects.filter(id=destination.id)
     # If this poll fails, the next one must still check the exports whose deadline passes in the meantime.
     row.update(responses_unread_since=since if is_awaiting else None)
+
     start_of_hour = now.replace(minute=0, second=0, microsecond=0)
     is_first_of_hour = destination.polled_at is None or destination.polled_at < start_of_hour
     if not (outage or jobs or is_first_of_hour or find_waiting_exports(destination.id).exists()):
         return []
+
     session = _connect(transport, outage, now)
     if session is None:
         return []
@@ -82,7 +85,8 @@ def _connect(transport: ServerTransport[Session], outage: Hold | None, now: date
         logger.info("partner_poll_failed", extra={"destination_id": str(destination.id), "detail": str(error)})
         _record_connection_error(destination.id, transport.contract.connection, error)
         if outage:
-            plan_retry(outage, now, MAX_AUTHENTICATION_RETRY_DELAY if error.is_credential_rejected else MAX_RETRY_DELAY)
+            max_delay = MAX_AUTHENTICATION_RETRY_DELAY if error.is_credential_rejected else MAX_RETRY_DELAY
+            plan_retry(outage, now, max_delay)
         return None
 
 

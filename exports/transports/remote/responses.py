@@ -24,9 +24,12 @@ def read_hashes(session: RemoteSession, file: ResponseFile, stat: StatResult, se
 
     Some partners respond by moving the exported file. If the response is one of the files `sent`, return its hash.
     """
-    same_size = {each.sha256 for each in sent if each.size == stat.size}
-    if same_size and (moved := same_size & {session.inspect(file.name, file.folder).sha256}):
-        return moved
+    hashes_of_same_size = {sent_file.sha256 for sent_file in sent if sent_file.size == stat.size}
+    if hashes_of_same_size:
+        response_hash = session.inspect(file.name, file.folder).sha256
+        if response_hash in hashes_of_same_size:
+            return {response_hash}
+
     content = session.read(file.name, file.folder, MAX_RESPONSE_BYTES) or b""
     return {found.decode().lower() for found in _HASH.findall(content)}
 
@@ -37,7 +40,9 @@ def inspect_response(session: RemoteSession, file: ResponseFile) -> StatResult:
     if result.found is not Found.PRESENT or result.sha256 or not result.is_file:
         return result
     content = session.read(file.name, file.folder, MAX_RESPONSE_BYTES)
-    return result if content is None else result.model_copy(update={"sha256": hashlib.sha256(content).hexdigest()})
+    if content is None:
+        return result
+    return result.model_copy(update={"sha256": hashlib.sha256(content).hexdigest()})
 
 
 def find_earlier_acknowledgment(session: RemoteSession, terms: RemoteTerms, case: Case) -> Acknowledged | None:
@@ -45,14 +50,18 @@ def find_earlier_acknowledgment(session: RemoteSession, terms: RemoteTerms, case
 
     The result is evidence for the original. Polls cannot be relied on for it, because they skip failed exports.
     """
-    for file in terms.list_responses(case.files[0].name) if case.earlier_files else ():
+    if not case.earlier_files:
+        return None
+    for file in terms.list_responses(case.files[0].name):
         if not file.accepted or file.disappears or file.path in case.stale_responses:
             continue
         stat = session.stat_many([file.name], file.folder)[file.name]
         if stat.found is not Found.PRESENT or not stat.is_file:
             continue
         hashes = read_hashes(session, file, stat, case.earlier_files)
-        meant = [each for each in case.earlier_files if not hashes or each.sha256 in hashes]
+        # An acknowledgment without a hash may mean any of the earlier files.
+        meant = [earlier for earlier in case.earlier_files if not hashes or earlier.sha256 in hashes]
         if meant and not session.is_broken:
-            return Acknowledged(binding=Binding.ATTEMPT if meant == [case.original] else Binding.KEY, name=file.name)
+            binding = Binding.ATTEMPT if meant == [case.original] else Binding.KEY
+            return Acknowledged(binding=binding, name=file.name)
     return None

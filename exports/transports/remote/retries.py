@@ -51,7 +51,8 @@ def wait_or_abort(seconds: float, text: str, *, deadline: float, shutdown: threa
         DeliveryAbortedError: `shutdown` was set, or `time.monotonic()` reached `deadline`. Its message is `text`.
     """
     before_remote_wait.get()()
-    if shutdown.wait(max(0.0, min(seconds, deadline - time.monotonic()))):
+    seconds_left = deadline - time.monotonic()
+    if shutdown.wait(max(0.0, min(seconds, seconds_left))):
         raise DeliveryAbortedError(NotPublishedReason.SHUTDOWN, text)
     if time.monotonic() >= deadline:
         raise DeliveryAbortedError(NotPublishedReason.DEADLINE, text)

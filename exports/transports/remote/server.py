@@ -41,9 +41,11 @@ class ServerTransport(Transport, Generic[Session]):
 
     def for_account_of(self, earlier: Contract) -> Self:
         """Return the transport for the account of an earlier version, with its latest approved credential."""
-        approved = (read_contract(version.id) for version in load_versions(self.destination).approved)
-        same_account = (each for each in approved if each and each.connection.account == earlier.connection.account)
-        return type(self)(next(same_account, earlier), self.destination)
+        for version in load_versions(self.destination).approved:
+            contract = read_contract(version.id)
+            if contract and contract.connection.account == earlier.connection.account:
+                return type(self)(contract, self.destination)
+        return type(self)(earlier, self.destination)
 
     @abstractmethod
     def accepts_files(self, session: Session) -> bool:

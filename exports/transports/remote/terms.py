@@ -174,7 +174,8 @@ class RemoteTerms(FolderTerms, AccountTerms):
         """
         for pattern, accepted in ((self.acknowledgment_name, True), (self.rejection_name, False)):
             if pattern:
-                folder, name = posixpath.split(posixpath.join(self.delivery_folder, expand_name(pattern, file_name)))
+                path = posixpath.join(self.delivery_folder, expand_name(pattern, file_name))
+                folder, name = posixpath.split(path)
                 disappears = accepted and self.acknowledged_by is AcknowledgedBy.DISAPPEARS
                 yield ResponseFile(folder, name, accepted, disappears)
 

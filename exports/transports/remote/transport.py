@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from exports.errors import PartnerUnavailableError
 from exports.models import ExportJob, Hold
-from exports.transports.base import OverlappingDestination, get_transport_class
+from exports.transports.base import OverlappingDestination, ScanResult, get_transport_class
 from exports.transports.remote import contract_overlaps, file_checks, polling, scans
 from exports.transports.remote.readiness import hold_if_name_taken, hold_if_overlapping
 from exports.transports.remote.server import ServerTransport, Session
@@ -20,7 +20,9 @@ if TYPE_CHECKING:
 
 class RemoteTransport(ServerTransport[Session], ABC):
     def is_ready(self, attempt: "Attempt") -> bool:
-        return not (hold_if_overlapping(self, attempt) or hold_if_name_taken(self, attempt))
+        if hold_if_overlapping(self, attempt):
+            return False
+        return not hold_if_name_taken(self, attempt)
 
     def find_overlap(self, *, has_access: bool) -> OverlappingDestination | None:
         return contract_overlaps.find_overlap(self.destination, self.contract, has_access=has_access)
@@ -31,11 +33,11 @@ class RemoteTransport(ServerTransport[Session], ABC):
     def check_files(self, jobs: Sequence[ExportJob], observed_by: str) -> None:
         file_checks.check_files(self, jobs, observed_by)
 
-    def scan(self, predicted: Sequence[str]) -> tuple[set[str], str]:
+    def scan(self, predicted: Sequence[str]) -> ScanResult:
         try:
             session = self.open_session()
         except PartnerUnavailableError as error:
-            return set(), str(error)
+            return ScanResult(set(), str(error))
         with closing(session):
             return scans.scan(session, get_terms(self.contract), self.contract.file_name, predicted)
 

@@ -41,11 +41,16 @@ def fence(attempt: Attempt, open_bucket: OpenBucket) -> float:
 
     Raise RequestError if the attempt's own server does not respond.
     """
-    earlier = [each for each in find_earlier_attempts(attempt) if each.intents]
-    return max((_fence(attempt, each, open_bucket) for each in earlier), default=0.0)
+    all_harmless_at = 0.0
+    for earlier in find_earlier_attempts(attempt):
+        if earlier.intents:
+            harmless_at = _fence(attempt, earlier, open_bucket)
+            all_harmless_at = max(all_harmless_at, harmless_at)
+    return all_harmless_at
 
 
 def _fence(attempt: Attempt, earlier: EarlierAttempt, open_bucket: OpenBucket) -> float:
+    """Try to abort an earlier attempt's uploads, and return the monotonic time from which it cannot publish."""
     attempt.write_idempotent(partial(record_fence, attempt, earlier.job))
     evidence = attempt.read(partial(load_evidence, earlier.job))  # After the fence, so that no upload is missed.
     response_seconds = get_terms(earlier.contract).timeout_seconds
@@ -56,13 +61,21 @@ def _fence(attempt: Attempt, earlier: EarlierAttempt, open_bucket: OpenBucket) -
         if is_same_account and not isinstance(error, RefusedError):
             raise
         return earlier.harmless_at + response_seconds
-    # An abort does not stop a Complete that the server has already begun.
-    return min(time.monotonic(), earlier.harmless_at) + response_seconds if _may_be_completing(evidence) else 0.0
+    if _may_be_completing(evidence):
+        # An abort does not stop a Complete that the server has already begun.
+        return min(time.monotonic(), earlier.harmless_at) + response_seconds
+    return 0.0
 
 
 def _may_be_completing(evidence: tuple[Evidence, ...]) -> bool:
-    requests = sum(isinstance(record, AboutToPublish) for record in evidence)
-    replies = [file.response.reply for record in evidence if isinstance(record, Published) for file in record.files]
+    """Return whether an attempt may have sent a Complete for which it recorded no response."""
+    requests = 0
+    replies: list[Reply] = []
+    for record in evidence:
+        if isinstance(record, AboutToPublish):
+            requests += 1
+        elif isinstance(record, Published):
+            replies += [file.response.reply for file in record.files]
     return len(replies) < requests or Reply.NO_RESPONSE in replies
 
 
@@ -97,8 +110,9 @@ def clean_up(destination: Destination, open_bucket: OpenBucket) -> None:
 
 
 def _abort_all(bucket: Bucket, evidence: Iterable[Evidence]) -> None:
-    uploads: list[Upload] = [
-        each for record in evidence if isinstance(record, UploadStarted) for each in record.uploads
-    ]
+    uploads: list[Upload] = []
+    for record in evidence:
+        if isinstance(record, UploadStarted):
+            uploads += record.uploads
     for upload in uploads:
         bucket.abort(upload)

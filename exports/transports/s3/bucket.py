@@ -39,7 +39,7 @@ class Head:
 
 
 class Bucket:
-    """Any thread may call any method."""
+    """A partner's bucket, with the credential that signs our requests. Thread-safe."""
 
     def __init__(self, terms: S3Terms, key: AccessKey | None, tenant_id: UUID, networks: AllowedNetworks) -> None:
         self.terms: Final = terms
@@ -57,9 +57,9 @@ class Bucket:
             page = self._call("list_objects_v2", **params)
             is_truncated = _require(page, "IsTruncated")
             objects = page.get("Contents", ())
-            if any(len(_require(each, "Key").encode()) > MAX_KEY_BYTES for each in objects):
+            if any(len(_require(entry, "Key").encode()) > MAX_KEY_BYTES for entry in objects):
                 raise NoResponseError(f"The server listed a key of more than {MAX_KEY_BYTES:,} bytes.")
-            yield from (each for each in objects if each["Key"].startswith(prefix))
+            yield from (entry for entry in objects if entry["Key"].startswith(prefix))
             if not is_truncated:
                 return
             params["ContinuationToken"] = _require(page, "NextContinuationToken")
@@ -96,7 +96,8 @@ class Bucket:
     def upload_part(self, upload: Upload, number: int, content: bytes) -> str:
         """Send a part, numbered from 1, and return its ETag. This can safely be repeated."""
         params = {"Key": upload.key, "UploadId": upload.upload_id, "PartNumber": number}
-        return str(_require(self._call("upload_part", **params, **_describe_body(content)), "ETag"))
+        result = self._call("upload_part", **params, **_describe_body(content))
+        return str(_require(result, "ETag"))
 
     def complete(
         self, upload: Upload, etags: Sequence[str], before_sending: Callable[[], None], *, overwrites: bool = False
@@ -105,7 +106,8 @@ class Bucket:
         parts = [{"PartNumber": number, "ETag": etag} for number, etag in enumerate(etags, 1)]
         params = {"Key": upload.key, "UploadId": upload.upload_id, "MultipartUpload": {"Parts": parts}}
         condition = {} if overwrites else self._condition
-        _require(self._call("complete_multipart_upload", before_sending, **params, **condition), "ETag")
+        result = self._call("complete_multipart_upload", before_sending, **params, **condition)
+        _require(result, "ETag")
 
     def abort(self, upload: Upload) -> None:
         """Discard an upload. One that is already gone counts as discarded, although it may have been completed."""
@@ -125,9 +127,8 @@ class Bucket:
         return upload
 
     def put(self, key: str, content: bytes) -> None:
-        _require(
-            self._call("put_object", Key=key, **_describe_body(content), **self._condition, **self._encryption), "ETag"
-        )
+        result = self._call("put_object", Key=key, **_describe_body(content), **self._condition, **self._encryption)
+        _require(result, "ETag")
 
     def delete(self, key: str) -> None:
         self._call("delete_object", Key=key)
@@ -138,7 +139,9 @@ class Bucket:
 
     @property
     def _encryption(self) -> dict[str, Any]:
-        return {"ServerSideEncryption": "aws:kms", "SSEKMSKeyId": self.terms.kms_key} if self.terms.kms_key else {}
+        if not self.terms.kms_key:
+            return {}
+        return {"ServerSideEncryption": "aws:kms", "SSEKMSKeyId": self.terms.kms_key}
 
     def _call(
         self, operation: str, before_sending: Callable[[], None] = lambda: None, /, **params: Any
@@ -153,7 +156,7 @@ class Bucket:
         with self._lock:
             if self._service is None or time.monotonic() >= self._renew_at:
                 if terms.role_arn and not terms.endpoint:
-                    sts = Service("sts", self.channel, terms.region, "", ())
+                    sts = Service("sts", self.channel, terms.region, endpoint="", keys=())
                     keys = assume_role(sts, terms.role_arn, self._tenant_id)
                 elif self._key and self._key.access_key_id and self._key.secret_access_key:
                     keys = (self._key.access_key_id, self._key.secret_access_key)

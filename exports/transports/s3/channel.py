@@ -95,7 +95,8 @@ class Channel:
 
     def _connect(self, connection: OutboundConnection, url: str) -> socket.socket:
         parts = urlsplit(url)
-        host, port = str(parts.hostname), parts.port or DEFAULT_PORTS[parts.scheme]
+        host = str(parts.hostname)
+        port = parts.port or DEFAULT_PORTS[parts.scheme]
         networks = self._networks
         if time.monotonic() >= self._deadline:
             raise NotSentError(f"There was no time left for a request to {parts.netloc}.")
@@ -117,7 +118,9 @@ class Channel:
     def _exchange(self, stream: socket.socket, request: Request, ends_at: float) -> Response:
         parts = urlsplit(request.url)
         headers = {"host": parts.netloc.encode(), "content-length": b"%d" % len(request.body)}
-        headers |= {name.lower(): value for name, value in request.headers.items() if name.lower() != "expect"}
+        for name, value in request.headers.items():
+            if name.lower() != "expect":  # The body is sent without waiting for "100 Continue".
+                headers[name.lower()] = value
         target = f"{parts.path or '/'}?{parts.query}".removesuffix("?")
         protocol = h11.Connection(h11.CLIENT)
         fields = [(name.encode(), value) for name, value in headers.items()]
@@ -131,7 +134,9 @@ class Channel:
         return self._receive(stream, protocol, ends_at, request)
 
     def _receive(self, stream: socket.socket, protocol: h11.Connection, ends_at: float, request: Request) -> Response:
-        status, headers, content = 0, {}, bytearray()
+        status = 0
+        headers: dict[str, str] = {}
+        content = bytearray()
         is_object = False
         while not isinstance(event := protocol.next_event(), h11.EndOfMessage):
             if isinstance(event, h11.Response):
@@ -140,12 +145,13 @@ class Channel:
                 headers = {name.decode(): value.decode("latin-1") for name, value in event.headers}
             elif isinstance(event, h11.Data):
                 content += event.data
-                if len(content) > (MAX_CONTENT_BYTES if is_object else MAX_DOCUMENT_BYTES):
+                max_bytes = MAX_CONTENT_BYTES if is_object else MAX_DOCUMENT_BYTES
+                if len(content) > max_bytes:
                     raise ConnectionError("the response is too large")
-            elif not isinstance(event, h11.InformationalResponse):
+            elif not isinstance(event, h11.InformationalResponse):  # The parser needs more data.
                 self._limit_wait(stream, ends_at + len(content) / MIN_BYTES_PER_SECOND)
                 data = stream.recv(_BLOCK_BYTES)
-                if not (data or status):
+                if not data and not status:
                     raise ConnectionError("the connection was closed")
                 protocol.receive_data(data)
         # The XML parser expands the entities of a document type. In UTF-16, which has NUL bytes, one could hide.

@@ -33,7 +33,9 @@ class S3Report(ConnectionReport, frozen=True):
         return self.honours_conditions
 
     def suggest_changes(self, terms: ConnectionTerms) -> dict[str, Any]:
-        changes: dict[str, Any] = {"is_write_only": True} if self.may_list is False else {}
+        changes: dict[str, Any] = {}
+        if self.may_list is False:
+            changes["is_write_only"] = True
         if self.honours_conditions is False:
             changes["conditional_writes"] = False
         return {name: value for name, value in changes.items() if getattr(terms, name) != value}
@@ -95,7 +97,8 @@ class ConnectionTest:
             message = "We may not list the bucket. Ask the partner to allow s3:ListBucket, or mark it as write-only."
             raise PartnerUnavailableError(message) from error
         for response in self._terms.list_responses(self._name):
-            if (result := self._session.inspect(response.name, response.folder)).found is Found.NO_RESPONSE:
+            result = self._session.inspect(response.name, response.folder)
+            if result.found is Found.NO_RESPONSE:
                 raise PartnerUnavailableError(f"Responses in {response.folder} cannot be listed. {result.text}")
         self._add_step("list", "The bucket can be listed.")
 
@@ -118,14 +121,15 @@ class ConnectionTest:
     def _publish(self) -> None:
         upload = self._bucket.create_upload(self._key, _SHA256)
         try:
-            self._bucket.complete(upload, [self._bucket.upload_part(upload, 1, _CONTENT)], lambda: None)
+            etag = self._bucket.upload_part(upload, 1, _CONTENT)
+            self._bucket.complete(upload, [etag], before_sending=lambda: None)
         except RequestError:
             with suppress(RequestError):
                 self._bucket.abort(upload)
             raise
 
     def _check_metadata(self) -> bool:
-        """Return whether the test file is still there."""
+        """Report whether the test file's checksum can be read. Return whether the file is still there."""
         try:
             found = self._session.find(self._name, self._terms.test_folder)
         except RefusedError as error:

@@ -37,6 +37,8 @@ def assume_role(sts: "Service", role_arn: str, tenant_id: UUID) -> tuple[str, ..
         if error.code != "AccessDenied":
             raise
         raise RefusedError(f"The partner's role does not trust us. {remedy}", error.status) from error
+
+    # The role must refuse an external ID that is not this tenant's.
     try:
         sts.call("assume_role", params | {"ExternalId": str(uuid4())})
     except RefusedError as error:

@@ -69,7 +69,7 @@ _NOT_OBSERVED: Final = StatResult(found=Found.NO_RESPONSE)
 T = TypeVar("T")
 
 
-class S3Delivery:
+class S3Transfer:
     def __init__(self, attempt: Attempt, file: ExportFile, open_bucket: OpenBucket) -> None:
         self._attempt: Final = attempt
         self._log: Final = DeliveryLog(open_case(attempt, file), attempt)
@@ -89,14 +89,16 @@ class S3Delivery:
         try:
             harmless_at = self._try_briefly(partial(fence, attempt, self._open_bucket))
             self._wait_unless_stopped(harmless_at - time.monotonic())
-            if (reason := self._log.find_obstacle(self._try_briefly(self._check_names))) is not None:
+            observed = self._try_briefly(self._check_names)
+            reason = self._log.find_obstacle(observed)
+            if reason is not None:
                 self._log.record(NotPublished(reason=reason))
                 end_obstructed(attempt, self._log.verdict)
                 return False
             self._try_briefly(self._create_uploads)
         finally:
             unregister()
-        started = UploadStarted(uploads=tuple(each.upload for each in self._uploads))
+        started = UploadStarted(uploads=tuple(open_upload.upload for open_upload in self._uploads))
         if not attempt.writes.append(encode(started)):
             raise BuildInterruptedError("The uploads could not be recorded.")
         self._log.note(started)
@@ -123,20 +125,21 @@ class S3Delivery:
 
     def close(self) -> None:
         """Abort the uploads if no Complete was sent. Otherwise they are left to the poll."""
-        if any(each.was_sent for each in self._uploads):
+        if any(upload.was_sent for upload in self._uploads):
             return
         self._bucket.channel.set_deadline(MAX_CLEAN_UP_SECONDS)
         with suppress(RequestError):
-            for each in self._uploads:
+            for open_upload in self._uploads:
                 failpoint("delivery.before_remove")
-                self._bucket.abort(each.upload)
-            is_recorded = any(isinstance(each, UploadStarted) for each in self._log.case.evidence)
-            if is_recorded and not any(each.has_unanswered_part for each in self._uploads):
+                self._bucket.abort(open_upload.upload)
+            is_recorded = any(isinstance(record, UploadStarted) for record in self._log.case.evidence)
+            if is_recorded and not any(upload.has_unanswered_part for upload in self._uploads):
                 self._attempt.append(CleanedUp())
 
     # Before authorization
 
     def _try_briefly(self, step: Callable[[], T]) -> T:
+        """Run a step, and repeat it for up to MAX_PREPARE_SECONDS while it gets no response."""
         ends_at = time.monotonic() + MAX_PREPARE_SECONDS
         tries = 0
         while True:
@@ -146,9 +149,9 @@ class S3Delivery:
                 return step()
             except RequestError as error:
                 pause = get_backoff(tries)
-                if not self._attempt.stop.is_set and (
-                    not isinstance(error, NoResponseError) or time.monotonic() + pause >= ends_at
-                ):
+                may_retry = isinstance(error, NoResponseError) and time.monotonic() + pause < ends_at
+                # A stop interrupts the request, so its error is not the server's. The wait below reports the stop.
+                if not may_retry and not self._attempt.stop.is_set:
                     raise
             self._wait_unless_stopped(pause)
             tries += 1
@@ -168,10 +171,15 @@ class S3Delivery:
         return observed
 
     def _create_uploads(self) -> None:
-        terms, files = self._bucket.terms, self._log.case.files
-        contents = (render_control_file(control.content, files[0]) for control in terms.control_files)
-        sources: list[Callable[[], BinaryIO]] = [self._file.open, *(partial(io.BytesIO, each) for each in contents)]
-        for file, source in list(zip(files, sources, strict=True))[len(self._uploads) :]:
+        terms = self._bucket.terms
+        files = self._log.case.files
+        sources: list[Callable[[], BinaryIO]] = [self._file.open]
+        for control in terms.control_files:
+            content = render_control_file(control.content, files[0])
+            sources.append(partial(io.BytesIO, content))
+
+        created = len(self._uploads)  # A retry continues after the uploads that exist.
+        for file, source in zip(files[created:], sources[created:], strict=True):
             upload = self._bucket.create_upload(terms.get_key(file.name), file.sha256)
             self._uploads.append(OpenUpload(self._bucket, upload, file, source))
 
@@ -184,7 +192,8 @@ class S3Delivery:
         for upload in self._uploads:
             response = self._retry("publish", partial(self._publish, upload))
             failpoint("delivery.after_publish")
-            result = PublishedFile(final=upload.expected.name, response=response, after=self._observe(upload, response))
+            after = self._observe(upload, response)
+            result = PublishedFile(final=upload.expected.name, response=response, after=after)
             self._is_publishing = False
             record = Published(files=(result,))
             self._log.note(record)
@@ -194,14 +203,15 @@ class S3Delivery:
                 message = f"The server refuses to publish files. {response.text} Run the connection test."
                 self._attempt.hold(HoldCause.PAUSED, message)
             if not is_proved or upload is self._uploads[-1]:
-                self._last_evidence = record
+                self._last_evidence = record  # `run()` stores it together with the outcome.
                 return
             self._attempt.append(record)
 
     def _send_parts(self) -> None:
+        data, *controls = self._uploads
         try:
-            self._uploads[0].send_parts(self._attempt.progress_tracker.uploaded)
-            for control in self._uploads[1:]:
+            data.send_parts(self._attempt.progress_tracker.uploaded)
+            for control in controls:
                 control.send_parts()
         except OSError as error:
             raise DeliveryAbortedError(
@@ -216,13 +226,17 @@ class S3Delivery:
         name = upload.expected.name
         session = S3Session(self._bucket)
         is_data = upload is self._uploads[0]
-        observed = self._check_names() if is_data else {name: session.find(name)}
-        responses = {}
         if is_data:
-            if (reason := self._log.find_obstacle(observed)) is not None:
+            observed = self._check_names()
+            reason = self._log.find_obstacle(observed)
+            if reason is not None:
                 raise DeliveryAbortedError(reason)
             is_reusable = self._log.case.terms.has_reusable_name
             responses = find_existing_responses(session, self._bucket.terms, name, has_reusable_name=is_reusable)
+        else:
+            observed = {name: session.find(name)}
+            responses = {}
+
         planned = FileToPublish(temporary="", final=name, before=observed[name])
         intent = AboutToPublish(files=(planned,), existing_responses=responses)
         overwrites = self._log.case.may_overwrite and observed[name].found is Found.PRESENT
@@ -234,7 +248,11 @@ class S3Delivery:
         failpoint("delivery.after_intent")
 
     def _observe(self, upload: OpenUpload, response: ServerResponse) -> StatResult:
-        """Return what is under a file's name after its Complete. The effort depends on what the response proves."""
+        """Return what is under a file's name after its Complete.
+
+        One look is enough if the server confirmed a new file. Otherwise the result may be the only proof, so a failed
+        check is retried, and a Complete without any response gets MAX_SETTLE_SECONDS to take effect.
+        """
         session = S3Session(self._bucket)
         name = upload.expected.name
         if response.reply is Reply.NOT_SENT:
@@ -243,7 +261,9 @@ class S3Delivery:
             return session.inspect(name)
         self._is_publishing = False
         is_settled = response.reply is Reply.ACCEPTED or response.code is not None or self._bucket.terms.is_write_only
-        ends_at = time.monotonic() + (0 if is_settled else MAX_SETTLE_SECONDS)
+        ends_at = time.monotonic()
+        if not is_settled:
+            ends_at += MAX_SETTLE_SECONDS
         try:
             while True:
                 found = self._retry("stat", partial(session.find, name))

@@ -13,25 +13,41 @@ _PARTITIONS: Final = {"cn-": "aws-cn", "us-gov-": "aws-us-gov"}
 _SECONDS_PER_DAY: Final = 86_400
 
 
+def _get_partition(region: str) -> str:
+    """Return the part of an ARN that names the group of AWS regions to which `region` belongs."""
+    for prefix, partition in _PARTITIONS.items():
+        if region.startswith(prefix):
+            return partition
+    return "aws"
+
+
 def make_bucket_policy(contract: Contract) -> dict[str, Any]:
     terms = get_terms(contract)
-    partition = next((name for start, name in _PARTITIONS.items() if terms.region.startswith(start)), "aws")
-    bucket = f"arn:{partition}:s3:::{terms.bucket}"
+    bucket = f"arn:{_get_partition(terms.region)}:s3:::{terms.bucket}"
+
     delivered = [terms.get_key("*")]
-    tested = [terms.get_key(f"{TEST_FILE_PREFIX}*", terms.test_folder)] if terms.test_writes_files else []
-    notices = [terms.get_key("*", contract.notices_to)] if contract.notices_to.startswith("/") else []
+    tested = []
+    if terms.test_writes_files:
+        tested.append(terms.get_key(f"{TEST_FILE_PREFIX}*", terms.test_folder))
+    notices = []
+    if contract.notices_to.startswith("/"):
+        notices.append(terms.get_key("*", contract.notices_to))
     responses = [terms.get_key("*", response.folder) for response in terms.list_responses(contract.file_name)]
-    readable = [] if terms.is_write_only else list(dict.fromkeys(delivered + tested + responses))
+    readable = []
+    if not terms.is_write_only:
+        readable = list(dict.fromkeys(delivered + tested + responses))
+
     allow = {"Effect": "Allow", "Principal": {"AWS": [terms.role_arn or "ARN-OF-THE-ACCESS-KEY'S-USER"]}}
-    statements: list[dict[str, Any]] = [
-        allow | {"Action": actions, "Resource": [f"{bucket}/{key}" for key in dict.fromkeys(keys)]}
-        for actions, keys in (
-            (["s3:PutObject", "s3:AbortMultipartUpload"], delivered + tested + notices),
-            (["s3:GetObject"], readable),
-            (["s3:DeleteObject"], tested),
-        )
-        if keys
+    permissions = [
+        (["s3:PutObject", "s3:AbortMultipartUpload"], delivered + tested + notices),
+        (["s3:GetObject"], readable),
+        (["s3:DeleteObject"], tested),
     ]
+    statements: list[dict[str, Any]] = []
+    for actions, keys in permissions:
+        if keys:
+            resources = [f"{bucket}/{key}" for key in dict.fromkeys(keys)]
+            statements.append(allow | {"Action": actions, "Resource": resources})
     if readable:
         listing = {"Action": ["s3:ListBucket"], "Resource": [bucket]}
         statements.append(allow | listing | {"Condition": {"StringLike": {"s3:prefix": readable}}})

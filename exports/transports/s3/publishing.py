@@ -46,8 +46,9 @@ class OpenUpload:
         with ThreadPoolExecutor(MAX_CONCURRENT_PARTS, thread_name_prefix="s3-part") as threads:
             missing = [number for number in range(1, count + 1) if number not in self._etags]
             try:
-                for sending in as_completed([threads.submit(self._send_part, number) for number in missing]):
-                    sending.result()
+                futures = [threads.submit(self._send_part, number) for number in missing]
+                for future in as_completed(futures):
+                    future.result()  # Raises the part's error, if any.
                     progress(min(len(self._etags) * self._part_bytes, self.expected.size))
             finally:
                 threads.shutdown(cancel_futures=True)
@@ -76,13 +77,13 @@ class OpenUpload:
         def announce() -> None:
             nonlocal is_announced
             record_intent()
-            is_announced = self.was_sent = True
+            is_announced = True
+            self.was_sent = True
             failpoint("delivery.before_publish")
 
+        etags = [self._etags[number] for number in sorted(self._etags)]
         try:
-            self.bucket.complete(
-                self.upload, [etag for _, etag in sorted(self._etags.items())], announce, overwrites=overwrites
-            )
+            self.bucket.complete(self.upload, etags, announce, overwrites=overwrites)
         except RequestError as error:
             if not is_announced:
                 raise

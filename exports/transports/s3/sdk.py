@@ -107,7 +107,9 @@ class Service:
 
 
 def _convert(request: AWSPreparedRequest, operation: str) -> Request:
-    body = request.body.read() if hasattr(request.body, "read") else request.body or b""
+    body = request.body or b""
+    if hasattr(request.body, "read"):
+        body = request.body.read()
     headers = {name: _to_bytes(value) for name, value in request.headers.items()}
     return Request(request.method, request.url, headers, _to_bytes(body), reads_object=operation == "get_object")
 
@@ -117,7 +119,10 @@ def _to_bytes(value: str | bytes) -> bytes:
 
 
 def _explain(details: Mapping[str, Any], response: Response, operation: str) -> RequestError:
-    status = HTTPStatus.INTERNAL_SERVER_ERROR if response.status < HTTPStatus.MULTIPLE_CHOICES else response.status
+    status = response.status
+    if status < HTTPStatus.MULTIPLE_CHOICES:
+        # An error in the body of a successful response counts as a fault of the server.
+        status = HTTPStatus.INTERNAL_SERVER_ERROR
     if status < HTTPStatus.BAD_REQUEST:
         return _explain_redirect(response)
     code = make_printable(details.get("Code") or str(response.status), 60)
@@ -134,7 +139,7 @@ def _explain(details: Mapping[str, Any], response: Response, operation: str) -> 
         message = f"{message} {_REMEDIES[code]}"
 
     is_server_fault = status >= HTTPStatus.INTERNAL_SERVER_ERROR and status != HTTPStatus.NOT_IMPLEMENTED
-    if is_server_fault or not _PASSING_FAULTS.isdisjoint({code, str(status)}):
+    if is_server_fault or code in _PASSING_FAULTS or str(status) in _PASSING_FAULTS:
         return NoResponseError(message)
     return RefusedError(message, status, code)
 

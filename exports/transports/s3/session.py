@@ -40,17 +40,21 @@ class S3Session:
         if first is None or first["Key"] != key:
             return _ABSENT
         listed = StatResult(found=Found.PRESENT, size=first.get("Size"))
+        if not with_hash:
+            return listed
         try:
-            head = self.bucket.head(key) if with_hash else None
+            head = self.bucket.head(key)
         except RefusedError as error:
             if error.status != HTTPStatus.NOT_FOUND:  # The partner may have collected it since the listing.
                 raise
             return listed
-        return StatResult(found=Found.PRESENT, size=head.size, sha256=head.sha256) if head else listed
+        return StatResult(found=Found.PRESENT, size=head.size, sha256=head.sha256)
 
     def stat_many(self, names: Sequence[str], folder: str = "") -> dict[str, StatResult]:
-        if len(names) > MAX_SINGLE_CHECKS and (listed := self.list_names(folder)) is not None:
-            return {name: listed.get(name, _ABSENT) for name in names}
+        if len(names) > MAX_SINGLE_CHECKS:
+            listed = self.list_names(folder)
+            if listed is not None:
+                return {name: listed.get(name, _ABSENT) for name in names}
         return {name: self._observe(partial(self.find, name, folder, with_hash=False)) for name in names}
 
     def inspect(self, name: str, folder: str = "") -> StatResult:
@@ -58,7 +62,7 @@ class S3Session:
 
     def list_names(self, folder: str = "") -> dict[str, StatResult] | None:
         try:
-            return {each.name: StatResult(found=Found.PRESENT, size=each.size) for each in self.list_files(folder)}
+            return {file.name: StatResult(found=Found.PRESENT, size=file.size) for file in self.list_files(folder)}
         except PartnerUnavailableError:
             return None
 
@@ -66,10 +70,14 @@ class S3Session:
         key = self._terms.get_key(name, folder)
         try:
             head = self.bucket.head(key)
-            return self.bucket.read(key, head, 0, head.size) if head.size <= max_bytes else None
+            if head.size > max_bytes:
+                return None
+            return self.bucket.read(key, head, 0, head.size)
         except RequestError as error:
             # A caller takes None for a file without hashes. That is true only if it will never be readable.
-            self.is_broken |= not (isinstance(error, RefusedError) and error.status == HTTPStatus.FORBIDDEN)
+            is_forbidden = isinstance(error, RefusedError) and error.status == HTTPStatus.FORBIDDEN
+            if not is_forbidden:
+                self.is_broken = True
             return None
 
     def list_files(self, folder: str = "") -> list[RemoteFile]:
@@ -78,9 +86,9 @@ class S3Session:
         if len(found) > MAX_LISTED_NAMES:
             raise PartnerUnavailableError(f"There are too many objects under /{prefix} to list them.")
         return [
-            RemoteFile(each["Key"].removeprefix(prefix), each.get("Size"), each.get("LastModified"))
-            for each in found
-            if each["Key"] != prefix  # Consoles create such an object to show an empty folder.
+            RemoteFile(entry["Key"].removeprefix(prefix), entry.get("Size"), entry.get("LastModified"))
+            for entry in found
+            if entry["Key"] != prefix  # Consoles create such an object to show an empty folder.
         ]
 
     def stream(self, name: str, folder: str = "") -> Iterator[bytes]:

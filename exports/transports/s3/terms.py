@@ -52,8 +52,11 @@ def _check_endpoint(value: str) -> str:
     host = checks.check_host(parts.hostname or "").removesuffix(".")
     if host.endswith((".amazonaws.com", ".amazonaws.com.cn", ".api.aws")):
         raise ValueError("For Amazon S3, leave the endpoint empty and enter the region.")
-    port = "" if parts.port in (None, DEFAULT_PORTS[parts.scheme]) else f":{parts.port}"
-    return f"{parts.scheme}://{f'[{host}]' if ':' in host else host}{port}"
+    if ":" in host:  # An IPv6 address.
+        host = f"[{host}]"
+    if parts.port in (None, DEFAULT_PORTS[parts.scheme]):
+        return f"{parts.scheme}://{host}"
+    return f"{parts.scheme}://{host}:{parts.port}"
 
 
 Region = Annotated[Line, AfterValidator(_require_match(r"[a-z0-9]+(-[a-z0-9]+)*", "Enter a region such as eu-west-1."))]

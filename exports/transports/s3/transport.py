@@ -27,13 +27,14 @@ from exports.delivery.proof_rules import find_missing_files
 from exports.errors import PartnerUnavailableError
 from exports.files.spool import ExportFile
 from exports.support.credentials import Credential, SecretError
+from exports.transports.base import ScanResult
 from exports.transports.remote.credentials import read_credential
 from exports.transports.remote.transport import RemoteTransport
 from exports.transports.s3 import abandoned_uploads
 from exports.transports.s3.bucket import Bucket
 from exports.transports.s3.connection_test import MAX_RESPONSE_SECONDS, ConnectionTest, S3Report
 from exports.transports.s3.credentials import AccessKey
-from exports.transports.s3.delivery import S3Delivery
+from exports.transports.s3.delivery import S3Transfer
 from exports.transports.s3.errors import NotSentError, RefusedError, RequestError
 from exports.transports.s3.publishing import OpenUpload
 from exports.transports.s3.session import S3Session
@@ -71,8 +72,9 @@ class S3Transport(RemoteTransport[S3Session]):
             session.find("access-check", with_hash=False)
         return session
 
-    def start(self, attempt: Attempt, file: ExportFile) -> S3Delivery:
-        return S3Delivery(attempt, file, partial(self._find_bucket, _open_bucket(self._terms, attempt.job.tenant_id)))
+    def start(self, attempt: Attempt, file: ExportFile) -> S3Transfer:
+        bucket = _open_bucket(self._terms, attempt.job.tenant_id)
+        return S3Transfer(attempt, file, partial(self._find_bucket, bucket))
 
     def test_connection(self, save: Callable[[S3Report], None]) -> S3Report:
         timeout = {"timeout_seconds": min(self._terms.timeout_seconds, MAX_RESPONSE_SECONDS)}
@@ -105,13 +107,18 @@ class S3Transport(RemoteTransport[S3Session]):
 
         missing = find_missing_files(case)
         for file, control in zip(case.files[1:], self._terms.control_files, strict=True):
-            if file not in missing or (before := session.find(file.name)).found is Found.PRESENT:
+            if file not in missing:
                 continue
+            before = session.find(file.name)
+            if before.found is Found.PRESENT:
+                continue
+
             started = session.bucket.create_upload(self._terms.get_key(file.name), file.sha256)
             record(UploadStarted(uploads=(started,)))
             content = render_control_file(control.content, case.files[0])
             upload = OpenUpload(session.bucket, started, file, partial(io.BytesIO, content))
             upload.send_parts()
+
             intent = AboutToPublish(files=(FileToPublish(temporary="", final=file.name, before=before),))
             response = upload.complete(partial(announce, intent))
             after = session.inspect(file.name)
@@ -119,9 +126,9 @@ class S3Transport(RemoteTransport[S3Session]):
             if response.reply is not Reply.ACCEPTED and after.sha256 != file.sha256:
                 return  # A control file may promise that the ones before it are there.
 
-    def scan(self, predicted: Sequence[str]) -> tuple[set[str], str]:
+    def scan(self, predicted: Sequence[str]) -> ScanResult:
         if self._terms.is_write_only:
-            return set(), "The bucket is write-only. Ask the partner which files it has received."
+            return ScanResult(set(), "The bucket is write-only. Ask the partner which files it has received.")
         return super().scan(predicted)
 
     def put_notice(self, name: str, body: bytes) -> None:
@@ -139,7 +146,8 @@ class S3Transport(RemoteTransport[S3Session]):
         """Return the bucket that a version of the contract names: `own`, or else a former one."""
         if contract.connection.account == own.terms.account:
             return own
-        former = _open_bucket(get_terms(self.for_account_of(contract).contract), self.destination.tenant_id)
+        former_contract = self.for_account_of(contract).contract
+        former = _open_bucket(get_terms(former_contract), self.destination.tenant_id)
         former.channel.set_deadline(former.terms.timeout_seconds)
         return former
 

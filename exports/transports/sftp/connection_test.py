@@ -82,9 +82,13 @@ class _TestRun:
         self._save = save
         self._report = SftpReport()
         self._step_started_at = time.monotonic()
-        names = [f"connection-test-{uuid.uuid4()}-{number}" for number in (1, 2, 3)]
-        self._first, self._second, self._renamed = (terms.temporary_name.replace("{name}", name) for name in names)
+        self._first = self._make_name(1)
+        self._second = self._make_name(2)
+        self._renamed = self._make_name(3)
         self._written: list[tuple[str, str]] = []
+
+    def _make_name(self, number: int) -> str:
+        return self._terms.temporary_name.replace("{name}", f"connection-test-{uuid.uuid4()}-{number}")
 
     def add_step(self, name: StepName, text: str, *, passed: bool = True) -> None:
         now = time.monotonic()
@@ -262,4 +266,5 @@ def _check_connection(session: SftpSession) -> None:
 def _describe(response: ServerResponse) -> str:
     if response.reply is Reply.NO_RESPONSE:
         return "the server did not respond."
-    return f"the server responded “{response.text or f'status {response.code}'}”."
+    text = response.text or f"status {response.code}"
+    return f"the server responded “{text}”."

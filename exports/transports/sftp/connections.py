@@ -110,10 +110,15 @@ class SessionPool:
         before_remote_wait.get()()
         has_turn = False
         deadline = time.monotonic() + self.terms.timeout_seconds
-        while not (has_turn or (stop and stop.is_set) or time.monotonic() > deadline):
+        # Wait for a turn to connect. The limit only spares the server, so go on without one after the timeout.
+        while not has_turn and time.monotonic() <= deadline:
+            if stop and stop.is_set:
+                break
             has_turn = handshakes.acquire(timeout=STOP_POLL_SECONDS)
         try:
-            return self._take_idle() or open_session(self.terms, stop)
+            if session := self._take_idle():  # Another export may have released one during the wait.
+                return session
+            return open_session(self.terms, stop)
         finally:
             if has_turn:
                 handshakes.release()

@@ -36,7 +36,10 @@ def deliver_missing_files(
     # The data file is never among the missing files, so an empty stream stands in for its content.
     for file in list_local_files(terms, case.files, io.BytesIO):
         final = file.expected.name
-        if file.expected in missing and (before := session.inspect(final)).found in (Found.ABSENT, Found.HIDDEN):
+        if file.expected not in missing:
+            continue
+        before = session.inspect(final)
+        if before.found in (Found.ABSENT, Found.HIDDEN):
             # Every retry adds evidence, so the evidence count makes the temporary name unique. The offset keeps it
             # apart from the attempt's own uploads, which are numbered from 1.
             file.temporary = make_temporary_name(terms, final, attempt_id, 1_000 + len(case.evidence))
@@ -57,8 +60,12 @@ def _publish(session: SftpSession, terms: SftpTerms, file: File, record_intent: 
     not_sent = ServerResponse(reply=Reply.NOT_SENT)
     with file.open() as source:
         if terms.publishing is Publishing.DIRECT:
-            return session.put(final, terms.folder, source, size) if record_intent() else not_sent
+            if not record_intent():
+                return not_sent
+            return session.put(final, terms.folder, source, size)
         response = session.put(file.temporary, terms.temporary_folder, source, size)
     if response.reply is not Reply.ACCEPTED:
         return response
-    return session.rename(file.temporary, final) if record_intent() else not_sent
+    if not record_intent():
+        return not_sent
+    return session.rename(file.temporary, final)

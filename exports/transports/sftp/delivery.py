@@ -9,17 +9,17 @@ from exports.transports.remote.delivery_log import open_case
 from exports.transports.remote.readiness import end_obstructed
 from exports.transports.sftp.connections import SessionPool
 from exports.transports.sftp.fencing import begin_fencing
-from exports.transports.sftp.publishing import PartnerDelivery
+from exports.transports.sftp.publishing import Publisher
 
 if TYPE_CHECKING:
     from exports.worker.attempt import Attempt
 
 
-class SftpDelivery:
+class SftpTransfer:
     def __init__(self, attempt: Attempt, file: ExportFile, pool: SessionPool) -> None:
         self._attempt: Final = attempt
         self._file: Final = file
-        self._delivery: Final = PartnerDelivery(
+        self._publisher: Final = Publisher(
             open_case(attempt, file),
             attempt.writes.attempt_id,
             file.open,
@@ -31,17 +31,17 @@ class SftpDelivery:
     def prepare(self) -> bool:
         """Fence earlier attempts and check the folder. If the name is taken, the export waits or fails."""
         attempt = self._attempt
-        verdict = self._delivery.prepare(attempt.stop, begin_fencing(attempt))
+        verdict = self._publisher.prepare(attempt.stop, begin_fencing(attempt))
         if verdict is not None:
             end_obstructed(attempt, verdict)
         return verdict is None
 
     def run(self) -> None:
-        verdict = self._delivery.run()
-        self._attempt.finish(self._file, verdict, self._delivery.last_evidence)
+        verdict = self._publisher.run()
+        self._attempt.finish(self._file, verdict, self._publisher.last_evidence)
 
     def request_shutdown(self) -> None:
-        self._delivery.request_shutdown()
+        self._publisher.request_shutdown()
 
     def close(self) -> None:
-        self._delivery.close()
+        self._publisher.close()

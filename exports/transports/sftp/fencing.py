@@ -22,12 +22,19 @@ def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
 
     The caller must either remove each file or wait until the fenced attempt's delivery deadline has passed.
     """
-    return [file for earlier in find_earlier_attempts(attempt) for file in _fence(attempt, earlier)]
+    files: list[EarlierFile] = []
+    for earlier in find_earlier_attempts(attempt):
+        files += _fence(attempt, earlier)
+    return files
 
 
 def _fence(attempt: Attempt, earlier: EarlierAttempt) -> Iterator[EarlierFile]:
     terms = get_terms(earlier.contract)
-    for name in dict.fromkeys(file.temporary for record in earlier.intents for file in record.files):
+    names: list[str] = []
+    for intent in earlier.intents:
+        names += [planned.temporary for planned in intent.files]
+
+    for name in dict.fromkeys(names):
         file = EarlierFile(name, terms.upload_folder, earlier.harmless_at)
         if not name:
             # A direct write leaves nothing to remove. Exclusive creation protects a replacement, but not a sequence.

@@ -2,7 +2,7 @@
 
 import time
 from collections.abc import Callable, Sequence
-from typing import Final
+from typing import Final, NamedTuple
 
 from exports.delivery.evidence import Found, Interrupted, PublishedFile, Reply, ServerResponse, StatResult
 from exports.support.failpoints import failpoint
@@ -32,6 +32,13 @@ _NOT_SENT: Final = ServerResponse(reply=Reply.NOT_SENT)
 StatResults = dict[str, StatResult]
 
 
+class _PendingStat(NamedTuple):
+    """A check of the final names that was sent with the last rename. Only its own session can deliver the results."""
+
+    session: SftpSession
+    wait: Callable[[], StatResults]
+
+
 class FinalNames:
     """Publishes files on the partner's server under their final names.
 
@@ -54,7 +61,7 @@ class FinalNames:
         self._temporaries: Final = temporaries
         self._recorder: Final = recorder
         self._is_posix_rename_refused = False
-        self._pending_stat: tuple[SftpSession, Callable[[], StatResults]] | None = None
+        self._pending_stat: _PendingStat | None = None
 
     def publish(self, files: Sequence[File], progress: Progress) -> dict[str, ServerResponse]:
         """Publish files in order, and return a mapping from each final file name to the server's response.
@@ -110,7 +117,8 @@ class FinalNames:
         )
         wait = session.begin_rename(file.temporary, file.expected.name, replace=is_posix)
         if file is all_files[-1]:  # Pipelining the stat with the last rename saves a round trip.
-            self._pending_stat = (session, session.begin_stat_many([each.expected.name for each in all_files]))
+            names = [other.expected.name for other in all_files]
+            self._pending_stat = _PendingStat(session, session.begin_stat_many(names))
         response = wait()
         if is_posix and response.code in (UNSUPPORTED, PERMISSION_DENIED):
             # Some servers announce the extension and then refuse it. Nothing was renamed.
@@ -126,7 +134,9 @@ class FinalNames:
         session = self._connection.session
         opened = session.create(file.expected.name, replace=self._was_taken(file.expected.name))
         if isinstance(opened, ServerResponse):
-            return opened.model_copy(update={"reply": Reply.NOT_SENT}) if opened.reply is Reply.REFUSED else opened
+            if opened.reply is Reply.REFUSED:
+                return opened.model_copy(update={"reply": Reply.NOT_SENT})
+            return opened
         with file.open() as source:
             return session.write(opened, source, file.expected.size, progress)()
 
@@ -139,15 +149,17 @@ class FinalNames:
         checked first, a file that is renamed between the two checks would not be found under either name.
         """
         accepted = all(responses.get(file.expected.name, _NOT_SENT).reply is Reply.ACCEPTED for file in files)
+        temporaries: StatResults = {}
         if not accepted:
             self._pending_stat = None
-        temporaries = {} if accepted else self._temporaries.stat(session, files)
+            temporaries = self._temporaries.stat(session, files)
         finals = self._stat_finals(session, files)
         deadline = time.monotonic() + MAX_VISIBILITY_DELAY_SECONDS
         while accepted and Found.ABSENT in {result.found for result in finals.values()}:
             # While the temporary name exists, the rename may not be visible yet. Otherwise the file was collected.
             temporaries = self._temporaries.stat(session, files)
-            if Found.PRESENT not in {result.found for result in temporaries.values()} or time.monotonic() >= deadline:
+            has_temporary = any(result.found is Found.PRESENT for result in temporaries.values())
+            if not has_temporary or time.monotonic() >= deadline:
                 break
             time.sleep(STAT_INTERVAL_SECONDS)
             finals = self._stat_finals(session, files)
@@ -160,10 +172,13 @@ class FinalNames:
 
         Also get the hash of a remote file if its size alone cannot prove that it is the file we uploaded.
         """
-        pending_session, wait = self._pending_stat or (None, None)
+        pending = self._pending_stat
         self._pending_stat = None
-        names = [file.expected.name for file in files]
-        results = wait() if wait and pending_session is session else session.stat_many(names)
+        if pending is not None and pending.session is session:
+            results = pending.wait()
+        else:
+            results = session.stat_many([file.expected.name for file in files])
+
         for name, result in results.items():
             needs_hash = self._directly or result.size is None or self._was_taken(name)
             if result.found is Found.PRESENT and needs_hash:

@@ -20,13 +20,19 @@ def split_host_keys(texts: object) -> object:
 
     A key in the RFC 4716 format, which spans several lines, is converted to the OpenSSH format.
     """
-    if not isinstance(texts, list | tuple) or not all(isinstance(each, str) for each in texts):
+    if not isinstance(texts, list | tuple) or not all(isinstance(text, str) for text in texts):
         return texts
+    all_lines: list[str] = []
+    for text in texts:
+        all_lines += text.splitlines() or [""]  # An empty text is kept, so that validation rejects it.
+
     keys = []
-    lines = (line.strip() for text in texts for line in text.splitlines() or [""])
+    lines = (line.strip() for line in all_lines)
     for line in lines:
         if _RFC_4716_BEGIN.fullmatch(line):
-            keys.append(_convert_rfc_4716(takewhile(lambda each: not each.startswith("----"), lines)))
+            # This consumes the key's lines and its end marker, so the loop continues after them.
+            key_lines = takewhile(lambda key_line: not key_line.startswith("----"), lines)
+            keys.append(_convert_rfc_4716(key_lines))
         elif not line.startswith("#"):
             keys.append(line)
     return keys
@@ -34,12 +40,15 @@ def split_host_keys(texts: object) -> object:
 
 def _convert_rfc_4716(lines: Iterable[str]) -> str:
     """Convert the lines between a key's markers. Headers contain a colon, and a backslash continues them."""
-    body = "".join(line for line in "\n".join(lines).replace("\\\n", "").split("\n") if ":" not in line)
+    unfolded = "\n".join(lines).replace("\\\n", "")
+    body = "".join(line for line in unfolded.split("\n") if ":" not in line)
     try:
         blob = base64.b64decode(body, validate=True)
     except ValueError:
         raise ValueError("The key is damaged. Paste it whole, from BEGIN SSH2 PUBLIC KEY to END.") from None
-    key_type = blob[4 : 4 + int.from_bytes(blob[:4], "big")].decode(errors="replace")
+    # A key starts with the name of its type, preceded by that name's length in four bytes.
+    name_length = int.from_bytes(blob[:4], "big")
+    key_type = blob[4 : 4 + name_length].decode(errors="replace")
     return f"{key_type} {body}"
 
 
@@ -53,16 +62,17 @@ def check_host_key(value: str) -> str:
         del parts[0]  # ssh-keyscan and known_hosts put the host name first.
     if len(value) > _MAX_KEY_LENGTH or len(parts) < 2:  # noqa: PLR2004 - a type and a key
         raise ValueError("Paste the server's public key: its type, a space, and its base64 text.")
-    if parts[0] not in HOST_KEY_TYPES:
+    key_type, encoded_key, *_comment = parts
+    if key_type not in HOST_KEY_TYPES:
         raise ValueError(f"The key must be of type {', '.join(HOST_KEY_TYPES)}.")
-    name = parts[0].encode()
+    name = key_type.encode()
     try:
         blob = decode_host_key(" ".join(parts))
     except binascii.Error:
         blob = b""
     if not blob.startswith(len(name).to_bytes(4, "big") + name):
         raise ValueError("The base64 text does not hold a key of the type it names. Copy the whole line.")
-    return " ".join(parts[:2])
+    return f"{key_type} {encoded_key}"
 
 
 def decode_host_key(value: str) -> bytes:

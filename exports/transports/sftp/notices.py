@@ -37,4 +37,6 @@ def _upload_and_rename(session: SftpSession, terms: SftpTerms, name: str, body: 
         session.remove(temporary, terms.temporary_folder)
     # An earlier try may have published the notice. Most servers refuse to rename over it.
     found = session.stat_many([name])[name]
-    return ServerResponse(reply=Reply.ACCEPTED) if found.size == len(body) else response
+    if found.size == len(body):
+        return ServerResponse(reply=Reply.ACCEPTED)
+    return response

@@ -47,8 +47,10 @@ def _remove(session: SftpSession, terms: SftpTerms, destination: Destination, at
     response = session.remove(name, terms.temporary_folder)
     context = {"destination_id": str(destination.id), "attempt_id": str(attempt_id), "result": response.reply}
     logger.warning("orphaned_file_found", extra=context)
-    metrics.removed_partner_files.inc(response.reply is Reply.ACCEPTED)
-    return response.reply is Reply.ACCEPTED
+    is_removed = response.reply is Reply.ACCEPTED
+    if is_removed:
+        metrics.removed_partner_files.inc()
+    return is_removed
 
 
 def _record_clean_up(attempt_id: UUID) -> None:

@@ -46,8 +46,10 @@ def remove_earlier_files(
         BuildStoppedError: The `stop` signal was set while this function was waiting.
     """
     for file in files:
-        if terms.may_remove and (file.remove(session) or session.is_broken):
-            continue
+        if terms.may_remove:
+            is_removed = file.remove(session)
+            if is_removed or session.is_broken:  # After a broken session, the caller reconnects and starts again.
+                continue
         before_remote_wait.get()()
         if stop.wait(max(0.0, file.harmless_at - time.monotonic())):
             raise BuildStoppedError

@@ -62,7 +62,7 @@ the attempt releases its lease.
 """
 
 
-class PartnerDelivery:
+class Publisher:
     """Delivers the files of one export attempt to the partner's server.
 
     Call `prepare` before the delivery is authorized, and `run` afterwards. Always call `close` at the end.
@@ -190,12 +190,17 @@ class PartnerDelivery:
         if self.last_evidence is not None:
             self._connection.end_hold()
         self._connection.close(self._temporaries.remove, reconnect=self._temporaries.has_leftovers)
-        if self._has_started and not (self._directly or self.last_evidence or self._temporaries.may_hold_contacts):
+        is_unfinished_upload = self._has_started and not self._directly and self.last_evidence is None
+        if is_unfinished_upload and not self._temporaries.may_hold_contacts:
             self._recorder.append(CleanedUp())
 
     # Before authorization
 
     def _begin(self, session: SftpSession) -> Verdict | None:
+        """Check the final names, and create the first temporary file. Return a verdict if nothing may be published.
+
+        The result is also None if the session breaks, so the caller must check for that.
+        """
         if self._directly:
             observed = session.stat_many([file.expected.name for file in self._unpublished])
             refusal = None
@@ -235,10 +240,13 @@ class PartnerDelivery:
         """
         files = self._unpublished
         before = self._complete(self._connection.connect())
-        if not self._finals.before:
-            if (reason := self._log.find_obstacle(before)) is not None:
+        is_first_try = not self._finals.before
+        if is_first_try:
+            reason = self._log.find_obstacle(before)
+            if reason is not None:
                 raise DeliveryAbortedError(reason)
             self._finals.before = before
+
         with self._connection.publishing():
             renamed = [name for name, observed in before.items() if observed.found != self._finals.before[name].found]
             if renamed:
@@ -247,9 +255,11 @@ class PartnerDelivery:
                 reply = Reply.NOT_SENT if was_refused else Reply.NO_RESPONSE
                 responses = dict.fromkeys(renamed, ServerResponse(reply=reply))
             else:
-                self._record_intent(files, before, sends_contacts=files[0].expected == self._log.case.files[0])
+                includes_data_file = files[0].expected == self._log.case.files[0]
+                self._record_intent(files, before, sends_contacts=includes_data_file)
                 responses = self._finals.publish(files, self._progress)
             results = self._finals.observe(files, responses)
+
         for file, result in zip(files, results, strict=True):
             if result.response.reply is Reply.ACCEPTED and result.temporary.found is not Found.PRESENT:
                 self._temporaries.unregister(file)
@@ -273,8 +283,9 @@ class PartnerDelivery:
         else:
             observed = self._temporaries.complete(session, files, self._progress)
         self._hash_existing_file(session, observed)
-        if failures := [each.text for each in observed.values() if each.found is Found.NO_RESPONSE]:
-            raise RetryableError("stat", failures[0], is_refusal=not session.is_broken)
+        for result in observed.values():
+            if result.found is Found.NO_RESPONSE:
+                raise RetryableError("stat", result.text, is_refusal=not session.is_broken)
         if not self._finals.before:
             self._log.check_earlier_acknowledgment(session, self._terms)
             self._existing_responses = find_existing_responses(
@@ -301,19 +312,21 @@ class PartnerDelivery:
             existing_responses=self._existing_responses,
         )
         self._log.record_intent(record, sends_contacts=sends_contacts)
-        self._published_at = self._published_at or time.monotonic()
+        if not self._published_at:
+            self._published_at = time.monotonic()
         failpoint("delivery.after_intent")
 
     def _list_remaining(self) -> list[Facts]:
         """Remove delivered files from `_unpublished`, and return a `Facts` object for each remaining file."""
-        known = [(file, read_facts(self._log.case, file.expected)) for file in self._unpublished]
-        remaining = [
-            (file, facts)
-            for file, facts in known
-            if apply_rules(facts, self._log.case.terms).conclusion is not Conclusion.COMPLETED
-        ]
-        self._unpublished = [file for file, _ in remaining]
-        return [facts for _, facts in remaining]
+        unpublished = []
+        remaining_facts = []
+        for file in self._unpublished:
+            facts = read_facts(self._log.case, file.expected)
+            if apply_rules(facts, self._log.case.terms).conclusion is not Conclusion.COMPLETED:
+                unpublished.append(file)
+                remaining_facts.append(facts)
+        self._unpublished = unpublished
+        return remaining_facts
 
     def _may_retry(self, remaining: Sequence[Facts], results: Sequence[PublishedFile]) -> bool:
         """Return whether the worker can safely try again to publish the files in `remaining`.
@@ -324,7 +337,7 @@ class PartnerDelivery:
         """
         if not all(map(is_unpublished, remaining)):
             return False
-        response = next(each.response for each in results if each.response.reply is not Reply.ACCEPTED)
+        response = next(result.response for result in results if result.response.reply is not Reply.ACCEPTED)
         if response.reply is Reply.NO_RESPONSE:
             # A plain rename may link and then unlink, and the partner may have collected the file in between.
             return not self._terms.immediate_pickup

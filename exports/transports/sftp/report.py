@@ -52,7 +52,10 @@ class SftpReport(ConnectionReport, frozen=True):
 
     @property
     def refuses_taken_names(self) -> bool | None:
-        return next((step.passed for step in self.steps if step.name == StepName.REPLACE), None)
+        for step in self.steps:
+            if step.name == StepName.REPLACE:
+                return step.passed
+        return None
 
     def suggest_changes(self, terms: ConnectionTerms) -> dict[str, Any]:
         found = dict(self.findings) if self.findings else {}

@@ -57,9 +57,13 @@ class File:
 
 
 def list_local_files(terms: SftpTerms, files: Sequence[ExpectedFile], open_data: Callable[[], BinaryIO]) -> list[File]:
-    contents = [render_control_file(each.content, files[0]) for each in terms.control_files]
-    controls = [File(file, partial(io.BytesIO, content)) for file, content in zip(files[1:], contents, strict=True)]
-    return [File(files[0], open_data), *controls]
+    """Pair each file of a delivery with its content. `files` has the data file, then the control files."""
+    data, *control_files = files
+    local_files = [File(data, open_data)]
+    for file, control in zip(control_files, terms.control_files, strict=True):
+        content = render_control_file(control.content, data)
+        local_files.append(File(file, partial(io.BytesIO, content)))
+    return local_files
 
 
 class TemporaryFiles:
@@ -99,9 +103,9 @@ class TemporaryFiles:
             A pair. The first item maps each final name to a `StatResult`. The second item is the server's
             error response, or None if the temporary file was created.
         """
-        file = files[0]
-        file.temporary = self._allocate_name(file)
-        observed, created = session.stat_and_create([each.expected.name for each in files], file.temporary)
+        data = files[0]
+        data.temporary = self._allocate_name(data)
+        observed, created = session.stat_and_create([file.expected.name for file in files], data.temporary)
         if isinstance(created, ServerResponse):
             return observed, created
         self._empty = (session, created)
@@ -158,7 +162,11 @@ class TemporaryFiles:
                 waits = [session.begin_stat_many([*temporaries, *finals])]
             unchecked = [file.temporary for file in files if not file.is_checked]
             opened |= session.open_early(unchecked, self._folder)
-        return {name: each for wait in waits for name, each in wait().items()}
+
+        observed: dict[str, StatResult] = {}
+        for wait in waits:
+            observed |= wait()
+        return observed
 
     def stat(self, session: SftpSession, files: Sequence[File]) -> dict[str, StatResult]:
         """Check whether the temporary copy of each file in `files` exists on the server.
@@ -221,7 +229,9 @@ class TemporaryFiles:
 
         Return None if the file was not opened in `session`. The handle is returned at most once.
         """
-        opened_in, opened = self._empty or (None, None)
+        if self._empty is None:
+            return None
+        opened_in, opened = self._empty
         self._empty = None
         return opened if opened_in is session else None
 
@@ -266,7 +276,8 @@ class TemporaryFiles:
             return observed
         file.is_written = False
         probe = self._allocate_name(file)
-        _require_written(session.write(self._create(session, probe), io.BytesIO(b"1"), 1)())
+        wait = session.write(self._create(session, probe), io.BytesIO(b"1"), 1)
+        _require_written(wait())
         if self._poll_until_found(session, probe).found is Found.ABSENT:
             self._was_collected = True
             raise CollectedOnCloseError

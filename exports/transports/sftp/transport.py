@@ -14,13 +14,14 @@ from exports.delivery.facts import Case
 from exports.errors import BuildStoppedError
 from exports.files.spool import ExportFile
 from exports.support.credentials import Credential, Secret
+from exports.transports.base import ScanResult
 from exports.transports.remote.transport import RemoteTransport
 from exports.transports.sftp import notices, preflight
 from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.connection_test import run_connection_test
 from exports.transports.sftp.connections import SessionPool, connect, open_session
 from exports.transports.sftp.control_files import deliver_missing_files
-from exports.transports.sftp.delivery import SftpDelivery
+from exports.transports.sftp.delivery import SftpTransfer
 from exports.transports.sftp.orphaned_files import remove_orphaned_files
 from exports.transports.sftp.report import SftpReport
 from exports.transports.sftp.session import SftpSession
@@ -62,8 +63,8 @@ class SftpTransport(RemoteTransport[SftpSession]):
             pool.release(session)
         session.raise_if_silent()
 
-    def start(self, attempt: Attempt, file: ExportFile) -> SftpDelivery:
-        return SftpDelivery(attempt, file, SessionPool(attempt.contract_id, self._terms))
+    def start(self, attempt: Attempt, file: ExportFile) -> SftpTransfer:
+        return SftpTransfer(attempt, file, SessionPool(attempt.contract_id, self._terms))
 
     def test_connection(self, save: Callable[[SftpReport], None]) -> SftpReport:
         return run_connection_test(self._terms, open_session, save)
@@ -80,9 +81,9 @@ class SftpTransport(RemoteTransport[SftpSession]):
     ) -> Iterator[PublishedFile]:
         return deliver_missing_files(session, self._terms, case, attempt_id, record)
 
-    def scan(self, predicted: Sequence[str]) -> tuple[set[str], str]:
+    def scan(self, predicted: Sequence[str]) -> ScanResult:
         if self._terms.existence_check is ExistenceCheck.NOT_ALLOWED:
-            return set(), "The contract does not allow listing files."
+            return ScanResult(set(), "The contract does not allow listing files.")
         return super().scan(predicted)
 
     def put_notice(self, name: str, body: bytes) -> None:

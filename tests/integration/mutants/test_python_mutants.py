@@ -50,8 +50,8 @@ GUARDS = [
     ("imports.column_plan", "[self.settings.parse_options, ", "[", _UNCHANGED_DATA),
     (
         "transports.s3.abandoned_uploads",
-        "if each.intents]",
-        "if False]",
+        "if earlier.intents:",
+        "if False:",
         f"{_BUCKETS}complete_that_is_delayed_in_the_network_is_fenced",
     ),
     (

@@ -9,7 +9,7 @@ import pytest
 
 from config.dev.bucket_server import BucketAccount, start_moto
 from config.dev.stack import Stack
-from exports.transports.s3.delivery import S3Delivery
+from exports.transports.s3.delivery import S3Transfer
 from tests.support.s3.gateway import Gateway
 from tests.support.s3.partner import BucketPartner, MakePartner, Server
 from tests.support.s3.servers import OWN_BUCKET, run_minio
@@ -67,12 +67,12 @@ def instead_of_waiting(monkeypatch: pytest.MonkeyPatch) -> list[Callable[[], obj
     The wait is one response timeout. If a test shortened that, a busy machine could exceed it in any request.
     """
     events: list[Callable[[], object]] = []
-    wait = S3Delivery._wait_unless_stopped
+    wait = S3Transfer._wait_unless_stopped
 
-    def skip(delivery: S3Delivery, seconds: float) -> None:
+    def skip(delivery: S3Transfer, seconds: float) -> None:
         while seconds > 1 and events:
             events.pop(0)()
         wait(delivery, 0)
 
-    monkeypatch.setattr(S3Delivery, "_wait_unless_stopped", skip)
+    monkeypatch.setattr(S3Transfer, "_wait_unless_stopped", skip)
     return events

@@ -22,7 +22,7 @@ from exports.support.credentials import Secret
 from exports.support.stop_signal import StopSignal
 from exports.transports.sftp import connections
 from exports.transports.sftp.preflight import EarlierFile
-from exports.transports.sftp.publishing import PartnerDelivery
+from exports.transports.sftp.publishing import Publisher
 from exports.transports.sftp.session import OpenFile, SftpSession
 from exports.transports.sftp.terms import SftpTerms, get_terms
 
@@ -159,8 +159,8 @@ class DeliveryAttempt:
         """Return a `DeliveryAttempt` for a replacement of this export, with the same delivery key."""
         return DeliveryAttempt(self.partner, content or os.urandom(100_000), self.key, original=self, **changes)
 
-    def plan(self) -> PartnerDelivery:
-        """Return a `PartnerDelivery` for this export's file, like the one that a worker creates after a build."""
+    def plan(self) -> Publisher:
+        """Return a `Publisher` for this export's file, like the one that a worker creates after a build."""
         proof = self.partner.contract.proof
         case = Case(
             terms=proof,
@@ -168,7 +168,7 @@ class DeliveryAttempt:
             original=self.original.file if self.original else None,
             may_overwrite=self.may_overwrite,
         )
-        return PartnerDelivery(
+        return Publisher(
             case,
             self.attempt_id,
             lambda: BytesIO(self.content),

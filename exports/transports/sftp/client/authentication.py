@@ -49,9 +49,9 @@ def authenticate(transport: Transport, user: str, secret: Secret) -> None:
             if not required:
                 return
             del steps[method]
-            break
+            break  # A partial success. Start again with the remaining methods.
         else:
-            break
+            break  # None of the remaining methods succeeded.
     raise AuthenticationError(_explain_refusal(user, refused, required))
 
 
@@ -66,7 +66,8 @@ def _list_steps(transport: Transport, user: str, secret: Secret) -> Iterator[tup
         raise InvalidCredentialError("The stored credential contains neither a password nor a key.")
     if secret.private_key:
         key = load_private_key(secret)
-        yield ("certificate" if secret.certificate else "key"), lambda: transport.auth_publickey(user, key)
+        method = "certificate" if secret.certificate else "key"
+        yield method, lambda: transport.auth_publickey(user, key)
     if secret.password:
         yield "password", lambda: _send_password(transport, user, secret.password)
 

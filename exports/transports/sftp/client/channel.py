@@ -93,8 +93,9 @@ class SftpChannel:
             raise self.fail("the server offers no usable version of SFTP")
 
     def _reject_text(self) -> None:
+        """Raise UnexpectedTextError if the server's first byte does not start a packet."""
         first = self._receive(1)
-        self._received[:0] = first
+        self._received[:0] = first  # Put it back.
         if first != b"\0":  # Every valid packet length starts with a zero byte.
             text = self._received.partition(b"\0")[0].decode(errors="replace")
             raise UnexpectedTextError(" ".join(text.split()))
@@ -122,7 +123,8 @@ class SftpChannel:
         def wait() -> PacketReader:
             while not responses:
                 self.receive_response()
-            return self._validate(*responses[0], expected)
+            response_kind, reader = responses[0]
+            return self._validate(response_kind, reader, expected)
 
         return wait
 

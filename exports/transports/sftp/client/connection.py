@@ -100,7 +100,8 @@ class SftpConnection:
             ConnectError: A step failed, timed out or was aborted.
         """
         with self._connecting():
-            self._exchange_keys(tuple(dict.fromkeys(line.split()[0] for line in host_keys)))
+            key_types = dict.fromkeys(line.split()[0] for line in host_keys)
+            self._exchange_keys(tuple(key_types))
             self._verify_host_key(host_keys)
             authenticate(self._transport, user, secret)
             self._transport.set_keepalive(_KEEPALIVE_SECONDS)
@@ -159,9 +160,13 @@ class SftpConnection:
         options = self._transport.get_security_options()
         options.ciphers = CIPHERS
         options.digests = [name for name in options.digests if "md5" not in name and not name.endswith("-96")]
-        options.key_types = [
-            name for key_type in key_types for name in (_RSA_SIGNATURES if key_type == "ssh-rsa" else (key_type,))
-        ]
+        algorithms: list[str] = []
+        for key_type in key_types:
+            if key_type == "ssh-rsa":  # As the name of an algorithm, this would mean SHA-1.
+                algorithms += _RSA_SIGNATURES
+            else:
+                algorithms.append(key_type)
+        options.key_types = algorithms
         self._transport.start_client()
         self.host_key = self._transport.get_remote_server_key()
 
