@@ -10,8 +10,6 @@ import pytest
 
 from tests.support.mutants.python_mutants import assert_detected
 
-pytestmark = pytest.mark.mutants
-
 RULES = {
     "exports.delivery.proof_rules": "tests/unit/delivery/test_proof_rules.py",
     "exports.transports.remote.overlaps": "tests/unit/contracts/test_overlaps.py",
@@ -184,6 +182,10 @@ The prefix `exports.` of a module is omitted.
 """
 
 
+def get_full_name(module: str) -> str:
+    return module if module.startswith("reconciliation.") else f"exports.{module}"
+
+
 def read_source(module: str) -> str:
     return inspect.getsource(importlib.import_module(module))
 
@@ -192,6 +194,7 @@ def list_operands(tree: ast.AST) -> list[tuple[ast.BoolOp, ast.expr]]:
     return [(node, part) for node in ast.walk(tree) if isinstance(node, ast.BoolOp) for part in node.values]
 
 
+@pytest.mark.mutants
 @pytest.mark.parametrize(
     ("module", "number"),
     [
@@ -210,12 +213,23 @@ def test_removing_any_condition_fails_the_unit_tests(module: str, number: int, t
     assert_detected(module, ast.unparse(tree), tmp_path, *without_django, RULES[module])
 
 
+@pytest.mark.mutants
 @pytest.mark.parametrize(("module", "guard", "mutation", "tests"), GUARDS, ids=[guard for _, guard, *_ in GUARDS])
 def test_removing_a_guard_fails_the_integration_tests(
     module: str, guard: str, mutation: str, tests: str, tmp_path: Path
 ) -> None:
-    module = module if module.startswith("reconciliation.") else f"exports.{module}"
+    module = get_full_name(module)
     source = read_source(module)
     assert guard in source
 
     assert_detected(module, source.replace(guard, mutation), tmp_path, f"tests/integration/{tests}")
+
+
+def test_every_quoted_guard_occurs_in_its_module() -> None:
+    """The mutants rarely run, so this everyday test notices a guard that was reworded or moved."""
+    missing = []
+    for module, guard, _mutation, _tests in GUARDS:
+        if guard not in read_source(get_full_name(module)):
+            missing.append(f"{module}: {guard}")
+
+    assert not missing, "Update these quotations in GUARDS."
