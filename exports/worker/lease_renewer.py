@@ -186,9 +186,11 @@ class LeaseRenewer:
             else:
                 self._changed.wait(max(0.0, self._wakes_at - time.monotonic()))
             now = time.monotonic()
-            return sorted((lease for lease in self._prune() if lease.due_at <= now), key=lambda lease: lease.due_at)
+            due = [lease for lease in self._prune() if lease.due_at <= now]
+            return sorted(due, key=lambda lease: lease.due_at)
 
     def _prune(self) -> set[HeldLease]:
+        """Forget the finished leases, and return the others."""
         self._leases = {lease for lease in self._leases if not lease.is_finished}
         return self._leases
 
@@ -207,6 +209,7 @@ class LeaseRenewer:
             self._drop_broken()
 
     def _open(self) -> None:
+        """Connect to the database if necessary, and limit how long a new connection waits for a lock."""
         close_old_connections()
         fresh = get_driver_connection(connection) is None
         open_driver_connection(connection)

@@ -52,7 +52,9 @@ class Drain:
 
         A short grace period must not make a worker give up early while it is not shutting down.
         """
-        return self.ends_at if self.has_begun else max(self.ends_at, time.monotonic() + get_settings().lease_seconds)
+        if self.has_begun:
+            return self.ends_at
+        return max(self.ends_at, time.monotonic() + get_settings().lease_seconds)
 
     def begin(self) -> None:
         """Begin the worker's graceful shutdown.

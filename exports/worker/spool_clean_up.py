@@ -19,7 +19,7 @@ from django.db import DatabaseError, InterfaceError
 from exports import metrics
 from exports.background.heartbeats import delete_old_heartbeats
 from exports.conf import get_settings
-from exports.files.spool import open_spool, parse_file_name, remove_file
+from exports.files.spool import FileOwner, open_spool, parse_file_name, remove_file
 from exports.models import ExportJob
 from exports.states import Status
 from exports.worker.progress import delete_stale_progress
@@ -74,7 +74,7 @@ def run_once(limit: int) -> CleanUpResult:
     removed = failed = kept = 0
     with open_spool() as directory:
         candidates = _find_old_files(directory)
-        live = _find_live_attempts([job_id for job_id, _ in candidates.values()])
+        live = _find_live_attempts([owner.job_id for owner in candidates.values()])
         for name, (job_id, attempt_id) in candidates.items():
             if attempt_id in live or removed == limit:
                 kept += 1
@@ -88,8 +88,8 @@ def run_once(limit: int) -> CleanUpResult:
     return CleanUpResult(removed, failed, kept)
 
 
-def _find_old_files(directory: int) -> dict[str, tuple[UUID, UUID]]:
-    """Return `{file name: (export ID, attempt ID)}` for the spool files that were not modified recently."""
+def _find_old_files(directory: int) -> dict[str, FileOwner]:
+    """Return the owner of each spool file that was not modified recently, by file name."""
     written_before = time.time() - MIN_AGE_IN_LEASES * get_settings().lease_seconds
     found = {}
     with os.scandir(directory) as entries:

@@ -99,13 +99,17 @@ class StopWatcher:
 
     def _wait_for_work(self) -> None:
         with self._changed:
-            if not self._watched and not self._ended and not self._changed.wait(MAX_IDLE_SECONDS):
+            if self._watched or self._ended:
+                return
+            has_new_work = self._changed.wait(MAX_IDLE_SECONDS)
+            if not has_new_work:
                 connection.close()
                 self._changed.wait_for(lambda: self._watched)
 
     def _poll_stop_requests(self, watched: _Attempts) -> None:
         close_old_connections()
-        jobs = ExportJob.objects.filter(attempt_id__in=list(watched), id__in=[each.job_id for each in watched.values()])
+        job_ids = [attempt.job_id for attempt in watched.values()]
+        jobs = ExportJob.objects.filter(attempt_id__in=list(watched), id__in=job_ids)
         for attempt_id in jobs.exclude(stop_request_id=None).values_list("attempt_id", flat=True):
             if attempt_id is not None:
                 self.forget(attempt_id)

@@ -10,7 +10,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import Final
+from typing import Final, NamedTuple
 from uuid import UUID
 
 from exports.database.pool import ConnectionPool
@@ -31,6 +31,11 @@ FINISH_TIMEOUT_SECONDS: Final = 60.0
 """The extra time allowed for recording delivery outcomes after the shutdown grace period has ended."""
 
 
+class _AdmittedExport(NamedTuple):
+    tenant_id: UUID
+    destination_id: UUID
+
+
 class AttemptThreads:
     """The threads in which a worker process runs its exports. Thread-safe."""
 
@@ -38,12 +43,13 @@ class AttemptThreads:
         self._connections = ConnectionPool(MAX_CONNECTIONS)
         self._builds = threading.BoundedSemaphore(MAX_BUILDS)
         self._threads: set[threading.Thread] = set()
-        self._admitted: list[tuple[UUID, UUID]] = []
+        self._admitted: list[_AdmittedExport] = []
         self._lock = threading.Lock()
 
     def run(self, work: Callable[[], None]) -> None:
         """Call `work` in a new thread, and return when it has ended or waits for a partner. Exceptions are logged."""
-        # An export that has asked its partner before the build has left its slot, and may be building now.
+        # Wait until a build could start. A free slot does not show that: an export that contacts its partner before
+        # its build has left its slot, and may be building now.
         if self._builds.acquire(timeout=MAX_SLOT_DELAY_SECONDS):
             self._builds.release()
         slot_freed = threading.Event()
@@ -72,11 +78,16 @@ class AttemptThreads:
         Half of the room is reserved for partners that have no export here yet. A tenant can take three quarters of
         what the other tenants leave.
         """
-        export = (tenant_id, destination_id)
+        export = _AdmittedExport(tenant_id, destination_id)
         with self._lock:
             free = MAX_EXPORTS - len(self._admitted)
-            of_tenant = sum(tenant == tenant_id for tenant, _ in self._admitted)
-            has_room = free > MAX_EXPORTS / 2 if export in self._admitted else of_tenant < 3 * free
+            partner_has_export = export in self._admitted
+            if partner_has_export:
+                has_room = free > MAX_EXPORTS / 2
+            else:
+                tenant_exports = [other for other in self._admitted if other.tenant_id == tenant_id]
+                left_by_other_tenants = free + len(tenant_exports)
+                has_room = len(tenant_exports) < 0.75 * left_by_other_tenants
             if has_room:
                 self._admitted.append(export)
         try:
@@ -90,6 +101,7 @@ class AttemptThreads:
     def building(self, stop: StopSignal) -> Iterator[None]:
         """Run the block once fewer than MAX_BUILDS others do. Raise BuildStoppedError if `stop` is set before."""
         if not self._builds.acquire(blocking=False):
+            # Other exports can use this thread's database connection while it waits.
             self._connections.give_back()
             while not self._builds.acquire(timeout=STOP_POLL_SECONDS):
                 if stop.is_set:

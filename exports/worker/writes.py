@@ -93,10 +93,13 @@ class AttemptWrites:
 
         def reread() -> Claim:
             row = self._read_job()
-            if row is not None and row.status == Status.QUEUED:
+            if row is None:
+                return Claim.LOST
+            if row.status == Status.QUEUED:
                 return Claim.UNKNOWN
-            own = row is not None and (row.status, row.attempt_id) == (Status.RUNNING, self.attempt_id)
-            return Claim.CLAIMED if own else Claim.LOST
+            if row.status == Status.RUNNING and row.attempt_id == self.attempt_id:
+                return Claim.CLAIMED
+            return Claim.LOST
 
         deadline = time.monotonic() + CLAIM_TIMEOUT_SECONDS
         result = write_or_reread(write, reread, unknown=Claim.UNKNOWN, deadline=deadline)
@@ -207,6 +210,7 @@ class AttemptWrites:
             return self._write_final("finished", Status.DELIVERING, outcome, finish, reason)
         finally:
             if evidence is not None and WriteResult.APPLIED not in results:
+                # A statement whose response was lost may have stored the evidence already.
                 self.append(evidence, may_exist=True)
 
     def complete_delivery(self, transaction: Callable[[], WriteResult]) -> FinalWriteResult:
@@ -232,16 +236,14 @@ class AttemptWrites:
 
         If `may_exist` is true, look for an existing record first, to avoid a duplicate.
         """
-        return self._append(
-            detail,
-            lambda: (
-                ExportAttemptEvent.objects.append_evidence(
-                    job_id=self.job_id, attempt_id=self.attempt_id, observed_by=self.worker_id, detail=detail
-                )
-                is WriteResult.APPLIED
-            ),
-            may_exist=may_exist,
-        )
+
+        def store() -> bool:
+            written = ExportAttemptEvent.objects.append_evidence(
+                job_id=self.job_id, attempt_id=self.attempt_id, observed_by=self.worker_id, detail=detail
+            )
+            return written is WriteResult.APPLIED
+
+        return self._append(detail, store, may_exist=may_exist)
 
     def record_intent(self, detail: str, deadline_seconds: int, *, sends_contacts: bool) -> PublishingResult:
         """Record that the attempt is about to publish its files. Only `RECORDED` allows publishing."""
@@ -261,7 +263,9 @@ class AttemptWrites:
                 refusal = result
             return result is PublishingResult.RECORDED
 
-        return PublishingResult.RECORDED if self._append(detail, record) else refusal
+        if self._append(detail, record):
+            return PublishingResult.RECORDED
+        return refusal
 
     def _append(self, detail: str, statement: Callable[[], bool], *, may_exist: bool = False) -> bool:
         """Call `statement` to store delivery evidence, and return whether the evidence was stored.
@@ -282,7 +286,9 @@ class AttemptWrites:
             recorded = ExportAttemptEvent.objects.filter(
                 job_id=self.job_id, attempt_id=self.attempt_id, kind=EventKind.DELIVERY_EVIDENCE, detail=detail
             )
-            return recorded.exists() or None
+            if recorded.exists():
+                return True
+            return None  # False would mean that the statement was refused, and end the retries.
 
         unknown: bool | None = None
         return bool(self._retry_until_definite(write, reread, unknown=unknown, indefinite={unknown}))
@@ -298,6 +304,12 @@ class AttemptWrites:
         """End the attempt by running `statement`.
 
         Retry if the statement did not take effect and the attempt still owns the export.
+
+        Args:
+            point: The prefix of the failpoints around the statement.
+            before: The status that the statement requires.
+            after: The status that it sets.
+            reason: The failure reason, for metrics and the log.
         """
 
         def write() -> FinalWriteResult:
@@ -307,9 +319,12 @@ class AttemptWrites:
             return FinalWriteResult.APPLIED if written is WriteResult.APPLIED else FinalWriteResult.REFUSED
 
         def reread() -> FinalWriteResult:
+            # Returning a lease keeps the status, so the status cannot show that it was applied.
             if before != after and self._is_owned_in(after):
                 return FinalWriteResult.APPLIED
-            return FinalWriteResult.NOT_YET if self._is_owned_in(before) else FinalWriteResult.REFUSED
+            if self._is_owned_in(before):
+                return FinalWriteResult.NOT_YET
+            return FinalWriteResult.REFUSED
 
         self.before_last_write()
         indefinite = {FinalWriteResult.NOT_YET, FinalWriteResult.UNKNOWN}
