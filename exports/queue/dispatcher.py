@@ -31,8 +31,9 @@ from exports.support.failpoints import failpoint
 
 logger = logging.getLogger(__name__)
 
-BACKOFF_SECONDS = (0.2, 10.0)
-"""The minimum and maximum delay before the dispatcher retries after a database or broker error."""
+# The limits of the delay before the dispatcher retries after a database or broker error.
+MIN_BACKOFF_SECONDS = 0.2
+MAX_BACKOFF_SECONDS = 10.0
 CHANNEL = "outbox"
 """The channel on which the database announces new wake-ups."""
 IDLE_SECONDS = 1.0
@@ -63,9 +64,12 @@ class Rotation:
     destinations: dict[UUID, UUID] = field(default_factory=dict)
 
     def advance(self, published: Sequence[WakeUp]) -> None:
-        if published:
-            self.tenant = published[-1].tenant_id
-            self.destinations |= dict(sorted((each.tenant_id, each.destination_id) for each in published))
+        if not published:
+            return
+        self.tenant = published[-1].tenant_id
+        # Partners take turns in the order of their IDs, so keep the highest ID of each tenant.
+        for wake_up in sorted(published, key=lambda wake_up: wake_up.destination_id):
+            self.destinations[wake_up.tenant_id] = wake_up.destination_id
 
 
 def run_once(limit: int, rotation: Rotation | None = None) -> DispatchResult:
@@ -80,7 +84,8 @@ def run_once(limit: int, rotation: Rotation | None = None) -> DispatchResult:
     Args:
         rotation: Whose turn it is. It is updated for the next call.
     """
-    rotation = rotation or Rotation()
+    if rotation is None:
+        rotation = Rotation()
     outbox = OutboxMessage.objects
     if not outbox.has_unpublished():
         rotation.destinations.clear()
@@ -117,7 +122,7 @@ def run(stopped: threading.Event) -> None:
     """
     name = get_process_name("dispatcher")
     last_heartbeat = 0.0
-    delay = BACKOFF_SECONDS[0]
+    delay = MIN_BACKOFF_SECONDS
     throttle = MIN_THROTTLE_SECONDS
     rotation = Rotation()
     listener = Listener([CHANNEL])
@@ -130,16 +135,19 @@ def run(stopped: threading.Event) -> None:
                 last_heartbeat = time.monotonic()
             if result.is_throttled or result.published >= get_settings().dispatch_depth / 2:
                 factor = 2 if result.is_throttled else 0.75
-                throttle = min(max(throttle * factor, MIN_THROTTLE_SECONDS), get_settings().dispatch_poll_ms / 1000)
+                max_throttle = get_settings().dispatch_poll_ms / 1000
+                throttle = min(max(throttle * factor, MIN_THROTTLE_SECONDS), max_throttle)
                 listener.wait(0)  # Discard the notifications, or they would accumulate.
                 stopped.wait(throttle)
+            elif result.published:
+                listener.wait(0)  # The outbox may have more, so read it again at once.
             else:
-                listener.wait(0 if result.published else min(IDLE_SECONDS, get_settings().heartbeat_seconds))
+                listener.wait(min(IDLE_SECONDS, get_settings().heartbeat_seconds))
         except broker.TRANSIENT_ERRORS as error:
             logger.warning("dispatch_failed", extra={"error": type(error).__name__, "detail": str(error)})
             connection.close()
             broker.close_connections()
             stopped.wait(delay)
-            delay = min(delay * 2, BACKOFF_SECONDS[1])
+            delay = min(delay * 2, MAX_BACKOFF_SECONDS)
         else:
-            delay = BACKOFF_SECONDS[0]
+            delay = MIN_BACKOFF_SECONDS

@@ -86,9 +86,8 @@ class BuiltInPolicy:
     """
 
     def evaluate(self, job: ExportJob) -> Decision:
-        if reasons := tuple(
-            find_rejection_reasons(is_active=job.tenant_is_active, is_enabled=job.destination_is_enabled)
-        ):
+        reasons = tuple(find_rejection_reasons(is_active=job.tenant_is_active, is_enabled=job.destination_is_enabled))
+        if reasons:
             return Reject(reasons)
         if job.hold_reason is not None:
             return PolicyHold(job.hold_reason)
@@ -163,7 +162,10 @@ def _find_conflict(job: ExportJob, selection: Selection | None, contract: Contra
 
 
 def _has_recipient(job: ExportJob) -> bool:
-    return job.created_by.startswith("user:") and job.replaces_job_id is None and job.version == 1
+    """Return whether a user started the export for this very partner, and so is there to download its file."""
+    is_by_user = job.created_by.startswith("user:")
+    has_changed_partner = job.version != 1
+    return is_by_user and job.replaces_job_id is None and not has_changed_partner
 
 
 def get_policy() -> Policy:

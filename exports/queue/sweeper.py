@@ -149,10 +149,15 @@ def _add_batch(swept: SweepResult, woken: Sequence[UUID]) -> SweepResult:
         metrics.sweeps_per_job.observe(sweep_count)
     metrics.swept.inc(len(woken))
     metrics.swept_repeatedly.inc(repeated)
-    return SweepResult(swept.woken + len(woken), swept.batches + bool(woken), swept.swept_repeatedly + repeated)
+    if not woken:
+        return swept
+    return SweepResult(
+        woken=swept.woken + len(woken), batches=swept.batches + 1, swept_repeatedly=swept.swept_repeatedly + repeated
+    )
 
 
 def _report_lost_wake_ups(jobs: QuerySet[ExportJob]) -> int:
+    """Log a warning for each of `jobs` that the policy does not hold, and return their number."""
     lost = [job for job in jobs[:MAX_POLICY_CHECKS] if not _is_held(job)]
     for job in lost:
         ids = {"job_id": str(job.id), "tenant_id": str(job.tenant_id)}

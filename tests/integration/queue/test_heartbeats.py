@@ -125,4 +125,4 @@ def test_heartbeats_are_deleted_after_an_hour() -> None:
 
 def test_heartbeat_timeouts_tolerate_short_delays() -> None:
     assert 5 * get_settings().heartbeat_seconds < heartbeats.MAX_QUEUE_AGE_SECONDS < 50
-    assert dispatcher.BACKOFF_SECONDS[1] + get_settings().heartbeat_seconds < heartbeats.MAX_PROCESS_AGE_SECONDS
+    assert dispatcher.MAX_BACKOFF_SECONDS + get_settings().heartbeat_seconds < heartbeats.MAX_PROCESS_AGE_SECONDS
