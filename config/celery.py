@@ -25,7 +25,7 @@ from config import startup
 from exports.compat.celery_connections import PERSISTENT_CONNECTION_SETTINGS
 from exports.compat.kombu_redis import get_redis_client
 from exports.conf import QUEUES, QUEUES_BY_ROLE, get_settings
-from exports.support.periodic import Job
+from exports.support.periodic import BackgroundTask
 
 MAX_QUEUE_LENGTH = 100
 """The queue length at which Celery beat stops sending periodic tasks.
@@ -103,7 +103,9 @@ def configure() -> dict[str, Any]:
 def _make_beat_schedule() -> dict[str, dict[str, Any]]:
     ping_seconds = HEARTBEATS_PER_PING * get_settings().heartbeat_seconds
     jobs = {
-        job.name: _make_beat_entry(job.name, job.queue, job.seconds) for job in settings.BACKGROUND_JOBS if job.queue
+        task.name: _make_beat_entry(task.name, task.queue, task.seconds)
+        for task in settings.BACKGROUND_JOBS
+        if task.queue
     }
     for queue in QUEUES:
         ping = _make_beat_entry(PING, queue, ping_seconds)
@@ -117,12 +119,12 @@ def _make_beat_entry(task: str, queue: str, seconds: float) -> dict[str, Any]:
     return {"task": task, "schedule": seconds, "options": {"queue": queue, "expires": seconds + MAX_CLOCK_SKEW_SECONDS}}
 
 
-def _register_task(job: Job) -> None:
+def _register_task(task: BackgroundTask) -> None:
     from exports.background import jobs  # noqa: PLC0415 - requires loaded apps
 
-    @app.task(name=job.name)
+    @app.task(name=task.name)
     def run() -> None:
-        jobs.run_task(job.name, job.load())
+        jobs.run_task(task.name, task.load())
 
 
 class BoundedScheduler(Scheduler):
@@ -198,12 +200,12 @@ def _load_tasks(queues: Collection[str]) -> None:
     for module in TASK_MODULES.get(settings.EXPORT_ROLE, ()):
         import_module(module)
     app.task(name=PING)(receive_ping)
-    for job in settings.BACKGROUND_JOBS:
-        if not job.function:
+    for task in settings.BACKGROUND_JOBS:
+        if not task.function:
             continue
-        _register_task(job)
-        if job.queue in queues:
-            job.load()
+        _register_task(task)
+        if task.queue in queues:
+            task.load()
 
 
 @signals.worker_ready.connect
@@ -215,6 +217,6 @@ def start_background_threads(sender: Any, **_: object) -> None:
     queues = sender.app.amqp.queues.consume_from
     name, _at, _host = sender.hostname.partition("@")
     heartbeats.start_worker_heartbeat(name)
-    jobs.waker.start([job for job in settings.BACKGROUND_JOBS if job.queue in queues])
+    jobs.waker.start([task for task in settings.BACKGROUND_JOBS if task.queue in queues])
     serve_counters()
     startup.freeze_gc(runs_imports="imports" in queues)

@@ -83,6 +83,7 @@ def get_retry_delay(failing_for: timedelta, minimum: timedelta, maximum: timedel
 
 
 def run_until_idle(process_next: Callable[[], bool], max_seconds: float) -> None:
+    """Call `process_next` until it returns False, which means that it found no work, or `max_seconds` have passed."""
     deadline = time.monotonic() + max_seconds
     while time.monotonic() < deadline and process_next():
         pass
@@ -90,5 +91,9 @@ def run_until_idle(process_next: Callable[[], bool], max_seconds: float) -> None
 
 def get_time_until_due(backlogs: Iterable[Backlog[Any]]) -> timedelta | None:
     """Return the time until the earliest row is due: negative if that has passed, or None if there is no row."""
-    times = (each.rows.aggregate(time=Min(each.due_at) - ClockTimestamp())["time"] for each in backlogs)
-    return min((each for each in times if each is not None), default=None)
+    waits = []
+    for backlog in backlogs:
+        wait = backlog.rows.aggregate(time=Min(backlog.due_at) - ClockTimestamp())["time"]
+        if wait is not None:
+            waits.append(wait)
+    return min(waits, default=None)

@@ -23,7 +23,7 @@ from exports import metrics
 from exports.compat.celery_requests import get_current_request
 from exports.compat.kombu_redis import get_redis_client
 from exports.managers import WakeUp
-from exports.support.periodic import Job
+from exports.support.periodic import BackgroundTask
 
 logger = logging.getLogger(__name__)
 
@@ -94,9 +94,9 @@ def publish(wake_ups: Sequence[WakeUp], producer: Any) -> None:
             )
 
 
-def send_job(job: Job) -> None:
+def send_task(task: BackgroundTask) -> None:
     with open_producer() as producer:
-        current_app.send_task(job.name, queue=job.queue, producer=producer, ignore_result=True)
+        current_app.send_task(task.name, queue=task.queue, producer=producer, ignore_result=True)
 
 
 def close_connections() -> None:

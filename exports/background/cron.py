@@ -40,10 +40,15 @@ def run_due(backlog: Backlog[RowT], start: Callable[[RowT, datetime], datetime |
 
 
 def _run_next(due: QuerySet[RowT], start: Callable[[RowT, datetime], datetime | None]) -> bool:
+    """Start the next run of the row in `due`. Return False if it is not due, is locked by another, or must wait."""
     with transaction.atomic(durable=True):
         row: Any = lock_next(due.annotate(now=ClockTimestamp()))
-        if row is None or (done_until := start(row, row.now)) is None:
+        if row is None:
             return False
-        row.next_run_at, row.problem = row.get_next_run(done_until), ""
+        done_until = start(row, row.now)
+        if done_until is None:
+            return False
+        row.next_run_at = row.get_next_run(done_until)
+        row.problem = ""
         row.save(update_fields=["next_run_at", "problem"])
     return True

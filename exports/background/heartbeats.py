@@ -80,7 +80,7 @@ class WorkerActivity:
         self._ever_seen: set[str] = set()
         self._queue_by_thread: dict[int, str] = {}
         self.heartbeat: PeriodicThread | None = None
-        self.find_problem: Callable[[], str] = str
+        self.find_problem: Callable[[], str] = lambda: ""
         """Returns why this worker cannot take work although it is running, or an empty string."""
 
     def start(self, queues: Iterable[str], concurrency: int) -> None:
@@ -160,7 +160,8 @@ def start_web_heartbeat() -> None:
 
 
 def delete_old_heartbeats() -> int:
-    return ProcessHeartbeat.objects.filter(seen_at__lt=ClockTimestamp() - RETENTION).delete()[0]
+    deleted, _ = ProcessHeartbeat.objects.filter(seen_at__lt=ClockTimestamp() - RETENTION).delete()
+    return deleted
 
 
 @dataclass(frozen=True, slots=True)
@@ -207,11 +208,13 @@ def read_heartbeats() -> tuple[list[ComponentStatus], list[ProcessStatus]]:
         kind, *address = row.process_id.split(":")
         age = (row.now - row.seen_at).total_seconds()
         ages.setdefault(kind, age)  # The first row of each kind is the newest.
-        if address:
-            host, pid = address[:2]
+        if address:  # The name of a queue has none.
+            host, pid, *_ = address
             is_alive = age <= MAX_PROCESS_AGE_SECONDS
             processes.append(ProcessStatus(row.label or kind, host, pid, row.seen_at, is_alive, row.problem))
-    return [ComponentStatus(name, ages.get(name), max_age) for name, max_age in MAX_AGE_SECONDS.items()], processes
+
+    components = [ComponentStatus(name, ages.get(name), max_age) for name, max_age in MAX_AGE_SECONDS.items()]
+    return components, processes
 
 
 def is_any_process_running() -> bool:

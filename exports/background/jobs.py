@@ -1,10 +1,10 @@
 """Runs the background jobs in `settings.BACKGROUND_JOBS` as Celery tasks.
 
-A job finds its work in the database, so its message is only a hint, like an export's wake-up. There are three hints:
+A task finds its work in the database, so its message is only a hint, like an export's wake-up. There are three hints:
 
-- When a row changes, the trigger function `exports_wake` notifies the workers that run the job.
-- After each run, the worker sets a timer for the next row of the job's backlogs.
-- Celery beat sends each job at a long interval, in case the other two hints were lost.
+- When a row changes, the trigger function `exports_wake` notifies the workers that run the task.
+- After each run, the worker sets a timer for the next row of the task's backlogs.
+- Celery beat sends each task at a long interval, in case the other two hints were lost.
 """
 
 import logging
@@ -24,16 +24,17 @@ from exports.background.backlogs import get_time_until_due
 from exports.background.heartbeats import MAX_PROCESS_AGE_SECONDS, get_process_name
 from exports.database.listener import Listener
 from exports.sql import execute
-from exports.support.periodic import Job
+from exports.support.periodic import BackgroundTask
 
 logger = logging.getLogger(__name__)
 
 T = TypeVar("T")
 
 MIN_INTERVAL_SECONDS: Final = 0.25
-"""The minimum time between two messages that one worker sends for a job. More frequent hints are merged."""
-RETRY_SECONDS: Final = (1.0, 5.0)
-"""The minimum and maximum delay before a job runs again for work that is already due."""
+"""The minimum time between two messages that one worker sends for a task. More frequent hints are merged."""
+# The limits of the delay before a task runs again for work that is already due.
+MIN_RETRY_SECONDS: Final = 1.0
+MAX_RETRY_SECONDS: Final = 5.0
 
 _LOCK: Final = """
     INSERT INTO background_jobs AS job (name, running_in, started_at)
@@ -82,7 +83,7 @@ def try_lock(name: str) -> Iterator[bool]:
 
 
 def run_and_record(name: str, work: Callable[[], T]) -> T:
-    """Call `work`, and record its success or its exception in the job's row. The exception propagates."""
+    """Call `work`, and record its success or its exception in the task's row. The exception propagates."""
     try:
         result = work()
     except Exception as error:
@@ -95,7 +96,7 @@ def run_and_record(name: str, work: Callable[[], T]) -> T:
 
 
 def record_action(name: str, action: str) -> None:
-    """Record what a job has just done. Every tenant sees this on the Health page, so it must name nobody."""
+    """Record what a task has just done. Every tenant sees this on the Health page, so it must name nobody."""
     try:
         execute(_RECORD_ACTION, {"name": name, "action": action})
     except (DatabaseError, InterfaceError) as error:  # The work itself is committed.
@@ -103,99 +104,102 @@ def record_action(name: str, action: str) -> None:
         connection.close()
 
 
-def find_job(name: str) -> Job:
-    return next(job for job in settings.BACKGROUND_JOBS if job.name == name)
+def find_task(name: str) -> BackgroundTask:
+    return next(task for task in settings.BACKGROUND_JOBS if task.name == name)
 
 
 def run_task(name: str, work: Callable[[], object]) -> None:
-    """Call `work` as a run of the job called `name`, and set the timer for its next run."""
-    job = find_job(name)
-    if (seconds := run(job, work)) is not None:
-        waker.wake(job, seconds)
+    """Call `work` as a run of the task called `name`, and set the timer for its next run."""
+    task = find_task(name)
+    if (seconds := run(task, work)) is not None:
+        waker.wake(task, seconds)
 
 
-def run(job: Job, work: Callable[[], object]) -> float | None:
-    """Run a job unless it is already running. Return the seconds until it should run again, or None. Never raises."""
+def run(task: BackgroundTask, work: Callable[[], object]) -> float | None:
+    """Run a task unless it is already running. Return the seconds until it should run again, or None. Never raises."""
     try:
-        if job.may_overlap:
-            run_and_record(job.name, work)
+        if task.may_overlap:
+            run_and_record(task.name, work)
         else:
-            with try_lock(job.name) as is_locked:
+            with try_lock(task.name) as is_locked:
                 if not is_locked:
-                    return RETRY_SECONDS[0]  # The other run may have looked for work before this work arrived.
-                run_and_record(job.name, work)
-        return _get_delay(get_time_until_due(job.load_backlogs()))
+                    return MIN_RETRY_SECONDS  # The other run may have looked for work before this work arrived.
+                run_and_record(task.name, work)
+        return _get_delay(get_time_until_due(task.load_backlogs()))
     except broker.TRANSIENT_ERRORS as error:
-        logger.warning("job_interrupted", extra={"job": job.name, "error": type(error).__name__, "detail": str(error)})
+        logger.warning("job_interrupted", extra={"job": task.name, "error": type(error).__name__, "detail": str(error)})
         connection.close()
     except Exception:
-        logger.exception("job_failed", extra={"job": job.name})
-    return RETRY_SECONDS[1] if job.backlogs else None
+        logger.exception("job_failed", extra={"job": task.name})
+    return MAX_RETRY_SECONDS if task.backlogs else None
 
 
 def _get_delay(due_in: timedelta | None) -> float | None:
     if due_in is None:
         return None
     seconds = due_in.total_seconds()
-    # Overdue work is either the next batch or blocked, so back off as it gets older.
-    return seconds if seconds > 0 else min(max(-seconds / 60, RETRY_SECONDS[0]), RETRY_SECONDS[1])
+    if seconds > 0:
+        return seconds
+    # Overdue work is either the next batch or blocked, so back off by a second for each minute of its age.
+    minutes_overdue = -seconds / 60
+    return min(max(minutes_overdue, MIN_RETRY_SECONDS), MAX_RETRY_SECONDS)
 
 
 class Waker:
-    """Sends a job's message when the database reports new work for it, or when its timer expires. Thread-safe."""
+    """Sends a task's message when the database reports new work for it, or when its timer expires. Thread-safe."""
 
     def __init__(self) -> None:
-        self._due_at: dict[Job, float] = {}
-        self._sent_at: dict[Job, float] = {}
+        self._due_at: dict[BackgroundTask, float] = {}
+        self._sent_at: dict[BackgroundTask, float] = {}
         self._changed = threading.Condition()
 
-    def start(self, jobs: Sequence[Job]) -> None:
+    def start(self, tasks: Sequence[BackgroundTask]) -> None:
         threading.Thread(target=self._send_when_due, name="job-timers", daemon=True).start()
-        if on_demand := {job.name: job for job in jobs if job.backlogs}:
+        if on_demand := {task.name: task for task in tasks if task.backlogs}:
             threading.Thread(target=self._listen, args=(on_demand,), name="job-listener", daemon=True).start()
 
-    def wake(self, job: Job, after_seconds: float = 0.0) -> None:
-        """Send the job's message after a delay, unless one is already planned earlier."""
+    def wake(self, task: BackgroundTask, after_seconds: float = 0.0) -> None:
+        """Send the task's message after a delay, unless one is already planned earlier."""
         with self._changed:
-            earliest = self._sent_at.get(job, -math.inf) + MIN_INTERVAL_SECONDS
+            earliest = self._sent_at.get(task, -math.inf) + MIN_INTERVAL_SECONDS
             due_at = max(time.monotonic() + after_seconds, earliest)
-            if due_at < self._due_at.get(job, math.inf):
-                self._due_at[job] = due_at
+            if due_at < self._due_at.get(task, math.inf):
+                self._due_at[task] = due_at
                 self._changed.notify()
 
-    def _listen(self, jobs: dict[str, Job]) -> None:
-        listener = Listener(jobs)
+    def _listen(self, tasks: dict[str, BackgroundTask]) -> None:
+        listener = Listener(tasks)
         while True:
             try:
                 for name in listener.wait(60):
-                    self.wake(jobs[name])
+                    self.wake(tasks[name])
                 time.sleep(MIN_INTERVAL_SECONDS / 2)  # Under load, read the notifications in batches.
             except broker.TRANSIENT_ERRORS as error:
                 logger.warning("job_listener_failed", extra={"error": type(error).__name__})
                 connection.close()
-                time.sleep(RETRY_SECONDS[0])
+                time.sleep(MIN_RETRY_SECONDS)
 
     def _send_when_due(self) -> None:
         while True:
-            job = self._wait_for_due()
+            task = self._wait_for_due()
             try:
-                broker.send_job(job)
+                broker.send_task(task)
             except broker.TRANSIENT_ERRORS as error:
-                logger.warning("job_not_sent", extra={"job": job.name, "error": type(error).__name__})
-                self.wake(job, RETRY_SECONDS[1])
+                logger.warning("job_not_sent", extra={"job": task.name, "error": type(error).__name__})
+                self.wake(task, MAX_RETRY_SECONDS)
 
-    def _wait_for_due(self) -> Job:
+    def _wait_for_due(self) -> BackgroundTask:
         with self._changed:
             while True:
-                job = min(self._due_at, key=self._due_at.__getitem__, default=None)
-                if job is None:
+                task = min(self._due_at, key=self._due_at.__getitem__, default=None)
+                if task is None:
                     self._changed.wait()
-                elif (seconds := self._due_at[job] - time.monotonic()) > 0:
-                    self._changed.wait(min(seconds, job.seconds))  # A far-off due time would overflow the timeout.
+                elif (seconds := self._due_at[task] - time.monotonic()) > 0:
+                    self._changed.wait(min(seconds, task.seconds))  # A far-off due time would overflow the timeout.
                 else:
-                    del self._due_at[job]
-                    self._sent_at[job] = time.monotonic()
-                    return job
+                    del self._due_at[task]
+                    self._sent_at[task] = time.monotonic()
+                    return task
 
 
 waker: Final = Waker()

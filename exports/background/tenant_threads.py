@@ -44,8 +44,10 @@ class TenantThreads:
             if not self._busy:
                 return
             wait(self._busy.values(), CHECK_SECONDS, FIRST_COMPLETED)
-            for tenant_id in [key for key, future in self._busy.items() if future.done()]:
-                if not self._busy.pop(tenant_id).result():
+            finished = [tenant_id for tenant_id, future in self._busy.items() if future.done()]
+            for tenant_id in finished:
+                has_found_work = self._busy.pop(tenant_id).result()
+                if not has_found_work:
                     blocked.add(tenant_id)
 
 

@@ -10,16 +10,16 @@ from django.db import close_old_connections
 
 from exports.background.jobs import run_and_record
 from exports.errors import ExportError
-from exports.support.periodic import Job, stop_on_signal
+from exports.support.periodic import BackgroundTask, stop_on_signal
 
 
 class JobCommand(BaseCommand):
-    """Runs `job` in the foreground until SIGTERM or SIGINT, and prints the counters of each run as a line of JSON.
+    """Runs `task` in the foreground until SIGTERM or SIGINT, and prints the counters of each run as a line of JSON.
 
-    The command does not wait for a worker that is running the same job.
+    The command does not wait for a worker that is running the same task.
     """
 
-    job: Job
+    task: BackgroundTask
     requires_system_checks = ()  # The checks would import the console; manage.py runs the startup checks instead.
 
     def work(self) -> object:
@@ -34,8 +34,8 @@ class JobCommand(BaseCommand):
         while True:
             close_old_connections()
             try:
-                self.stdout.write(json.dumps(run_and_record(self.job.name, self.work), default=asdict))
+                self.stdout.write(json.dumps(run_and_record(self.task.name, self.work), default=asdict))
             except ExportError as error:
                 raise CommandError(str(error)) from error
-            if once or stopped.wait(self.job.seconds):
+            if once or stopped.wait(self.task.seconds):
                 return

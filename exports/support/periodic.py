@@ -15,18 +15,20 @@ logger = logging.getLogger(__name__)
 
 
 @dataclass(frozen=True, slots=True)
-class Job:
+class BackgroundTask:
     """Background work that any worker on a queue can do. `exports.background.jobs` runs it.
+
+    The guides, the logs and the table `background_jobs` call it a background job. In code, a `job` is an export.
 
     A run does a bounded batch of the work that is due. It must be idempotent, and correct even beside another run.
 
     Attributes:
-        name: The name of the job's Celery task and notification channel.
-        queue: The Celery queue, which determines the database role. None if only a command runs the job.
-        seconds: The interval at which the job runs even if nothing wakes it.
-        function: The dotted path of the work, for a job without a task or command of its own. Only the workers of
+        name: The name of its Celery task and notification channel.
+        queue: The Celery queue, which determines the database role. None if only a command runs it.
+        seconds: The interval at which it runs even if nothing wakes it.
+        function: The dotted path of the work, if it has no Celery task or command of its own. Only the workers of
             its queue import it.
-        backlogs: For a job that is woken on demand, the dotted path of its tuple of `Backlog` objects.
+        backlogs: If it is woken on demand, the dotted path of its tuple of `Backlog` objects.
         may_overlap: Whether several runs may be active, because each leases one long item.
     """
 

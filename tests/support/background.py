@@ -11,7 +11,7 @@ _OWN_TASKS = {task.name: task for task in (sweep, recover, poll_partners)}
 
 def run_job(name: str) -> None:
     """Run a job once as its Celery task does, under the database role of its queue."""
-    job = jobs.find_job(name)
+    job = jobs.find_task(name)
     role = next(role for role, queues in QUEUES_BY_ROLE.items() if job.queue in queues)
     if job.function:
         run_as(role, jobs.run_task, name, job.load())

@@ -2,7 +2,7 @@
 
 from exports.conf import get_settings
 from exports.management.job_command import JobCommand
-from exports.support.periodic import Job
+from exports.support.periodic import BackgroundTask
 from exports.worker import spool_clean_up
 
 
@@ -10,7 +10,7 @@ class Command(JobCommand):
     """Delete stale heartbeats, stale progress records, and abandoned files in this host's spool directory."""
 
     help = __doc__ or ""
-    job = Job("exports.clean_up", None, get_settings().clean_up_every_seconds)
+    task = BackgroundTask("exports.clean_up", None, get_settings().clean_up_every_seconds)
 
     def work(self) -> object:
         return spool_clean_up.run()

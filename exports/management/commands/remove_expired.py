@@ -1,6 +1,6 @@
 """The `remove_expired` management command."""
 
-from exports.background.jobs import find_job
+from exports.background.jobs import find_task
 from exports.management.job_command import JobCommand
 from exports.operations import pruning
 
@@ -9,7 +9,7 @@ class Command(JobCommand):
     """Delete expired disclosure lists, expired delivery evidence, and obsolete rows in internal tables."""
 
     help = __doc__ or ""
-    job = find_job("retention")
+    task = find_task("retention")
 
     def work(self) -> object:
         return pruning.apply_retention()

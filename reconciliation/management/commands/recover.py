@@ -1,6 +1,6 @@
 """The `recover` management command."""
 
-from exports.background.jobs import find_job
+from exports.background.jobs import find_task
 from exports.management.job_command import JobCommand
 from reconciliation import recovery
 
@@ -9,7 +9,7 @@ class Command(JobCommand):
     """Take over attempts whose lease has expired."""
 
     help = __doc__ or ""
-    job = find_job("reconciliation.recover")
+    task = find_task("reconciliation.recover")
 
     def work(self) -> object:
         return recovery.recover()

@@ -11,7 +11,7 @@ import pytest
 from django.core.mail import EmailMessage
 
 from exports.actions import run_schedules
-from exports.background.jobs import find_job
+from exports.background.jobs import find_task
 from exports.choices import HoldCause
 from exports.models import (
     BackgroundJob,
@@ -237,7 +237,7 @@ def test_job_that_keeps_raising_is_reported_until_it_succeeds(tenant: Tenant) ->
 
 
 def test_job_that_no_longer_finishes_is_reported() -> None:
-    job = find_job("reconciliation.recover")
+    job = find_task("reconciliation.recover")
     BackgroundJobFactory.create(name=job.name, seconds_ago=job.seconds + 100)
     assert read_stalls() == set()
 

@@ -21,7 +21,7 @@ from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from config.embedded.processes import PROJECT
 from exports import __version__
-from exports.background.jobs import find_job
+from exports.background.jobs import find_task
 from exports.choices import HoldCause
 from exports.contracts.columns import derive_columns
 from exports.contracts.drafts import Draft, find_problems
@@ -186,7 +186,7 @@ def test_safety_hold_from_1_0_waits_for_an_operator(stack: Stack, admin_url: str
             ids = {id_ for (id_,) in cursor.fetchall()}
         manage(database, "setup", **dumps.SETTINGS)
 
-        run_as("worker", find_job("exports.recheck_holds").load())
+        run_as("worker", find_task("exports.recheck_holds").load())
 
         held = Hold.objects.filter(cause=HoldCause.GUARD, ended_at=None, manual_reason__contains="before the upgrade")
         assert ids

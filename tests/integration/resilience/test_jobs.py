@@ -17,7 +17,7 @@ from exports.background import jobs
 from exports.feed_kinds import FeedKind
 from exports.models import BackgroundJob, ExportJob, FeedEvent, OutboxMessage
 from exports.queue import dispatcher
-from exports.support.periodic import Job
+from exports.support.periodic import BackgroundTask
 from tests.support.background import run_job
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import BackgroundCall
@@ -29,16 +29,16 @@ from tests.support.waiting import wait_until
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
-JOB = Job("test", "maintenance", 60)
+JOB = BackgroundTask("test", "maintenance", 60)
 
 
-def run(work: Callable[[], object], job: Job = JOB) -> float | None:
+def run(work: Callable[[], object], job: BackgroundTask = JOB) -> float | None:
     return run_as("worker", jobs.run, job, work)
 
 
 @pytest.mark.parametrize("job", [job for job in settings.BACKGROUND_JOBS if job.queue], ids=lambda job: job.name)
 @pytest.mark.usefixtures("empty_broker")
-def test_idle_job_succeeds_under_its_role_and_sets_no_timer(job: Job) -> None:
+def test_idle_job_succeeds_under_its_role_and_sets_no_timer(job: BackgroundTask) -> None:
     with patch.object(jobs.waker, "wake") as set_timer:
         run_job(job.name)
 
@@ -71,7 +71,7 @@ def test_job_does_not_overlap_itself_in_one_process() -> None:
     released.set()
     first.result()
 
-    assert (len(runs), retry_after) == (1, jobs.RETRY_SECONDS[0])
+    assert (len(runs), retry_after) == (1, jobs.MIN_RETRY_SECONDS)
 
 
 @pytest.mark.parametrize(("heartbeat_age", "expected_runs"), [(5, 0), (25, 1)])
@@ -98,7 +98,7 @@ def test_role_cannot_lock_another_roles_job() -> None:
 def test_exception_is_recorded_logged_and_retried(caplog: pytest.LogCaptureFixture) -> None:
     on_demand = replace(JOB, backlogs="exports.queue.holds.BACKLOGS")
 
-    assert run(lambda: 1 / 0, on_demand) == jobs.RETRY_SECONDS[1]
+    assert run(lambda: 1 / 0, on_demand) == jobs.MAX_RETRY_SECONDS
     row = BackgroundJob.objects.get()
     assert (row.problem, row.succeeded_at, row.running_in) == ("ZeroDivisionError", None, None)
     assert [record.message for record in caplog.records if record.exc_info] == ["job_failed"]

@@ -69,7 +69,7 @@ class Dealer(CallCentre):
 def run_jobs() -> None:
     Hold.objects.update(retry_at=None)
     for name in ("exports.recheck_holds", "exports.wake_held"):
-        run_as("worker", jobs.find_job(name).load())
+        run_as("worker", jobs.find_task(name).load())
 
 
 def list_checks(job: ExportJob) -> list[str]:

@@ -96,7 +96,7 @@ class Installation:
             if time.monotonic() > resend_at:
                 resend_at = time.monotonic() + 1
                 for job in pending:
-                    broker.send_job(job)
+                    broker.send_task(job)
             return not pending
 
         wait_until(have_run, SETTLE_SECONDS)

@@ -50,7 +50,7 @@ def test_beat_sends_the_sweeper_and_recovery(task: Any, work: object) -> None:
     with patch.object(jobs, "run", return_value=None) as run:
         task()
 
-    run.assert_called_once_with(jobs.find_job(app.conf.beat_schedule[task.name]["task"]), work)
+    run.assert_called_once_with(jobs.find_task(app.conf.beat_schedule[task.name]["task"]), work)
 
 
 def test_every_monitored_queue_is_pinged() -> None:
