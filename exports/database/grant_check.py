@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from psycopg import Connection
 
-from exports.database.grants import GRANTS, TABLES
+from exports.database.grants import ALL, GRANTS, TABLES
 from exports.states import Role
 
 PUBLIC = "PUBLIC"
@@ -25,6 +25,15 @@ class Grant(NamedTuple):
 
     def __str__(self) -> str:
         return f"{self.privilege} TO {self.role}"
+
+
+class _ActualGrant(NamedTuple):
+    """A row of the query `_ACTUAL`."""
+
+    privilege: str
+    role: str
+    is_grantable: bool
+    is_from_provider: bool
 
 
 # All privileges on the application's tables and sequences, plus the schema and database privileges of PUBLIC and the
@@ -64,11 +73,12 @@ WHERE relnamespace = 'public'::regnamespace AND relname = ANY(%s) GROUP BY relna
 def find_differences(connection: Connection) -> list[str]:
     """Describe each missing or excess privilege, and each table with the wrong owner."""
     missing, excess = _compare(connection)
-    return [
-        *(f"missing: {grant}" for grant in missing),
-        *(f"excess: {grant}" for grant in excess),
-        *(f"table {name} belongs to {owner}" for name, owner in _find_tables(connection) if owner != Role.OWNER),
-    ]
+    differences = [f"missing: {grant}" for grant in missing]
+    differences += [f"excess: {grant}" for grant in excess]
+    for name, owner in _find_tables(connection):
+        if owner != Role.OWNER:
+            differences.append(f"table {name} belongs to {owner}")
+    return differences
 
 
 def apply_grants(connection: Connection) -> list[str]:
@@ -82,12 +92,14 @@ def apply_grants(connection: Connection) -> list[str]:
         The differences between the actual and the expected privileges, as found before the repair.
     """
     with connection.transaction():
-        if not (differences := find_differences(connection)):
+        differences = find_differences(connection)
+        if not differences:
             return []
         # Serialize concurrent runs, which would otherwise fail with "tuple concurrently updated".
         connection.execute("SELECT pg_advisory_xact_lock(hashtext('exports.database.grants'))")
         _, excess = _compare(connection)
-        _run(connection, [f"REVOKE {privilege} FROM {role}" for privilege, role in excess if role in {PUBLIC, *GRANTS}])
+        revocable = [grant for grant in excess if grant.role in {PUBLIC, *GRANTS}]
+        _run(connection, [f"REVOKE {grant.privilege} FROM {grant.role}" for grant in revocable])
         # Compare again, because revoking a table privilege also revokes the matching column privileges.
         missing, _ = _compare(connection)
         _run(connection, [f"GRANT {grant}" for grant in missing])
@@ -99,14 +111,18 @@ def _compare(connection: Connection) -> tuple[list[Grant], list[Grant]]:
 
     A privilege granted `WITH GRANT OPTION` always counts as excess.
     """
-    rows = connection.execute(_ACTUAL, {"tables": list(TABLES), "roles": list(GRANTS)}).fetchall()
+    cursor = connection.execute(_ACTUAL, {"tables": list(TABLES), "roles": list(GRANTS)})
+    rows = [_ActualGrant(*row) for row in cursor]
     # A hosting provider's grants to PUBLIC on its own database or schema cannot be revoked, and need not be repeated.
-    provided = {privilege for privilege, _, _, is_provided in rows if is_provided}
-    rows = [row for row in rows if row[0] not in provided]
-    actual = {Grant(privilege, role) for privilege, role, is_grantable, _ in rows if not is_grantable}
-    grantable = {Grant(privilege, role) for privilege, role, is_grantable, _ in rows if is_grantable}
+    provided = {row.privilege for row in rows if row.is_from_provider}
+    rows = [row for row in rows if row.privilege not in provided]
+
+    actual = {Grant(row.privilege, row.role) for row in rows if not row.is_grantable}
+    grantable = {Grant(row.privilege, row.role) for row in rows if row.is_grantable}
     expected = {grant for grant in _list_expected(connection) if grant.privilege not in provided}
-    return sorted(expected - actual - grantable), sorted((actual - expected) | grantable)
+    missing = expected - actual - grantable
+    excess = (actual - expected) | grantable
+    return sorted(missing), sorted(excess)
 
 
 def _list_expected(connection: Connection) -> Iterator[Grant]:
@@ -116,10 +132,15 @@ def _list_expected(connection: Connection) -> Iterator[Grant]:
         yield Grant(f"CONNECT ON DATABASE {database}", role)
         yield Grant("USAGE ON SCHEMA public", role)
         for table, privileges in GRANTS[Role(role)].items():
-            if table in tables:
-                for privilege, columns in privileges.items():
-                    names = [f" ({each})" for each in columns.split() if each in tables[table]] if columns else [""]
-                    yield from (Grant(f"{privilege}{name} ON TABLE {table}", role) for name in names)
+            if table not in tables:
+                continue
+            for privilege, columns in privileges.items():
+                if columns == ALL:
+                    yield Grant(f"{privilege} ON TABLE {table}", role)
+                    continue
+                for column in columns.split():
+                    if column in tables[table]:
+                        yield Grant(f"{privilege} ({column}) ON TABLE {table}", role)
 
 
 def _find_tables(connection: Connection) -> list[tuple[str, str]]:

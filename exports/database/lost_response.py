@@ -49,7 +49,9 @@ def classify_failure(error: Exception, using: str = DEFAULT_DB_ALIAS) -> Failure
         return Failure.NO_RESPONSE
     if raw is None or raw.closed or raw.broken:
         return Failure.NO_RESPONSE
-    return Failure.NOT_APPLIED if cause.sqlstate in TRANSIENT_SQLSTATES else Failure.ERROR
+    if cause.sqlstate in TRANSIENT_SQLSTATES:
+        return Failure.NOT_APPLIED
+    return Failure.ERROR
 
 
 def write_or_reread(

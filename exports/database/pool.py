@@ -67,13 +67,18 @@ class ConnectionPool:
         """Close the idle connections. The pool remains usable."""
         with self._lock:
             while self._idle:
-                self._idle.pop()[0].close()
+                connection, _idle_since = self._idle.pop()
+                connection.close()
 
     def _borrow(self, max_unchecked_seconds: float) -> BaseDatabaseWrapper:
         if not self._available.acquire(timeout=MAX_WAIT_SECONDS):
             raise OperationalError(f"No database connection became free within {MAX_WAIT_SECONDS:g} seconds.")
         with self._lock:
-            borrowed, idle_since = self._idle.pop() if self._idle else (copy_for_sharing(self._thread.own), 0.0)
+            if self._idle:
+                borrowed, idle_since = self._idle.pop()
+            else:
+                borrowed = copy_for_sharing(self._thread.own)
+                idle_since = 0.0
         self._thread.borrowed = borrowed
         set_thread_connection(borrowed)
         if time.monotonic() - idle_since > max_unchecked_seconds:

@@ -68,8 +68,11 @@ class ConnectionUrls:
 
     @property
     def passwords(self) -> dict[Role, str]:
-        found = {role: conninfo_to_dict(url).get("password") for role, url in self.role_urls.items()}
-        return {role: str(password) for role, password in found.items() if password}
+        passwords = {}
+        for role, url in self.role_urls.items():
+            if password := conninfo_to_dict(url).get("password"):
+                passwords[role] = str(password)
+        return passwords
 
 
 def provision(urls: ConnectionUrls, *, reset_passwords: bool = False) -> list[str]:
@@ -94,7 +97,9 @@ def provision(urls: ConnectionUrls, *, reset_passwords: bool = False) -> list[st
             # This release would revoke the privileges that a newer one needs.
             if problem := schema.find_unknown(owner):
                 raise ProvisioningError(problem)
-            return differences + _ensure_schema(owner, urls) + grant_check.apply_grants(owner)
+            differences += _ensure_schema(owner, urls)
+            differences += grant_check.apply_grants(owner)
+    return differences
 
 
 def check(urls: ConnectionUrls) -> list[str]:
@@ -205,7 +210,9 @@ def _ensure_database(admin: Connection, name: str) -> list[str]:
             return []
         # The database is about to be closed to PUBLIC, and may be the only one that the administrator can reach.
         admin.execute(sql.SQL("GRANT CONNECT ON {} TO CURRENT_USER").format(database))
-    return [f"database {name} belonged to {previous_owner}" if previous_owner else f"database {name} did not exist"]
+    if previous_owner:
+        return [f"database {name} belonged to {previous_owner}"]
+    return [f"database {name} did not exist"]
 
 
 def _ensure_schema(owner: Connection, urls: ConnectionUrls) -> list[str]:

@@ -6,7 +6,7 @@ No role is a member of another role, so a process cannot gain privileges with SE
 """
 
 from collections.abc import Iterator, Mapping
-from typing import Any
+from typing import Any, NamedTuple
 
 from psycopg import Connection, sql
 
@@ -134,11 +134,17 @@ WHERE rolname = ANY(%s)
 """
 
 
+class _Problem(NamedTuple):
+    description: str
+    repair_sql: str
+
+
 def connect(conninfo: str = "", **parameters: Any) -> Connection:
     """Connect in autocommit mode with `FIXED_SETTINGS`, as a user who may lack the roles' defaults."""
     connection = Connection.connect(conninfo, **parameters | {"autocommit": True, "client_encoding": "utf8"})
     try:
-        connection.execute("; ".join(f"SET {name} = '{value}'" for name, value in FIXED_SETTINGS.items()).encode())
+        statements = [f"SET {name} = '{value}'" for name, value in FIXED_SETTINGS.items()]
+        connection.execute("; ".join(statements).encode())
     except BaseException:
         connection.close()
         raise
@@ -146,7 +152,7 @@ def connect(conninfo: str = "", **parameters: Any) -> Connection:
 
 
 def find_differences(connection: Connection) -> list[str]:
-    return [problem for problem, _ in _find_problems(connection)]
+    return [problem.description for problem in _find_problems(connection)]
 
 
 def repair_roles(connection: Connection, passwords: Mapping[Role, str]) -> list[str]:
@@ -155,26 +161,31 @@ def repair_roles(connection: Connection, passwords: Mapping[Role, str]) -> list[
     A role's password is changed only if the role is in `passwords`.
     """
     problems = list(_find_problems(connection))
-    for _, repair in problems:
-        connection.execute(repair.encode())
-    for _, repair in list(_find_problems(connection)):  # the second pass configures newly created roles
-        connection.execute(repair.encode())
+    for problem in problems:
+        connection.execute(problem.repair_sql.encode())
+    for problem in list(_find_problems(connection)):  # the second pass configures newly created roles
+        connection.execute(problem.repair_sql.encode())
     for role, password in passwords.items():
         # Send only the SCRAM verifier, so that the password cannot appear in the server's log.
         verifier = connection.pgconn.encrypt_password(password.encode(), role.encode(), b"scram-sha-256").decode()
         connection.execute(sql.SQL("ALTER ROLE {} PASSWORD {}").format(sql.Identifier(role), sql.Literal(verifier)))
-    return [problem for problem, _ in problems]
+    return [problem.description for problem in problems]
 
 
-def _find_problems(connection: Connection) -> Iterator[tuple[str, str]]:
+def _find_problems(connection: Connection) -> Iterator[_Problem]:
     settings: dict[str, list[str]] = dict(connection.execute(_SETTINGS, [list(Role)]).fetchall())
-    yield from ((f"role {role} does not exist", f"CREATE ROLE {role} LOGIN") for role in Role if role not in settings)
-    yield from connection.execute(_PROBLEMS, {"roles": list(Role), "owner": Role.OWNER}).fetchall()
+    for wanted in Role:
+        if wanted not in settings:
+            yield _Problem(f"role {wanted} does not exist", f"CREATE ROLE {wanted} LOGIN")
+
+    for row in connection.execute(_PROBLEMS, {"roles": list(Role), "owner": Role.OWNER}).fetchall():
+        yield _Problem(*row)
+
     for role, actual in settings.items():
         expected = DEFAULTS[Role(role)] | FIXED_SETTINGS
         if sorted(actual) != sorted(f"{name}={value}" for name, value in expected.items()):
             changes = [f"ALTER ROLE {role} SET {name} = '{value}'" for name, value in expected.items()]
-            yield (
+            yield _Problem(
                 f"role {role} has wrong session defaults: {sorted(actual)}",
                 "; ".join([f"ALTER ROLE {role} RESET ALL", *changes]),
             )

@@ -107,7 +107,8 @@ def _apply_response_timeout(connection: psycopg.Connection, statement_seconds: f
     The limit is slightly longer than `statement_seconds`, the server's statement timeout. If `statement_seconds`
     is zero, there is no limit.
     """
-    set_response_timeout(connection, statement_seconds + RESPONSE_MARGIN_SECONDS if statement_seconds else None)
+    timeout = statement_seconds + RESPONSE_MARGIN_SECONDS if statement_seconds else None
+    set_response_timeout(connection, timeout)
 
 
 @contextmanager
@@ -148,9 +149,11 @@ def end_session(old: DatabaseSession | None, using: str) -> bool:
     if (new.address, new.port) != (old.address, old.port):
         return False
     if new.server_started != old.server_started:
-        return True
+        return True  # The server has restarted, which ended all its sessions.
     params = {"pid": old.pid, "backend_start": old.backend_start, "wait_ms": TERMINATE_TIMEOUT_MS}
-    return all(has_exited for (has_exited,) in execute(_TERMINATE, params, prepare=False, using=using))
+    # There is no row if the session has already ended.
+    rows = execute(_TERMINATE, params, prepare=False, using=using)
+    return all(has_exited for (has_exited,) in rows)
 
 
 def is_transaction_pooler(**parameters: Any) -> bool:

@@ -28,6 +28,7 @@ TRIGGER_PREFIX = "tg_"
 
 
 def list_files() -> list[Path]:
+    """Return the files of the functions, and then those of the triggers, which need their functions to exist."""
     return sorted(Path(__file__).parent.glob("*.sql"), key=lambda file: (file.stem.startswith(TRIGGER_PREFIX), file))
 
 
