@@ -105,7 +105,8 @@ def _read_lines(descriptor: int, on_wait: Callable[[], None]) -> Iterator[bytes]
         while True:
             while not selector.select(POLL_SECONDS):
                 on_wait()
-            if not (data := os.read(descriptor, _READ_BYTES)):
+            data = os.read(descriptor, _READ_BYTES)
+            if not data:
                 return
             *lines, rest = (rest + data).split(b"\n")
             yield from lines
@@ -127,8 +128,10 @@ def _send(kind: str, value: object) -> None:
 def _main() -> None:
     if sys.platform == "linux":  # macOS does not support this limit
         resource.setrlimit(resource.RLIMIT_AS, (MAX_MEMORY_BYTES, MAX_MEMORY_BYTES))
+    _program, function_path, arguments_json = sys.argv
     try:
-        for value in pkgutil.resolve_name(sys.argv[1])(sys.stdin.buffer, *json.loads(sys.argv[2])):
+        function = pkgutil.resolve_name(function_path)
+        for value in function(sys.stdin.buffer, *json.loads(arguments_json)):
             _send("value", value)
     except ExportError as error:
         _send("error", str(error))

@@ -51,7 +51,8 @@ def is_allowed(address: str, allowed_networks: Sequence[Network]) -> bool:
 
 
 def _parse_address(address: str) -> IPv4Address | IPv6Address:
-    parsed = ip_address(address.partition("%")[0])
+    without_zone, _, _ = address.partition("%")  # An IPv6 address may name its interface, as in fe80::1%eth0.
+    parsed = ip_address(without_zone)
     # ::ffff:127.0.0.1 reaches the same listener as 127.0.0.1.
     if isinstance(parsed, IPv6Address) and parsed.ipv4_mapped is not None:
         return parsed.ipv4_mapped
@@ -93,7 +94,8 @@ def _look_up(host: str, port: int, timeout_seconds: float) -> list[str]:
         except (OSError, UnicodeError) as error:
             result.set_exception(AddressError(f"The name {host} was not found ({error}). Check its spelling."))
         else:
-            result.set_result(list(dict.fromkeys(str(address[0]) for *_, address in records)))
+            addresses = [str(socket_address[0]) for *_, socket_address in records]
+            result.set_result(list(dict.fromkeys(addresses)))
 
     threading.Thread(target=run, daemon=True).start()
     try:

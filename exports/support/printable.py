@@ -19,8 +19,11 @@ def make_printable(raw: bytes | str, max_length: int = MAX_TEXT_LENGTH) -> str:
     # Truncate before decoding, so that the cost does not depend on the size of the input.
     truncated = raw[: (max_length + 1) * _MAX_CHARACTER_BYTES]
     text = truncated.decode("utf-8", "replace") if isinstance(truncated, bytes) else truncated
-    escaped = text if text.isprintable() else "".join(map(_escape, text))
-    return escaped if len(escaped) <= max_length else escaped[: max_length - 1] + "…"
+    if not text.isprintable():
+        text = "".join(map(_escape, text))
+    if len(text) > max_length:
+        return text[: max_length - 1] + "…"
+    return text
 
 
 def check_line(value: str) -> str:
@@ -34,4 +37,6 @@ def _escape(character: str) -> str:
     if character.isprintable():
         return character
     code = ord(character)
-    return chr(_CONTROL_PICTURES + code) if code < _FIRST_PRINTABLE else f"<U+{code:04X}>"
+    if code < _FIRST_PRINTABLE:
+        return chr(_CONTROL_PICTURES + code)  # Unicode has a symbol for each of these, such as ␊.
+    return f"<U+{code:04X}>"

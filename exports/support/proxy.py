@@ -68,7 +68,10 @@ class Proxy:
         if reply_code != 0:
             raise ProxyError(f"the outbound proxy could not connect: SOCKS5 reply code {reply_code}")
         # Discard the bound address and port. A domain name is preceded by its length.
-        address_bytes = _SOCKS_ADDRESS_BYTES.get(address_type) or _read_exactly(connection, 1)[0]
+        if address_type in _SOCKS_ADDRESS_BYTES:
+            address_bytes = _SOCKS_ADDRESS_BYTES[address_type]
+        else:
+            (address_bytes,) = _read_exactly(connection, 1)
         _read_exactly(connection, address_bytes + 2)
 
     def _connect_http(self, connection: socket.socket, address: str, port: int) -> None:
