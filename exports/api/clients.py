@@ -141,7 +141,8 @@ class ClientViewSet(GenericViewSet[Any]):
         """Authenticate and authorize the client, then reject unexpected query parameters or an unexpected body."""
         super().initial(request, *args, **kwargs)
         if request.method not in SAFE_METHODS:
-            self._guards.enter_context(guard_writes(Actor.of_client(cast("ClientToken", request.auth), self.scope)))
+            actor = Actor.of_client(cast("ClientToken", request.auth), self.scope)
+            self._guards.enter_context(guard_writes(actor))
         if not self.action:
             return  # 405 takes precedence
         self.query = validate_query(request, self.queries.get(self.action, StrictSerializer))
@@ -164,7 +165,9 @@ class ClientViewSet(GenericViewSet[Any]):
 
         Cancellations have their own limit, so that other requests cannot block them.
         """
-        return "read" if self.request.method in SAFE_METHODS else self.throttle_scopes.get(self.action, "write")
+        if self.request.method in SAFE_METHODS:
+            return "read"
+        return self.throttle_scopes.get(self.action, "write")
 
     @cached_property
     def client(self) -> Client:
@@ -192,6 +195,7 @@ class ClientViewSet(GenericViewSet[Any]):
     @cached_property
     def scope(self) -> TenantScope:
         token: Any = self.request.auth
+        # For a client without tenants, the outer join aggregates a single NULL.
         return TenantScope(frozenset(token.tenant_ids) - {None})
 
     @cached_property

@@ -43,7 +43,7 @@ class CountryQuery(TenantQuery):
 class ParseQuery(CountryQuery):
     """Query parameters that control how dates, numbers, tags and phone numbers in the request body are parsed."""
 
-    date_order = serializers.ChoiceField([each.value for each in DateOrder], required=False)
+    date_order = serializers.ChoiceField([order.value for order in DateOrder], required=False)
     decimal_separator = serializers.ChoiceField(
         [".", ","], required=False, help_text="Without it, an amount such as `1.000 €` is invalid."
     )
@@ -106,7 +106,9 @@ class AnswerSerializer(serializers.Serializer[Answer]):
     problem = serializers.CharField(allow_blank=True)
 
     def get_is_selected(self, answer: Answer) -> bool | None:
-        return None if answer.problem else answer.explanation is None
+        if answer.problem:
+            return None
+        return answer.explanation is None
 
 
 class ExplanationSerializer(serializers.Serializer[Any]):
@@ -171,15 +173,15 @@ class ContactViewSet(ClientViewSet):
         options = replace(ParseOptions(decimal_separator="" if is_in_doubt else "."), **chosen)
         with changing_contacts(self.tenant.id):
             keys = (get_fields(self.tenant.id).keys() - {EXTERNAL_ID}) | given.keys()
+            values = {key: given.get(key) or "" for key in keys}
             try:
-                (saved,) = save_contacts(
-                    self.tenant.id, {normalize_id(external_id): {key: given.get(key) or "" for key in keys}}, options
-                )
+                (saved,) = save_contacts(self.tenant.id, {normalize_id(external_id): values}, options)
             except ContactDataError as error:
                 raise exceptions.ValidationError({"values": [str(error)]}) from error
             if saved.outcome is Outcome.ERASED:
                 return error_response(409, "Erased", "This person was erased on request, so nothing was stored.")
-            return Response(_represent(self._find(external_id)), status=201 if saved.outcome is Outcome.ADDED else 200)
+            status = 201 if saved.outcome is Outcome.ADDED else 200
+            return Response(_represent(self._find(external_id)), status=status)
 
     @schema.operation("delete_contact", {204: None, **schema.LOOKUP_ERRORS, **BUSY}, PATH_ID, TenantQuery)
     def destroy(self, _request: Request, external_id: str) -> Response:
@@ -202,14 +204,17 @@ class ContactViewSet(ClientViewSet):
     def _read_values(self) -> dict[str, str]:
         values = {key: text or "" for key, text in self.read_body(ContactBody)["values"].items()}
         types = {key: field.type for key, field in get_fields(self.tenant.id).items()}
-        if arrays := [key for key, text in values.items() if UNREADABLE in text and types.get(key) != FieldType.TAGS]:
+        arrays = [key for key, text in values.items() if UNREADABLE in text and types.get(key) != FieldType.TAGS]
+        if arrays:
             raise exceptions.ValidationError({"values": {key: ["Only tags can be an array."] for key in arrays}})
         phones = [key for key in values if types.get(key) == FieldType.PHONE]
         return join_phones({key: unwrap(read_array(text)) for key, text in values.items()}, phones)
 
     def _find(self, external_id: str) -> Contact:
         contacts = Contact.objects.filter(tenant=self.tenant)
-        contact = contacts.filter(external_id=normalize_id(external_id)).first() if is_valid_id(external_id) else None
+        if not is_valid_id(external_id):
+            raise exceptions.NotFound
+        contact = contacts.filter(external_id=normalize_id(external_id)).first()
         if contact is None:
             raise exceptions.NotFound
         return contact

@@ -29,11 +29,10 @@ def docs_view(request: HttpRequest) -> HttpResponse:
 def _build_reference() -> Json:
     document = SchemaGenerator().get_schema(public=True)  # type: ignore[no-untyped-call]
     schemas = document["components"]["schemas"]
-    operations = [
-        _describe_operation(method, path, operation, schemas)
-        for path, methods in document["paths"].items()
-        for method, operation in methods.items()
-    ]
+    operations = []
+    for path, methods in document["paths"].items():
+        for method, operation in methods.items():
+            operations.append(_describe_operation(method, path, operation, schemas))
     objects = [
         {"name": name, "description": _format_description(schema), "fields": _list_fields(schema, schemas)}
         for name, schema in schemas.items()
@@ -52,10 +51,7 @@ def _describe_operation(method: str, path: str, operation: Json, schemas: Json) 
         "method": method.upper(),
         "path": path,
         "description": _format_description(operation),
-        "parameters": [
-            each | {"type": _format_type(each["schema"], schemas), "description": _format_description(each)}
-            for each in operation.get("parameters", ())
-        ],
+        "parameters": [_describe_parameter(parameter, schemas) for parameter in operation.get("parameters", ())],
         "media_types": list(bodies),
         "body": _list_fields(schemas.get(_get_reference(body_schema), body_schema), schemas),
         "examples": [json.dumps(example["value"], indent=2) for example in json_body.get("examples", {}).values()],
@@ -63,6 +59,11 @@ def _describe_operation(method: str, path: str, operation: Json, schemas: Json) 
             _describe_response(status, response, schemas) for status, response in sorted(operation["responses"].items())
         ],
     }
+
+
+def _describe_parameter(parameter: Json, schemas: Json) -> Json:
+    parameter_type = _format_type(parameter["schema"], schemas)
+    return parameter | {"type": parameter_type, "description": _format_description(parameter)}
 
 
 def _describe_response(status: str, response: Json, schemas: Json) -> Json:
@@ -85,7 +86,9 @@ def _list_fields(schema: Json, schemas: Json) -> list[Json]:
 
 
 def _get_reference(schema: Json) -> str:
-    return str(schema.get("$ref", "").rpartition("/")[2])
+    """Return the name of the schema that `schema` refers to, or "" if it is not a reference."""
+    _, _, name = schema.get("$ref", "").rpartition("/")
+    return str(name)
 
 
 def _format_type(schema: Json, schemas: Json) -> SafeString:
@@ -100,7 +103,7 @@ def _format_type(schema: Json, schemas: Json) -> SafeString:
     if "enum" in schema:
         return format_html_join(", ", "<code>{}</code>", ((json.dumps(value),) for value in schema["enum"]))
     if alternatives := schema.get("allOf") or schema.get("oneOf"):
-        return format_html_join(" or ", "{}", ((_format_type(each, schemas),) for each in alternatives))
+        return format_html_join(" or ", "{}", ((_format_type(alternative, schemas),) for alternative in alternatives))
     if "items" in schema:
         return format_html("list of {}", _format_type(schema["items"], schemas))
     return escape(schema.get("format") or schema.get("type", "any"))

@@ -78,8 +78,12 @@ def handle(error: Exception, context: dict[str, Any]) -> Response | None:
             "fields": fields,
         }
     else:
-        details = {404: NOT_FOUND, 429: THROTTLED}
-        detail = details.get(response.status_code) or response.data["detail"]
+        if response.status_code == status.HTTP_404_NOT_FOUND:
+            detail = NOT_FOUND
+        elif response.status_code == status.HTTP_429_TOO_MANY_REQUESTS:
+            detail = THROTTLED
+        else:
+            detail = response.data["detail"]
         response.data = {"code": CODES[response.status_code], "detail": detail}
     return response
 

@@ -90,8 +90,11 @@ class ExportViewSet(ClientViewSet):
         return job
 
     def respond_with(self, job: ExportJob, *, is_new: bool, **extra: Any) -> Response:
-        headers = {"Location": reverse("api:export", args=[job.id], request=self.request)} if is_new else {}
-        return Response(represent([job])[0] | extra, status=201 if is_new else 200, headers=headers)
+        [body] = represent([job])
+        if not is_new:
+            return Response(body | extra)
+        location = reverse("api:export", args=[job.id], request=self.request)
+        return Response(body | extra, status=201, headers={"Location": location})
 
     @schema.LIST
     def list(self, _request: Request) -> Response:
@@ -99,7 +102,8 @@ class ExportViewSet(ClientViewSet):
         filters = {name: value for name, value in self.query.items() if name != "cursor"}
         key = filters.pop("delivery_key", None)
         text = filters.pop("name", None)
-        rows = visible_exports(self.scope).filter(**{FILTER_LOOKUPS[name]: value for name, value in filters.items()})
+        lookups = {FILTER_LOOKUPS[name]: value for name, value in filters.items()}
+        rows = visible_exports(self.scope).filter(**lookups)
         if key is not None:
             rows = filter_by_delivery_key(rows, key, self.scope)
         if text is not None:
@@ -119,7 +123,9 @@ class ExportViewSet(ClientViewSet):
         The receipt lists the file, hash, server, host key, timestamps, evidence and approvals.
         """
         receipt = build_receipt(load_history(self.find(job_id)))
-        return Response(receipt) if receipt else error_response(409, "NoReceipt", NO_RECEIPT)
+        if not receipt:
+            return error_response(409, "NoReceipt", NO_RECEIPT)
+        return Response(receipt)
 
     @schema.LIST_EVENTS
     def list_events(self, _request: Request, job_id: str) -> Response:
@@ -333,9 +339,8 @@ def respond_not_replaced(result: ReplacementFailure) -> Response:
         case replacement.ReplacementRefused(detail):
             return error_response(409, "NotReplaceable", detail)
         case replacement.ReplacementExists(other_id):
-            return error_response(
-                409, "ReplacementExists", REPLACEMENT_EXISTS, replacement_id=other_id and str(other_id)
-            )
+            replacement_id = str(other_id) if other_id else None
+            return error_response(409, "ReplacementExists", REPLACEMENT_EXISTS, replacement_id=replacement_id)
         case replacement.JustificationRequired(objections):
             messages = [*objections, "Explain why the export should be replaced anyway."]
             raise exceptions.ValidationError({"answers": {"why_nevertheless": messages}})

@@ -4,7 +4,6 @@ import hashlib
 import json
 import uuid
 from datetime import datetime
-from functools import partial
 from tempfile import TemporaryFile
 from typing import IO, Any, ClassVar, Final
 
@@ -103,7 +102,7 @@ class ImportQuery(FileQuery, ParseQuery):
 
     mode = serializers.ChoiceField(ImportMode.values, default="merge", help_text="`full` deletes missing contacts.")
     id_column = serializers.CharField(required=False, help_text="The column that identifies a contact.")
-    unknown_columns = serializers.ChoiceField([each.value for each in UnknownColumns], default="reject")
+    unknown_columns = serializers.ChoiceField([choice.value for choice in UnknownColumns], default="reject")
 
 
 class ImportConfirmation(StrictSerializer):
@@ -213,9 +212,12 @@ class FileViewSet(ClientViewSet):
             **values,
         )
         with TemporaryFile() as file:
+            body_hash = self._receive(file)
+            # The digest tells a retry of this request from another request with the same ID.
             target = [str(record.tenant_id), record.target, str(record.target_list_id)]
-            terms = [*target, record.created_by, record.mode, record.settings, self._receive(file)]
-            terms += [record.as_of.isoformat()] if record.as_of else []
+            terms = [*target, record.created_by, record.mode, record.settings, body_hash]
+            if record.as_of:
+                terms.append(record.as_of.isoformat())
             record.request_digest = hashlib.sha256(json.dumps(terms, sort_keys=True).encode()).hexdigest()
             try:
                 submit_import(record, file)
@@ -254,7 +256,7 @@ class FileViewSet(ClientViewSet):
         if size > MAX_FILE_BYTES:
             raise TooLargeError(TOO_LARGE)
         digest = hashlib.sha256()
-        for block in iter(partial(self.request.stream.read, CHUNK_BYTES), b""):
+        while block := self.request.stream.read(CHUNK_BYTES):
             digest.update(block)
             file.write(block)
         if file.tell() != size:  # a full import of the part that arrived would delete the rest

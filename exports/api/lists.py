@@ -32,7 +32,7 @@ class ListBody(StrictSerializer):
     """A new list. Its name and kind cannot be changed."""
 
     name = serializers.CharField(max_length=100, validators=[check_name], help_text="Conditions refer to it by name.")
-    kind = serializers.ChoiceField([each.value for each in ListKind], help_text="The kind of identifier that it holds.")
+    kind = serializers.ChoiceField([kind.value for kind in ListKind], help_text="The kind of identifier that it holds.")
     max_age_days = serializers.IntegerField(
         min_value=1, max_value=MAX_AGE_DAYS, allow_null=True, default=None, help_text=_AGE_HELP
     )

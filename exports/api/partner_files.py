@@ -102,6 +102,5 @@ class PartnerFileViewSet(ClientViewSet):
             raise serializers.ValidationError({"file": error.problems}) from None
         except SecretError as error:
             raise serializers.ValidationError({"credential": [str(error)]}) from None
-        return Response(
-            ProposalSerializer(proposal).data, status=201 if proposal.is_changed and proposal.version else 200
-        )
+        status = 201 if proposal.is_changed and proposal.version else 200
+        return Response(ProposalSerializer(proposal).data, status=status)

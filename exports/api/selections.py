@@ -29,7 +29,9 @@ def _parse(model: type[_Model], attrs: dict[str, Any]) -> _Model:
     try:
         return model.model_validate(attrs)
     except pydantic.ValidationError as error:
-        messages = [message for messages in list_problems(error).values() for message in messages]
+        messages = []
+        for field_messages in list_problems(error).values():
+            messages += field_messages
         raise serializers.ValidationError(messages) from error
 
 
@@ -69,7 +71,8 @@ class GroupSerializer(StrictSerializer):
 @extend_schema_field(PolymorphicProxySerializer("ConditionOrGroup", [ConditionSerializer, GroupSerializer], None))
 class EntryField(serializers.Field[Entry, Any, Any, Any]):
     def to_internal_value(self, data: Any) -> Entry:
-        entry: Entry = (GroupSerializer() if is_group(data) else ConditionSerializer()).run_validation(data)
+        serializer = GroupSerializer() if is_group(data) else ConditionSerializer()
+        entry: Entry = serializer.run_validation(data)
         return entry
 
 

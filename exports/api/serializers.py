@@ -37,7 +37,8 @@ def _one_of(values: type[StrEnum]) -> dict[str, Any]:
     The schema uses a regular expression instead of `enum`. Otherwise, drf-spectacular would warn when two
     fields with different names use the same enum.
     """
-    return {"type": "string", "pattern": f"^({'|'.join(each.value for each in values)})$"}
+    alternatives = "|".join(member.value for member in values)
+    return {"type": "string", "pattern": f"^({alternatives})$"}
 
 
 def _example(name: str, **value: Any) -> Any:
@@ -176,7 +177,7 @@ class ReplacementBody(StrictSerializer):
 class ListQuery(PageQuery):
     """Filters for the list of exports, combined with AND."""
 
-    status = serializers.ChoiceField(choices=[each.value for each in Status], required=False)
+    status = serializers.ChoiceField(choices=[status.value for status in Status], required=False)
     destination = serializers.UUIDField(required=False)
     delivery_key = serializers.CharField(required=False, max_length=200)
     created_by = serializers.CharField(required=False, max_length=200)
@@ -200,7 +201,9 @@ class HeldSerializer(serializers.Serializer[ActiveHold]):
     def to_representation(self, instance: ActiveHold) -> dict[str, Any]:
         """Serialize the hold. The reason for a global hold is omitted, because it may mention other tenants."""
         data = super().to_representation(instance)
-        return data | {"reason": None} if instance.scope is Scope.EVERYTHING else data
+        if instance.scope is Scope.EVERYTHING:
+            data["reason"] = None
+        return data
 
 
 class ExportSerializer(serializers.ModelSerializer[ExportJob]):
@@ -355,7 +358,10 @@ class EventSerializer(serializers.ModelSerializer[ExportAttemptEvent]):
 
     def to_representation(self, instance: ExportAttemptEvent) -> dict[str, Any]:
         """Serialize the event. If the event records a user's decision, append a note to `detail`."""
-        return super().to_representation(instance) | {"detail": instance.detail and format_detail(instance)}
+        data = super().to_representation(instance)
+        if instance.detail:
+            data["detail"] = format_detail(instance)
+        return data
 
 
 @extend_schema_field(_one_of(Status))
@@ -371,7 +377,7 @@ class CancellationRequestSerializer(serializers.ModelSerializer[CancellationRequ
 
     request_id = serializers.UUIDField(source="id", read_only=True)
     job_id = serializers.UUIDField(read_only=True)
-    outcome = serializers.ChoiceField(choices=[each.value for each in CancellationOutcome], read_only=True)
+    outcome = serializers.ChoiceField(choices=[outcome.value for outcome in CancellationOutcome], read_only=True)
     found_status = FoundStatusField(read_only=True)
 
     class Meta:
@@ -426,7 +432,7 @@ class FeedEventSerializer(serializers.Serializer[Any]):
     """An event, in the format used by both the feed and webhooks."""
 
     id = serializers.CharField(help_text="Equals the `webhook-id` header. Use it to detect duplicates.")
-    type = serializers.ChoiceField(choices=[each.value for each in FeedKind])
+    type = serializers.ChoiceField(choices=[kind.value for kind in FeedKind])
     timestamp = serializers.DateTimeField()
     data = FeedDataSerializer()  # type: ignore[assignment] # the metaclass removes declared fields
 

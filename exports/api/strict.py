@@ -23,7 +23,9 @@ class StrictSerializer(serializers.Serializer[Any]):
         """Validate `data`, reporting unknown keys together with the errors of declared fields."""
         known = [name for name, field in self.fields.items() if not field.read_only]
         message = f"Unknown field. Expected one of: {', '.join(known)}." if known else "Unknown field."
-        unknown = {name: [message] for name in data if name not in known} if isinstance(data, Mapping) else {}
+        unknown = {}
+        if isinstance(data, Mapping):  # The base class rejects anything else.
+            unknown = {name: [message] for name in data if name not in known}
         try:
             values = super().to_internal_value(data)
         except serializers.ValidationError as error:
@@ -71,7 +73,8 @@ def validate_query(request: Request, serializer: type[StrictSerializer]) -> dict
     Raises:
         ValidationError: A parameter is unknown, invalid or repeated.
     """
-    if repeated := [name for name, values in request.query_params.lists() if len(values) > 1]:
+    repeated = [name for name, values in request.query_params.lists() if len(values) > 1]
+    if repeated:
         raise serializers.ValidationError({name: ["Pass this parameter only once."] for name in repeated})
     query = serializer(data=request.query_params.dict())
     query.is_valid(raise_exception=True)
