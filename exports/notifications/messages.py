@@ -5,7 +5,7 @@ A summary groups similar events together.
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.template.defaultfilters import pluralize
@@ -27,45 +27,61 @@ class Summary:
     url: str
 
 
+class _GroupKey(NamedTuple):
+    kind: FeedKind
+    destination_id: UUID | None
+
+
 def summarize_events(events: Sequence[FeedEvent], names: Mapping[UUID | None, str]) -> list[Summary]:
     """Group events by kind and destination, and return a summary of each group.
 
     Return at most `MAX_SUMMARIES` summaries, most urgent first. The `names` argument maps destination IDs
     to display names.
     """
-    groups: dict[tuple[FeedKind, UUID | None], list[FeedEvent]] = {}
+    groups: dict[_GroupKey, list[FeedEvent]] = {}
     for event in events:
-        groups.setdefault((FeedKind(event.kind), event.destination_id), []).append(event)
-    order = list(FeedKind)
-    by_urgency = sorted(groups.items(), key=lambda group: order.index(group[0][0]))
-    return [_summarize(kind, names.get(partner, ""), group) for (kind, partner), group in by_urgency[:MAX_SUMMARIES]]
+        key = _GroupKey(FeedKind(event.kind), event.destination_id)
+        groups.setdefault(key, []).append(event)
+
+    kinds_by_urgency = list(FeedKind)
+    keys = sorted(groups, key=lambda key: kinds_by_urgency.index(key.kind))
+    return [_summarize(key.kind, names.get(key.destination_id, ""), groups[key]) for key in keys[:MAX_SUMMARIES]]
 
 
 def _summarize(kind: FeedKind, partner: str, events: Sequence[FeedEvent]) -> Summary:
     first = events[0]
-    title, explanation = kind.label, kind.explanation
+    title = kind.label
+    explanation = kind.explanation
     if kind is FeedKind.COMPLETED and first.destination and first.destination.traits.stores_files:
-        title, explanation = "Ready to download", "The user who started an export can download its file for one hour."
-    subject, page, failure = partner or make_printable(first.detail or ""), PAGES[kind.subject], ""
+        title = "Ready to download"
+        explanation = "The user who started an export can download its file for one hour."
+
+    subject = partner or make_printable(first.detail or "")
+    page = PAGES[kind.subject]
+    failure = ""
     if kind.subject == "export":
         subject = f"{len(events):,} export{pluralize(len(events))} to {partner}"
         if len(events) > 1:
             page = EXPORT_LIST_PAGE
         elif first.job_id and "{failure}" in explanation:
             failure = failure_detail(ExportJob.objects.get(id=first.job_id))[:MAX_DETAIL_LENGTH]
+
     detail = make_printable(events[-1].detail or "", MAX_DETAIL_LENGTH)
-    url = f"{get_settings().public_url}/admin/{page.format(job_id=first.job_id, destination_id=first.destination_id)}"
+    path = page.format(job_id=first.job_id, destination_id=first.destination_id)
+    url = f"{get_settings().public_url}/admin/{path}"
     return Summary(f"{title}: {subject}", explanation.format(detail=detail, failure=failure).strip(), url)
 
 
 def get_subject(summaries: Sequence[Summary]) -> str:
     """Return the email subject: the first headline in `summaries`, plus "and N more" if there are others."""
-    more = len(summaries) - 1
-    return summaries[0].headline + (f" and {more} more" if more else "")
+    first, *others = summaries
+    if others:
+        return f"{first.headline} and {len(others)} more"
+    return first.headline
 
 
 def as_text(summaries: Sequence[Summary]) -> str:
-    return "\n\n".join(f"{each.headline}\n{each.explanation}\n{each.url}" for each in summaries)
+    return "\n\n".join(f"{summary.headline}\n{summary.explanation}\n{summary.url}" for summary in summaries)
 
 
 def as_json(event: FeedEvent) -> dict[str, Any]:
@@ -88,13 +104,13 @@ def as_chat(channel: Channel, summaries: Sequence[Summary]) -> dict[str, Any]:
             "inlines": [
                 {
                     "type": "TextRun",
-                    "text": each.headline,
-                    "selectAction": {"type": "Action.OpenUrl", "url": each.url},
+                    "text": summary.headline,
+                    "selectAction": {"type": "Action.OpenUrl", "url": summary.url},
                 },
-                {"type": "TextRun", "text": f" {each.explanation}"},
+                {"type": "TextRun", "text": f" {summary.explanation}"},
             ],
         }
-        for each in summaries
+        for summary in summaries
     ]
     card = {"type": "AdaptiveCard", "version": "1.4", "body": blocks}
     attachment = {"contentType": "application/vnd.microsoft.card.adaptive", "content": card}

@@ -89,10 +89,12 @@ def run() -> None:
 
 def find_unreachable(tenants: QuerySet[Tenant]) -> QuerySet[Tenant]:
     """Return the active ones of `tenants` in which nobody would be told about a held export."""
-    can_send = Q(user=None) | Q(user__email__gt="") if settings.HAS_MAIL_SERVER else Q(user=None)
+    can_send = Q(user=None)  # Only email subscriptions have a user.
+    if settings.HAS_MAIL_SERVER:
+        can_send |= Q(user__email__gt="")
     told = ACTIVE_SUBSCRIPTIONS.filter(can_send, kinds__contains=[FeedKind.GUARDED], failing_since=None)
-    about_to_be = [tenant_id for tenant_id, _ in find_unsubscribed_administrators(tenants)]
-    return tenants.filter(is_active=True).exclude(id__in=told.values("tenant_id")).exclude(id__in=about_to_be)
+    soon_subscribed = [tenant_id for tenant_id, _ in find_unsubscribed_administrators(tenants)]
+    return tenants.filter(is_active=True).exclude(id__in=told.values("tenant_id")).exclude(id__in=soon_subscribed)
 
 
 def _find_due_tenants() -> list[UUID]:
@@ -106,7 +108,9 @@ def send_next(tenant_id: UUID | None = None) -> bool:
 
     Return False if no subscription is due.
     """
-    due = MESSAGES.find_due().filter(tenant_id=tenant_id) if tenant_id else MESSAGES.find_due()
+    due = MESSAGES.find_due()
+    if tenant_id:
+        due = due.filter(tenant_id=tenant_id)
     subscription = lease_next(due.order_by("due_at"), LEASE)
     if subscription is None:
         return False
@@ -171,7 +175,7 @@ def sign(subscription: Subscription, event_id: str, body: bytes) -> dict[str, st
     """Return the Standard Webhooks headers, with one signature for each unexpired secret."""
     now = timezone.now()
     secrets = subscription.secrets.filter(Q(ends_at=None) | Q(ends_at__gt=ClockTimestamp())).order_by("-id")
-    keys = [decrypt(bytes(each.ciphertext), get_settings().credential_keys).password for each in secrets]
+    keys = [decrypt(bytes(secret.ciphertext), get_settings().credential_keys).password for secret in secrets]
     if not keys:
         raise NotificationError("The webhook has no signing secret. Issue one in the console.")
     signatures = " ".join(Webhook(key).sign(event_id, now, body) for key in keys)
@@ -190,9 +194,18 @@ def _record(
     Do nothing if the worker has already lost that lease.
     """
     now = cast("datetime", subscription.lease_expires_at) - LEASE  # the database's time when sending began
-    is_routine = not any(event.kind in PROBLEM_KINDS for event in events)
-    attempt = {"at": now.isoformat(), "count": len(events), "problem": problem, "is_routine": is_routine}
-    new_attempts = [attempt | {"number": event.number, "kind": event.kind} for event in events[:1]]
+    attempts = list(subscription.recent_attempts)
+    if events:
+        attempt = {
+            "at": now.isoformat(),
+            "count": len(events),
+            "problem": problem,
+            "is_routine": not any(event.kind in PROBLEM_KINDS for event in events),
+            "number": events[0].number,
+            "kind": events[0].kind,
+        }
+        attempts.insert(0, attempt)
+
     leased = Subscription.objects.filter(id=subscription.id, lease_expires_at=subscription.lease_expires_at)
     with transaction.atomic():
         if not leased.select_for_update().exists():
@@ -201,8 +214,4 @@ def _record(
             changes = handle_success(subscription, events, duration)
         else:
             changes = handle_failure(subscription, events, problem, now, retry_after)
-        leased.update(
-            lease_expires_at=None,
-            recent_attempts=[*new_attempts, *subscription.recent_attempts][:MAX_LOGGED_ATTEMPTS],
-            **changes,
-        )
+        leased.update(lease_expires_at=None, recent_attempts=attempts[:MAX_LOGGED_ATTEMPTS], **changes)

@@ -46,7 +46,10 @@ def find_unsubscribed_administrators(tenants: QuerySet[Tenant]) -> list[tuple[UU
     users = User.objects.with_perm("exports.change_destination", backend=AUTH_BACKEND).exclude(email="")
     members = users.filter(Q(is_superuser=True) | Q(memberships__tenant=OuterRef("id")), ~Exists(own))
     missing = tenants.filter(is_active=True).values_list("id", ArraySubquery(members.values("id").distinct()))
-    return [(tenant_id, user_id) for tenant_id, user_ids in missing for user_id in user_ids]
+    pairs = []
+    for tenant_id, user_ids in missing:
+        pairs += [(tenant_id, user_id) for user_id in user_ids]
+    return pairs
 
 
 def subscribe_administrators() -> None:

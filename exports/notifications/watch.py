@@ -1,4 +1,4 @@
-"""Adds feed events for what needs a person although no row has changed, so that no trigger can report it."""
+"""Adds feed events for the problems that come with time alone, such as an expiring key. No trigger can see these."""
 
 from collections.abc import Iterator
 from datetime import timedelta
@@ -16,7 +16,7 @@ from exports.queries.rewinds import find_open_rewind
 from exports.support.dates import format_day, format_utc
 
 NOTICE_GRACE: Final = timedelta(hours=2)
-"""Long enough for a second try."""
+"""How long a privacy notice may stay unsent before it is reported. This is long enough for a second try."""
 
 
 def run() -> None:
@@ -57,8 +57,8 @@ def _find_expiring_keys() -> Iterator[FeedEvent]:
 
 def _find_unsent_notices() -> Iterator[FeedEvent]:
     unsent = PrivacyNotice.objects.filter(closed_at=None, created_at__lt=Now() - NOTICE_GRACE).exclude(problem="")
-    for notice in (
-        unsent.select_related("destination").order_by("destination_id", "-created_at").distinct("destination_id")
-    ):
-        partner, detail = notice.destination, f"The latest has waited since {format_day(notice.created_at)}."
+    newest_first = unsent.select_related("destination").order_by("destination_id", "-created_at")
+    for notice in newest_first.distinct("destination_id"):
+        partner = notice.destination
+        detail = f"The latest has waited since {format_day(notice.created_at)}."
         yield FeedEvent(tenant_id=partner.tenant_id, destination=partner, kind=FeedKind.NOTICE_UNSENT, detail=detail)
