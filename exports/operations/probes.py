@@ -1,7 +1,7 @@
 """The liveness and readiness endpoints. They are unauthenticated, so they reveal no error details."""
 
 import logging
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.db import DatabaseError, InterfaceError, connection
 from django.http import HttpRequest, JsonResponse
@@ -56,22 +56,23 @@ def ready(_request: HttpRequest) -> JsonResponse:
     return JsonResponse(body, status=200 if all(checks.values()) else 503)
 
 
-def _check_database() -> tuple[bool, bool, list[ComponentStatus]]:
-    """Check the database and the background components.
+class _DatabaseCheck(NamedTuple):
+    responds: bool
+    is_rewound: bool
+    """Whether a database restore or failover is waiting for review."""
+    components: list[ComponentStatus]
 
-    Returns:
-        A tuple of three values:
 
-        - whether the database responds
-        - whether a database restore or failover is waiting for review
-        - the status of each component
-    """
+def _check_database() -> _DatabaseCheck:
+    """Check the database, and the background components that record their heartbeats in it."""
     try:
-        return True, find_open_rewind() is not None, check_components()
+        is_rewound = find_open_rewind() is not None
+        return _DatabaseCheck(responds=True, is_rewound=is_rewound, components=check_components())
     except (DatabaseError, InterfaceError) as error:
         logger.warning("database_unavailable", extra={"error": type(error).__name__})
         connection.close()
-        return False, False, [ComponentStatus(name, None, limit) for name, limit in MAX_AGE_SECONDS.items()]
+        unseen = [ComponentStatus(name, None, limit) for name, limit in MAX_AGE_SECONDS.items()]
+        return _DatabaseCheck(responds=False, is_rewound=False, components=unseen)
 
 
 def _format_status(is_healthy: bool) -> str:  # noqa: FBT001 - the boolean is the value to format

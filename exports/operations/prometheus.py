@@ -12,6 +12,7 @@ import hmac
 import logging
 from collections.abc import Iterator
 from operator import attrgetter
+from typing import NamedTuple
 
 from django.db import InterfaceError, OperationalError, connection, transaction
 from django.http import HttpRequest, HttpResponse
@@ -39,13 +40,22 @@ _AGE = "coalesce(extract(epoch FROM clock_timestamp() - {}), 0)::float8"
 _COUNT = f"(SELECT count(*) FROM (SELECT FROM export_jobs WHERE {{}} LIMIT {MAX_COUNTED_ROWS}) AS counted)"
 _COMPONENTS = ", ".join(f"'{component}'" for component in MAX_AGE_SECONDS)
 
-GAUGES: dict[str, tuple[str, str, str]] = {
-    "jobs": (
+
+class GaugeDefinition(NamedTuple):
+    description: str
+    label_names: str
+    """Separated by spaces."""
+    query: str
+    """Each of its rows contains the label values, followed by the gauge's value."""
+
+
+GAUGES = {
+    "jobs": GaugeDefinition(
         "Unfinished exports by status, capped at 100,000.",
         "status",
         " UNION ALL ".join(f"SELECT '{status}', " + _COUNT.format(f"status = '{status}'") for status in _OPEN),
     ),
-    "oldest_age_seconds": (
+    "oldest_age_seconds": GaugeDefinition(
         "Age of the oldest export in this status, counted from its start time, or 0 if there is none.",
         "status",
         f"""
@@ -58,38 +68,38 @@ GAUGES: dict[str, tuple[str, str, str]] = {
         FROM (SELECT delivery_authorized_at FROM export_jobs WHERE status = 'OutcomeUnknown'
               LIMIT {MAX_COUNTED_ROWS}) AS unknown""",
     ),
-    "expired_leases": (
+    "expired_leases": GaugeDefinition(
         "Attempts whose lease has expired and that await recovery.",
         "",
         "SELECT " + _COUNT.format("status IN ('Running', 'Delivering') AND lease_expires_at < clock_timestamp()"),
     ),
-    "outbox_lag_seconds": (
+    "outbox_lag_seconds": GaugeDefinition(
         "Age of the oldest wake-up not yet published, or 0 if there is none.",
         "",
         f"SELECT {_AGE.format('min(created_at)')} FROM outbox WHERE published_at IS NULL",
     ),
-    "holds": (
+    "holds": GaugeDefinition(
         "Open holds by cause.",
         "cause",
         """
         SELECT cause, count(*) FROM holds
         WHERE ended_at IS NULL AND (until IS NULL OR until > clock_timestamp()) GROUP BY cause""",
     ),
-    "partner_errors": (
+    "partner_errors": GaugeDefinition(
         "Destinations that are unreachable or refuse files, with the server's error; at most 100.",
         "destination cause error",
         """
         SELECT destination_id::text, cause, left(reason, 300), 1 FROM holds
         WHERE ended_at IS NULL AND cause IN ('Refused', 'Unreachable') ORDER BY created_at LIMIT 100""",
     ),
-    "backup_age_seconds": (
+    "backup_age_seconds": GaugeDefinition(
         "Age of the last backup that the backup command wrote, or +Inf if there is none.",
         "",
         """
         SELECT coalesce(extract(epoch FROM clock_timestamp() - max(succeeded_at))::float8, 'Infinity')
         FROM background_jobs WHERE name = 'backup'""",
     ),
-    "heartbeat_age_seconds": (
+    "heartbeat_age_seconds": GaugeDefinition(
         "Age of a component's last heartbeat, or +Inf if there was none in the last hour.",
         "component",
         f"""
@@ -99,10 +109,6 @@ GAUGES: dict[str, tuple[str, str, str]] = {
         GROUP BY component""",
     ),
 }
-"""Maps each gauge to (description, space-separated label names, SQL query).
-
-Each row of the query contains the label values, followed by the gauge's value.
-"""
 
 
 class Gauges(Collector):
@@ -126,9 +132,9 @@ class Gauges(Collector):
 def _query_gauges() -> Iterator[GaugeMetricFamily]:
     with transaction.atomic():
         sql.execute(f"SET LOCAL statement_timeout = {STATEMENT_TIMEOUT_MS}", prepare=False)
-        for name, (description, label_names, query) in GAUGES.items():
-            family = GaugeMetricFamily(f"exports_{name}", description, labels=label_names.split())
-            for *labels, value in sql.execute(query, prepare=False):
+        for name, gauge in GAUGES.items():
+            family = GaugeMetricFamily(f"exports_{name}", gauge.description, labels=gauge.label_names.split())
+            for *labels, value in sql.execute(gauge.query, prepare=False):
                 family.add_metric(labels, value)
             yield family
         yield from _describe_health()
@@ -145,7 +151,10 @@ def _describe_health() -> Iterator[GaugeMetricFamily]:
 
     stalled = GaugeMetricFamily("exports_stalled_seconds", "Age of the oldest stalled work.", labels=["work", "cause"])
     newest_first = sorted(health.find_stalls(TenantScope(None), outages), key=attrgetter("since"), reverse=True)
-    for labels, since in {(each.work.name.lower(), str(each.cause)): each.since for each in newest_first}.items():
+    oldest = {}
+    for stall in newest_first:  # An older stall overwrites a newer one.
+        oldest[stall.work.name.lower(), str(stall.cause)] = stall.since
+    for labels, since in oldest.items():
         stalled.add_metric(labels, (timezone.now() - since).total_seconds())
     yield stalled
 

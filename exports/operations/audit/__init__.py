@@ -70,5 +70,6 @@ def audit(rules: Sequence[Rule] = RULES) -> Iterator[Finding]:
             execute("SET LOCAL cursor_tuple_fraction = 1", prepare=False)
             execute(f"DECLARE findings NO SCROLL CURSOR FOR {rule.query}", prepare=False)
             while rows := execute(f"FETCH {FETCH_SIZE} FROM findings", prepare=False):
-                yield from (Finding(rule, str(subject), str(message)) for subject, message in rows)
+                for subject, message in rows:
+                    yield Finding(rule, str(subject), str(message))
             execute("CLOSE findings", prepare=False)
