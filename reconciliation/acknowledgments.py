@@ -20,7 +20,7 @@ def complete_if_proved(job: ExportJob) -> None:
     verdict = evaluate(case, Evaluator.ACKNOWLEDGER)
     if verdict.conclusion is not Conclusion.COMPLETED:
         return
-    names = [each.name for each in case.evidence if isinstance(each, Acknowledged) and each.accepted]
+    names = [record.name for record in case.evidence if isinstance(record, Acknowledged) and record.accepted]
     failpoint("acknowledgment.complete.before")
     outcomes.complete_acknowledged(
         tenant_id=job.tenant_id,

@@ -144,7 +144,9 @@ def list_failure_reasons(job: ExportJob, status: Status) -> tuple[FailureReason 
     """
     if status is Status.COMPLETED:
         return (None,)
-    return (FailureReason.NOT_DELIVERED, *((FailureReason.ORIGINAL_DELIVERED,) if job.replaces_job_id else ()))
+    if job.replaces_job_id:
+        return (FailureReason.NOT_DELIVERED, FailureReason.ORIGINAL_DELIVERED)
+    return (FailureReason.NOT_DELIVERED,)
 
 
 def add_evidence(tenant_id: UUID, job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
@@ -152,7 +154,9 @@ def add_evidence(tenant_id: UUID, job_id: UUID, attempt_id: UUID, record: UserEv
 
     Return False if the export attempt does not exist or belongs to another tenant.
     """
-    return find_export(tenant_id, job_id) is not None and append_record(job_id, attempt_id, record)
+    if find_export(tenant_id, job_id) is None:
+        return False
+    return append_record(job_id, attempt_id, record)
 
 
 def append_record(job_id: UUID, attempt_id: UUID, record: UserEvidence) -> bool:
@@ -279,5 +283,6 @@ def _read_result(decision: Decision, kind: EventKind) -> DecisionResult:
         return DecisionResult.RECORDED
     if event is not None or job.status != decision.found_status:
         return DecisionResult.ALREADY_DECIDED
-    is_evidence_unchanged = events.filter(kind=EventKind.DELIVERY_EVIDENCE).count() == decision.evidence_count
-    return DecisionResult.NO_RESPONSE if is_evidence_unchanged else DecisionResult.NEW_EVIDENCE
+    if events.filter(kind=EventKind.DELIVERY_EVIDENCE).count() != decision.evidence_count:
+        return DecisionResult.NEW_EVIDENCE
+    return DecisionResult.NO_RESPONSE

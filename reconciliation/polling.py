@@ -75,7 +75,8 @@ def find_due_destinations() -> list[UUID]:
     tests = CONNECTION_TESTS.find_due().filter(contract__destination=OuterRef("pk"))
     scans = SCANS.find_due().filter(destination=OuterRef("pk"))
     due = Destination.objects.filter(Exists(tests) | Exists(scans) | _is_due())
-    return list(due.order_by(F("polled_at").asc(nulls_first=True)).values_list("id", flat=True)[:MAX_DUE_DESTINATIONS])
+    due = due.order_by(F("polled_at").asc(nulls_first=True))
+    return list(due.values_list("id", flat=True)[:MAX_DUE_DESTINATIONS])
 
 
 def poll_destination(destination_id: UUID) -> None:
@@ -101,7 +102,9 @@ def _run_pending_work(destination_id: UUID) -> None:
     else:
         Destination.objects.filter(id=destination_id).update(polled_at=destination.now)
     if contract := read_contract(destination.active_contract_id):
-        _act_on_evidence(get_transport(contract, destination).poll(outage, destination.now))
+        transport = get_transport(contract, destination)
+        unknown = transport.poll(outage, destination.now)
+        _act_on_evidence(unknown)
 
 
 def _act_on_evidence(unknown: list[ExportJob]) -> None:
@@ -113,7 +116,8 @@ def _act_on_evidence(unknown: list[ExportJob]) -> None:
     for job in unknown:
         complete_if_proved(job)
     cases = load_cases(unknown)
-    check_remote_files([job for job in unknown if are_control_files_missing(cases[job.id])], "the partner poll")
+    incomplete = [job for job in unknown if are_control_files_missing(cases[job.id])]
+    check_remote_files(incomplete, "the partner poll")
 
 
 def _is_due() -> Q:
@@ -137,7 +141,10 @@ def _is_due() -> Q:
 
 
 def _may_await(*, within: timedelta) -> Q:
-    """Match destinations whose last poll left something awaited, or that had a delivery at most `within` before it."""
+    """Return a filter for the destinations from which a response may be outstanding.
+
+    Either their last poll still awaited one, or they have had a delivery since the period `within` before that poll.
+    """
     recent = ExportJob.objects.filter(
         destination_id=OuterRef("pk"), delivery_authorized_at__gt=OuterRef("polled_at") - within
     )

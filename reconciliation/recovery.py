@@ -104,7 +104,7 @@ def recover() -> dict[str, int]:
     """
     run = _Run()
     try:
-        unfinished = int(not run.process_all())
+        unfinished = 0 if run.process_all() else 1
     except (DatabaseError, InterfaceError) as error:
         logger.warning("recovery_stopped", extra={"error": type(error).__name__, "detail": str(error)})
         unfinished = 1
@@ -222,6 +222,7 @@ class _Run:
         result = self._write("recover.requeued", requeued, lambda: outcomes.requeue(**attempt, max_attempts=limit))
         if result is requeued:
             return result
+        # Either no attempts are left, or the export has changed. The next statement applies only in the first case.
         return self._write(
             "recover.exhausted", Result.EXHAUSTED, lambda: outcomes.exhaust(**attempt, max_attempts=limit)
         )
@@ -240,12 +241,11 @@ class _Run:
             return self._end(job, Result.COMPLETED, verdict.reason)
         if verdict.conclusion is not Conclusion.OUTCOME_UNKNOWN:
             return self._end(job, Result.NOT_DELIVERED, verdict.reason)
-        if (
-            case.terms.can_check_files
-            and not _was_checked(case)
-            and not (self._has_checked_servers and _is_overdue(job))
-        ):
-            return Result.WAITING
+        if case.terms.can_check_files and not _was_checked(case):
+            # Give up on the server only after this run has tried it, however long ago the lease expired.
+            has_given_up = self._has_checked_servers and _is_overdue(job)
+            if not has_given_up:
+                return Result.WAITING
         return self._end(job, Result.OUTCOME_UNKNOWN, verdict.reason)
 
     def _record_lost_history(self, job: ExportJob, case: Case) -> Case:
@@ -276,6 +276,7 @@ class _Run:
         )
 
     def _write(self, point: str, result: Result, statement: Callable[[], WriteResult]) -> Result:
+        """Run a takeover between the failpoints named `point`. Return `result` if it applied, or else `CHANGED`."""
         failpoint(f"{point}.before")
         written = statement()
         failpoint(f"{point}.after")
@@ -296,7 +297,7 @@ def _record_failure(job: ExportJob, error: Exception) -> Result:
 
 
 def _was_checked(case: Case) -> bool:
-    return any(isinstance(each, LaterCheck) for each in case.evidence)
+    return any(isinstance(record, LaterCheck) for record in case.evidence)
 
 
 def _is_overdue(job: ExportJob) -> bool:

@@ -60,7 +60,8 @@ def check_remote_files(jobs: list[ExportJob], observed_by: str) -> None:
         by_destination.setdefault(job.destination_id, []).append(job)
     threads = []
     with _threads_lock:
-        for destination_id in [key for key, thread in _threads.items() if not thread.is_alive()]:
+        finished = [destination_id for destination_id, thread in _threads.items() if not thread.is_alive()]
+        for destination_id in finished:
             del _threads[destination_id]
         for destination_id, destination_jobs in by_destination.items():
             if destination_id not in _threads and len(_threads) < MAX_THREADS:

@@ -26,7 +26,7 @@ from exports.queries.rewind_review import (
 )
 from exports.queries.rewinds import find_open_rewind
 from exports.states import UNFINISHED, Status, derive_delivery_key
-from exports.transports.base import get_transport
+from exports.transports.base import ScanResult, get_transport
 
 LEASE = timedelta(minutes=3)
 """How long a scan of a partner's server is leased to one worker.
@@ -57,11 +57,8 @@ def run_scans(destination_id: UUID) -> None:
         RewindScan.objects.filter(id=scan.id).update(files=files, error=error, finished_at=ClockTimestamp())
 
 
-def _search(scan: RewindScan) -> tuple[set[str], str]:
-    """Search a partner's server for delivered files that are missing from the database's records.
-
-    Return the file names and an error message. The message is empty if the search was complete.
-    """
+def _search(scan: RewindScan) -> ScanResult:
+    """Search a partner's server for delivered files that are missing from the database's records."""
     versions = load_versions(scan.destination)
     names: set[str] = set()
     errors = []
@@ -73,21 +70,15 @@ def _search(scan: RewindScan) -> tuple[set[str], str]:
             names |= found
         if error:
             errors.append(error if version == versions.active else f"Contract version {version.version}: {error}")
-    return names, " ".join(errors)
+    return ScanResult(names, " ".join(errors))
 
 
-def _search_under(contract: Contract | None, scan: RewindScan) -> tuple[set[str], str]:
-    """Search the partner's server for delivered files that are not recorded in the database.
-
-    Only the folders named in `contract` are searched.
-
-    Returns:
-        A set of file names and an error message. The message is empty if the search was complete.
-    """
+def _search_under(contract: Contract | None, scan: RewindScan) -> ScanResult:
+    """Search the folders that one contract version names for delivered files that the database has no record of."""
     if contract is None:
-        return set(), "The contract is damaged."
-    names, error = get_transport(contract, scan.destination).scan(_predict_names(scan, contract))
-    return _filter_unrecorded(names, scan, contract), error
+        return ScanResult(set(), "The contract is damaged.")
+    found = get_transport(contract, scan.destination).scan(_predict_names(scan, contract))
+    return ScanResult(_filter_unrecorded(found.names, scan, contract), found.problem)
 
 
 def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:
@@ -111,7 +102,11 @@ def _filter_unrecorded(names: Iterable[str], scan: RewindScan, contract: Contrac
     the pattern can produce the same name twice, exclude a completed export's name only if it contains a
     date well before the period of possible data loss.
     """
-    days = {name: parsed.day for name in names if (parsed := parse_name(contract.file_name, name))}
+    days = {}
+    for name in names:
+        if parsed := parse_name(contract.file_name, name):
+            days[name] = parsed.day
+
     completed = ExportJob.objects.filter(status=Status.COMPLETED, expected_file_name__in=days)
     if "key" not in list_parts(contract.file_name):  # Keys are unique even among destinations that share a folder.
         completed = completed.filter(destination_id=scan.destination_id)
