@@ -60,8 +60,11 @@ def split_terms(text: str) -> list[str]:
     The terms are case-folded, and their accents are removed.
     """
     terms: list[str] = []
-    for word in text.split():  # most words are ASCII letters, which need neither the pattern nor Unicode tables
-        terms += [word.lower()] if word.isascii() and word.isalnum() else _WORD.findall(fold(word))
+    for word in text.split():
+        if word.isascii() and word.isalnum():  # Most words need neither the pattern nor Unicode tables.
+            terms.append(word.lower())
+        else:
+            terms += _WORD.findall(fold(word))
     return [term[:MAX_TERM_LENGTH] for term in terms]
 
 

@@ -24,10 +24,10 @@ from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.models import ContactStore
 from exports.sql import Row, execute
 
-BATCH_SIZE: Final = 2_000
+BATCH_SIZE: Final = 1_000
 """The number of contacts per SQL statement.
 
-Batching saves round trips. A batch of this size still finishes well within the statement timeout.
+Batching saves round trips. A larger batch takes more memory, and is no faster.
 """
 MAX_ID_LENGTH: Final = 255
 
@@ -142,10 +142,12 @@ class ContactWriter:
             ContactDataError: A change contains an unknown field.
         """
         absent = Stored(self._no_values, self._no_values)
+        # One step at a time for the whole batch is faster than all steps for one contact at a time.
+        results = [self._reader.read_values(change, stored.get(change.external_id, absent)) for change in changes]
+        all_keys = list(map(self._reader.read_keys, changes, results))
+
         batch = Prepared({}, {}, {})
-        for change in changes:
-            saved = self._reader.read_values(change, stored.get(change.external_id, absent))
-            keys = self._reader.read_keys(change, saved)
+        for change, saved, keys in zip(changes, results, all_keys, strict=True):
             batch.results[change.external_id] = saved
             batch.rows[change.external_id] = _make_row(change, saved, keys)
             if keys:

@@ -33,6 +33,8 @@ MIN_AFFECTED: Final = 5
 """Fewer contacts than this are never many, unless the change affects all that it could."""
 MIN_AFFECTED_IF_ALL: Final = 3
 MIN_ADDED: Final = 50
+MAX_COMPARED_IDS: Final = 2_000
+"""The number of added IDs that are compared with known ones in other notations."""
 MAX_WATCHED_TAGS: Final = 20
 """The number of a condition's excluded tags that are also watched one by one."""
 
@@ -128,7 +130,7 @@ class Checks:
                 yield watch
 
     def observe(self, changed: Sequence[Saved], added_ids: Sequence[str]) -> None:
-        self._added_ids += added_ids[: BATCH_SIZE - len(self._added_ids)]
+        self._added_ids += added_ids[: MAX_COMPARED_IDS - len(self._added_ids)]
         changes_by_index = defaultdict(list)
         for saved in changed:
             if self._is_someone_else(saved):

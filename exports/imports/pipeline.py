@@ -300,7 +300,8 @@ class Pipeline:
                 self._report.remark(line, f"Several values for {key}. The first was imported.")
         if self._is_full:
             complete = self._plan.keys
-        return Change(external_id, values | chosen, row_hash, unstored, complete)
+        values.update(chosen)
+        return Change(external_id, values, row_hash, unstored, complete)
 
     def _skip_duplicate(self, line: int, *, is_identical: bool) -> None:
         if not is_identical and self._report.settings.is_query_result:
