@@ -3,6 +3,7 @@
 import csv
 import io
 import random
+from collections import defaultdict
 from collections.abc import Callable
 from functools import partial
 from typing import Any
@@ -165,6 +166,19 @@ def read_lookup_versions() -> dict[str, str]:
     return dict(execute(query, prepare=False))
 
 
+def assert_index_agrees_with_contacts() -> None:
+    expected = defaultdict(set)
+    for contact in Contact.all_objects.all():
+        hashes = contact.email_hashes + contact.former_email_hashes + contact.phone_hashes + contact.near_hashes
+        if contact.full_name_hash and contact.address_hash:
+            hashes.append(contact.full_name_hash ^ contact.address_hash)
+        for value in hashes:
+            expected[value].add(contact.id)
+    query = "SELECT hash, numbers FROM exports_find_holders(%(hashes)s, %(entered)s, 10)"
+    found = execute(query, {"hashes": list(expected), "entered": [True] * len(expected)}, prepare=False)
+    assert {value: set(numbers) for value, numbers in found} == expected
+
+
 FURTHER_HISTORIES = [pytest.param(SEED + number, 3, marks=pytest.mark.soak) for number in range(1, 1 + 4 * SCALE)]
 
 
@@ -186,6 +200,7 @@ def test_any_history_stores_the_same_as_parsing_every_cell_again(tenant: Tenant,
                 step(tenant)
                 step(twin)
             assert read_contacts(tenant) == read_contacts(twin), step
+        assert_index_agrees_with_contacts()
 
     call_command("audit_exports", stdout=io.StringIO())
 
@@ -217,6 +232,15 @@ def test_new_parser_version_computes_keys_but_does_not_index_equal_ones(tenant: 
 
     assert read_contacts(tenant) == expected
     assert read_lookup_versions() == versions
+
+
+def test_new_role_changes_the_keys_of_the_same_values(tenant: Tenant) -> None:
+    save_contacts(tenant.id, {"1": {"company": "Ann Adler"}, "2": {"given_name": "Ann", "family_name": "Adler"}})
+
+    change_field("company", partial(request_role, role=FieldRole.FULL_NAME), tenant)
+
+    contacts = read_contacts(tenant)
+    assert contacts["1"]["full_name_hash"] == contacts["2"]["full_name_hash"]
 
 
 def test_full_import_drops_a_second_address_that_a_merge_of_the_same_row_has_kept(tenant: Tenant) -> None:

@@ -39,11 +39,11 @@ def create_marked_recipient(account: PartnerAccount, **terms: Any) -> Recipient:
 
 
 def dump_other_tables() -> str:
-    """Return the rows of all tables except `contacts`, as text."""
+    """Return the rows of all tables except `contacts` and its search index, as text."""
     tables = sorted(model._meta.db_table for model in apps.get_models(include_auto_created=True))
     found = []
     with connections["default"].cursor() as cursor:
-        for table in set(tables) - {"contacts"}:
+        for table in set(tables) - {"contacts", "contact_lookups"}:
             cursor.execute(sql.SQL("SELECT t::text FROM {} t").format(sql.Identifier(table)))
             found += [row[0] for row in cursor.fetchall()]
     return "\n".join(found)
