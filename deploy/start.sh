@@ -32,7 +32,7 @@ done
 
 # Try the settings in a container of their own, so that a mistake does not take the application down.
 [ -d files ] || mkdir -m 755 files
-docker compose run --rm --build --no-deps --no-TTY app sh -c 'python manage.py show_settings web >/dev/null' ||
+docker compose run --rm --build --no-deps -T app sh -c 'python manage.py show_settings web >/dev/null' ||
     fail "Nothing was restarted. Correct the error above, and run this script again.
 A file that a setting names must be in $PWD/files, which the application sees as /etc/contact-exports.
 The user with the ID 10001 must be able to read it."

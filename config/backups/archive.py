@@ -7,7 +7,7 @@ import tempfile
 import zipfile
 import zlib
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, nullcontext
+from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import IO
@@ -90,7 +90,9 @@ def describe_plain_archives(run_directory: Path | None) -> str:
 def _list_files(directories: Sequence[Path], pattern: str) -> list[Path]:
     files: set[Path] = set()
     for directory in directories:
-        files.update(directory.resolve().glob(pattern))
+        # The service may be unable to reach a directory to which root writes the backups.
+        with suppress(PermissionError):
+            files.update(directory.resolve().glob(pattern))
     return sorted(files, key=lambda file: file.name, reverse=True)
 
 

@@ -48,6 +48,7 @@ Put that file back. If you have no copy, these commands move all data into a dir
     mv {path} {path}-damaged
     make restore RUN_DIR={path} FROM={path}-damaged/rescue.zip
 
+If your backups are encrypted, the last one asks you to decrypt the archive first.
 Then continue at step 4 of docs/guides/restore-a-backup.md."""
 
 

@@ -126,7 +126,8 @@ def _explain(details: Mapping[str, Any], response: Response, operation: str) -> 
     if status < HTTPStatus.BAD_REQUEST:
         return _explain_redirect(response)
     code = make_printable(details.get("Code") or str(response.status), 60)
-    if code == "NotImplemented" and status == HTTPStatus.BAD_REQUEST:  # as from Google Cloud Storage
+    # Some compatible servers send this code with 400. Callers need to know only Amazon's status for it.
+    if code == "NotImplemented" and status == HTTPStatus.BAD_REQUEST:
         status = HTTPStatus.NOT_IMPLEMENTED
 
     text = make_printable(details.get("Message") or "", _MAX_MESSAGE_LENGTH).rstrip(".")
