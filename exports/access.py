@@ -128,9 +128,16 @@ GROUPS: dict[str, frozenset[str]] = {
     "Export viewers": VIEW_PERMISSIONS,
     "Export auditors": VIEW_PERMISSIONS | {"view_auditentry", "view_membership", "view_client"},
     "Export operators": VIEW_PERMISSIONS
-    | {"add_exportjob", "cancel_exportjob", "change_terms_exportjob", "release_guard", "dismiss_exportjob"},
+    | {
+        "add_exportjob",
+        "cancel_exportjob",
+        "change_terms_exportjob",
+        "release_guard",
+        "dismiss_exportjob",
+        "replace_unsent_exportjob",
+    },
     "Downloaders": VIEW_PERMISSIONS | {"view_contact", "add_exportjob", "cancel_exportjob", "download_exportjob"},
-    APPROVERS: VIEW_PERMISSIONS | {"replace_exportjob"},
+    APPROVERS: VIEW_PERMISSIONS | {"replace_exportjob", "replace_unsent_exportjob"},
     "Reconciliation staff": VIEW_PERMISSIONS | {"reconcile_exportjob", "correct_exportjob"},
     "Privacy officers": VIEW_PERMISSIONS
     | {"view_contact", "view_privacyrequest", "add_privacyrequest", "change_privacyrequest"},
@@ -143,7 +150,7 @@ GROUPS: dict[str, frozenset[str]] = {
 ROLE_SUMMARIES = {
     "Export viewers": "see exports, partners and schedules",
     "Export auditors": "read the audit log, the team and the API clients, and change nothing",
-    "Export operators": "start, cancel and release exports",
+    "Export operators": "start, cancel and release exports, and replace those that were not sent",
     "Downloaders": "see contacts, start and cancel exports, and download their own exports' files",
     APPROVERS: "replace failed and unknown exports",
     "Reconciliation staff": "reconcile and correct outcomes",
@@ -196,3 +203,16 @@ def can_approve(user: User, tenant_ids: Iterable[UUID]) -> bool:
 def can_propose(user: User, tenant_id: UUID) -> bool:
     """Return whether a user may be the author of a tenant's contracts. An inactive user may not."""
     return find_tenant_scope(user).covers(tenant_id) and user.has_perm("exports.add_destinationcontract")
+
+
+def may_replace_unsent(user: User | AnonymousUser) -> bool:
+    """Return whether a user may replace exports that are proved unsent. A custom role may have either permission."""
+    return user.has_perm("exports.replace_unsent_exportjob") or user.has_perm("exports.replace_exportjob")
+
+
+def describe_required_role(activity: str, permission: str) -> str:
+    """Return a sentence such as "Dismissing it requires the role “Export operators”."."""
+    roles = [f"“{name}”" for name, permissions in GROUPS.items() if permission in permissions]
+    if not roles:
+        return f"{activity} requires an owner."
+    return f"{activity} requires the role {' or '.join(roles)}."

@@ -6,7 +6,8 @@ outcome, that export is processed again, so every handler must be idempotent.
 
 import logging
 import time
-from collections.abc import Callable, Sequence
+from collections import defaultdict
+from collections.abc import Callable, Mapping, Sequence
 from datetime import timedelta
 from typing import Any
 from uuid import UUID
@@ -16,15 +17,24 @@ from django.db import transaction
 from django.db.models.functions import Greatest
 from pydantic import TypeAdapter
 
-from exports.access import TenantScope, find_tenant_scope
+from exports.access import TenantScope, find_tenant_scope, may_replace_unsent
 from exports.actions.create_export import Created, Repeated, ResultUnknown
-from exports.actions.create_replacement import Answers, ReplacementExists, ReplacementRequest, create_replacement
+from exports.actions.create_replacement import (
+    APPROVER_REQUIRED,
+    Answers,
+    ReplacementExists,
+    ReplacementRefused,
+    ReplacementRequest,
+    create_replacement,
+)
 from exports.actions.dismiss_export import dismiss_export
+from exports.actions.repeats import RepeatCheck, RepeatError
 from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.actors import AccessChangedError, Actor, guard_writes
 from exports.background.backlogs import Backlog, lease_next, run_until_idle
 from exports.models import BulkAction, BulkActionItem
 from exports.models.base import ClockTimestamp
+from exports.queries.mailings import load_mailing
 from exports.sql import execute
 from exports.support.failpoints import failpoint
 from exports.support.ids import derive_id
@@ -46,6 +56,8 @@ NOTHING_TO_DO = "NothingToDo"
 REPLACED = "Replaced"
 ALREADY_REPLACED = "AlreadyReplaced"
 NOT_REPLACEABLE = "NotReplaceable"
+NEEDS_APPROVER = "NeedsApprover"
+SAME_MAILING = "SameMailing"
 _ANSWERS: TypeAdapter[Answers | None] = TypeAdapter(Answers | None)
 BATCH_SIZE = 200
 MAX_BATCH_SECONDS = 5.0
@@ -88,6 +100,12 @@ def _dismiss(item: BulkActionItem) -> str:
 
 
 def _replace(item: BulkActionItem) -> str:
+    repeat_check = RepeatCheck(
+        load_mailing(item.job_id),
+        item.action.requested_by,
+        item.action.reason,
+        accepts_all=item.proposal.get("send_again", False),
+    )
     request = ReplacementRequest(
         tenant_id=item.job.tenant_id,
         replaced_job_id=item.job_id,
@@ -97,12 +115,20 @@ def _replace(item: BulkActionItem) -> str:
         overwrite_agreement_ref=item.proposal["agreement"],
         job_id=_derive_request_id(item.action, item.job_id),
         from_console=True,
+        is_approver=User.objects.get(id=item.action.user_id).has_perm("exports.replace_exportjob"),
+        repeat_check=repeat_check,
     )
-    match create_replacement(request):
+    try:
+        result = create_replacement(request)
+    except RepeatError:
+        return SAME_MAILING
+    match result:
         case Created() | Repeated():
             return REPLACED
         case ReplacementExists():
             return ALREADY_REPLACED
+        case ReplacementRefused(reason) if reason == APPROVER_REQUIRED:
+            return NEEDS_APPROVER
         case ResultUnknown():
             return BUSY
         case _:
@@ -147,16 +173,27 @@ def plan(
     return action
 
 
-def confirm(action: BulkAction, reason: str, proposal: dict[str, Any] | None = None) -> None:
+def confirm(
+    action: BulkAction, reason: str, proposal: dict[str, Any] | None = None, skipped: Mapping[UUID, str] | None = None
+) -> None:
     """Confirm and queue a bulk action. Idempotent.
 
     If `proposal` is given, it is stored on each of the action's items. For a bulk replacement, it contains
-    the approver's answers about the risk of a duplicate delivery.
+    the approver's answers about the risk of a duplicate delivery. `skipped` has the outcomes of the exports that
+    are not to be processed.
     """
+    skipped_by_outcome = defaultdict(list)
+    for job_id, outcome in (skipped or {}).items():
+        skipped_by_outcome[outcome].append(job_id)
+
     unconfirmed = BulkAction.objects.filter(id=action.id, confirmed_at=None)
     with transaction.atomic():
-        if unconfirmed.update(confirmed_at=ClockTimestamp(), reason=reason) and proposal:
+        if not unconfirmed.update(confirmed_at=ClockTimestamp(), reason=reason):
+            return
+        if proposal:
             action.items.update(proposal=proposal)
+        for outcome, job_ids in skipped_by_outcome.items():
+            action.items.filter(job_id__in=job_ids).update(outcome=outcome)
 
 
 def retry_busy(action: BulkAction) -> None:
@@ -197,10 +234,16 @@ def run_batch() -> bool:
     return True
 
 
+def may_perform(user: User, kind: str) -> bool:
+    if kind == "replace":
+        return may_replace_unsent(user)
+    return user.has_perm(f"exports.{kind}_exportjob")
+
+
 def _find_allowed_scope(action: BulkAction) -> TenantScope:
     """Return the tenants in which the action's user may still perform it."""
     user = User.objects.get(id=action.user_id)
-    return find_tenant_scope(user) if user.has_perm(f"exports.{action.kind}_exportjob") else TenantScope(frozenset())
+    return find_tenant_scope(user) if may_perform(user, action.kind) else TenantScope(frozenset())
 
 
 def _run_item(item: BulkActionItem, actor: Actor) -> str:

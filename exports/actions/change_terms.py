@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, assert_never
 from django.db import DatabaseError, InterfaceError
 
 from exports.actions.create_export import get_cancellation_window
+from exports.actions.repeats import RepeatCheck, write_unless_repeated
 from exports.database.lost_response import Failure, classify_failure, reread_after_loss
 from exports.models import Destination, ExportJob, TermsChange
 from exports.support.failpoints import failpoint
@@ -43,6 +44,7 @@ class TermsEdit:
     reason: str | None = None
     from_console: bool = False
     """Selects which of the new destination's cancellation windows applies. It starts with the edit."""
+    repeat_check: RepeatCheck | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,7 +90,7 @@ def change_terms(edit: TermsEdit) -> TermsResult:
     """Change a queued export's destination. Idempotent.
 
     Return `TermsBusy` after a transient error, such as a lock timeout, or if the connection is lost and the
-    result is unknown. Other database errors propagate.
+    result is unknown. Other database errors propagate, as does RepeatError.
     """
     failpoint("terms.before")
     try:
@@ -105,6 +107,16 @@ def _change(edit: TermsEdit) -> TermsResult:
     job = ExportJob.objects.select_related("destination").filter(id=edit.job_id, tenant_id=edit.tenant_id).first()
     if job and destination and (job.destination.traits.needs_user or destination.traits.needs_user):
         return NotChanged(job, DOWNLOADS_STAY)
+    is_changed = write_unless_repeated(lambda: _update(edit, destination), edit.job_id, edit.repeat_check)
+    if not is_changed:  # rejected, or a replay of an edit that was already applied
+        return _find_recorded(edit) or _get_current_state(edit)
+    version = edit.expected_version + 1
+    ids = {"job_id": str(edit.job_id), "tenant_id": str(edit.tenant_id)}
+    logger.info("terms_changed", extra=ids | {"actor": edit.changed_by, "version": version})
+    return Changed(version)
+
+
+def _update(edit: TermsEdit, destination: Destination | None) -> bool:
     version = ExportJob.objects.change_terms(
         tenant_id=edit.tenant_id,
         job_id=edit.job_id,
@@ -114,11 +126,7 @@ def _change(edit: TermsEdit) -> TermsResult:
         reason=edit.reason,
         window_seconds=get_cancellation_window(destination, from_console=edit.from_console) if destination else 0,
     )
-    if version is None:  # rejected, or a replay of an edit that was already applied
-        return _find_recorded(edit) or _get_current_state(edit)
-    ids = {"job_id": str(edit.job_id), "tenant_id": str(edit.tenant_id)}
-    logger.info("terms_changed", extra=ids | {"actor": edit.changed_by, "version": version})
-    return Changed(version)
+    return version is not None
 
 
 def _handle_database_error(edit: TermsEdit, error: Exception) -> TermsResult:

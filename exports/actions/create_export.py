@@ -22,13 +22,14 @@ from django.utils import timezone
 from psycopg.errors import UniqueViolation
 from structlog.contextvars import get_contextvars
 
+from exports.actions.repeats import RepeatCheck, write_unless_repeated
 from exports.contracts.contract import Contract
 from exports.contracts.versions import read_contract
 from exports.database.lost_response import write_or_reread
 from exports.errors import ExportError
 from exports.files.selections import check_selection, save_selection
 from exports.models import CreationRequest, Destination, ExportJob, Selection
-from exports.states import derive_delivery_key
+from exports.states import WriteResult, derive_delivery_key
 from exports.support.failpoints import failpoint
 
 if TYPE_CHECKING:
@@ -107,6 +108,7 @@ def create_export(
     name: str = "",
     column_values: Mapping[str, str] | None = None,
     from_console: bool = False,
+    repeat_check: RepeatCheck | None = None,
 ) -> CreationResult:
     """Create an export.
 
@@ -126,8 +128,10 @@ def create_export(
         from_console: Whether the request came from the console. If true, users have the contract's
             `console_cancellation_seconds` to cancel the export before it starts. Otherwise,
             `cancellation_seconds` applies.
+        repeat_check: See `write_unless_repeated()`.
 
     Raises:
+        RepeatError: The export would repeat a mailing. It was not created.
         SelectionError: The selection is not valid for the partner or the tenant's fields. Nothing was
             written.
         ColumnValuesError: The values do not match the contract's columns. Nothing was written.
@@ -159,7 +163,7 @@ def create_export(
             save_selection(selection)
     unknown: CreationResult = ResultUnknown(request.job_id)
     result = write_or_reread(
-        lambda: _write(request),
+        lambda: _write(request, repeat_check),
         lambda: _reread(request),
         unknown=unknown,
         deadline=time.monotonic() + RETRY_TIMEOUT_SECONDS,
@@ -186,28 +190,33 @@ def validate_start_time(not_before: datetime) -> None:
         raise ValidationError(f"Choose a time within the next {MAX_DELAY.days} days, or use a schedule.")
 
 
-def _write(request: _Request) -> CreationResult:
+def _write(request: _Request, repeat_check: RepeatCheck | None) -> CreationResult:
     failpoint("create.before")
     try:
-        ExportJob.objects.create_export(
-            job_id=request.job_id,
-            tenant_id=request.tenant_id,
-            destination_id=request.destination_id,
-            delivery_key=derive_delivery_key(request.job_id),
-            created_by=request.created_by,
-            selection_id=request.selection_id,
-            not_before=request.not_before,
-            name=request.name,
-            column_values=request.column_values,
-            window_seconds=request.window_seconds,
-            web_request_id=get_contextvars().get("request_id"),
-        )
+        write_unless_repeated(lambda: _insert(request), request.job_id, repeat_check)
     except IntegrityError as error:
         if not isinstance(error.__cause__, UniqueViolation):
             raise
         return _check_replay(request)
     failpoint("create.after")
     return Created(ExportJob.objects.get(id=request.job_id))
+
+
+def _insert(request: _Request) -> bool:
+    written = ExportJob.objects.create_export(
+        job_id=request.job_id,
+        tenant_id=request.tenant_id,
+        destination_id=request.destination_id,
+        delivery_key=derive_delivery_key(request.job_id),
+        created_by=request.created_by,
+        selection_id=request.selection_id,
+        not_before=request.not_before,
+        name=request.name,
+        column_values=request.column_values,
+        window_seconds=request.window_seconds,
+        web_request_id=get_contextvars().get("request_id"),
+    )
+    return written is WriteResult.APPLIED
 
 
 def _reread(request: _Request) -> CreationResult:

@@ -13,6 +13,7 @@ from __future__ import annotations
 import logging
 import time
 import uuid
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -20,12 +21,14 @@ from django.db import IntegrityError
 from psycopg.errors import UniqueViolation
 from structlog.contextvars import get_contextvars
 
+from exports.access import APPROVERS
 from exports.actions.create_export import Created, IdReused, Repeated, ResultUnknown, get_cancellation_window
+from exports.actions.repeats import RepeatCheck, write_unless_repeated
 from exports.contracts.versions import read_contract
 from exports.database.lost_response import write_or_reread
 from exports.models import CreationRequest, ExportJob, OverwriteAgreement
-from exports.queries.replacements import is_proven_unsent
-from exports.queue.replacements import find_replacement_conflict
+from exports.queries.replacements import find_proven_unsent
+from exports.queue.replacements import find_contract_conflict, list_sent_contracts
 from exports.states import FailureReason, Status, WriteResult
 from exports.support.failpoints import failpoint
 
@@ -38,6 +41,9 @@ logger = logging.getLogger(__name__)
 RETRY_TIMEOUT_SECONDS = 5.0
 """How long to keep retrying after a transient database error, such as a lock timeout on the original export."""
 ONE_REPLACEMENT_CONSTRAINT = "uq_export_jobs_one_replacement"
+APPROVER_REQUIRED = (
+    f"Replacing an export that may have arrived, or overwriting a file, requires the role “{APPROVERS}”."
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,6 +91,9 @@ class ReplacementRequest:
     If true, the replacement export waits for the contract's `console_cancellation_seconds` before it
     starts. Otherwise, it waits for `cancellation_seconds`.
     """
+    is_approver: bool = True
+    """Anyone else may replace only an export that is proved unsent, and may not overwrite."""
+    repeat_check: RepeatCheck | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,7 +106,7 @@ class NotReplaceable:
 
 @dataclass(frozen=True, slots=True)
 class ReplacementRefused:
-    """Returned when the destination's contract does not allow a replacement. `reason` is a message for the user."""
+    """Returned when the contract or the user's role does not allow a replacement. `reason` is shown to the user."""
 
     reason: str
 
@@ -156,7 +165,10 @@ def create_replacement(request: ReplacementRequest) -> ReplacementResult:
     A replacement always refers to the original export. For example, if B replaced A, a request to
     replace B creates another replacement for A.
 
-    The caller must check that `request.decided_by` may approve replacements in the export's tenant.
+    The caller must check that `request.decided_by` may replace exports in the export's tenant.
+
+    Raises:
+        RepeatError: See `write_unless_repeated()`.
     """
     original = find_original(request.tenant_id, request.replaced_job_id)
     if original is None:
@@ -188,6 +200,21 @@ def find_original(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
 
 def find_refusal(job: ExportJob, *, overwrites: bool = False) -> str:
     """Return why the partner or its active contract does not allow this export to be replaced, or an empty string."""
+    return find_refusals([job], overwrites=overwrites)[job.id]
+
+
+def find_refusals(jobs: Sequence[ExportJob], *, overwrites: bool = False) -> dict[UUID, str]:
+    """Return the result of `find_refusal()` for each export, in two queries."""
+    requests = CreationRequest.objects.filter(job_id__in=[job.id for job in jobs])
+    values = dict(requests.values_list("job_id", "column_values"))
+    sent_under = list_sent_contracts({job.original_id for job in jobs})
+    return {
+        job.id: _explain_refusal(job, values.get(job.id, {}), sent_under[job.original_id], overwrites=overwrites)
+        for job in jobs
+    }
+
+
+def _explain_refusal(job: ExportJob, values: Mapping[str, str], sent_under: list[UUID], *, overwrites: bool) -> str:
     if job.destination.archived_at:
         return "The partner is archived, so nothing can be sent to it."
     if job.destination.traits.stores_files:
@@ -195,10 +222,9 @@ def find_refusal(job: ExportJob, *, overwrites: bool = False) -> str:
     contract = read_contract(job.destination.active_contract_id)
     if contract is None:
         return ""
-    values = CreationRequest.objects.filter(job_id=job.id).values_list("column_values", flat=True).first()
-    if conflict := contract.find_value_conflict(values or {}):
+    if conflict := contract.find_value_conflict(values):
         return f"{conflict} Start a new export."
-    return find_replacement_conflict(job, contract, overwrites=overwrites)
+    return find_contract_conflict(contract, sent_under, overwrites=overwrites)
 
 
 def list_objections(original: ExportJob, answers: Answers) -> tuple[str, ...]:
@@ -230,15 +256,21 @@ class _PlannedReplacement:
         return self._check_replay()
 
     def validate(self) -> ReplacementResult | None:
-        if reason := find_refusal(self.original, overwrites=self.request.overwrite_agreement_ref is not None):
+        ref = self.request.overwrite_agreement_ref
+        if reason := find_refusal(self.original, overwrites=ref is not None):
             return ReplacementRefused(reason)
+
+        is_unsent = self.original.id in find_proven_unsent([self.original.id])
+        if not self.request.is_approver and (ref is not None or not is_unsent):
+            return ReplacementRefused(APPROVER_REQUIRED)
+
         answers = self.request.answers
         if answers is None:
-            if not is_proven_unsent([self.original.id]):
+            if not is_unsent:
                 return JustificationRequired(("The records do not prove that nothing was sent.",))
         elif (objections := list_objections(self.original, answers)) and not answers.why_nevertheless.strip():
             return JustificationRequired(objections)
-        ref = self.request.overwrite_agreement_ref
+
         agreements = OverwriteAgreement.objects.filter(
             ref=ref, tenant_id=self.original.tenant_id, destination_id=self.original.destination_id
         )
@@ -247,26 +279,28 @@ class _PlannedReplacement:
     def write(self) -> ReplacementResult:
         try:
             failpoint("replace.before")
-            written = ExportJob.objects.create_replacement(
-                job_id=self.job_id,
-                tenant_id=self.original.tenant_id,
-                original_job_id=self.original.id,
-                created_by=self.request.decided_by,
-                replacement_reason=_format_reason(self.request),
-                overwrite_agreement_ref=self.request.overwrite_agreement_ref,
-                window_seconds=get_cancellation_window(
-                    self.original.destination, from_console=self.request.from_console
-                ),
-                web_request_id=get_contextvars().get("request_id"),
-            )
+            is_created = write_unless_repeated(self._insert, self.job_id, self.request.repeat_check)
             failpoint("replace.after")
         except IntegrityError as error:
             return self._handle_conflict(error)
-        if written is not WriteResult.APPLIED:
+        if not is_created:
             return self._not_replaceable()
         ids = {"job_id": str(self.job_id), "tenant_id": str(self.original.tenant_id)}
         logger.info("replacement_created", extra=ids | {"replaces": str(self.original.id)})
         return Created(ExportJob.objects.get(id=self.job_id))
+
+    def _insert(self) -> bool:
+        written = ExportJob.objects.create_replacement(
+            job_id=self.job_id,
+            tenant_id=self.original.tenant_id,
+            original_job_id=self.original.id,
+            created_by=self.request.decided_by,
+            replacement_reason=_format_reason(self.request),
+            overwrite_agreement_ref=self.request.overwrite_agreement_ref,
+            window_seconds=get_cancellation_window(self.original.destination, from_console=self.request.from_console),
+            web_request_id=get_contextvars().get("request_id"),
+        )
+        return written is WriteResult.APPLIED
 
     def reread(self) -> ReplacementResult:
         """Check whether the replacement export was created, after the response to the INSERT was lost."""

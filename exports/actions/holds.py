@@ -9,6 +9,7 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING
 
+from exports.actions.repeats import RepeatCheck, write_unless_repeated
 from exports.choices import HoldCause
 from exports.models import ExportJob, Hold
 from exports.models.base import ClockTimestamp
@@ -83,6 +84,8 @@ class EndHoldRequest:
     hold_id: UUID
     ended_by: str
     reason: str
+    repeat_check: RepeatCheck | None = None
+    """For a hold on one export; see `write_unless_repeated()`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,12 +109,21 @@ def end_hold(request: EndHoldRequest) -> HoldEnded | AlreadyEnded | NotEndable:
     The caller must check that the user has the required permission and can access the tenant.
     """
     holds = Hold.objects.filter(id=request.hold_id, cause__in=MANUALLY_ENDED_CAUSES)
-    values = {"ended_by": request.ended_by, "ended_reason": request.reason}
-    holds.filter(ended_at=None).update(ended_at=ClockTimestamp(), **values)
-    failpoint("hold.end.after")
     hold = holds.first()
     if hold is None:
         return NotEndable()
+
+    def end() -> bool:
+        active = holds.filter(ended_at=None)
+        return active.update(ended_at=ClockTimestamp(), ended_by=request.ended_by, ended_reason=request.reason) > 0
+
+    if hold.job_id is None:
+        end()
+    else:
+        write_unless_repeated(end, hold.job_id, request.repeat_check)
+    failpoint("hold.end.after")
+
+    hold = holds.get()
     is_ended_by_request = (hold.ended_by, hold.ended_reason) == (request.ended_by, request.reason)
     return HoldEnded(hold) if is_ended_by_request else AlreadyEnded(hold)
 

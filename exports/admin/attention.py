@@ -18,11 +18,11 @@ from exports.admin.base.formats import format_count
 from exports.admin.base.views import AttentionItem, Page
 from exports.admin.contacts.imports import list_import_problems
 from exports.admin.exports.action_page import export_url
-from exports.admin.exports.summaries import build_rows
+from exports.admin.exports.next_steps import NextSteps, Step, list_next_steps
 from exports.admin.privacy.decisions import list_waiting_requests
 from exports.admin.status_text import label_hold
 from exports.admin.system.health import get_stalls, list_outages, list_stalls
-from exports.admin.system.holds import find_review_link, freeze_links, list_active_holds
+from exports.admin.system.holds import find_remedy_link, freeze_links, list_active_holds
 from exports.admin.system.rewinds import list_open_rewind
 from exports.models import Destination, ExportJob
 from exports.operations.health import OUTAGES, Stall, Work
@@ -82,8 +82,8 @@ def _choose_waiting_action(request: HttpRequest, partner: Destination, held: Act
     if held.is_full:
         query = {"destination": str(partner.id), "status": "in_progress"}
         return "Open exports", reverse("admin:exports_exportjob_changelist", query=query)
-    if review := find_review_link(request, held, partner.id):
-        return review
+    if remedy := find_remedy_link(request, held, partner.id):
+        return remedy
     if held.scope is Scope.DESTINATION:
         return "Open partner", reverse("admin:exports_destination_change", args=[partner.id])
     return "Open hold", reverse("admin:exports_hold_change", args=[held.id])
@@ -186,21 +186,40 @@ def list_items(request: HttpRequest, max_exports: int) -> list[AttentionItem]:
     2. Exports that need a user's decision, oldest first. At most `max_exports` are listed.
     3. All other entries from `PROVIDERS`.
     """
-    jobs = ExportJob.objects.select_related("destination").filter(any_of("id", find_undecided(request)))
-    exports = []
-    for row in build_rows(request, list(jobs.order_by("created_at", "id")[:max_exports])):
-        badge = row.state.badge
-        page = export_url(row.job.id)
-        action, url = row.action or ("Open", page)
-        subject = f"{row.name} · {row.job.destination.name}" if row.name else row.job.destination.name
-        summary = row.state.summary
-        exports.append(AttentionItem(badge.tone, badge.label, subject, summary, row.history.since, action, url, page))
+    jobs = ExportJob.objects.select_related("tenant", "destination").filter(any_of("id", find_undecided(request)))
+    oldest = list(jobs.order_by("created_at", "id")[:max_exports])
+    exports = [_describe_export(steps) for steps in list_next_steps(request, oldest)]
     others = _run_providers(request)
     return [
         *(item for item in others if item.tone == "red"),
         *exports,
         *(item for item in others if item.tone != "red"),
     ]
+
+
+def _describe_export(steps: NextSteps) -> AttentionItem:
+    situation = steps.situation
+    job = situation.job
+    subject = job.destination.name
+    if situation.history.name:
+        subject = f"{situation.history.name} · {subject}"
+    summary = situation.state.summary
+    if situation.later_export:
+        summary = f"{summary} A later export has the same selection."
+
+    step = steps.shortcut or Step("Open", export_url(job.id))
+    return AttentionItem(
+        tone=situation.state.badge.tone,
+        label=situation.state.badge.label,
+        subject=subject,
+        summary=summary,
+        since=situation.history.since,
+        action=step.label,
+        url=step.url,
+        subject_url=export_url(job.id),
+        file_name=job.expected_file_name or "",
+        is_suggested=step == steps.suggested,
+    )
 
 
 class AttentionView(Page[Any]):

@@ -13,6 +13,7 @@ from django.utils.text import capfirst
 from exports.admin.base.formats import moment_tag, render_component
 from exports.admin.base.views import Notice
 from exports.choices import HoldCause
+from exports.contracts.versions import read_contract
 from exports.models import (
     AttemptProgress,
     CancellationRequest,
@@ -349,9 +350,25 @@ def describe_cancellation(request: CancellationRequest, history: History) -> Not
         case CancellationOutcome.TOO_LATE:
             at = request.found_delivery_authorized_at
             when = format_html(": it was released for sending at {}", moment_tag(at)) if at else ""
-            return Notice("red", format_html("Too late to stop{}.", when))
+            return Notice("red", format_html("Too late to stop{}.", when), (describe_recall(history),))
         case outcome:
             assert_never(outcome)
+
+
+def describe_recall(history: History) -> str:
+    """Say what is left to do about an export that is too late to cancel."""
+    job = history.job
+    if job.status == Status.FAILED:
+        return "It has failed since. If it is not wanted, have it dismissed, so that nobody replaces it."
+    if job.destination.traits.stores_files:
+        return f"Only {format_actor(job.created_by)} can download the file. It must not be passed on."
+    advice = (
+        f"A file cannot be recalled. Ask {job.destination.name} to delete {history.name_at_partner} without using it."
+    )
+    contract = read_contract(job.destination.active_contract_id)
+    if contract and contract.connection.contact:
+        return f"{advice} Contact at the partner: {contract.connection.contact}."
+    return advice
 
 
 def _format_requester(template: str, cancellation: CancellationRequest | None, fallback: str) -> str | SafeString:
@@ -395,7 +412,7 @@ def label_hold(hold: Hold | ActiveHold) -> str:
 def format_hold_target(hold: Hold) -> str:
     match scope_of(hold):
         case Scope.EXPORT:
-            return f"Export {hold.job_id}"
+            return "One export"
         case Scope.DESTINATION:
             return str(hold.destination)
         case Scope.TENANT:

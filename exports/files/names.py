@@ -9,7 +9,7 @@ race, the unique indexes on the `file_names` table determine the winner.
 
 from datetime import date, datetime, time
 from typing import Final
-from uuid import UUID
+from uuid import UUID, uuid4
 from zoneinfo import ZoneInfo
 
 from django.db.models import Exists, Max, OuterRef, Q, QuerySet
@@ -21,6 +21,9 @@ from exports.models import ExportJob, FileName, Schedule, ScheduleRun
 from exports.models.base import ClockTimestamp
 from exports.sql import execute
 from exports.states import Status
+
+EXAMPLE_KEY: Final = "…"
+"""Stands for the delivery key in a preview."""
 
 _RESERVE: Final = """
 INSERT INTO file_names (destination_id, job_id, location, pattern, name, file_time, period, number)
@@ -106,10 +109,28 @@ def next_sequence_number(destination_id: UUID, contract: Contract, day: date) ->
     use the same name pattern and remote location. If the pattern contains a full date, the sequence
     restarts every day.
     """
+    return _get_next_number(_find_sequence(destination_id, contract, day))
+
+
+def predict_name(destination_id: UUID, contract: Contract, start: datetime) -> str:
+    """Return the name of a new export's file, provided that no other export takes its number first."""
+    file_time = start.astimezone(ZoneInfo(contract.time_zone))
+    if not name_patterns.is_numbered(contract.file_name):
+        return contract.final_name(EXAMPLE_KEY, file_time)
+    abandoned = _find_abandoned(ExportJob(id=uuid4(), destination_id=destination_id), contract)
+    taken = _find_sequence(destination_id, contract, file_time.date()).exclude(id__in=abandoned)
+    return contract.final_name(EXAMPLE_KEY, file_time, _get_next_number(taken))
+
+
+def _find_sequence(destination_id: UUID, contract: Contract, day: date) -> QuerySet[FileName]:
     shared = Q(location=_get_location(destination_id, contract), pattern=contract.file_name)
     names = FileName.objects.filter(Q(destination_id=destination_id) | shared)
     if period := _get_period(contract, day):
         names = names.filter(period=period)
+    return names
+
+
+def _get_next_number(names: QuerySet[FileName]) -> int:
     return int(names.aggregate(highest=Max("number", default=0))["highest"]) + 1
 
 

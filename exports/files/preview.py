@@ -15,11 +15,11 @@ from exports.files.conditions import Fields
 from exports.files.counts import BuildCounts
 from exports.files.exclusions import describe_idle_exclusions
 from exports.files.layout import begin_file, compose_copy, end_file
+from exports.files.names import EXAMPLE_KEY
 from exports.files.source import ContactQuery, ContactReference, read_statistics
 
 MAX_ROWS: Final = 3
 MAX_LISTED_CONTACTS: Final = 10
-EXAMPLE_KEY: Final = "…"
 
 _SAMPLE_VALUES: Final[dict[str, str]] = {
     FieldType.EMAIL: "zoe@example.org",
@@ -61,7 +61,14 @@ class Preview:
     """Warnings about conditions that leave nobody out. Empty if the user may not view contacts."""
 
 
-def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool = True) -> Preview:
+def preview_file(
+    query: ContactQuery,
+    *,
+    show_contacts: bool,
+    show_count: bool = True,
+    file_name: str = "",
+    counts: BuildCounts | None = None,
+) -> Preview:
     """Return a preview of an export file, as it looks before compression and encryption.
 
     If the contract uses delta files, the preview shows the first file of the series, which contains all
@@ -71,6 +78,8 @@ def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool =
         show_contacts: Whether real contacts may be shown. If this is false or no contact matches, the
             preview shows one fictitious contact.
         show_count: If false, no contacts are read, and any row count in a header or trailer is zero.
+        file_name: The name of the next file. The default is the name of a partner's first file.
+        counts: The numbers of the next file, if the contract is approved.
 
     Raises:
         SelectionError: The selection is not valid for the tenant's contact fields.
@@ -80,8 +89,10 @@ def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool =
     if not show_contacts:  # The effect of "one row per" would reveal whether contacts share a value.
         query.validate()
         query = replace(query, contract=query.contract.model_copy(update={"one_row_per": None}))
-    counts = BuildCounts.model_validate(read_statistics([query.statistics(count_selected=True)] if show_count else []))
-    count = counts.selected
+    if counts is None:
+        statistics = [query.statistics(count_selected=True)] if show_count else []
+        counts = BuildCounts.model_validate(read_statistics(statistics))
+    count = counts.rows
     is_sample = not (show_contacts and count)
     if is_sample:
         select = sql.SQL("SELECT {} FROM ({}) contact").format(query.cells(), _compose_sample(query.fields))
@@ -91,7 +102,7 @@ def preview_file(query: ContactQuery, *, show_contacts: bool, show_count: bool =
         rows = b"".join(lines)
 
     now = datetime.now(ZoneInfo(contract.time_zone))
-    name = contract.final_name(EXAMPLE_KEY, now)
+    name = file_name or contract.final_name(EXAMPLE_KEY, now)
     content = begin_file(contract, name, now.date(), count) + rows + end_file(contract, name, now.date(), count)
     unmatched_invalid = counts.unmatched_invalid if show_count else None
     invalid = query.find_unmatched_invalid(MAX_LISTED_CONTACTS) if show_contacts and unmatched_invalid else []

@@ -1,10 +1,8 @@
 """Shows what a file would contain now, and why a contact would be in it or not. Both use the SQL of a real build."""
 
 from dataclasses import dataclass
-from datetime import datetime
 from typing import Final
 from uuid import UUID
-from zoneinfo import ZoneInfo
 
 from psycopg import sql
 
@@ -14,7 +12,7 @@ from exports.files.conditions import compose_merge_key
 from exports.files.counts import BuildCounts, StepKind
 from exports.files.exclusions import describe_idle_exclusions
 from exports.files.list_conditions import compose_is_invalid
-from exports.files.preview import EXAMPLE_KEY, MAX_LISTED_CONTACTS
+from exports.files.preview import MAX_LISTED_CONTACTS
 from exports.files.source import ContactQuery, ContactReference, Step, read_statistics
 from exports.models import Contact, ContactField
 from exports.sql import execute
@@ -36,7 +34,6 @@ class Group:
 class Review:
     """The statistics of a file and one page of its rows. An empty cell is None."""
 
-    file_name: str
     counts: BuildCounts
     page: int
     rows: list[list[str | None]]
@@ -71,7 +68,6 @@ def review_file(query: ContactQuery, destination_id: UUID, page: int = 1) -> Rev
         select = sql.SQL("{} OFFSET {} LIMIT {}").format(query.select_ordered(query.cells()), offset, PAGE_SIZE)
         rows = [list(row) for row in execute(select.as_string(), prepare=False)]
     return Review(
-        file_name=contract.final_name(EXAMPLE_KEY, datetime.now(ZoneInfo(contract.time_zone))),
         counts=counts,
         page=page,
         rows=rows,

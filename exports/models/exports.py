@@ -85,6 +85,7 @@ class ExportJob(StatementOwned):
             ("cancel_exportjob", "Can cancel an export"),
             ("change_terms_exportjob", "Can move a queued export to another destination"),
             ("replace_exportjob", "Can replace an export"),
+            ("replace_unsent_exportjob", "Can replace an export that is proved unsent"),
             ("reconcile_exportjob", "Can reconcile an unknown outcome"),
             ("correct_exportjob", "Can correct a recorded outcome"),
             ("dismiss_exportjob", "Can dismiss a failed export"),

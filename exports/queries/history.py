@@ -1,7 +1,7 @@
 """Loads the history of exports. The number of queries does not depend on the number of exports."""
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from datetime import datetime
 from functools import cached_property
 from typing import TypeVar
@@ -30,7 +30,7 @@ from exports.models import (
 from exports.sql import execute
 from exports.states import EventKind, Status
 
-_JobRecord = TypeVar("_JobRecord", ExportAttemptEvent, CancellationRequest, ExportRejection)
+_JobRecord = TypeVar("_JobRecord", ExportAttemptEvent, CancellationRequest, Dismissal, ExportRejection)
 
 MAX_HISTORY_ROWS = 1_000
 """The maximum number of rows loaded from each history table for one export. The newest rows are kept."""
@@ -228,6 +228,28 @@ def prefetch_attempts(histories: Iterable[History]) -> None:
         history.stored_file = stored.get(history.job.id)
         history.file = files.get(attempt_id)
         history.progress = progress.get(attempt_id)
+
+
+def prefetch_requests(histories: Collection[History]) -> None:
+    """Load the `request` attribute of many `History` objects at once, with its selection."""
+    requests = CreationRequest.objects.prefetch_related("selection").in_bulk([history.job.id for history in histories])
+    for history in histories:
+        history.request = requests.get(history.job.id)
+
+
+def prefetch_decisions(histories: Collection[History]) -> None:
+    """Load the `dismissals` and `related` attributes of many `History` objects at once."""
+    dismissals = _group_by_job(Dismissal.objects.filter(job_id__in=[history.job.id for history in histories]), "id")
+
+    original_ids = {history.job.original_id for history in histories}
+    same_keys = ExportJob.objects.filter(Q(id__in=original_ids) | Q(replaces_job_id__in=original_ids))
+    by_original = defaultdict(list)
+    for job in sorted(same_keys, key=lambda job: job.created_at):
+        by_original[job.original_id].append(job)
+
+    for history in histories:
+        history.dismissals = dismissals[history.job.id]
+        history.related = [job for job in by_original[history.job.original_id] if job != history.job]
 
 
 def _load_stored_files(jobs: Iterable[ExportJob]) -> dict[UUID, StoredFile]:

@@ -19,23 +19,26 @@ from exports.states import Status
 _UNSENT: Final = {Conclusion.NOT_DELIVERED, Conclusion.FINAL_NAME_OCCUPIED}
 
 
-def is_proven_unsent(original_ids: Collection[UUID]) -> bool:
-    """Return True if the given exports and their replacements are proven to have published no files.
+def find_proven_unsent(original_ids: Collection[UUID]) -> set[UUID]:
+    """Return those of the given exports that are proven to have published no file, as are their replacements.
 
     The status `Failed` is not proof. A user may have set it without evidence, or later evidence may
     contradict it.
-
-    Return False if any of the exports was created before a database rewind, such as a restore from
-    backup. The rewind may have erased the record of a replacement.
     """
-    rewound_at = DatabaseRewind.objects.aggregate(latest=Max("detected_at"))["latest"]
-    if rewound_at and ExportJob.objects.filter(any_of("id", original_ids), created_at__lt=rewound_at).exists():
-        return False
+    unsent = set(original_ids)
+
+    # A rewind, such as a restore from backup, may have erased the record of a replacement.
+    if rewound_at := DatabaseRewind.objects.aggregate(latest=Max("detected_at"))["latest"]:
+        older = ExportJob.objects.filter(any_of("id", original_ids), created_at__lt=rewound_at)
+        unsent -= set(older.values_list("id", flat=True))
+
     same_keys = Q(any_of("id", original_ids)) | Q(any_of("replaces_job_id", original_ids))
     authorized = ExportJob.objects.filter(same_keys, delivery_authorized_at__isnull=False)
-    if authorized.exclude(status=Status.FAILED).exists():
-        return False
-    return all(map(_proves_unsent, load_cases(list(authorized)).values()))
+    cases = load_cases([job for job in authorized if job.status == Status.FAILED])
+    for job in authorized:
+        if not _proves_unsent(cases.get(job.id)):
+            unsent.discard(job.original_id)
+    return unsent
 
 
 def _proves_unsent(case: Case | None) -> bool:

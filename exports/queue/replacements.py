@@ -1,6 +1,11 @@
 """Checks whether the current contract allows an export to be replaced (invariants I8 and I12)."""
 
+from collections.abc import Collection
 from typing import Final
+from uuid import UUID
+
+from django.db.models import OuterRef, Q, Subquery
+from django.db.models.functions import Coalesce
 
 from exports.contracts.contract import Contract
 from exports.contracts.versions import read_contract
@@ -30,17 +35,35 @@ def find_replacement_conflict(job: ExportJob, contract: Contract, *, overwrites:
     Partners recognize a duplicate by its file name. A replacement must therefore deliver the same kind of
     file as the original, to the same folder. `overwrites` is whether the replacement has an overwrite agreement.
     """
+    sent_under = list_sent_contracts([job.original_id])[job.original_id]
+    return find_contract_conflict(contract, sent_under, overwrites=overwrites)
+
+
+def list_sent_contracts(original_ids: Collection[UUID]) -> dict[UUID, list[UUID]]:
+    """Return for each export the contract versions under which it or a replacement was authorized for delivery."""
+    claims = ExportAttemptEvent.objects.filter(
+        kind=EventKind.CLAIMED, job_id=OuterRef("id"), attempt_id=OuterRef("attempt_id")
+    )
+    same_keys = Q(id__in=original_ids) | Q(replaces_job_id__in=original_ids)
+    authorized = ExportJob.objects.filter(same_keys, delivery_authorized_at__isnull=False)
+    rows = authorized.values_list(Coalesce("replaces_job_id", "id"), Subquery(claims.values("contract_id")[:1]))
+
+    versions: dict[UUID, list[UUID]] = {original_id: [] for original_id in original_ids}
+    for original_id, contract_id in rows:
+        if contract_id is not None:
+            versions[original_id].append(contract_id)
+    return versions
+
+
+def find_contract_conflict(contract: Contract, sent_under: Collection[UUID], *, overwrites: bool) -> str:
+    """Like `find_replacement_conflict()`, for an export's entry in the result of `list_sent_contracts()`."""
     if contract.is_sequential:
         return SEQUENTIAL
     if overwrites and contract.proof.control_files:
         return OVERWRITES_CONTROL_FILES
     if overwrites and contract.proof.forbids_overwriting:
         return CANNOT_OVERWRITE
-    authorized = ExportJob.objects.authorized_for_key(job.original_id)
-    claims = ExportAttemptEvent.objects.filter(
-        kind=EventKind.CLAIMED, job_id__in=authorized.values("id"), attempt_id__in=authorized.values("attempt_id")
-    )
-    for contract_id in claims.exclude(contract=None).values_list("contract_id", flat=True):
+    for contract_id in sent_under:
         earlier = read_contract(contract_id)
         if earlier is None:
             return UNREADABLE

@@ -3,7 +3,7 @@
 Checking again builds no file and uses no attempt, so an export can wait for any length of time. It needs no list of
 the changes that could end each finding, either. The next build is checked like any other.
 
-A hold waits for a person instead once another export may have taken the place of its own.
+A hold waits for a person instead while another export of the same mailing may have taken the place of its own.
 """
 
 import time
@@ -12,7 +12,7 @@ from typing import Final, cast
 from uuid import UUID
 
 from django.db import transaction
-from django.db.models import F, Q
+from django.db.models import F
 from django.db.models.functions import Coalesce
 
 from exports.background.backlogs import Backlog
@@ -26,6 +26,7 @@ from exports.files.safety import Finding
 from exports.files.selections import load_query
 from exports.models import ExportJob, Hold, Selection
 from exports.models.base import ClockTimestamp
+from exports.queries.mailings import find_repeats, load_mailing
 from exports.queue.holds import MAINTENANCE, MAX_HOLDS_PER_RUN, hold_for_review
 from exports.sql import execute
 from exports.states import TERMINAL
@@ -63,7 +64,10 @@ def _check(hold: Hold) -> None:
         _end(hold, "The export was cancelled or changed.")
         return
     if hold.manual_reason:
-        return
+        if hold.manual_reason != OVERTAKEN or _is_overtaken(job, hold):
+            return
+        # The other export has ended without sending anything.
+        SAFETY_HOLDS.rows.filter(id=hold.id).update(manual_reason="")
     try:
         findings = _find_current_findings(job)
     except SelectionError as error:
@@ -81,15 +85,20 @@ def _check(hold: Hold) -> None:
 
 
 def _is_overtaken(job: ExportJob, hold: Hold) -> bool:
-    """Return whether a later export was started by a person or authorized, or an earlier one released and authorized.
+    """Return whether another export of the same mailing has taken the place of a held one.
 
-    Such a file becomes the one that the checks compare with, which can end a finding although its cause remains.
+    That is a later export that a person started or that was sent, or an earlier one that a person released.
     """
-    others = ExportJob.objects.filter(destination_id=job.destination_id).exclude(id=job.id)
-    is_started = Q(created_by__startswith="user:") | Q(delivery_authorized_at__isnull=False)
-    sent_since = others.filter(delivery_authorized_at__gt=hold.created_at).values("id")
-    released = Hold.objects.filter(cause=HoldCause.GUARD, job_id__in=sent_since).exclude(ended_by=MAINTENANCE)
-    return others.filter(is_started, created_at__gt=job.created_at).exists() or released.exists()
+    since_the_hold = []
+    for other in find_repeats(load_mailing(job.id), limit=None):
+        sent_at = other.delivery_authorized_at
+        if other.created_at > job.created_at and (sent_at or other.created_by.startswith("user:")):
+            return True
+        if sent_at is None or sent_at > hold.created_at:
+            since_the_hold.append(other.id)
+
+    ended = Hold.objects.filter(cause=HoldCause.GUARD, job_id__in=since_the_hold, ended_at__isnull=False)
+    return ended.exclude(ended_by=MAINTENANCE).exists()
 
 
 def _find_current_findings(job: ExportJob) -> list[Finding] | None:

@@ -11,7 +11,7 @@ from django import forms
 from django.contrib import messages
 from django.db.models import Window
 from django.db.models.functions import RowNumber
-from django.http import HttpResponse, HttpResponseRedirect
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 
 from exports.admin.base.forms import (
     ActionForm,
@@ -23,6 +23,7 @@ from exports.admin.base.forms import (
 )
 from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import ExportAction, export_url
+from exports.admin.exports.situations import Situation
 from exports.delivery.evidence import AccessRevoked, Document, PartnerStatement, encode
 from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, Status
@@ -127,14 +128,14 @@ KINDS: dict[str, type[EvidenceForm]] = {"statement": StatementForm, "revoked": R
 class EvidenceView(ExportAction):
     name = "evidence"
     label = "Add evidence to the record"
-    is_rare = True
     title = submit_label = "Add evidence"
     permission = "reconcile_exportjob"
     template_name = "admin/reconciliation/evidence.html"
 
-    @staticmethod
-    def is_offered(job: ExportJob) -> bool:
-        return (job.delivery_authorized_at is not None or job.status == Status.FAILED) and not _is_settled(job)
+    @classmethod
+    def accepts(cls, _request: HttpRequest, situation: Situation) -> bool:
+        job = situation.job
+        return bool(situation.history.events) and not _is_settled(job)
 
     @cached_property
     def attempts(self) -> list[tuple[str, str]]:

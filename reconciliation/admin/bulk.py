@@ -185,7 +185,6 @@ def register_bulk_action() -> None:
     bulk_action.HANDLERS["reconcile"] = reconcile_item
     BULK_ACTION_TYPES["reconcile"] = BulkActionType(
         "Reconcile",
-        "reconcile_exportjob",
         "Reconcile exports",
         plan_page=plan_reconciliation,
     )

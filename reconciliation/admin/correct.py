@@ -3,13 +3,14 @@
 from typing import Any
 
 from django import forms
-from django.http import HttpResponse
+from django.http import HttpRequest, HttpResponse
 from django.utils.safestring import SafeString
 
 from exports.access import UNCONFIRMED_ALIAS, find_possible_aliases
 from exports.admin.base.forms import INCOMPLETE_FORM, long_text, radio_choice, short_text
 from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import export_url
+from exports.admin.exports.situations import Situation
 from exports.admin.status_text import BADGES
 from exports.models import ExportJob
 from exports.states import FailureReason, Status
@@ -25,6 +26,7 @@ from reconciliation.admin.case import (
     CaseForm,
     describe_consequences,
     describe_earlier_decision,
+    load_attempt_case,
 )
 
 OPPOSITE = {Status.COMPLETED: Status.FAILED, Status.FAILED: Status.COMPLETED}
@@ -67,17 +69,19 @@ class CorrectForm(CaseForm):
 
 class CorrectView(CaseAction):
     name = "correct"
-    is_rare = True
     permission = "correct_exportjob"
     form_class = CorrectForm
     title = submit_label = "Correct the record"
 
-    @staticmethod
-    def is_offered(job: ExportJob) -> bool:
+    @classmethod
+    def accepts(cls, _request: HttpRequest, situation: Situation) -> bool:
+        job = situation.job
         return (
             Status(job.status) in OPPOSITE
+            and not situation.is_corrected
             and job.delivery_authorized_at is not None
             and not job.destination.traits.stores_files
+            and (job.status == Status.COMPLETED or load_attempt_case(job).proven_status is Status.COMPLETED)
         )
 
     @classmethod

@@ -1,12 +1,12 @@
 """The page on which staff decide whether an export with an unknown outcome was delivered."""
 
-from django.http import HttpResponse, QueryDict
+from django.http import HttpRequest, HttpResponse, QueryDict
 from django.utils.safestring import SafeString
 
 from exports.admin.base.forms import conditional, long_text, radio_choice, short_text
 from exports.admin.base.views import Notice
+from exports.admin.exports.situations import Situation
 from exports.admin.status_text import BADGES
-from exports.models import ExportJob
 from exports.states import FailureReason, Status
 from reconciliation.actions import Decision, reconcile_outcome
 from reconciliation.admin.case import (
@@ -52,12 +52,13 @@ class ReconcileView(CaseAction):
     permission = "reconcile_exportjob"
     form_class = ReconcileForm
 
-    @staticmethod
-    def is_offered(job: ExportJob) -> bool:
+    @classmethod
+    def accepts(cls, _request: HttpRequest, situation: Situation) -> bool:
+        job = situation.job
         return job.status == Status.OUTCOME_UNKNOWN
 
     def find_obstacle(self) -> Notice | None:
-        if self.is_offered(self.case.job):
+        if self.case.job.status == Status.OUTCOME_UNKNOWN:
             return None
         before = (describe_earlier_decision(self.case.reconciled),) if self.case.reconciled else ()
         return Notice("grey", "Only an unknown outcome can be reconciled.", before)

@@ -55,10 +55,11 @@ EXPECTED = {
         "cancel_exportjob",
         "change_terms_exportjob",
         "release_guard",
+        "replace_unsent_exportjob",
         "dismiss_exportjob",
     },
     "Downloaders": {"view_contact", "add_exportjob", "cancel_exportjob", "download_exportjob"},
-    "Export replacement approvers": {"replace_exportjob"},
+    "Export replacement approvers": {"replace_exportjob", "replace_unsent_exportjob"},
     "Reconciliation staff": {"reconcile_exportjob", "correct_exportjob"},
     "Privacy officers": {"view_contact", "view_privacyrequest", "add_privacyrequest", "change_privacyrequest"},
     "Contact managers": {

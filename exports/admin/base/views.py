@@ -71,6 +71,8 @@ class AttentionItem:
     action: str
     url: str
     subject_url: str = ""
+    file_name: str = ""
+    is_suggested: bool = False
 
 
 def reject_null_characters(fields: QueryDict) -> None:

@@ -1,6 +1,6 @@
 """The base classes of the pages about one export, and the registry of its actions, such as "Cancel"."""
 
-from collections.abc import Container, Iterator
+from collections.abc import Iterator
 from functools import cached_property
 from typing import Any, ClassVar
 from uuid import UUID
@@ -12,26 +12,20 @@ from django.utils import timezone
 
 from exports.access import actor_name
 from exports.admin.base import navigation
-from exports.admin.base.access import per_request, require_permission, tenant_scope
+from exports.admin.base.access import require_permission, tenant_scope
 from exports.admin.base.views import FormPage, Notice, Page, RecordType, Route
+from exports.admin.exports.situations import Situation, load_situation
 from exports.admin.status_text import NOT_FOUND, StatusText, describe_page_status
 from exports.models import CreationRequest, ExportJob
 from exports.queries.exports import as_uuid, find_export
-from exports.queries.history import History, load_history
+from exports.queries.history import History
 from exports.queries.holds import ActiveHold, find_hold
 from exports.states import TERMINAL
 from exports.support.dates import format_time
 
-ORDER = ("cancel", "terms", "reconcile", "replace", "again", "correct", "evidence", "dismiss")
-"""The order in which an export's actions are displayed, with the most likely action first."""
-
 
 def export_url(job_id: UUID, page: str = "change", *args: object) -> str:
     return reverse(f"admin:exports_exportjob_{page}", args=[job_id, *args])
-
-
-def repeat_url(job: ExportJob) -> str:
-    return f"{reverse('admin:exports_exportjob_start')}?destination={job.destination_id}&again={job.id}"
 
 
 def format_export_title(job: ExportJob) -> str:
@@ -67,8 +61,12 @@ class ExportPage(Page[ExportJob]):
         super().check_access()
 
     @cached_property
+    def situation(self) -> Situation:
+        return load_situation(self.record)
+
+    @property
     def history(self) -> History:
-        return load_history(self.record)
+        return self.situation.history
 
     @cached_property
     def hold(self) -> tuple[ActiveHold | None, tuple[str, ...]]:
@@ -89,20 +87,19 @@ class ExportAction(ExportPage, FormPage[ExportJob]):
 
     Attributes:
         name: The last segment of the action's URL.
-        is_rare: Whether to offer it under "More", unless it is the next step.
-        is_personal: Whether only the user who created the export sees the button.
         subpages: Further pages, with paths below the action's URL.
     """
 
     name: ClassVar[str]
     label: ClassVar[str]
-    is_rare: ClassVar[bool] = False
-    is_personal: ClassVar[bool] = False
     subpages: ClassVar[tuple[Route, ...]] = ()
 
-    @staticmethod
-    def is_offered(job: ExportJob) -> bool:
-        """Return whether to show the button. Preconditions are checked again under the row lock."""
+    @classmethod
+    def accepts(cls, request: HttpRequest, situation: Situation) -> bool:
+        """Return whether the page would accept the action now, from a user who has its permission.
+
+        Only then is it offered. The action checks its preconditions again when it writes.
+        """
         raise NotImplementedError
 
     @classmethod
@@ -113,40 +110,16 @@ class ExportAction(ExportPage, FormPage[ExportJob]):
         return self.render_notice(Notice("red", NOT_FOUND), status=404)
 
 
-_actions: dict[str, type[ExportAction]] = {}
+ACTIONS: dict[str, type[ExportAction]] = {}
 
 
 def register_action(action: type[ExportAction]) -> None:
     """Register an action. Must be called before the URLconf is loaded."""
-    _actions[action.name] = action
-
-
-@per_request
-def _list_allowed_actions(request: HttpRequest) -> list[type[ExportAction]]:
-    registered = [_actions[name] for name in dict.fromkeys((*ORDER, *_actions)) if name in _actions]
-    return [action for action in registered if action.is_allowed(request)]
-
-
-def find_actions(
-    request: HttpRequest, job: ExportJob, names: Container[str] | None = None
-) -> dict[str, type[ExportAction]]:
-    """Return the actions that the user can currently take on an export, keyed by name and sorted by `ORDER`.
-
-    If `names` is given, only those actions are checked. Pass `names` when listing exports, because each
-    check can cost one query per row.
-    """
-    actions = [action for action in _list_allowed_actions(request) if names is None or action.name in names]
-    is_own = job.created_by == actor_name(request.user)
-    offered = {
-        action.name: action for action in actions if (is_own or not action.is_personal) and action.is_offered(job)
-    }
-    if "replace" in offered:
-        offered.pop("again", None)  # the "again" page would only link to the "replace" page
-    return offered
+    ACTIONS[action.name] = action
 
 
 def list_action_routes() -> Iterator[Route]:
-    for action in _actions.values():
+    for action in ACTIONS.values():
         for route, page, name in (("", action, action.name), *action.subpages):
             yield f"<str:pk>/{action.name}/{route}", page, name
 

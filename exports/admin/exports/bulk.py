@@ -3,13 +3,14 @@
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Any, ClassVar, NamedTuple
 from uuid import UUID
 
 from django.contrib import messages
 from django.core.exceptions import PermissionDenied
 from django.db.models import Count, Q, QuerySet
-from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect, QueryDict
+from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect
 from django.urls import reverse
 
 from exports.actions.bulk_action import (
@@ -18,23 +19,25 @@ from exports.actions.bulk_action import (
     DISMISSED,
     ERROR,
     MAX_EXPORTS,
+    NEEDS_APPROVER,
     NOT_ALLOWED,
     NOT_REPLACEABLE,
     NOTHING_TO_DO,
     REPLACED,
+    SAME_MAILING,
     confirm,
+    may_perform,
     plan,
     retry_busy,
 )
-from exports.actions.dismiss_export import DISMISSIBLE_STATUSES
 from exports.actions.request_cancellation import decide
 from exports.admin.base import navigation
-from exports.admin.base.access import current_user, may, require_permission, tenant_scope
+from exports.admin.base.access import current_user, may, tenant_scope
 from exports.admin.base.formats import render_csv
 from exports.admin.base.forms import ActionForm, long_text, posted_data
 from exports.admin.base.views import Notice, Page, RecordType, reject_null_characters
 from exports.admin.exports.filter_form import ExportFilterForm
-from exports.admin.exports.replace import may_be_replaced
+from exports.admin.exports.next_steps import NextSteps, list_next_steps
 from exports.admin.exports.replace_form import ReplaceForm, build_bulk_form
 from exports.admin.status_text import OUTCOMES
 from exports.models import BulkAction, ExportJob
@@ -55,30 +58,19 @@ class BulkActionType:
     """An action that can be applied to many exports.
 
     Attributes:
-        make_form: Returns the confirmation form, given the posted data and the bulk action.
         plan_page: A view that replaces the default confirmation page.
     """
 
     label: str
-    permission: str
     title: str
     is_dangerous: bool = False
-    make_form: Callable[[QueryDict | None, BulkAction], ReasonForm | ReplaceForm] = lambda data, _action: ReasonForm(
-        data
-    )
     plan_page: Callable[[HttpRequest, "BulkView"], HttpResponse] | None = None
 
 
 BULK_ACTION_TYPES = {
-    "cancel": BulkActionType("Cancel", "cancel_exportjob", "Cancel exports", is_dangerous=True),
-    "dismiss": BulkActionType("Dismiss", "dismiss_exportjob", "Dismiss exports"),
-    "replace": BulkActionType(
-        "Replace",
-        "replace_exportjob",
-        "Replace exports",
-        is_dangerous=True,
-        make_form=build_bulk_form,
-    ),
+    "cancel": BulkActionType("Cancel", "Cancel exports", is_dangerous=True),
+    "dismiss": BulkActionType("Dismiss", "Dismiss exports"),
+    "replace": BulkActionType("Replace", "Replace exports", is_dangerous=True),
 }
 """Maps each value of `BulkAction.kind` to its action type. The reconciliation app adds one more entry."""
 RESULTS: dict[str, str] = {
@@ -91,9 +83,17 @@ RESULTS: dict[str, str] = {
     REPLACED: "Replacement created",
     ALREADY_REPLACED: "Already replaced; nothing was changed",
     NOT_REPLACEABLE: "Cannot be replaced; nothing was changed",
+    NEEDS_APPROVER: "May have arrived, so only an approver can replace it",
+    SAME_MAILING: "Skipped, because another export sends the same mailing",
 }
 SUCCESSFUL_OUTCOMES = (CancellationOutcome.CANCELED_WHILE_QUEUED, DISMISSED, REPLACED)
 """The outcomes that count as successful. A bulk action's page lists them last."""
+
+
+def find_bulk_actions(request: HttpRequest) -> dict[str, BulkActionType]:
+    """Return the entries of `BULK_ACTION_TYPES` that the user may perform."""
+    user = current_user(request)
+    return {kind: action_type for kind, action_type in BULK_ACTION_TYPES.items() if may_perform(user, kind)}
 
 
 def bulk_url(action_id: UUID, page: str = "bulk") -> str:
@@ -111,7 +111,8 @@ class PlanView(Page[Any]):
         kind = request.GET.get("kind", "")
         if kind not in BULK_ACTION_TYPES:
             raise Http404
-        require_permission(request, BULK_ACTION_TYPES[kind].permission)
+        if kind not in find_bulk_actions(request):
+            raise PermissionDenied
         chosen_by = None
         if "matching" in request.GET:
             reject_null_characters(request.POST)
@@ -145,12 +146,13 @@ class BulkPage(Page[BulkAction]):
         return BULK_ACTION_TYPES[self.record.kind]
 
     def check_access(self) -> None:
-        if not any(may(self.request, kind.permission) for kind in BULK_ACTION_TYPES.values()):
+        if not find_bulk_actions(self.request):
             raise PermissionDenied
         super().check_access()
         if self.record.kind not in BULK_ACTION_TYPES:  # This process lacks the reconciler role.
             raise Http404
-        require_permission(self.request, self.kind.permission)
+        if self.record.kind not in find_bulk_actions(self.request):
+            raise PermissionDenied
 
 
 class BulkView(BulkPage):
@@ -174,26 +176,46 @@ class BulkView(BulkPage):
             retry_busy(action)
         elif self.kind.plan_page:
             return self.kind.plan_page(request, self)
-        elif (form := self.kind.make_form(posted_data(request), action)).is_valid():
-            confirm(action, form.cleaned_data["reason"], form.proposal)
+        elif (form := self._build_form()).is_valid():
+            self._confirm(form)
         else:
             return self._render_plan(action, form)
         return HttpResponseRedirect(bulk_url(action.id))
 
+    @property
+    def jobs(self) -> QuerySet[ExportJob]:
+        return visible_exports(tenant_scope(self.request)).filter(id__in=self.record.items.values("job_id")).order_by()
+
+    @cached_property
+    def steps(self) -> list[NextSteps]:
+        return list_next_steps(self.request, list(self.jobs))
+
+    def _build_form(self) -> ReasonForm | ReplaceForm:
+        data = posted_data(self.request)
+        if self.record.kind != "replace":
+            return ReasonForm(data)
+        offered = [steps.situation for steps in self.steps if steps.is_offered("replace")]
+        return build_bulk_form(data, self.record, offered, is_approver=may(self.request, "replace_exportjob"))
+
+    def _confirm(self, form: ReasonForm | ReplaceForm) -> None:
+        skipped = {}
+        if self.record.kind != "cancel":  # Every request to cancel is recorded (invariant I9).
+            for steps in self.steps:
+                if refusal := _find_refusal(self.record.kind, steps):
+                    skipped[steps.situation.job.id] = refusal
+        confirm(self.record, form.cleaned_data["reason"], form.proposal, skipped)
+
+    def _predict_outcomes(self) -> Counter[str]:
+        if self.record.kind == "cancel":
+            return _predict_cancellations(self.jobs)
+        if self.record.kind == "replace":
+            return _predict_replacements(self.steps)
+        return Counter(_find_refusal("dismiss", steps) or DISMISSED for steps in self.steps)
+
     def _render_plan(self, action: BulkAction, form: ActionForm) -> HttpResponse:
-        jobs = (
-            tenant_scope(self.request).narrow(ExportJob.objects.filter(id__in=action.items.values("job_id"))).order_by()
-        )
-        by_partner = (
-            jobs.values_list("tenant__name", "destination__name").annotate(count=Count("id")).order_by("-count")
-        )
-        by_status = jobs.annotate(stop_requested=Q(stop_request_id__isnull=False)).values_list(
-            "status", "failure_reason", "stop_requested"
-        )
-        expected: Counter[str] = Counter()
-        for status, reason, stop_requested, count in by_status.annotate(count=Count("id")):
-            job = ExportJob(status=status, failure_reason=reason)
-            expected[_predict_outcome(action.kind, job, stop_requested=stop_requested)] += count
+        partners = self.jobs.values_list("tenant__name", "destination__name")
+        by_partner = partners.annotate(count=Count("id")).order_by("-count")
+        expected = self._predict_outcomes()
         total = action.items.count()
         return self.render_template(
             "admin/exports/bulk/plan.html",
@@ -239,12 +261,46 @@ class DownloadResultsView(BulkPage):
         return render_csv(f"exports-{action.id}.csv", [("export", "tenant", "destination", "outcome", "reason"), *rows])
 
 
-def _predict_outcome(kind: str, job: ExportJob, *, stop_requested: bool) -> str:
+def _find_refusal(kind: str, steps: NextSteps) -> str | None:
+    """Return the outcome for an export whose own page does not offer to dismiss or replace it."""
+    situation = steps.situation
     if kind == "dismiss":
-        return DISMISSED if job.status in DISMISSIBLE_STATUSES else NOTHING_TO_DO
-    if kind == "replace":
-        return REPLACED if may_be_replaced(job) else NOT_REPLACEABLE
-    return decide(Status(job.status), stop_requested=stop_requested)
+        return None if steps.is_offered(kind) and not situation.history.dismissal else NOTHING_TO_DO
+    if steps.is_offered(kind):
+        return None
+    if situation.replacement:
+        return ALREADY_REPLACED
+    if situation.is_replaceable and not situation.remedy:
+        return NEEDS_APPROVER
+    return NOT_REPLACEABLE
+
+
+def _predict_cancellations(jobs: QuerySet[ExportJob]) -> Counter[str]:
+    """Count in the database, because someone who cancels thousands of exports is in a hurry."""
+    states = jobs.annotate(stop_requested=Q(stop_request_id__isnull=False)).values_list("status", "stop_requested")
+    expected: Counter[str] = Counter()
+    for status, stop_requested, count in states.annotate(count=Count("id")):
+        expected[decide(Status(status), stop_requested=stop_requested)] += count
+    return expected
+
+
+def _predict_replacements(selected: list[NextSteps]) -> Counter[str]:
+    expected: Counter[str] = Counter()
+    replaced = set()
+    for steps in selected:
+        # This finds identical selections. The action itself also recognizes those that are only written differently.
+        mailing = steps.situation.mailing
+        content = repr((mailing.selection.rules, mailing.selection.numbers)) if mailing.selection else ""
+        key = (mailing.destination.id, content)
+
+        if refusal := _find_refusal("replace", steps):
+            expected[refusal] += 1
+        elif steps.situation.same_mailing or key in replaced:
+            expected[SAME_MAILING] += 1
+        else:
+            expected[REPLACED] += 1
+            replaced.add(key)
+    return expected
 
 
 class Result(NamedTuple):

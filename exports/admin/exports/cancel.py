@@ -3,9 +3,11 @@
 from typing import Any, assert_never
 from uuid import UUID
 
-from django.http import Http404, HttpResponse
+from django.core.exceptions import PermissionDenied
+from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
 
+from exports.access import actor_name
 from exports.actions.request_cancellation import (
     Busy,
     BusyCause,
@@ -16,6 +18,7 @@ from exports.actions.request_cancellation import (
     decide,
     request_cancellation,
 )
+from exports.admin.base.access import may
 from exports.admin.base.forms import ActionForm, hidden_uuid, long_text
 from exports.admin.base.request_ids import next_request_query, request_id_for
 from exports.admin.base.views import Notice
@@ -25,12 +28,14 @@ from exports.admin.exports.action_page import (
     export_url,
     render_busy,
 )
+from exports.admin.exports.situations import Situation
 from exports.admin.status_text import (
     BUSY,
     BUSY_UNKNOWN,
     CANCEL_PROMPTS,
     REQUEST_ID_REUSED,
     describe_cancellation,
+    describe_recall,
 )
 from exports.models import CancellationRequest, ExportJob
 from exports.states import CancellationOutcome, Status
@@ -43,8 +48,21 @@ class CancelForm(ActionForm):
     reason = long_text("Reason", required=False, help_text="Shown in the timeline.")
 
 
-class OutcomeView(ExportPage):
-    permission = "cancel_exportjob"
+def may_cancel(request: HttpRequest, job: ExportJob) -> bool:
+    is_own_replacement = job.replaces_job_id is not None and job.created_by == actor_name(request.user)
+    return is_own_replacement or may(request, "cancel_exportjob")
+
+
+class CancellationPage(ExportPage):
+    permission = "view_exportjob"  # The rest depends on the export.
+
+    def check_access(self) -> None:
+        super().check_access()
+        if not may_cancel(self.request, self.record):
+            raise PermissionDenied
+
+
+class OutcomeView(CancellationPage):
     template_name = "admin/exports/cancel_outcome.html"
     title = "Cancellation request"
 
@@ -61,30 +79,36 @@ class OutcomeView(ExportPage):
         )
 
 
-class CancelView(ExportAction):
+class CancelView(CancellationPage, ExportAction):
     name = "cancel"
     label = "Cancel"
-    permission = "cancel_exportjob"
     form_class = CancelForm
     title = "Cancel this export"
     is_dangerous = True
     subpages = (("<uuid:request_id>/", OutcomeView, "cancel_outcome"),)
 
-    @staticmethod
-    def is_offered(job: ExportJob) -> bool:
-        return job.status in {Status.QUEUED, Status.RUNNING}
+    @classmethod
+    def accepts(cls, request: HttpRequest, situation: Situation) -> bool:
+        # The page also records a request that comes too late (invariant I9), but that is not worth offering.
+        job = situation.job
+        has_effect = job.status in {Status.QUEUED, Status.RUNNING} and job.stop_request_id is None
+        return has_effect and may_cancel(request, job)
 
     def get_initial(self) -> dict[str, Any]:
         return {"request_id": request_id_for(self.request, "cancel", self.record.id)}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         job = self.record
-        effect, button = CANCEL_PROMPTS[decide(Status(job.status), stop_requested=job.stop_request_id is not None)]
+        outcome = decide(Status(job.status), stop_requested=job.stop_request_id is not None)
+        effect, button = CANCEL_PROMPTS[outcome]
         if earlier := _find_request(job, self.get_initial()["request_id"]):
             outcome_url = export_url(job.id, "cancel_outcome", earlier.id)
             links = (("Show the outcome", outcome_url), ("Make a new request", next_request_query(self.request)))
             kwargs["notice"] = Notice("grey", "You have already made this request.", (), links)
-        return super().get_context_data(effects=[effect], button=button, **kwargs)
+        effects = [effect]
+        if outcome is CancellationOutcome.TOO_LATE:
+            effects.append(describe_recall(self.history))
+        return super().get_context_data(effects=effects, button=button, **kwargs)
 
     def act(self, form: CancelForm) -> HttpResponse:
         job = self.record

@@ -3,13 +3,14 @@
 It uses optimistic locking on the export's version (invariant I1).
 """
 
+from dataclasses import replace
 from functools import cached_property
 from typing import Any, assert_never
 
 from django import forms
 from django.contrib import messages
 from django.db.models import QuerySet
-from django.http import HttpResponse, HttpResponseRedirect
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.utils.html import format_html
 
 from exports.actions.change_terms import (
@@ -21,6 +22,7 @@ from exports.actions.change_terms import (
     TermsEdit,
     change_terms,
 )
+from exports.actions.repeats import RepeatError
 from exports.admin.base.formats import time_tag
 from exports.admin.base.forms import (
     INCOMPLETE_FORM,
@@ -31,15 +33,23 @@ from exports.admin.base.forms import (
     long_text,
 )
 from exports.admin.base.views import Notice
+from exports.admin.contract_text import describe_condition
 from exports.admin.exports.action_page import (
     ExportAction,
     export_url,
     render_busy,
 )
+from exports.admin.exports.situations import Situation, load_situation
+from exports.admin.same_mailing import build_warning, read_check
 from exports.admin.status_text import BUSY_UNKNOWN, describe_status
 from exports.choices import TransportKind
+from exports.contacts.fields import get_fields
+from exports.contracts.versions import read_contract
+from exports.errors import SelectionError
+from exports.files.selections import check_selection
 from exports.models import CreationRequest, Destination, ExportJob, TermsChange
 from exports.queries.evidence_text import format_actor
+from exports.queries.mailings import Mailing
 from exports.states import Status
 
 MAX_VERSION = 2_147_483_647
@@ -71,10 +81,12 @@ class TermsView(ExportAction):
     permission = "change_terms_exportjob"
     form_class = TermsForm
     title = "Change the partner"
+    refusals = (SelectionError,)
     extra_context = {"needs_confirmation": True}
 
-    @staticmethod
-    def is_offered(job: ExportJob) -> bool:
+    @classmethod
+    def accepts(cls, _request: HttpRequest, situation: Situation) -> bool:
+        job = situation.job
         others = _find_partners(job).exclude(id=job.destination_id)
         return job.status == Status.QUEUED and not _find_obstacle(job, has_choice=others.exists())
 
@@ -107,12 +119,41 @@ class TermsView(ExportAction):
             return self._change(job, form)
         if job.version != form.cleaned_data["expected_version"] or self.obstacle:
             return self._render_conflict(job, form, job)
+        self._check_partner(form.cleaned_data["destination"])
+        return self._render_review(form)
+
+    def _check_partner(self, partner: Destination) -> None:
+        """Refuse a partner whose contract would reject the export."""
+        contract = read_contract(partner.active_contract_id)
+        if contract and (conflict := contract.find_value_conflict({})):
+            raise forms.ValidationError({"destination": f"{conflict} Cancel this export, and start a new one."})
+        if self.history.selection:
+            check_selection(self.history.selection, contract)
+
+    def _get_mailing(self, form: TermsForm) -> Mailing:
+        return replace(self.situation.mailing, destination=form.cleaned_data["destination"])
+
+    def _render_review(self, form: TermsForm, *, is_refused: bool = False) -> HttpResponse:
+        old = self.record.destination
+        new = form.cleaned_data["destination"]
         effects = [
-            f"It goes to {form.cleaned_data['destination'].name} instead of {job.destination.name}.",
-            "The new partner's cancellation window starts when you confirm.",
-            "If the export starts before you confirm, nothing is changed.",
+            f"It goes to {new.name} instead of {old.name}.",
+            "The new partner's contract decides who is sent and with which columns, so other people may be selected.",
+            f"{_describe_recipients(new)} {_describe_recipients(old)}",
         ]
-        return self.render_template("admin/exports/check.html", form=form, effects=effects, button="Change partner")
+        if self.history.selection:
+            effects.append("The export's own selection still applies.")
+        effects.append("The new partner's cancellation window starts when you confirm.")
+        effects.append("If the export starts before you confirm, nothing is changed.")
+        return self.render_template(
+            "admin/exports/check.html",
+            status=409 if is_refused else 200,
+            form=form,
+            effects=effects,
+            button="Change partner",
+            repeat=build_warning(self.request, self._get_mailing(form)),
+            is_repeat_refused=is_refused,
+        )
 
     def _change(self, job: ExportJob, form: TermsForm) -> HttpResponse:
         edit = TermsEdit(
@@ -123,8 +164,13 @@ class TermsView(ExportAction):
             changed_by=self.actor,
             reason=form.cleaned_data["reason"],
             from_console=True,
+            repeat_check=read_check(self.request, self._get_mailing(form), form.cleaned_data["reason"]),
         )
-        match change_terms(edit):
+        try:
+            result = change_terms(edit)
+        except RepeatError:
+            return self._render_review(form, is_refused=True)
+        match result:
             case Changed():
                 messages.success(self.request, "The partner was changed.")
                 return HttpResponseRedirect(export_url(job.id))
@@ -134,11 +180,12 @@ class TermsView(ExportAction):
                 return self.render_not_found()
             case TermsBusy():
                 return render_busy(self.request, BUSY_UNKNOWN, export_url(job.id))
-            case result:
+            case _:
                 assert_never(result)
 
     def _render_conflict(self, job: ExportJob, form: TermsForm, current: ExportJob) -> HttpResponse:
         self.record = ExportJob.objects.select_related("tenant", "destination").get(id=job.id)
+        self.situation = load_situation(self.record)
         changes = TermsChange.objects.select_related("to_destination").filter(
             job_id=current.id, version=current.version
         )
@@ -157,9 +204,21 @@ class TermsView(ExportAction):
             explanation = format_html(
                 "{}", _find_obstacle(current, has_choice=True) or "That partner is no longer enabled."
             )
-        links = (("Start again", export_url(job.id, "terms")),)
-        notice = Notice("amber", "Nothing was changed.", (explanation,), links)
+        notice = Notice("amber", "Nothing was changed.", (explanation,))
+        if self.accepts(self.request, self.situation):
+            notice = replace(notice, links=(("Start again", export_url(job.id, "terms")),))
         return self.render_notice(notice)
+
+
+def _describe_recipients(partner: Destination) -> str:
+    contract = read_contract(partner.active_contract_id)
+    if contract is None:
+        return f"{partner.name} has no approved contract yet."
+    if not contract.filters:
+        return f"{partner.name} gets all contacts."
+    fields = get_fields(partner.tenant_id)
+    conditions = [describe_condition(condition, fields) for condition in contract.filters]
+    return f"{partner.name} gets the contacts where {' and '.join(conditions)}."
 
 
 def _find_partners(job: ExportJob) -> QuerySet[Destination]:

@@ -12,22 +12,21 @@ from django.http import HttpRequest, HttpResponseRedirect, StreamingHttpResponse
 from django.urls import URLPattern
 
 from exports.admin.base import navigation
-from exports.admin.base.access import may
 from exports.admin.base.formats import format_count
 from exports.admin.base.lists import PAGE_SIZE, ConsoleAdmin, paginate
 from exports.admin.base.views import Page, Route, build_urls
 from exports.admin.exports.action_page import list_action_routes
 from exports.admin.exports.bulk import (
-    BULK_ACTION_TYPES,
     BulkView,
     DownloadResultsView,
     PlanView,
     describe_unfinished,
+    find_bulk_actions,
 )
 from exports.admin.exports.detail import ContactsView, ExportView, ReceiptView
 from exports.admin.exports.filter_form import TABS, ExportFilterForm
+from exports.admin.exports.next_steps import list_next_steps
 from exports.admin.exports.start import StartExportView
-from exports.admin.exports.summaries import build_rows
 from exports.files.columns import escape_formula
 from exports.models import AuthorizedFile, CreationRequest, ExportJob
 from exports.queries.exports import NEWEST_FIRST
@@ -78,9 +77,7 @@ class ExportListView(Page[Any]):
             partitions=tuple(Q(status=status) for status in form.statuses),
         )
         page = paginate(request, exports, keyset, PAGE_SIZE)
-        bulk_actions = {
-            name: action_type for name, action_type in BULK_ACTION_TYPES.items() if may(request, action_type.permission)
-        }
+        bulk_actions = find_bulk_actions(request)
         if form.cleaned_data.get("status") in TABS:
             active.pop("status", None)
         return super().get_context_data(
@@ -89,7 +86,7 @@ class ExportListView(Page[Any]):
             hidden_filters=[text for name, text in active.items() if form[name].is_hidden],
             tabs=list(_build_tabs(Counter() if UNCOUNTED_FILTERS & active.keys() else _count_statuses(exports))),
             page=page,
-            rows=build_rows(request, page.rows),
+            rows=list_next_steps(request, page.rows),
             bulk_actions=bulk_actions,
             unfinished=describe_unfinished(request) if bulk_actions else [],
             **kwargs,

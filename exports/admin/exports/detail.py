@@ -6,44 +6,37 @@ from typing import Any
 
 from django.core.exceptions import BadRequest
 from django.db.models import Field, Model
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpResponse
 from django.template.loader import render_to_string
 from rest_framework.renderers import JSONRenderer
 
-from exports.actions.create_replacement import find_refusal
-from exports.admin.base.access import audit, may, require_permission
+from exports.admin.base.access import audit, require_permission
 from exports.admin.base.lists import CURSOR_VAR, PAGE_SIZE
 from exports.admin.base.views import Notice, Page
 from exports.admin.contract_text import describe_column, describe_condition, describe_counts, describe_rule
 from exports.admin.exports.action_page import (
     EXPORT,
     ExportPage,
-    export_url,
-    find_actions,
 )
-from exports.admin.exports.remedies import Remedy, find_remedies
+from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.timeline import build_stages, build_timeline
+from exports.admin.same_mailing import describe_other
 from exports.admin.selections import describe_selection
-from exports.admin.status_text import DISPUTED, StatusText, describe_decision, describe_next
-from exports.admin.system.holds import end_links
+from exports.admin.status_text import describe_decision, describe_next
 from exports.choices import NAME_ROLES, FieldType, HoldCause
 from exports.contacts.fields import get_fields, get_summary_fields
 from exports.contracts.versions import read_contract
 from exports.files.counts import BuildCounts
-from exports.models import AuthorizedFile, Contact, ContactField, ExportJob, Hold
+from exports.models import AuthorizedFile, Contact, ContactField, ExportJob
 from exports.queries import keyset
 from exports.queries.exported_contacts import list_contact_numbers
-from exports.queries.history import MAX_HISTORY_ROWS, History
-from exports.queries.holds import ActiveHold
+from exports.queries.history import MAX_HISTORY_ROWS, History, load_history
 from exports.queries.receipts import NO_RECEIPT, build_receipt
-from exports.states import FailureReason, Status
+from exports.states import Status
 
 MAX_DUMP_LENGTH = 65_536
 """The maximum number of JSON characters shown per database table in the "Technical details" section."""
 MAX_CURSOR_DIGITS = 14
-MAX_BUTTONS = 3
-RARE = "rare"
-"""The style of an action that is always listed under "More"."""
 
 
 class ExportView(ExportPage):
@@ -54,21 +47,11 @@ class ExportView(ExportPage):
         job, history, state = self.record, self.history, self.state
         held, rejections = self.hold
         is_delayed = held is not None and held.cause == HoldCause.DELAYED
-        may_send_now = is_delayed and may(self.request, "add_exportjob")
-        remedy = find_remedies(self.request, [job]).get(job.id)
-        offers = list(_list_offers(self.request, history, state, held, remedy))
-        buttons = [offer for offer in offers if offer[2] != RARE]
-        room = MAX_BUTTONS - may_send_now
-        if len(offers) > min(len(buttons), room):
-            buttons = buttons[: room - 1]  # "More" is a button too.
         context = super().get_context_data(**kwargs) | {
             "history": history,
             "next": describe_next(job, held, rejections),
-            "buttons": buttons[::-1],
-            "more": [offer[:2] for offer in offers if offer not in buttons],
+            "steps": NextSteps(self.request, self.situation),
             "is_delayed": is_delayed,
-            "may_send_now": may_send_now,
-            "remedy": remedy,
             "size_change": _compare_with_previous(history),
             "stages": build_stages(history, state),
             "timeline": build_timeline(history),
@@ -77,52 +60,12 @@ class ExportView(ExportPage):
             "records": list(_dump_records(history)),
             **_describe_content(history),
         }
+        if later := self.situation.later_export:
+            context["later"] = later
+            context["later_text"] = describe_other(self.situation.mailing, load_history(later))
         if job.status == Status.OUTCOME_UNKNOWN:
             context["partner_message"] = render_to_string("admin/exports/partner_message.txt", context)
         return context
-
-
-def _list_offers(
-    request: HttpRequest, history: History, state: StatusText, held: ActiveHold | None, remedy: Remedy | None
-) -> Iterator[tuple[str, str, str]]:
-    """Yield the label, URL and CSS class of each action, the most important first."""
-    job = history.job
-    yield from ((label, url, "primary") for label, url in _list_remedies(request, history, held, remedy))
-    actions = find_actions(request, job)
-    if remedy:
-        actions.pop("again", None)
-    if "replace" in actions and (remedy or history.replacement is not None or find_refusal(job)):
-        del actions["replace"]
-    if (download := actions.pop("file", None)) and not history.is_objected_to:
-        yield download.label, export_url(job.id, download.name), "primary"
-    receipt = [("Receipt", export_url(job.id, "receipt"), "")] if job.delivery_authorized_at else []
-    is_settled = job.status == Status.COMPLETED and state.badge is not DISPUTED
-    if is_settled:
-        actions.pop("dismiss", None)
-        yield from receipt
-    next_steps = ("correct",) if state.badge is DISPUTED else ("reconcile", "replace")
-    primary = next((name for name in next_steps if name in actions), None)
-    for name, action in sorted(actions.items(), key=lambda item: item[0] != primary):
-        style = RARE if action.is_rare else "dangerous" if action.is_dangerous else ""
-        yield action.get_label(job), export_url(job.id, name), "primary" if name == primary else style
-    if not is_settled:
-        yield from receipt
-
-
-def _list_remedies(
-    request: HttpRequest, history: History, held: ActiveHold | None, remedy: Remedy | None
-) -> Iterator[tuple[str, str]]:
-    """Yield the label and URL of what must be done to a hold, a contract or another export first."""
-    job = history.job
-    if held is not None and held.id is not None:
-        yield from end_links(request, Hold.objects.select_related("destination").filter(id=held.id))
-    if remedy and remedy.link:
-        yield remedy.link
-    if job.failure_reason == FailureReason.ORIGINAL_DELIVERED:
-        for original in history.related:
-            if original.id == job.replaces_job_id and original.status != Status.COMPLETED:
-                for name in find_actions(request, original, ("reconcile", "correct")):
-                    yield f"{name.capitalize()} the original", export_url(original.id, name)
 
 
 def _describe_content(history: History) -> dict[str, Any]:

@@ -4,11 +4,15 @@ from functools import cached_property
 from typing import Any
 
 from django.contrib import messages
+from django.http import HttpRequest, HttpResponse
 
 from exports.actions.dismiss_export import DISMISSIBLE_STATUSES, dismiss_export, is_dismissed
 from exports.admin.base.forms import ActionForm, long_text
+from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import ExportAction
+from exports.admin.exports.situations import Situation
 from exports.models import ExportJob
+from exports.states import Status
 
 
 class DismissForm(ActionForm):
@@ -21,9 +25,16 @@ class DismissView(ExportAction):
     permission = "dismiss_exportjob"
     form_class = DismissForm
 
-    @staticmethod
-    def is_offered(job: ExportJob) -> bool:
-        return job.status in DISMISSIBLE_STATUSES
+    @classmethod
+    def accepts(cls, _request: HttpRequest, situation: Situation) -> bool:
+        if situation.job.status == Status.COMPLETED:
+            return situation.is_disputed
+        return situation.job.status in DISMISSIBLE_STATUSES
+
+    def intercept(self) -> HttpResponse | None:
+        if self.accepts(self.request, self.situation):
+            return None
+        return self.render_notice(Notice("grey", "There is nothing to dismiss."))
 
     @classmethod
     def get_label(cls, job: ExportJob) -> str:

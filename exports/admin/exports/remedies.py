@@ -1,6 +1,6 @@
 """Finds the failures that sending again would not fix, and the action that does."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from enum import Enum, auto
 from functools import cache, partial
@@ -9,11 +9,8 @@ from uuid import UUID
 
 from django.core.cache import cache as shared_cache
 from django.db import OperationalError
-from django.http import HttpRequest
 from django.urls import reverse
 
-from exports.admin.base.access import may
-from exports.admin.exports.action_page import repeat_url
 from exports.contacts.fields import get_fields
 from exports.contracts.file_format import Encoding
 from exports.contracts.versions import read_contract
@@ -21,57 +18,84 @@ from exports.errors import SelectionError
 from exports.files.conditions import Fields
 from exports.files.selections import get_conditions, get_rule
 from exports.files.source import ContactQuery
-from exports.models import ContactStore, CreationRequest, ExportJob, Schedule, Selection
-from exports.states import FailureReason
+from exports.models import ContactStore, ExportJob, Schedule, Selection
+from exports.queries.history import History
+from exports.states import Status
 
 ENCODING_CACHE_SECONDS = 60
 
 
 class Remedy(NamedTuple):
-    """Why sending again would fail too, and the label and URL of the page that helps, if the user may open it."""
+    """Why sending again would fail too, and the label and URL of the page that helps."""
 
     explanation: str
-    link: tuple[str, str] | None
+    label: str
+    url: str
+    permissions: tuple[str, ...]
 
 
 class _Fault(Enum):
+    INACTIVE_TENANT = auto()
+    DISABLED_PARTNER = auto()
     CONTRACT = auto()
     SELECTION = auto()
     ENCODING = auto()
 
 
-def find_remedies(request: HttpRequest, jobs: Iterable[ExportJob]) -> dict[UUID, Remedy]:
-    """Return a remedy for each failed build that would fail again.
+def repeat_url(job: ExportJob) -> str:
+    """Return the URL of "New export", filled in with an export's partner, name and selection."""
+    return f"{reverse('admin:exports_exportjob_start')}?destination={job.destination_id}&again={job.id}"
+
+
+def find_remedies(histories: Sequence[History]) -> dict[UUID, Remedy]:
+    """Return a remedy for each export that would fail or be rejected if it were sent again.
 
     That is checked now, so an export has no remedy once its contract, the fields or the contacts are corrected.
     """
-    failed = {job.id: job for job in jobs if job.failure_reason == FailureReason.BUILD_FAILED}
-    requests = CreationRequest.objects.filter(job_id__in=failed, selection__isnull=False).select_related("selection")
-    selections = {each.job_id: each.selection for each in requests}
-    schedules = dict(Schedule.objects.filter(selection__in=selections.values()).values_list("selection_id", "id"))
+    selections = [history.selection for history in histories if history.selection]
+    schedules = dict(Schedule.objects.filter(selection__in=selections).values_list("selection_id", "id"))
     find_fault = cache(partial(_find_fault, cache(get_fields)))
+
     remedies = {}
-    for job in failed.values():
-        selection = selections.get(job.id)
-        match find_fault(job.tenant_id, job.destination.active_contract_id, selection):
-            case None:
-                continue
-            case _Fault.CONTRACT:
-                text = "Every export to this partner fails until its contract matches the contacts' fields and lists."
-                url = reverse("admin:exports_destination_contract_selection", args=[job.destination_id])
-                label, permissions = "Edit contract", ["add_destinationcontract"]
-            case _Fault.SELECTION if selection and selection.id in schedules:
-                text = "No run of its schedule is sent until the schedule's conditions match the fields and lists."
-                url = reverse("admin:exports_schedule_change", args=[schedules[selection.id]])
-                label, permissions = "Edit schedule", ["change_schedule"]
-            case _Fault.SELECTION:
-                text = "Its own conditions no longer match the fields and lists, and a replacement would keep them."
-                label, url, permissions = "Choose the contacts again", repeat_url(job), ["add_exportjob"]
-            case _Fault.ENCODING:
-                text = "It would fail again until the contacts' values or the contract's encoding are changed."
-                label, url, permissions = "Find the contacts", repeat_url(job), ["add_exportjob", "view_contact"]
-        remedies[job.id] = Remedy(text, (label, url) if may(request, *permissions) else None)
+    for history in histories:
+        job = history.job
+        fault = None
+        if not job.tenant.is_active:
+            fault = _Fault.INACTIVE_TENANT
+        elif not job.destination.is_enabled:
+            fault = _Fault.DISABLED_PARTNER
+        elif job.status in {Status.FAILED, Status.REJECTED} and job.delivery_authorized_at is None:
+            fault = find_fault(job.tenant_id, job.destination.active_contract_id, history.selection)
+        if fault:
+            schedule_id = schedules.get(history.selection.id) if history.selection else None
+            remedies[job.id] = _describe_remedy(fault, job, schedule_id)
     return remedies
+
+
+def _describe_remedy(fault: _Fault, job: ExportJob, schedule_id: UUID | None) -> Remedy:
+    match fault:
+        case _Fault.INACTIVE_TENANT:
+            text = "Nothing can be sent until the organization is active again."
+            url = reverse("admin:exports_tenant_change", args=[job.tenant_id])
+            return Remedy(text, "Open organization", url, ("change_tenant",))
+        case _Fault.DISABLED_PARTNER:
+            text = "Nothing can be sent until the partner is enabled again."
+            url = reverse("admin:exports_destination_settings", args=[job.destination_id])
+            return Remedy(text, "Open partner settings", url, ("change_destination",))
+        case _Fault.CONTRACT:
+            text = "Every export to this partner fails until its contract matches the contacts' fields and lists."
+            url = reverse("admin:exports_destination_contract_selection", args=[job.destination_id])
+            return Remedy(text, "Edit contract", url, ("add_destinationcontract",))
+        case _Fault.SELECTION if schedule_id:
+            text = "No run of its schedule is sent until the schedule's conditions match the fields and lists."
+            url = reverse("admin:exports_schedule_change", args=[schedule_id])
+            return Remedy(text, "Edit schedule", url, ("change_schedule",))
+        case _Fault.SELECTION:
+            text = "Its own conditions no longer match the fields and lists, and a replacement would keep them."
+            return Remedy(text, "Choose the contacts again", repeat_url(job), ("add_exportjob",))
+        case _Fault.ENCODING:
+            text = "It would fail again until the contacts' values or the contract's encoding are changed."
+            return Remedy(text, "Find the contacts", repeat_url(job), ("add_exportjob", "view_contact"))
 
 
 def _find_fault(

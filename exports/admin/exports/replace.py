@@ -3,20 +3,20 @@
 See invariant I8.
 """
 
-from functools import cached_property
 from typing import Any, assert_never
 from urllib.parse import urlencode
-from uuid import UUID
 
 from django.contrib import messages
-from django.core.exceptions import ValidationError
+from django.core.exceptions import PermissionDenied, ValidationError
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.utils.html import format_html
 
+from exports.access import may_replace_unsent
 from exports.actions import create_replacement as action
 from exports.actions.create_export import Created, IdReused, Repeated, ResultUnknown
 from exports.actions.record_agreement import Agreement, AgreementRecorded, ReferenceReused, record_agreement
-from exports.admin.base.access import may
+from exports.actions.repeats import RepeatError
+from exports.admin.base.access import current_user, may
 from exports.admin.base.forms import ActionForm, long_text, past_time, posted_data, short_text
 from exports.admin.base.request_ids import next_request_query, request_id_for
 from exports.admin.base.views import FormPage, Notice
@@ -25,53 +25,32 @@ from exports.admin.exports.action_page import (
     ExportPage,
     export_url,
     render_busy,
-    repeat_url,
 )
-from exports.admin.exports.cancel import CancelView
+from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.replace_form import ReplaceForm, build_form
-from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED, describe_status
-from exports.contracts.versions import read_contract
+from exports.admin.exports.situations import Situation
+from exports.admin.same_mailing import build_warning, read_check
+from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED
 from exports.models import ExportJob
-from exports.queries.history import History, load_history
-from exports.states import REPLACEABLE_FAILURES, Status
 
 
-def may_be_replaced(job: ExportJob) -> bool:
-    """Return whether the export's status allows a replacement.
+def _describe_obstacle(request: HttpRequest, situation: Situation) -> Notice:
+    """Say why `ReplaceView` does not accept an export, and what to do instead."""
+    if not situation.has_replaceable_status:
+        status = format_html("The original export: {}", situation.original.state.text)
+        link = ("Open the original export", export_url(situation.job.original_id))
+        return Notice("amber", "This export cannot be replaced.", (status,), (link,))
+    if situation.replacement:
+        link = ("Open the replacement", export_url(situation.replacement.id))
+        return Notice("amber", "This export already has a replacement.", links=(link,))
 
-    The SQL statement that creates the replacement repeats this check under a row lock.
-    """
-    return job.status == Status.OUTCOME_UNKNOWN or job.failure_reason in REPLACEABLE_FAILURES
-
-
-def _find_obstacle(request: HttpRequest, original: History) -> Notice | None:
-    if not may_be_replaced(original.job):
-        return _describe_not_replaceable(original.job)
-    if original.replacement is not None:
-        return _describe_existing(request, original.replacement.id)
-    reason = action.find_refusal(original.job)
-    return _describe_refusal(request, original.job, reason) if reason else None
-
-
-def _describe_refusal(request: HttpRequest, job: ExportJob, reason: str) -> Notice:
-    url = repeat_url(job)
-    links = (("New export", url),) if may(request, "add_exportjob") else ()
-    return Notice("amber", reason, links=links)
-
-
-def _describe_not_replaceable(original: ExportJob) -> Notice:
-    status = format_html("The original export: {}", describe_status(load_history(original)).text)
-    links = (("Open the original export", export_url(original.id)),)
-    return Notice("amber", "This export cannot be replaced.", (status,), links)
-
-
-def _describe_existing(request: HttpRequest, other_id: UUID | None) -> Notice:
-    if other_id is None:
-        return Notice("amber", "Another replacement has just ended. Check its outcome before you try again.")
-    links = [("Open the replacement", export_url(other_id))]
-    if CancelView.is_allowed(request):
-        links.append(("Cancel the replacement", export_url(other_id, "cancel")))
-    return Notice("amber", "This export already has a replacement.", links=tuple(links))
+    if situation.refusal:
+        reason = situation.refusal
+    elif situation.remedy:
+        reason = situation.remedy.explanation
+    else:
+        reason = action.APPROVER_REQUIRED
+    return Notice("amber", reason, links=NextSteps(request, situation).links)
 
 
 class AgreementForm(ActionForm):
@@ -109,38 +88,65 @@ class ReplaceView(ExportAction):
 
     name = "replace"
     label = submit_label = "Replace"
-    permission = "replace_exportjob"
+    permission = "view_exportjob"  # `is_allowed()` adds either of the two permissions to replace.
     template_name = "admin/exports/replace.html"
-    title = "Replace this export"
+    title = "Replace the export to {record.destination.name}"
     subpages = (("agreement/", AgreementView, "replace_agreement"),)
 
-    @staticmethod
-    def is_offered(job: ExportJob) -> bool:
-        if not may_be_replaced(job) or job.destination.traits.stores_files:
-            return False
-        contract = read_contract(job.destination.active_contract_id)
-        return contract is None or not contract.is_sequential
+    @classmethod
+    def is_allowed(cls, request: HttpRequest) -> bool:
+        return super().is_allowed(request) and may_replace_unsent(current_user(request))
 
-    @cached_property
-    def original(self) -> History:
-        original = action.find_original(self.record.tenant_id, self.record.id)
-        assert original is not None, "an export that was found has an original"  # noqa: S101 - guaranteed by a foreign key
-        return load_history(original)
+    @classmethod
+    def accepts(cls, request: HttpRequest, situation: Situation) -> bool:
+        if not situation.is_replaceable or situation.remedy:
+            return False
+        return situation.is_unsent or may(request, "replace_exportjob")
+
+    def check_access(self) -> None:
+        super().check_access()
+        if not self.is_allowed(self.request):
+            raise PermissionDenied
+
+    @property
+    def is_approver(self) -> bool:
+        return may(self.request, "replace_exportjob")
 
     def get_form(self, _form_class: object = None) -> ReplaceForm:
-        # The ID changes with each replacement, so that a failed one can be followed by another.
-        request_id = request_id_for(self.request, "replace", f"{self.original.job.id}:{len(self.original.related)}")
-        return build_form(posted_data(self.request), self.original, request_id, self.request.GET.get("agreement", ""))
+        original = self.situation.original.history
+        initial = {
+            # The ID changes with each replacement, so that a failed one can be followed by another.
+            "request_id": request_id_for(self.request, "replace", f"{original.job.id}:{len(original.related)}"),
+            "agreement": self.request.GET.get("agreement", ""),
+        }
+        return build_form(posted_data(self.request), self.situation, initial, is_approver=self.is_approver)
 
     def render(self, *, status: int = 200, **context: Any) -> HttpResponse:
         """Show an obstacle instead of the form. A valid form is not stopped here, because it may be a replay."""
-        if notice := _find_obstacle(self.request, self.original):
-            return self.render_notice(notice)
-        form = context.get("form") or self.get_form()
-        return super().render(status=status, form=form, is_dangerous=not form.is_unsent)
+        situation = self.situation
+        if not self.accepts(self.request, situation):
+            return self._render_obstacle()
+        return super().render(
+            status=status,
+            is_risky=not situation.is_unsent,
+            steps=NextSteps(self.request, situation),
+            repeat=build_warning(self.request, situation.mailing, self.record),
+            explains_status=True,
+            **context,
+        )
+
+    def _render_obstacle(self) -> HttpResponse:
+        notice = _describe_obstacle(self.request, self.situation)
+        return self.render_notice(notice, status=403 if notice.sentence == action.APPROVER_REQUIRED else None)
+
+    def _render_refusal(self, reason: str) -> HttpResponse:
+        """Explain a refusal from the export's present state, which may have changed since the request began."""
+        del self.record, self.situation
+        if not self.accepts(self.request, self.situation):
+            return self._render_obstacle()
+        return self.render_notice(Notice("amber", reason, links=(("Start again", self.request.path),)))
 
     def act(self, form: ReplaceForm) -> HttpResponse:
-        job = self.record
         replacement = action.ReplacementRequest(
             tenant_id=form.original.tenant_id,
             replaced_job_id=form.original.id,
@@ -150,27 +156,32 @@ class ReplaceView(ExportAction):
             overwrite_agreement_ref=form.cleaned_data["agreement"] or None,
             job_id=form.cleaned_data["request_id"],
             from_console=True,
+            is_approver=self.is_approver,
+            repeat_check=read_check(self.request, self.situation.mailing, form.cleaned_data["reason"]),
         )
-        match action.create_replacement(replacement):
+        try:
+            result = action.create_replacement(replacement)
+        except RepeatError:
+            return self.render(status=409, form=form, is_repeat_refused=True)
+        match result:
             case Created(created) | Repeated(created):
                 messages.success(self.request, "The replacement was created.")
                 return HttpResponseRedirect(export_url(created.id))
-            case action.JustificationRequired() | action.AgreementNotFound():  # changed after form validation
-                links = (("Start again", self.request.path),)
-                notice = Notice("amber", "The records have changed. No replacement was created.", links=links)
-            case action.NotReplaceable():
-                notice = _describe_not_replaceable(ExportJob.objects.get(id=form.original.id))
             case action.ReplacementRefused(reason):
-                notice = _describe_refusal(self.request, job, reason)
-            case action.ReplacementExists(other_id):
-                notice = _describe_existing(self.request, other_id)
+                return self._render_refusal(reason)
+            case (
+                action.JustificationRequired()
+                | action.AgreementNotFound()
+                | action.NotReplaceable()
+                | action.ReplacementExists()
+            ):
+                return self._render_refusal("The records have changed. No replacement was created.")
             case IdReused():
                 links = (("Make a new request", self.request.path + next_request_query(self.request)),)
-                notice = Notice("red", REQUEST_ID_REUSED, links=links)
+                return self.render_notice(Notice("red", REQUEST_ID_REUSED, links=links))
             case action.OriginalNotFound():
                 return self.render_not_found()
             case ResultUnknown():
-                return render_busy(self.request, BUSY_UNKNOWN, export_url(job.id))
-            case result:
+                return render_busy(self.request, BUSY_UNKNOWN, export_url(self.record.id))
+            case _:
                 assert_never(result)
-        return self.render_notice(notice)

@@ -3,23 +3,22 @@
 The form omits any question that can be answered from the export's records.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict
 from typing import Any, Final
-from uuid import UUID
 
 from django import forms
-from django.db.models.functions import Coalesce
 from django.http import QueryDict
 
-from exports.actions.create_replacement import Answer, Answers, list_objections
+from exports.actions.create_replacement import Answer, Answers, find_refusal, list_objections
 from exports.admin.base.forms import ActionForm, conditional, hidden_uuid, long_text, radio_choice, short_text
+from exports.admin.exports.situations import Situation
 from exports.delivery.evidence import AccessRevoked, PartnerStatement
 from exports.models import BulkAction, ExportJob, OverwriteAgreement
 from exports.queries.evidence_text import describe_evidence, format_actor, get_decision_reference, is_user_decision
 from exports.queries.history import History
-from exports.queries.replacements import is_proven_unsent
-from exports.states import EventKind, Status
+from exports.queries.replacements import find_proven_unsent
+from exports.states import EventKind, FailureReason, Status
 
 MAX_AGREEMENTS: Final = 100
 QUESTIONS: Final = ("may_still_upload", "was_tried", "deduplicates")
@@ -36,6 +35,7 @@ class ReplaceForm(ActionForm):
 
     Args:
         is_unsent: Whether there is proof that no file was sent. If so, the form omits the questions.
+        may_overwrite: Whether to ask for an overwrite agreement.
         known: Answers derived from the export's history, keyed by form field name.
     """
 
@@ -66,12 +66,14 @@ class ReplaceForm(ActionForm):
         *,
         original: ExportJob,
         is_unsent: bool,
+        may_overwrite: bool,
         known: Mapping[str, Answer],
         initial: dict[str, Any],
     ) -> None:
         super().__init__(data, initial=initial)
         self.original = original
         self.is_unsent = is_unsent
+        self.may_overwrite = may_overwrite
         self.known = known
         self.known_answers = [(self.fields[name].label, answer) for name, answer in known.items()]
         for name in QUESTIONS if is_unsent else known:
@@ -86,11 +88,11 @@ class ReplaceForm(ActionForm):
         recorded = OverwriteAgreement.objects.filter(
             tenant_id=original.tenant_id, destination_id=original.destination_id
         )
-        choices = [
-            (each.ref, f"{each.ref} ({each.agreed_by})") for each in recorded.order_by("-recorded_at")[:MAX_AGREEMENTS]
-        ]
+        newest = recorded.order_by("-recorded_at")[:MAX_AGREEMENTS]
+        choices = [(agreement.ref, f"{agreement.ref} ({agreement.agreed_by})") for agreement in newest]
         self.fields["agreement"].choices = [("", "None: never overwrite"), *choices]  # type: ignore[attr-defined] # declared above
-        if not choices:
+        # An agreement that is selected must be in view, even where none is asked for.
+        if not (choices and may_overwrite) and not self["agreement"].value():
             self.fields["agreement"].widget = forms.HiddenInput()
 
     def clean(self) -> dict[str, Any]:
@@ -129,14 +131,33 @@ class ReplaceForm(ActionForm):
     def proposal(self) -> dict[str, Any]:
         """The answers and the selected overwrite agreement, to be stored as JSON on each `BulkActionItem`."""
         answers = self.get_answers()
-        return {"answers": asdict(answers) if answers else None, "agreement": self.cleaned_data["agreement"] or None}
+        return {
+            "answers": asdict(answers) if answers else None,
+            "agreement": self.cleaned_data["agreement"] or None,
+            "send_again": self.cleaned_data.get("send_again", False),
+        }
 
 
-def build_form(data: QueryDict | None, original: History, request_id: UUID, agreement: str = "") -> ReplaceForm:
-    is_unsent = is_proven_unsent([original.job.id])
-    known = {} if is_unsent else _find_known_answers(original)
-    initial = {"request_id": request_id, "agreement": agreement}
-    return ReplaceForm(data, original=original.job, is_unsent=is_unsent, known=known, initial=initial)
+def build_form(
+    data: QueryDict | None, situation: Situation, initial: dict[str, Any], *, is_approver: bool
+) -> ReplaceForm:
+    original = situation.original.history
+    # Only an approver's answers count. For anyone else, the action insists on the proof.
+    is_unsent = not is_approver or original.job.id in find_proven_unsent([original.job.id])
+    return ReplaceForm(
+        data,
+        original=original.job,
+        is_unsent=is_unsent,
+        may_overwrite=is_approver and _may_find_a_file(original) and not find_refusal(original.job, overwrites=True),
+        known={} if is_unsent else _find_known_answers(original),
+        initial=initial,
+    )
+
+
+def _may_find_a_file(original: History) -> bool:
+    """Return whether the partner may have a file under the name that a replacement would use."""
+    jobs = [original.job, *original.related]
+    return any(job.delivery_authorized_at or job.failure_reason == FailureReason.FINAL_NAME_OCCUPIED for job in jobs)
 
 
 def _find_known_answers(original: History) -> dict[str, Answer]:
@@ -157,19 +178,35 @@ def _find_known_answers(original: History) -> dict[str, Answer]:
     return known
 
 
-def build_bulk_form(data: QueryDict | None, action: BulkAction) -> ReplaceForm:
-    """Return one replacement form that covers all the exports in a bulk action.
+def build_bulk_form(
+    data: QueryDict | None, action: BulkAction, situations: Sequence[Situation], *, is_approver: bool
+) -> ReplaceForm:
+    """Return one replacement form that covers `situations`, the exports of a bulk action that can be replaced.
 
     If all the exports have the same partner, the form lists that partner's overwrite agreements.
     Otherwise, it lists none.
     """
-    jobs = ExportJob.objects.filter(id__in=action.items.values("job_id")).order_by()
-    partners = list(jobs.values("tenant_id", "destination_id").distinct()[:2])
-    has_unknown = jobs.filter(status=Status.OUTCOME_UNKNOWN).exists()
-    failed = jobs.filter(status=Status.FAILED).values_list(Coalesce("replaces_job_id", "id"), flat=True)
-    is_unsent = not has_unknown and is_proven_unsent(list(failed))
-    stand_in = ExportJob(
-        status=Status.OUTCOME_UNKNOWN if has_unknown else Status.FAILED,
-        **dict(partners[0]) if len(partners) == 1 else {},
+    originals = [situation.original for situation in situations]
+    stand_in = ExportJob(status=Status.FAILED)
+    if any(original.job.status == Status.OUTCOME_UNKNOWN for original in originals):
+        stand_in.status = Status.OUTCOME_UNKNOWN
+    partners = {original.job.destination for original in originals}
+    if len(partners) == 1:
+        stand_in.destination = originals[0].job.destination
+        stand_in.tenant_id = stand_in.destination.tenant_id
+
+    form = ReplaceForm(
+        data,
+        original=stand_in,
+        is_unsent=all(situation.is_unsent for situation in situations),
+        may_overwrite=is_approver and any(_may_find_a_file(original.history) for original in originals),
+        known={},
+        initial={"request_id": action.id},
     )
-    return ReplaceForm(data, original=stand_in, is_unsent=is_unsent, known={}, initial={"request_id": action.id})
+    if len(partners) < len(situations) or any(situation.same_mailing for situation in situations):
+        form.fields["send_again"] = forms.BooleanField(
+            label="Partners should receive the same contacts a second time",
+            help_text="Otherwise, an export is skipped if another one sends the same mailing.",
+            required=False,
+        )
+    return form

@@ -11,32 +11,37 @@ from django import forms
 from django.contrib import messages
 from django.core.exceptions import BadRequest
 from django.db import DatabaseError
-from django.http import HttpResponse
+from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.utils import timezone
 
 from exports.actions import create_export as creation
-from exports.actions.create_replacement import find_original
 from exports.actions.holds import send_now
+from exports.actions.repeats import RepeatError
 from exports.admin.base import navigation
 from exports.admin.base.access import authorize_preview, may, tenant_scope
 from exports.admin.base.forms import CONFIRMED, hidden_uuid
 from exports.admin.base.views import Notice
 from exports.admin.contract_text import describe_counts
-from exports.admin.exports.action_page import ExportAction, export_url, render_busy, repeat_url
-from exports.admin.exports.replace import ReplaceView
+from exports.admin.exports.action_page import ExportAction, export_url, render_busy
+from exports.admin.exports.next_steps import NextSteps
+from exports.admin.exports.remedies import repeat_url
+from exports.admin.exports.situations import Situation
+from exports.admin.same_mailing import build_warning, list_exports, read_check
 from exports.admin.selections import SelectionForm, SelectionFormView
 from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED
+from exports.choices import HoldCause
 from exports.contracts.selection import TooLong
 from exports.errors import SelectionError
+from exports.files.names import predict_name
 from exports.files.preview import preview_file
-from exports.files.review import review_file
+from exports.files.review import count_file, review_file
 from exports.files.selections import load_query
 from exports.models import CreationRequest, Destination, ExportJob, Selection
 from exports.queries.exports import as_uuid
-from exports.queries.history import load_history
 from exports.queries.holds import find_hold
-from exports.states import TERMINAL, Status
+from exports.queries.mailings import Mailing
+from exports.states import UNDELIVERED, Status
 
 MAX_PAGE: Final = 10_000_000
 MAX_START_TIME_AGE: Final = timedelta(minutes=15)
@@ -124,13 +129,27 @@ class StartExportView(SelectionFormView):
         job = ExportJob(id=uuid.uuid4(), tenant=partner.tenant, destination=partner, status=Status.QUEUED, version=1)
         hold, rejections = find_hold(job)
         submitted = form if form.is_bound else StartForm(**self.get_form_kwargs() | {"data": form.get_displayed_data()})
+        repeat = None
+        if not submitted.selection_errors:
+            repeat = build_warning(self.request, self._get_mailing(submitted, partner))
+        exports = ExportJob.objects.select_related("destination").filter(destination=partner)
         return context | {
             "title": f"New export to {partner}",
             "hold": hold,
             "rejections": rejections,
             "window_seconds": creation.get_cancellation_window(partner, from_console=True),
+            "latest": list_exports(list(exports.order_by("-created_at", "-id")[:1])),
+            "repeat": repeat,
             **self._review(submitted, partner),
         }
+
+    def _get_mailing(self, form: StartForm, partner: Destination) -> Mailing:
+        # Running an undelivered export again makes up for it, and so does any delivery since, however old.
+        requested_at = None
+        if self.repeated:
+            undelivered = ExportJob.objects.filter(id=self.repeated.job_id, status__in=UNDELIVERED)
+            requested_at = undelivered.values_list("created_at", flat=True).first()
+        return Mailing(partner, form.selection, form.column_values, requested_at=requested_at)
 
     def _review(self, form: StartForm, partner: Destination) -> dict[str, Any]:
         if problems := form.selection_errors:
@@ -138,9 +157,14 @@ class StartExportView(SelectionFormView):
         if form.contract is None:
             return {}
         contract = form.contract.with_values(form.column_values)
+        file_name = predict_name(partner.id, contract, form.cleaned_data.get("not_before") or timezone.now())
         try:
             if not authorize_preview(self.request, partner.tenant_id, f"Export to {partner}"):
-                return {"preview": preview_file(load_query(partner.tenant_id, contract, None), show_contacts=False)}
+                # This user may see the numbers of the approved contract, but not those of their own conditions.
+                query = load_query(partner.tenant_id, contract, None)
+                counts = count_file(query, partner.id)
+                preview = preview_file(query, show_contacts=False, file_name=file_name, counts=counts)
+                return {"preview": preview, "row_count": counts.rows, "is_narrowed": form.selection is not None}
             review = review_file(load_query(partner.tenant_id, contract, form.selection), partner.id, self._get_page())
         except SelectionError as error:
             return {"problems": [str(error)]}
@@ -148,6 +172,7 @@ class StartExportView(SelectionFormView):
             return {"problems": ["There is no preview: the console cannot read the contacts."]}
         return {
             "review": review,
+            "file_name": file_name,
             "exceptions": list(describe_counts(review.counts, form.contact_fields)),
             "will_be_held": review.counts.cut and contract.too_long is TooLong.HOLD_THE_EXPORT,
             "unknown_ids": form.unknown_ids_message if form.unknown_ids else "",
@@ -170,16 +195,20 @@ class StartExportView(SelectionFormView):
             form.cleaned_data["name"],
             form.column_values,
         )
-        result = creation.create_export(
-            partner,
-            self.actor,
-            uuid.uuid5(form.cleaned_data["request_id"], " ".join(map(str, terms))),
-            selection=form.selection,
-            not_before=not_before,
-            name=form.cleaned_data["name"],
-            column_values=form.column_values,
-            from_console=True,
-        )
+        try:
+            result = creation.create_export(
+                partner,
+                self.actor,
+                uuid.uuid5(form.cleaned_data["request_id"], " ".join(map(str, terms))),
+                selection=form.selection,
+                not_before=not_before,
+                name=form.cleaned_data["name"],
+                column_values=form.column_values,
+                from_console=True,
+                repeat_check=read_check(self.request, self._get_mailing(form, partner)),
+            )
+        except RepeatError:
+            return self.render(status=409, form=form, is_repeat_refused=True)
         match result:
             case creation.Created(job) | creation.Repeated(job):
                 return redirect(export_url(job.id))
@@ -199,26 +228,28 @@ class RunAgainView(ExportAction):
     title = "Run this export again"
     http_method_names = ["get", "head"]
 
-    @staticmethod
-    def is_offered(job: ExportJob) -> bool:
-        return job.status in TERMINAL and job.destination.is_enabled
+    @classmethod
+    def accepts(cls, request: HttpRequest, situation: Situation) -> bool:
+        job = situation.job
+        if not (job.tenant.is_active and job.destination.is_enabled):
+            return False
+        if job.destination.traits.needs_user and not may(request, "download_exportjob"):
+            return False
+        if job.status == Status.COMPLETED:
+            return True
+        if not (situation.is_undelivered and situation.original.is_undelivered):
+            return False
+        # A new export has a new delivery key, so it would bypass the rule that allows only one replacement.
+        return not (situation.is_replaceable or situation.replacement or situation.remedy)
 
     def get(self, *_: Any, **__: Any) -> HttpResponse:
-        job = self.record
-        original = find_original(job.tenant_id, job.id)
-        if original is None or not ReplaceView.is_offered(original):
-            return redirect(repeat_url(job))
-        notes = ["A new export is a separate delivery. If the original file arrived, the partner has both."]
-        links = [("New export", repeat_url(job))]
-        if (replacement := load_history(original).replacement) is not None:
-            links.insert(0, ("Open its replacement", export_url(replacement.id)))
-        elif ReplaceView.is_allowed(self.request):
-            links.insert(0, (ReplaceView.label, export_url(original.id, ReplaceView.name)))
-        else:
-            notes.append("Replacing requires the role Export replacement approvers.")
-        text = "A replacement reuses the delivery key, so that the partner can recognize a duplicate."
-        notice = Notice("amber", text, tuple(notes), tuple(links))
-        return self.render_notice(notice)
+        url = repeat_url(self.record)
+        steps = NextSteps(self.request, self.situation)
+        is_the_remedy = steps.suggested is not None and steps.suggested.url == url
+        if steps.is_offered(self.name) or is_the_remedy:
+            return redirect(url)
+        notes = (steps.advice.note,) if steps.advice.note else ()
+        return self.render_notice(Notice("amber", "This export cannot be run again.", notes, steps.links))
 
 
 class SendNowView(ExportAction):
@@ -227,9 +258,9 @@ class SendNowView(ExportAction):
     permission = "add_exportjob"
     http_method_names = ["post"]
 
-    @staticmethod
-    def is_offered(_job: ExportJob) -> bool:
-        return False  # A link cannot POST, so the countdown has its own button.
+    @classmethod
+    def accepts(cls, _request: HttpRequest, situation: Situation) -> bool:
+        return situation.hold is not None and situation.hold.cause == HoldCause.DELAYED
 
     def act(self, _form: forms.Form) -> None:
         if not send_now(self.record, self.actor):

@@ -7,11 +7,12 @@ from uuid import UUID
 
 from django.utils import timezone
 
+from exports.actions.repeats import REPEAT_CONFIRMED
 from exports.admin.base.formats import clock_tag, format_duration
 from exports.admin.status_text import StatusText, describe_decision, label_hold
 from exports.choices import HoldCause
 from exports.delivery import evidence
-from exports.models import CancellationRequest, ExportAttemptEvent, Hold, Schedule
+from exports.models import AuditEntry, CancellationRequest, ExportAttemptEvent, Hold, Schedule
 from exports.queries.evidence_text import describe_evidence, format_actor, format_size
 from exports.queries.history import History
 from exports.states import RETURNED, TERMINAL, CancellationOutcome, EventKind, Status
@@ -77,6 +78,8 @@ def _list_decisions(history: History) -> Iterator[Entry]:
     for change in history.terms:
         title = f"Partner changed from {change.from_destination.name} to {change.to_destination.name}"
         yield Entry(change.recorded_at, title + _by(change.changed_by), change.reason)
+    for entry in AuditEntry.objects.about(job).filter(action=REPEAT_CONFIRMED):
+        yield Entry(entry.recorded_at, f"Sending the mailing again was confirmed{_by(entry.actor)}", entry.detail)
     yield from map(_describe_cancellation, history.cancellations)
     for rejection in history.rejections:
         yield Entry(rejection.recorded_at, "Rejected")

@@ -18,7 +18,7 @@ from exports.admin.base.access import may, tenant_scope
 from exports.admin.base.formats import counted, time_tag
 from exports.admin.base.lists import ConsoleAdmin, KeysetChangeList
 from exports.admin.base.views import Route, build_urls
-from exports.admin.exports.summaries import build_rows
+from exports.admin.exports.situations import load_situations
 from exports.admin.partners.approval import VersionView
 from exports.admin.partners.archive import ArchiveView, DeletionRequestView, may_hold_data
 from exports.admin.partners.base import PartnerPage, destination_url, find_public_key
@@ -91,7 +91,7 @@ class PartnerView(PartnerPage):
             other_versions=[each for each in versions.all if each != versions.active],
             draft=destination.drafts.filter(author=self.actor).exclude(changes={}).first(),
             last_completed_at=_find_completion_times(destination).first(),
-            recent=build_rows(request, list(jobs.order_by("-created_at", "-id")[:MAX_RECENT])),
+            recent=load_situations(list(jobs.order_by("-created_at", "-id")[:MAX_RECENT])),
             schedules=destination.schedules.order_by("next_run_at"),
             history=AuditEntry.objects.about(destination)[:MAX_RECENT],
             **kwargs,

@@ -8,7 +8,7 @@ from uuid import UUID
 
 from django.contrib import admin
 from django.core.exceptions import PermissionDenied
-from django.db.models import QuerySet
+from django.db.models import OuterRef, QuerySet, Subquery
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404
 from django.urls import reverse
@@ -28,6 +28,7 @@ from exports.actions.holds import (
     end_hold,
     open_hold,
 )
+from exports.actions.repeats import RepeatError
 from exports.admin.base import navigation
 from exports.admin.base.access import covers_all_tenants, has_many_tenants, may, selected_scope, tenant_scope
 from exports.admin.base.filters import OpenHoldFilter
@@ -36,14 +37,17 @@ from exports.admin.base.forms import ActionForm, hidden_uuid, long_text
 from exports.admin.base.lists import PAGE_SIZE, ConsoleAdmin
 from exports.admin.base.request_ids import request_id_for
 from exports.admin.base.views import FormPage, Notice, RecordType
-from exports.admin.status_text import END_HOLD, REQUEST_ID_REUSED, format_hold_target, label_hold
+from exports.admin.same_mailing import build_warning, read_check
+from exports.admin.status_text import BUSY, END_HOLD, REQUEST_ID_REUSED, format_hold_target, label_hold
 from exports.choices import HoldCause
-from exports.models import Destination, ExportJob, Hold, Tenant
+from exports.files.safety import Check, Finding
+from exports.models import CreationRequest, Destination, ExportJob, Hold, Tenant
 from exports.queries.evidence_text import format_actor
 from exports.queries.exports import as_uuid
 from exports.queries.holds import ActiveHold, Scope, filter_holds, scope_of
 from exports.queries.keyset import Keyset
-from exports.states import Status
+from exports.queries.mailings import load_mailing
+from exports.states import TERMINAL, Status
 
 Links = list[tuple[str, str]]
 MAX_COUNTED = 1_000
@@ -77,23 +81,53 @@ def _may_view(request: HttpRequest, hold: Hold) -> bool:
     return tenant_id is None or tenant_scope(request).covers(tenant_id)
 
 
-def find_review_link(request: HttpRequest, hold: Hold | ActiveHold, partner_id: UUID | None) -> tuple[str, str] | None:
-    """Return the link for reviewing the new identity of a partner's server, if it has one and the user may."""
-    if not (hold.changed_identity and may(request, "add_destinationcontract")):
+def find_remedy_link(request: HttpRequest, hold: Hold | ActiveHold, partner_id: UUID | None) -> tuple[str, str] | None:
+    """Return the form that can solve a problem with a partner's server, if there is one and the user may open it."""
+    if not may(request, "add_destinationcontract"):
         return None
-    page = hold.changed_identity.replace(" ", "_")
-    return f"Review new {hold.changed_identity}", reverse(f"admin:exports_destination_{page}", args=[partner_id])
+    if hold.changed_identity:
+        page = hold.changed_identity.replace(" ", "_")
+        return f"Review new {hold.changed_identity}", reverse(f"admin:exports_destination_{page}", args=[partner_id])
+    if hold.cause in {HoldCause.UNREACHABLE, HoldCause.REFUSED}:
+        return "Check connection details", reverse("admin:exports_destination_contract", args=[partner_id])
+    return None
 
 
 def end_links(request: HttpRequest, holds: Iterable[Hold]) -> Links:
-    """Return, for each hold, the link by which the user can end it or remove its cause, if there is one."""
+    """Return the links by which the user can remove the cause of each active hold, or end it."""
     links = []
     for hold in holds:
-        if review := find_review_link(request, hold, hold.destination_id):
-            links.append(review)
-        elif may_end(request, hold):
+        if hold.ended_at is not None:
+            continue
+        if remedy := find_remedy_link(request, hold, hold.destination_id):
+            links.append(remedy)
+        needs_review = remedy is not None and hold.has_new_identity
+        if may_end(request, hold) and not needs_review:
             links.append((END_HOLD[HoldCause(hold.cause)], reverse("admin:exports_hold_end", args=[hold.id])))
     return links
+
+
+def _list_cause_links(request: HttpRequest, hold: Hold, job: ExportJob) -> Links:
+    """Return the pages that show why the safety checks of a hold failed."""
+    imports = ("Check the imports", reverse("admin:imports"))
+    lists = ("Check the lists", reverse("admin:lists"))
+    contract = ("Check the contract", reverse("admin:exports_destination_change", args=[job.destination_id]))
+
+    links = []
+    for finding in map(Finding.model_validate, hold.findings):
+        match finding.check:
+            case (
+                Check.STALE_IMPORT | Check.NO_IMPORT | Check.IMPORT_WAITING | Check.IMPORT_FAILED | Check.INVALID_VALUES
+            ):
+                links.append(imports)
+            case Check.STALE_LIST | Check.UNFILLED_LIST:
+                links.append(lists)
+            case _ if may(request, "add_exportjob", "view_contact"):
+                query = {"destination": str(job.destination_id), "again": str(job.id)}
+                links += [("See who is selected", reverse("admin:exports_exportjob_start", query=query)), imports]
+            case _:
+                links += [imports, contract]
+    return list(dict.fromkeys(links))
 
 
 def freeze_links(request: HttpRequest) -> Links:
@@ -251,8 +285,21 @@ class EndView(FormPage[Hold]):
     permission = "view_hold"  # `may_end()` adds the permission that the hold's cause requires.
     form_class = EndForm
     success_message = "The hold has ended."
+    busy_message = BUSY
+    template_name = "admin/exports/end_hold.html"
+
+    @cached_property
+    def job(self) -> ExportJob | None:
+        """The held export, if the hold applies to only one."""
+        if self.record.job_id is None:
+            return None
+        return ExportJob.objects.select_related("destination").get(id=self.record.job_id)
 
     def get_title(self) -> str:
+        if self.job:
+            name = CreationRequest.objects.filter(job_id=self.job.id).values_list("name", flat=True).first()
+            subject = f"“{name}”" if name else "the export"
+            return f"Release {subject} to {self.job.destination.name}"
         hold = self.record
         title = f"{END_HOLD.get(HoldCause(hold.cause), 'End the hold')}: {format_hold_target(hold)}"
         names_tenant = scope_of(hold) is Scope.TENANT and has_many_tenants(self.request)
@@ -270,6 +317,9 @@ class EndView(FormPage[Hold]):
         if hold.ended_at is not None:
             return self.render_notice(_describe_ended(hold))
         if may_end(self.request, hold):
+            if self.job and (self.job.status in TERMINAL or self.job.version != hold.version):
+                link = ("Open the export", self.get_back_url())
+                return self.render_notice(Notice("grey", "The export has been cancelled or changed.", links=(link,)))
             return None
         if hold.cause != HoldCause.FROZEN or not may(self.request, "change_hold"):
             raise PermissionDenied
@@ -277,23 +327,34 @@ class EndView(FormPage[Hold]):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         hold = self.record
-        effects = (
-            format_html("On hold since {}: {}", moment_tag(hold.created_at), hold.reason),
-            "The file is prepared again, and sent if it looks like the one described here."
-            if hold.cause == HoldCause.GUARD
-            else "Waiting exports start within seconds, unless another hold applies to them.",
-        )
-        return super().get_context_data(effects=effects, button=END_HOLD[HoldCause(hold.cause)], **kwargs)
+        cause = Notice("amber", format_html("On hold since {}: {}", moment_tag(hold.created_at), hold.reason))
+        effect = "Waiting exports start within seconds, unless another hold applies to them."
+        if job := self.job:
+            links = [*_list_cause_links(self.request, hold, job), ("Open the export", self.get_back_url())]
+            if may(self.request, "cancel_exportjob"):
+                links.append(("Cancel the export", reverse("admin:exports_exportjob_cancel", args=[job.id])))
+            cause = Notice(cause.tone, cause.sentence, links=tuple(links))
+            effect = "The file is prepared again, and sent if it looks like the one described here."
+            kwargs.update(is_risky=True, repeat=build_warning(self.request, load_mailing(job.id), job))
+        button = END_HOLD[HoldCause(hold.cause)]
+        return super().get_context_data(notice=cause, effects=[effect], button=button, **kwargs)
 
     def act(self, form: EndForm) -> HttpResponse | None:
-        match end_hold(EndHoldRequest(hold_id=self.record.id, ended_by=self.actor, reason=form.cleaned_data["reason"])):
+        reason = form.cleaned_data["reason"]
+        check = read_check(self.request, load_mailing(self.job.id), reason) if self.job else None
+        request = EndHoldRequest(hold_id=self.record.id, ended_by=self.actor, reason=reason, repeat_check=check)
+        try:
+            result = end_hold(request)
+        except RepeatError:
+            return self.render(status=409, form=form, is_repeat_refused=True)
+        match result:
             case HoldEnded():
                 return None
             case AlreadyEnded(current):
                 return self.render_notice(_describe_ended(current))
             case NotEndable():
                 raise PermissionDenied
-            case result:
+            case _:
                 assert_never(result)
 
 
@@ -312,6 +373,11 @@ class HoldAdmin(ConsoleAdmin):
     fields = ("applies_to", "tenant_name", "cause_text", "reason", "opened", "until", "status", "end_reason")
     routes = (("pause/", PauseView, "pause"), ("freeze/", FreezeView, "freeze"), ("<uuid:pk>/end/", EndView, "end"))
 
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Hold]:
+        holds: QuerySet[Hold] = super().get_queryset(request)
+        partner = ExportJob.objects.filter(id=OuterRef("job_id")).values("destination__name")
+        return holds.annotate(partner_name=Subquery(partner))
+
     def narrow(self, rows: QuerySet[Hold], scope: TenantScope) -> QuerySet[Hold]:
         return filter_holds(rows, scope)
 
@@ -319,10 +385,15 @@ class HoldAdmin(ConsoleAdmin):
         return freeze_links(request)
 
     def links(self, request: HttpRequest, obj: Hold) -> Links:
-        return end_links(request, [obj])
+        links = end_links(request, [obj])
+        if obj.job_id:
+            links.append(("Open the export", reverse("admin:exports_exportjob_change", args=[obj.job_id])))
+        return links
 
     @admin.display(description="applies to")
-    def applies_to(self, hold: Hold) -> str:
+    def applies_to(self, hold: Any) -> str:
+        if hold.job_id:
+            return f"An export to {hold.partner_name}"
         return format_hold_target(hold)
 
     @admin.display(description="organization")

@@ -3,6 +3,7 @@
    data-live        Replace this element (it needs an id) periodically, unless it is in use. "always" skips that check.
    data-load        Load this element's text from the given URL.
    data-preview     On input, post this form with preview=yes and replace the elements with the listed ids.
+   data-key         Keep this element and its inputs during a preview, unless the attribute's value has changed.
    data-submit      Submit this form when one of its select boxes changes, through its data-refresh button if it has one.
    data-copy        Copy the attribute's value.
    data-print       Print the page.
@@ -137,6 +138,7 @@
                 for (const id of form.dataset.preview.split(" ")) {
                     const region = document.getElementById(id);
                     const fresh = page?.getElementById(id);
+                    if (region?.dataset.key && (!fresh || fresh.dataset.key === region.dataset.key)) continue;
                     if (fresh) region?.replaceWith(fresh);
                     else region?.replaceChildren("The preview could not be updated.");
                 }

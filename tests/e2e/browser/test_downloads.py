@@ -23,6 +23,7 @@ from tests.support.browser.installation import (
     navigate,
     press,
 )
+from tests.support.browser.steps import send_second_file
 from tests.support.browser.tab import BrowserTab
 from tests.support.installation import make_run, manage
 from tests.support.totp import generate_totp_code
@@ -79,8 +80,7 @@ def add_print_shop(tab: BrowserTab) -> None:
     tab.check_accessibility("partner")
 
 
-def start_export(page: Page) -> None:
-    press(page, "Start the export")
+def send_now(page: Page) -> None:
     press(page, "Send now")
     page.get_by_text("Ready to download.").wait_for()
 
@@ -122,7 +122,8 @@ def test_charity_downloads_a_file_for_its_print_shop(
         with actions.counting("the first download"):
             page.get_by_role("link", name="New export").click()
             tab.check_accessibility("new-export")
-            start_export(page)
+            press(page, "Start the export")
+            send_now(page)
             tab.check_accessibility("ready")
             page.get_by_role("link", name="Download", exact=True).click()
             page.get_by_role("textbox", name="Code").fill(generate_totp_code(secret))
@@ -144,7 +145,8 @@ def test_charity_downloads_a_file_for_its_print_shop(
         tab.check_accessibility("refused")
         with actions.counting("the next download"):
             page.get_by_role("link", name="Run again").click()
-            start_export(page)
+            send_second_file(page)
+            send_now(page)
             page.get_by_role("link", name="Download", exact=True).click()
             assert download(page)[1] == write_letters([each for each in donors if each is not objector])
         tab.open("/admin/exports/exportjob/")

@@ -206,6 +206,28 @@ def test_new_schedule_shows_next_runs(
     ann.check_accessibility("schedule")
 
 
+@pytest.mark.exhaustive
+def test_same_mailing_warning_follows_the_selection(operator: BrowserTab, approved_destination: Destination) -> None:
+    ExportFactory.create(destination=approved_destination, unknown=True)
+    page = operator.open(f"{LIST}start/")
+    operator.check_accessibility("same-mailing")
+    page.get_by_role("button", name="Add condition").click()
+    page.get_by_label("Field").select_option("City")
+    page.get_by_label("Value").fill("Berlin")
+    page.get_by_role("button", name="Start the export").wait_for()
+    expect(page.locator("#same-mailing")).to_have_count(0)
+
+    operator.open(f"{LIST}start/")
+    page.get_by_label("a second time").check()
+    page.locator("#counts").evaluate("region => region.replaceChildren()")
+    page.get_by_label("Why can this not wait").fill("The printer needs it today")
+    page.get_by_text("The file will have").wait_for()
+    expect(page.get_by_label("Why can this not wait")).to_be_focused()
+    page.get_by_role("button", name="Send a second file").click()
+
+    page.get_by_text("Sending the mailing again was confirmed by olga").wait_for()
+
+
 def submit_cancellation(tab: BrowserTab, job: ExportJob) -> str:
     """Submit an export's cancel form, and return the text of the outcome page."""
     page = tab.open(get_url(job, "cancel"))

@@ -27,6 +27,7 @@ from tests.support.browser.installation import (
     press,
     send_now,
 )
+from tests.support.browser.steps import run_again, send_second_file
 from tests.support.browser.tab import BrowserTab
 from tests.support.installation import make_run, manage
 from tests.support.sftp.partner import TestPartner
@@ -201,10 +202,10 @@ def send_appeals(tab: BrowserTab, actions: ActionCounter, partner: TestPartner, 
 
     with actions.counting("the next appeal"):
         navigate(page, "Exports", "Spring appeal")
-        page.get_by_role("link", name="Run again").click()
+        run_again(page)
         page.get_by_label("Name", exact=True).fill("Summer appeal")
         page.get_by_label("Campaign").fill("SUM27")
-        press(page, "Start the export")
+        send_second_file(page)
     assert send_now(page, partner) == write_appeal(donors, "SUM27")
 
 
@@ -308,9 +309,9 @@ def end_partnership(tab: BrowserTab, actions: ActionCounter, partner: TestPartne
 
     # Both partners have the same folder, so a later file to the other one shows that the first got nothing.
     navigate(page, "Exports", "Summer appeal")
-    page.get_by_role("link", name="Run again").click()
+    run_again(page)
     page.get_by_label("Campaign").fill("AUT27")
-    press(page, "Start the export")
+    send_second_file(page)
     assert send_now(page, partner) == write_appeal(donors, "AUT27")
     assert len(set(partner.root.iterdir()) - received) == 1
 
@@ -340,5 +341,5 @@ def test_charity_sends_appeals_and_deltas_without_a_spreadsheet(
 
         assert manage({"RUN_DIR": str(directory)}, "audit_exports") == "violations: 0\n"
     record_property("actions", actions.counts)
-    assert actions.counts["the next appeal"] <= 6
+    assert actions.counts["the next appeal"] <= 8  # with the tick, because it follows within 24 hours
     assert (tab.errors, tab.violations) == ([], [])

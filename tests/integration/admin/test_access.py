@@ -119,7 +119,9 @@ def get_url(name: str, key: object) -> str:
     return f"/admin/exports/{name}/{key}/change/"
 
 
-def may_act(group: str, action: str, allowed: str) -> bool:
+def may_act(group: str, action: str, allowed: str, *, is_bulk: bool = False) -> bool:
+    if (group, action) == (OPERATORS, "replace") and is_bulk:
+        return True  # The plan skips what may have arrived.
     return group == allowed or (group == "Downloaders" and action in SHARED_WITH_DOWNLOADERS)
 
 
@@ -196,7 +198,9 @@ def test_bulk_action_is_accessible_only_to_its_creator(group: str) -> None:
 
     assert web_client.get(f"{many}cancel").status_code == 405
     for verb, allowed in BULK_ACTION_TYPES.items():
-        assert web_client.post(f"{many}{verb}").status_code == (302 if may_act(group, verb, allowed) else 403)
+        assert web_client.post(f"{many}{verb}").status_code == (
+            302 if may_act(group, verb, allowed, is_bulk=True) else 403
+        )
     assert web_client.post(f"{many}destroy").status_code == 404
     for url in (plan, f"{plan}table/"):
         assert web_client.get(url).status_code == (404 if has_bulk_actions else 403)

@@ -205,11 +205,13 @@ def test_resumed_bulk_replacement_creates_no_duplicates(destination: Destination
     )
 
     planned = ruth.get(path)
-    assert "3 Replacement created" in text_of(planned)
+    assert "3 Skipped, because another export sends the same mailing" in text_of(planned)
     refused = ruth.post(path, {**fields_of(planned), **REPLACEMENT_ANSWERS})
     assert "Fill in “Why is the risk of a duplicate acceptable?”." in text_of(refused)
     assert (
-        ruth.post(path, {**fields_of(planned), **REPLACEMENT_ANSWERS, "why_nevertheless": "no answer"}).status_code
+        ruth.post(
+            path, {**fields_of(planned), **REPLACEMENT_ANSWERS, "why_nevertheless": "no answer", "send_again": "on"}
+        ).status_code
         == 302
     )
     run_bulk_actions()
@@ -282,7 +284,8 @@ def test_bulk_replacement_skips_an_export_whose_outcome_became_unknown(
     failed = ExportFactory.create(destination=destination, failed=True)
     sending = ExportFactory.create(destination=destination, delivering=True)
     path = plan(ruth, "replace", failed, sending)
-    assert ruth.post(path, fields_of(ruth.get(path)) | REASON).status_code == 302
+    assert ruth.post(path, fields_of(ruth.get(path)) | REASON | {"send_again": "on"}).status_code == 302
+    BulkActionItem.objects.update(outcome=None)  # The action must refuse it too, not only the plan.
     transitions.finish(sending, Status.OUTCOME_UNKNOWN, evidence=[])  # now replaceable, but only after the questions
 
     run_bulk_actions()

@@ -75,7 +75,7 @@ def test_replacement_form_warns_of_duplicates_if_the_delivery_evidence_changes(
         evidence=[],
     )
     page = approver.get(get_url(attempt))
-    assert "No duplicate possible" in text_of(page)
+    assert "This export was not sent." in text_of(page)
     transitions.append_evidence(
         attempt, encode(decisions.build_partner_statement(attempt)) if later == "statement" else ""
     )
@@ -238,7 +238,10 @@ def test_replacement_form_preselects_a_newly_recorded_overwrite_agreement(
     assert replacements_of(failed)[0].overwrite_agreement_ref == "letter 12"
 
 
-def test_cannot_select_an_overwrite_agreement_from_another_tenant(approver: RoleClient, failed: ExportJob) -> None:
+def test_cannot_select_an_overwrite_agreement_from_another_tenant(
+    approver: RoleClient, destination: Destination
+) -> None:
+    failed = ExportFactory.create(destination=destination, failed=True, failure_reason=FailureReason.NOT_DELIVERED)
     OverwriteAgreementFactory.create(destination=failed.destination, ref="ours")
     OverwriteAgreementFactory.create(destination=failed.destination, ref="theirs", tenant=TenantFactory.create())
     page = approver.get(get_url(failed))

@@ -9,11 +9,14 @@ from exports.admin.partners.base import destination_url, version_url
 from exports.choices import BaselineChoice
 from exports.contracts.contract import Contract
 from exports.models import AuditEntry
+from exports.states import Status
+from tests.support import decisions
 from tests.support.console.pages import EXPORTS, get_choices, sign_in_as, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import get_active_version_id, propose
 from tests.support.export_series import ExportSeries
 from tests.support.factories import TenantFactory
+from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.worker import LocalWorker
 
@@ -95,6 +98,8 @@ def test_operator_can_resend_all_contacts_instead_of_a_delta(series: ExportSerie
 def test_sequential_exports_can_be_rerun_but_not_replaced(series: ExportSeries) -> None:
     user = sign_in_as("Export operators", series.recipient.tenant, is_superuser=True)
     job = series.run_and_lose_file()
+    assert "Run again" not in text_of(user.get(f"{EXPORTS}{job.id}/change/"))
+    decisions.reconcile(reload(job), Status.FAILED)
 
     page = user.get(f"{EXPORTS}{job.id}/change/")
 

@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from django.contrib.auth.models import Group, Permission, User
+from django.contrib.auth.models import Permission, User
 from django.db import connections
 
 from exports.models import Destination, ExportJob
@@ -136,15 +136,12 @@ def test_rerun_page_suggests_a_replacement_if_the_export_failed(
     new = f"{START}?destination={approved_destination.id}"
 
     assert operator.get(f"/admin/exports/exportjob/{done.id}/again/")["Location"] == f"{new}&again={done.id}"
-    assert "A replacement reuses the delivery key" in again(failed)
-    assert new in again(failed)
     assert fields_of(operator.get(new))["destination"] == str(approved_destination.id)
-    assert "/replace/" not in again(failed)
-    assert "Replacing requires the role Export replacement approvers." in again(failed)
-    both = sign_in_as("Export operators", approved_destination.tenant)
-    both_user = User.objects.latest("id")
-    both_user.groups.add(Group.objects.get(name="Export replacement approvers"))
-    assert f"/admin/exports/exportjob/{failed.id}/replace/" in again(failed, both)
+    assert new not in again(failed)
+    assert f"/admin/exports/exportjob/{failed.id}/replace/" in again(failed)
+    refused = again(failed, sign_in_as("Downloaders", approved_destination.tenant))
+    assert "/replace/" not in refused
+    assert "Replacing it requires the role “Export operators”" in refused
     assert (
         "/again/"
         not in operator.get(

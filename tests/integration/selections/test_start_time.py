@@ -42,7 +42,7 @@ class AllowEverything:
 
 
 def start(operator: RoleClient, **fields: str) -> ExportJob:
-    assert submit_form(operator, START, confirmed="yes", **fields).status_code == 302
+    assert submit_form(operator, START, confirmed="yes", send_again="on", **fields).status_code == 302
     job: ExportJob = ExportJob.objects.latest("created_at")
     return job
 

@@ -193,6 +193,20 @@ def test_hold_waits_for_a_person_who_started_another_export(
     assert list_checks(job) == expected
 
 
+def test_hold_ends_by_itself_again_once_the_other_export_is_cancelled(dealer: Dealer) -> None:
+    repair = cause(Check.NO_CONTACTS, dealer)
+    job = dealer.hold()
+    other = ExportFactory.create(destination=job.destination, created_by="user:olga")
+    run_jobs()
+
+    transitions.cancel(other)
+    repair()
+    dealer.deliver(dealer.create(selection=without("Bonn")))  # another mailing
+    run_jobs()
+
+    assert dealer.receive(job) == IDS
+
+
 @pytest.mark.exhaustive
 def test_hold_states_the_cause_that_remains(dealer: Dealer) -> None:
     cause(Check.IMPORT_WAITING, dealer)

@@ -14,7 +14,7 @@ from playwright.sync_api import Browser, Locator, Page, expect
 
 from tests.support.browser.camera import find_card, save
 from tests.support.browser.contract_editor import set_up_partner
-from tests.support.browser.steps import approve_contract, navigate, press
+from tests.support.browser.steps import approve_contract, navigate, press, send_second_file
 from tests.support.constants import PASSWORD
 from tests.support.demo import Demo
 from tests.support.docs.pages import DOCS
@@ -263,9 +263,11 @@ def hold_export(manager: Page, operator: Page) -> None:
     manager.get_by_label("Replace the list").check()
     submit(manager, "Upload")
     manager.get_by_text("version 2").wait_for()
-    start_calls(operator)
+    navigate(operator, "Exports", "New export")
+    choose_call_centre(operator)
+    send_second_file(operator)
     press(operator, "Send now")
-    operator.get_by_role("link", name="Release").wait_for()
+    operator.get_by_role("link", name="Review").wait_for()
     save(operator, "held", find_top(operator), operator.locator("#stages"))
 
 

@@ -17,3 +17,14 @@ def approve_contract(page: Page) -> None:
     page.get_by_label("Reason").fill("Matches the agreement")
     press(page, "Approve")
     page.get_by_text("is in force").wait_for()
+
+
+def run_again(page: Page) -> None:
+    """Open "New export" from a delivered export's page."""
+    page.get_by_text("More", exact=True).click()
+    page.get_by_role("link", name="Run again").click()
+
+
+def send_second_file(page: Page) -> None:
+    page.get_by_label("should receive these contacts a second time").check()
+    press(page, "Send a second file")

@@ -137,6 +137,7 @@ def call_api(endpoint: Endpoint, operation: Operation) -> ParsedResponse:
 
 
 PAGES = "/admin/exports/exportjob/"
+MAX_CONFIRMATIONS = 3
 OUTCOMES = {
     "Cancelled before it started": CancellationOutcome.CANCELED_WHILE_QUEUED,
     "Cancelled while waiting": CancellationOutcome.CANCELED_WHILE_QUEUED,
@@ -166,7 +167,13 @@ def call_console(endpoint: Endpoint, operation: Operation) -> ParsedResponse:
         form |= {"filters-TOTAL_FORMS": "0", "filters-INITIAL_FORMS": "0"}
     if operation.action == "edit":
         form |= {"expected_version": str(operation.version), "reason": operation.request}
-    status, location, _ = endpoint.send(PAGES + page.get(operation.action, f"{operation.job}/cancel/"), urlencode(form))
+    path = PAGES + page.get(operation.action, f"{operation.job}/cancel/")
+    status, location, text = endpoint.send(path, urlencode(form))
+    # All exports of this workload are the same mailing, and it repeats them on purpose.
+    for _ in range(MAX_CONFIRMATIONS):
+        if shown := re.search(r'name="shown_exports" value="([^"]*)"', text):
+            form |= {"shown_exports": shown[1], "send_again": "on", "repeat_reason": "on purpose"}
+            status, location, text = endpoint.send(path, urlencode(form))
     if status != 302:
         return NOT_FOUND if status == 404 and operation.action != "replace" else (REFUSED, Observation())
     assert location.startswith(f"{PAGES}{operation.job}/"), location

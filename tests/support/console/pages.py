@@ -61,10 +61,12 @@ def text_of(response: Any) -> str:
 
 
 def list_export_ids(web_client: RoleClient, path: str = EXPORTS, **query: Any) -> list[str]:
-    """Return the IDs of the exports that a page links to, in order."""
+    """Return the IDs of the exports that a page links to, in order, except as another export's next step."""
     response = web_client.get(path, query)
     assert response.status_code == 200, response.status_code
-    return re.findall(r'href="/admin/exports/exportjob/([0-9a-f-]{36})/change/"', response.content.decode())
+    return re.findall(
+        r'(?<!data-suggested )href="/admin/exports/exportjob/([0-9a-f-]{36})/change/"', response.content.decode()
+    )
 
 
 class _FormParser(HTMLParser):
@@ -163,3 +165,9 @@ def list_roles(*in_ci: str) -> list[Any]:
     Roles that are not listed in `in_ci` are marked `soak`, so the regular test suite omits them.
     """
     return [name if name in in_ci else pytest.param(name, marks=pytest.mark.soak) for name in GROUPS]
+
+
+def find_suggested(response: Any) -> dict[str, str]:
+    """Return the URL of each step that a page suggests, by its label. A button has no URL."""
+    steps = re.findall(r'data-suggested(?: href="([^"]*)")?[^>]*>([^<]*)<', response.content.decode())
+    return {unescape(label): unescape(url) for url, label in steps}

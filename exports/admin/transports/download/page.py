@@ -4,18 +4,20 @@ from collections.abc import Mapping
 from typing import Any, Final
 
 from django.forms import Form
-from django.http import HttpResponse, StreamingHttpResponse
+from django.http import HttpRequest, HttpResponse, StreamingHttpResponse
 from django.utils.http import content_disposition_header
 
+from exports.access import actor_name
 from exports.admin.base.access import audit, current_user
 from exports.admin.base.views import ALWAYS, Notice
 from exports.admin.exports.action_page import (
     ExportAction,
     export_url,
     render_busy,
-    repeat_url,
 )
-from exports.models import ExportJob, StoredFile
+from exports.admin.exports.remedies import repeat_url
+from exports.admin.exports.situations import Situation
+from exports.models import ExportJob
 from exports.states import Status
 from exports.support.credentials import SecretError
 from exports.transports.download.downloading import Access, DownloadRefusedError, check_access, start_download
@@ -41,14 +43,13 @@ class DownloadView(ExportAction):
     reauthenticate_on = ALWAYS
     template_name = "admin/exports/transports/download/file.html"
     title = "Download the file"
-    is_personal = True
 
-    @staticmethod
-    def is_offered(job: ExportJob) -> bool:
-        if job.status != Status.COMPLETED or not job.destination.traits.stores_files or job.destination.archived_at:
-            return False
-        file = StoredFile.objects.filter(job_id=job.id).first()
-        return file is not None and file.ended_by is None
+    @classmethod
+    def accepts(cls, request: HttpRequest, situation: Situation) -> bool:
+        file = situation.history.stored_file if situation.job.status == Status.COMPLETED else None
+        if file is None or file.ended_by or situation.job.created_by != actor_name(request.user):
+            return False  # This spares a list one query for each row.
+        return check_access(situation.job, current_user(request).id) is Access.ALLOWED
 
     def get(self, *_: Any, **__: Any) -> HttpResponse:
         access = check_access(self.record, current_user(self.request).id)

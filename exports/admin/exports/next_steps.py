@@ -1,0 +1,195 @@
+"""Decides what a user is offered for an export, and which step is suggested.
+
+Someone who always takes the suggested step must cause no duplicate and no false record. A user who may not take it is
+told who can, and gets no riskier suggestion in its place. docs/reference/exports.md has these rules as a table.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from typing import NamedTuple
+
+from django.http import HttpRequest
+from django.urls import reverse
+
+from exports.access import describe_required_role
+from exports.admin.base.access import may
+from exports.admin.exports.action_page import ACTIONS, export_url
+from exports.admin.exports.situations import Situation, load_situations
+from exports.admin.same_mailing import label_other
+from exports.admin.system.holds import end_links, find_remedy_link
+from exports.choices import HoldCause
+from exports.models import ExportJob, Hold
+from exports.states import TERMINAL, FailureReason, Status
+
+MAX_BUTTONS = 3
+CANNOT_CORRECT = "You cannot correct the record. If no colleague can either, an operator can dismiss this export."
+
+
+class Step(NamedTuple):
+    """A link or a button. `action` is the name of its `ExportAction`, if it acts on this export."""
+
+    label: str
+    url: str
+    action: str = ""
+
+
+class Advice(NamedTuple):
+    """The suggested step, if there is one for this user, and a sentence about what comes next."""
+
+    step: Step | None = None
+    note: str = ""
+
+
+@dataclass
+class NextSteps:
+    """One user's choices for one export. A list needs only `shortcut`, so the others are found on demand."""
+
+    request: HttpRequest
+    situation: Situation
+
+    def is_offered(self, name: str) -> bool:
+        """Return whether an action's page would accept it from this user."""
+        action = ACTIONS.get(name)  # A process without the reconciler role lacks some.
+        return action is not None and action.is_allowed(self.request) and action.accepts(self.request, self.situation)
+
+    def offer(self, name: str) -> Step | None:
+        if not self.is_offered(name):
+            return None
+        job = self.situation.job
+        return Step(ACTIONS[name].get_label(job), export_url(job.id, name), name)
+
+    @cached_property
+    def advice(self) -> Advice:
+        situation = self.situation
+        original = situation.original
+        if situation.job.status not in TERMINAL:
+            return self._advise_on_hold()
+        if situation.job.status == Status.OUTCOME_UNKNOWN:
+            return _suggest(self.offer("reconcile"), "Recording the partner's answer", "reconcile_exportjob")
+        if not situation.is_undelivered:
+            return Advice(self.offer("file"))
+        if situation.history.dismissal:
+            return Advice()
+        if situation.is_disputed:
+            return self._advise_on_dispute(situation, self.offer("correct"))
+
+        # A replacement that did not deliver leaves things as they were for its original.
+        if situation.replaced and original.job.status == Status.COMPLETED:
+            return Advice(Step("Open the original", export_url(original.job.id)))
+        if original.job.status == Status.OUTCOME_UNKNOWN:
+            step = self._offer_for_original("reconcile", "Reconcile the original")
+            return _suggest(step, "Reconciling the original", "reconcile_exportjob")
+        if original.is_disputed or situation.job.failure_reason == FailureReason.ORIGINAL_DELIVERED:
+            return self._advise_on_dispute(original, self._offer_for_original("correct", "Correct the original"))
+        return self._advise_on_sending_again()
+
+    def _advise_on_hold(self) -> Advice:
+        hold = self.situation.hold
+        if hold is None:
+            return Advice()
+        if hold.cause == HoldCause.GUARD and may(self.request, "release_guard"):
+            return Advice(Step("Review", reverse("admin:exports_hold_end", args=[hold.id])))
+        if link := find_remedy_link(self.request, hold, self.situation.job.destination_id):
+            return Advice(Step(*link))
+        return Advice()
+
+    def _advise_on_dispute(self, disputed: Situation, correction: Step | None) -> Advice:
+        """Advise on an export that is recorded as failed, although its file seems to have arrived."""
+        if disputed.is_corrected:
+            return _suggest(self.offer("dismiss"), "Dismissing it", "dismiss_exportjob")
+        if correction is None and may(self.request, "correct_exportjob"):
+            return Advice(note=CANNOT_CORRECT)
+        return _suggest(correction, "Correcting the record", "correct_exportjob")
+
+    def _advise_on_sending_again(self) -> Advice:
+        situation = self.situation
+        if situation.replacement:
+            return Advice(Step("Open its replacement", export_url(situation.replacement.id)))
+        if later := situation.later_export:
+            return Advice(Step(label_other(later), export_url(later.id)))
+        if situation.job.destination.archived_at:
+            return Advice(self.offer("dismiss"), "The partner is archived, so nothing can be sent to it.")
+        if remedy := situation.remedy:
+            for permission in remedy.permissions:
+                if not may(self.request, permission):
+                    return Advice(note=f"{remedy.explanation} {describe_required_role('The next step', permission)}")
+            return Advice(Step(remedy.label, remedy.url), remedy.explanation)
+        if situation.is_unsent:
+            return _suggest(self.offer("replace"), "Replacing it", "replace_unsent_exportjob")
+        if situation.is_replaceable:
+            return _suggest(self.offer("replace"), "The file may have arrived, so replacing it", "replace_exportjob")
+        if situation.job.destination.traits.needs_user:
+            return _suggest(self.offer("again"), "Running it again", "download_exportjob")
+        return _suggest(self.offer("again"), "Running it again", "add_exportjob")
+
+    def _offer_for_original(self, name: str, label: str) -> Step | None:
+        step = NextSteps(self.request, self.situation.original).offer(name)
+        return Step(label, step.url) if step else None
+
+    @property
+    def suggested(self) -> Step | None:
+        return self.advice.step
+
+    @cached_property
+    def shortcut(self) -> Step | None:
+        """The one step that a row of a list shows."""
+        return self.suggested or self.offer("cancel")
+
+    @property
+    def links(self) -> tuple[tuple[str, str], ...]:
+        """The suggested step as the links of a `Notice`, for a page that refuses another step."""
+        if self.suggested is None:
+            return ()
+        return ((self.suggested.label, self.suggested.url),)
+
+    @cached_property
+    def others(self) -> list[Step]:
+        """Everything that is offered but not suggested."""
+        situation = self.situation
+        job = situation.job
+        steps = [step for name in sorted(ACTIONS) if (step := self.offer(name))]
+        if situation.hold and situation.hold.id:
+            holds = Hold.objects.select_related("destination").filter(id=situation.hold.id)
+            steps.extend(Step(label, url) for label, url in end_links(self.request, holds))
+        if job.delivery_authorized_at:
+            steps.append(Step("Receipt", export_url(job.id, "receipt"), "receipt"))
+        return [step for step in steps if self.suggested is None or step.url != self.suggested.url]
+
+    @cached_property
+    def in_view(self) -> list[Step]:
+        """The steps that get a button beside the suggested one. None of them can send a second file."""
+        names = {"cancel", "send_now", "receipt"}
+        if self.situation.is_disputed or self.is_dismissed_with_one_click:
+            names.add("dismiss")
+        room = MAX_BUTTONS - 1  # "More" is a button too.
+        if self.suggested or self.suggests_asking_the_partner:
+            room -= 1
+        return [step for step in self.others if step.action in names][:room]
+
+    @property
+    def more(self) -> list[tuple[str, str]]:
+        return [(step.label, step.url) for step in self.others if step not in self.in_view]
+
+    @property
+    def suggests_asking_the_partner(self) -> bool:
+        return self.situation.job.status == Status.OUTCOME_UNKNOWN and self.suggested is None
+
+    @property
+    def is_dismissed_with_one_click(self) -> bool:
+        """Whether a later export of the same mailing is reason enough to dismiss this failure."""
+        situation = self.situation
+        if situation.job.status != Status.FAILED or situation.is_disputed or situation.history.dismissal:
+            return False
+        return situation.later_export is not None
+
+
+def _suggest(step: Step | None, activity: str, permission: str) -> Advice:
+    if step is None:
+        return Advice(note=describe_required_role(activity, permission))
+    return Advice(step)
+
+
+def list_next_steps(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[NextSteps]:
+    """Return the user's choices for each export. The number of queries does not depend on the number of exports."""
+    return [NextSteps(request, situation) for situation in load_situations(jobs)]

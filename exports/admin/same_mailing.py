@@ -1,0 +1,145 @@
+"""The warning that a mailing would be sent again, and the box that a user ticks to send it anyway."""
+
+from dataclasses import dataclass
+from uuid import UUID
+
+from django import forms
+from django.http import HttpRequest
+from django.urls import reverse
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+
+from exports.access import actor_name
+from exports.actions.repeats import RepeatCheck, needs_reason
+from exports.admin.base.formats import moment_tag
+from exports.admin.base.forms import ActionForm, conditional, short_text
+from exports.admin.status_text import StatusText, describe_status
+from exports.models import ExportJob
+from exports.queries.evidence_text import format_actor
+from exports.queries.exports import as_uuid
+from exports.queries.history import History, load_histories, prefetch_attempts, prefetch_requests
+from exports.queries.holds import find_holds
+from exports.queries.mailings import Mailing, find_repeats
+from exports.states import TERMINAL, Status
+
+
+class RepeatForm(ActionForm):
+    """A tick counts only for `shown_exports`, so that it cannot cover an export that a colleague starts later."""
+
+    shown_exports = forms.CharField(required=False, widget=forms.HiddenInput())
+    send_again = forms.BooleanField(required=False)
+    repeat_reason = conditional(short_text("Why can this not wait until the unknown outcome is reconciled?"))
+
+
+def read_check(request: HttpRequest, mailing: Mailing, reason: str = "") -> RepeatCheck:
+    """Return what the posted form agrees to. Pass `reason` if the page has its own field for one."""
+    form = RepeatForm(request.POST)
+    actor = actor_name(request.user)
+    if not form.is_valid() or not form.cleaned_data["send_again"]:
+        return RepeatCheck(mailing, actor)
+    shown = [as_uuid(text) for text in form.cleaned_data["shown_exports"].split()]
+    return RepeatCheck(mailing, actor, reason or form.cleaned_data["repeat_reason"], frozenset(filter(None, shown)))
+
+
+@dataclass(frozen=True, slots=True)
+class ListedExport:
+    history: History
+    state: StatusText
+
+
+@dataclass(frozen=True, slots=True)
+class RepeatWarning:
+    """The context of the templates components/repeat_*.html. `other` is the export that `text` names."""
+
+    other: ExportJob
+    text: SafeString
+    link_label: str
+    exports: list[ListedExport]
+    own_id: UUID | None
+    form: RepeatForm
+    needs_reason: bool
+
+
+def build_warning(request: HttpRequest, mailing: Mailing, own: ExportJob | None = None) -> RepeatWarning | None:
+    """Return a warning if sending `mailing` would repeat an export. `own` is the export that the page is about."""
+    repeats = find_repeats(mailing)
+    if not repeats:
+        return None
+
+    initial = {
+        "shown_exports": " ".join(str(job.id) for job in repeats),
+        "send_again": read_check(request, mailing).accepts(repeats),
+        "repeat_reason": request.POST.get("repeat_reason", ""),
+    }
+    form = RepeatForm(initial=initial)
+    form.fields["send_again"].label = f"{mailing.destination.name} should receive these contacts a second time"
+
+    listed = list_exports([*repeats, own] if own else repeats)
+    other = choose_export(repeats)
+    return RepeatWarning(
+        other=other,
+        text=describe_other(mailing, listed[repeats.index(other)].history),
+        link_label=label_other(other),
+        exports=sorted(listed, key=lambda export: export.history.job.created_at, reverse=True),
+        own_id=own.id if own else None,
+        form=form,
+        needs_reason=needs_reason(repeats),
+    )
+
+
+def list_exports(jobs: list[ExportJob]) -> list[ListedExport]:
+    histories = load_histories(jobs).values()
+    prefetch_attempts(histories)
+    prefetch_requests(histories)
+    holds = find_holds(jobs)
+    return [ListedExport(history, describe_status(history, holds.get(history.job.id))) for history in histories]
+
+
+def choose_export(others: list[ExportJob]) -> ExportJob:
+    """Return the export of a mailing that tells a user most: the first one that was delivered, or else the first."""
+    for job in others:
+        if job.status == Status.COMPLETED:
+            return job
+    return others[0]
+
+
+def label_other(job: ExportJob) -> str:
+    if job.created_by.startswith("user:"):
+        return f"Open {format_actor(job.created_by)}'s export"
+    return "Open the other export"
+
+
+def describe_other(mailing: Mailing, other: History) -> SafeString:
+    """Say what another export means for `mailing`, and claim no more than is known."""
+    job = other.job
+    partner = mailing.destination.name
+    difference = _describe_difference(mailing, other)
+    if difference:
+        headline = f"Another export to {partner} has the same selection."
+    elif job.status == Status.OUTCOME_UNKNOWN:
+        headline = f"{partner} may already have this mailing."
+    elif job.status not in TERMINAL:
+        headline = f"This mailing to {partner} is already in progress."
+    elif mailing.destination.traits.stores_files:
+        headline = "This mailing has already been prepared for download."
+    else:
+        headline = f"{partner} already has this mailing."
+    return format_html(
+        '<strong>{}</strong> It was <a href="{}">started by {} at {}</a>. {}',
+        headline,
+        reverse("admin:exports_exportjob_change", args=[job.id]),
+        format_actor(job.created_by),
+        moment_tag(job.created_at),
+        difference,
+    )
+
+
+def _describe_difference(mailing: Mailing, other: History) -> str:
+    if mailing.is_delta:
+        return ""  # A later delta has every change that an unsent one would have had.
+    for header, value in mailing.column_values.items():
+        if other.column_values.get(header) != value:
+            return f"It has another value for “{header}”, so it does not make up for this one."
+    if mailing.depends_on_the_date:
+        return "A condition depends on the date, so it may have other people, and may not make up for this one."
+    return ""

@@ -1,0 +1,105 @@
+"""Finds the exports that send the same mailing.
+
+The protocol never sends one export twice, but two exports can send the same contacts. They are the same mailing if they
+have the same partner and equal selections, or none. Names and campaign codes do not count, because people retype them.
+"""
+
+import json
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from pathlib import Path
+from typing import Any, Final
+from uuid import UUID
+
+from django.utils import timezone
+
+from exports.contacts.conditions import ANNIVERSARY_MONTHS, WITH_DAYS, read_stored, walk
+from exports.contracts.versions import read_contract
+from exports.models import CreationRequest, Destination, ExportJob, Selection
+from exports.sql import strip_header
+
+RECENT: Final = timedelta(hours=24)
+MAX_REPEATS: Final = 25
+_SAME_MAILING: Final = strip_header(Path(__file__).with_name("same_mailing.sql").read_text(encoding="utf-8"))
+_CONTACT_EXISTS: Final = "(SELECT deleted_at IS NULL FROM contacts WHERE id = unshared.number)"
+
+
+@dataclass(frozen=True, slots=True)
+class Mailing:
+    """What an export sends, or would send.
+
+    Attributes:
+        original_id: The export in question, if it exists. It and its replacements share a delivery key, so they do not
+            count as repeats of each other.
+        requested_at: When the mailing was first asked for. Every delivery since then counts, however old it is.
+    """
+
+    destination: Destination
+    selection: Selection | None
+    column_values: Mapping[str, str]
+    original_id: UUID | None = None
+    requested_at: datetime | None = None
+
+    @property
+    def is_delta(self) -> bool:
+        contract = read_contract(self.destination.active_contract_id)
+        return contract is not None and contract.only_changes
+
+    @property
+    def depends_on_the_date(self) -> bool:
+        """Whether a condition such as "joined in the last 7 days" selects other people each day."""
+        entries = read_stored(self.selection.conditions) if self.selection else []
+        if contract := read_contract(self.destination.active_contract_id):
+            entries.extend(contract.filters)
+        return any(condition.operator in (*WITH_DAYS, *ANNIVERSARY_MONTHS) for condition in walk(entries))
+
+
+def build_mailing(original: ExportJob, request: CreationRequest | None) -> Mailing:
+    """Return the mailing of an export that is not a replacement."""
+    if request is None:
+        return Mailing(original.destination, None, {}, original.id, original.created_at)
+    return Mailing(original.destination, request.selection, request.column_values, original.id, original.created_at)
+
+
+def load_mailing(job_id: UUID) -> Mailing:
+    job = ExportJob.objects.select_related("destination").get(id=job_id)
+    if job.replaces_job_id:
+        return load_mailing(job.replaces_job_id)
+    return build_mailing(job, CreationRequest.objects.filter(job_id=job_id).first())
+
+
+def find_repeats(mailing: Mailing, limit: int | None = MAX_REPEATS) -> list[ExportJob]:
+    """Return the exports that sending `mailing` now would repeat, newest first. A delta repeats nothing."""
+    if mailing.is_delta:
+        return []
+    return find_other_exports([mailing], limit)[0]
+
+
+def find_other_exports(mailings: Sequence[Mailing], limit: int | None = MAX_REPEATS) -> list[list[ExportJob]]:
+    """Return each mailing's exports that are in progress, unknown or recently delivered, newest first, in one query."""
+    if not mailings:
+        return []
+    recently = timezone.now() - RECENT
+    rows = []
+    for position, mailing in enumerate(mailings):
+        row: dict[str, object] = {
+            "position": position,
+            "destination_id": mailing.destination.id,
+            "original_id": mailing.original_id,
+            "since": min(recently, mailing.requested_at or recently),
+        }
+        if mailing.selection:
+            row.update(rules=mailing.selection.rules, numbers=mailing.selection.numbers)
+        rows.append(row)
+
+    # Exports can be started and listed while the contacts are unreadable, so that table is named only if it is needed.
+    lists_contacts = any(row.get("numbers") is not None for row in rows)
+    query = _SAME_MAILING.format(contact_exists=_CONTACT_EXISTS if lists_contacts else "true")
+
+    found: list[list[ExportJob]] = [[] for _ in mailings]
+    jobs: Any = ExportJob.objects.raw(query, {"mailings": json.dumps(rows, default=str), "limit": limit})
+    for job in jobs:
+        job.destination = mailings[job.position].destination
+        found[job.position].append(job)
+    return found

@@ -1,0 +1,58 @@
+-- For each mailing, the exports that are sending it or have sent it. See exports/queries/mailings.py.
+SELECT mailing.position, found.*
+FROM jsonb_to_recordset(%(mailings)s::jsonb)
+         AS mailing (position int, destination_id uuid, rules jsonb, numbers bigint[], original_id uuid, since timestamptz)
+CROSS JOIN LATERAL (
+    SELECT j.*
+    -- One branch for each index. They are read in turn until the limit is reached, so unknown outcomes come first.
+    FROM ((SELECT * FROM export_jobs
+           WHERE destination_id = mailing.destination_id AND status = 'OutcomeUnknown'
+           ORDER BY delivery_authorized_at DESC)
+          UNION ALL
+          SELECT * FROM export_jobs
+          WHERE destination_id = mailing.destination_id AND status IN ('Running', 'Delivering')
+            AND stop_request_id IS NULL
+          UNION ALL
+          (SELECT * FROM export_jobs
+           WHERE destination_id = mailing.destination_id AND status = 'Queued'
+           ORDER BY woken_at DESC)
+          UNION ALL
+          (SELECT * FROM export_jobs sent
+           WHERE destination_id = mailing.destination_id AND delivery_authorized_at > mailing.since
+             AND CASE status
+                 -- A download sent nothing if nobody has fetched its file, and nobody can.
+                 WHEN 'Completed' THEN NOT EXISTS (
+                     SELECT FROM stored_files f
+                     WHERE f.job_id = sent.id
+                       AND NOT EXISTS (SELECT FROM downloads WHERE file_id = f.job_id)
+                       AND (f.deleted_at IS NOT NULL OR f.expires_at < now()
+                            OR exports_is_objected_to(f.tenant_id, sent.attempt_id)))
+                 -- A file that a replacement found has arrived, whatever its record says.
+                 WHEN 'Failed' THEN EXISTS (
+                     SELECT FROM export_jobs
+                     WHERE replaces_job_id = sent.id AND failure_reason = 'OriginalDelivered' OFFSET 0)
+                 END
+           ORDER BY delivery_authorized_at DESC)) j
+    LEFT JOIN LATERAL (
+        SELECT s.rules, s.numbers
+        FROM creation_requests c JOIN selections s ON s.id = c.selection_id
+        WHERE c.job_id = j.id OFFSET 0) selection ON true
+    -- Conditions ignore case.
+    CROSS JOIN LATERAL (
+        SELECT lower(mailing.rules ->> 'conditions')::jsonb AS ours,
+               lower(selection.rules ->> 'conditions')::jsonb AS theirs) conditions
+    WHERE coalesce(j.replaces_job_id, j.id) IS DISTINCT FROM mailing.original_id
+      AND CASE
+          WHEN mailing.rules IS NULL THEN selection.rules IS NULL
+          -- Unlike equality, containment ignores the order of the conditions and of their values.
+          ELSE ours @> theirs AND theirs @> ours AND jsonb_array_length(ours) = jsonb_array_length(theirs)
+               AND mailing.rules -> 'one_row_per' = selection.rules -> 'one_row_per'
+               AND (mailing.numbers IS NULL) = (selection.numbers IS NULL)
+               -- Two lists of contacts may differ in those that have been deleted since.
+               AND NOT EXISTS (
+                   SELECT FROM (SELECT number FROM unnest(mailing.numbers || selection.numbers) AS number
+                                GROUP BY number HAVING count(*) = 1 OFFSET 0) unshared
+                   WHERE {contact_exists})
+          END
+    LIMIT %(limit)s::int) found
+ORDER BY found.created_at DESC

@@ -1,0 +1,259 @@
+"""What each role is offered for an export, and which step is suggested."""
+
+import re
+import uuid
+from collections.abc import Callable
+from functools import partial
+from typing import Any, NamedTuple
+
+import pytest
+from django.contrib.auth.models import Permission
+
+from exports.access import APPROVERS, GROUPS
+from exports.admin.exports.action_page import ACTIONS, export_url
+from exports.choices import HoldCause
+from exports.delivery.evidence import Found, FoundByReplacement, StatResult
+from exports.models import BulkActionItem, Destination, ExportJob, Tenant
+from exports.states import FailureReason, Status
+from tests.support import decisions, transitions
+from tests.support import valid_histories as histories
+from tests.support.console.pages import (
+    EXPORTS,
+    REPLACEMENT_ANSWERS,
+    fields_of,
+    find_suggested,
+    run_bulk_actions,
+    sign_in_as,
+    signed_in,
+    submit_form,
+    text_of,
+)
+from tests.support.constants import ALIASES, SHA256
+from tests.support.factories import (
+    DestinationFactory,
+    ExportFactory,
+    HoldFactory,
+    OverwriteAgreementFactory,
+    UserFactory,
+)
+from tests.support.queries import reload
+from tests.support.roles import RoleClient
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+OPERATORS = "Export operators"
+STAFF = "Reconciliation staff"
+RUN_AGAIN = {OPERATORS: "Run again", "Downloaders": "Run again"}
+REPLACE = {OPERATORS: "Replace", APPROVERS: "Replace"}
+RECONCILE = dict.fromkeys(GROUPS, "Copy a message for the partner") | {STAFF: "Reconcile"}
+
+
+def name_occupied(partner: Destination) -> ExportJob:
+    return ExportFactory.create(destination=partner, failed=True, failure_reason=FailureReason.FINAL_NAME_OCCUPIED)
+
+
+def corrected_against_proof(partner: Destination) -> ExportJob:
+    return histories.correct(ExportFactory.create(destination=partner, completed=True), Status.FAILED)
+
+
+def sent_again(partner: Destination) -> ExportJob:
+    job = histories.build_failed(partner)
+    ExportFactory.create(destination=partner, completed=True, created_by="user:omar")
+    return job
+
+
+def partner_disabled(partner: Destination) -> ExportJob:
+    job = histories.build_failed(partner)
+    Destination.objects.filter(id=partner.id).update(is_enabled=False)
+    return job
+
+
+def being_replaced(create: Callable[[Destination], ExportJob], partner: Destination) -> ExportJob:
+    job = create(partner)
+    ExportFactory.create(original=job)
+    return job
+
+
+def cancelled_replacement(create: Callable[[Destination], ExportJob], partner: Destination) -> ExportJob:
+    return ExportFactory.create(original=create(partner), canceled=True)
+
+
+def found_by_replacement(create: Callable[[Destination], ExportJob], partner: Destination) -> ExportJob:
+    job = create(partner)
+    ExportFactory.create(original=job, failed=True, failure_reason=FailureReason.ORIGINAL_DELIVERED)
+    file = StatResult(found=Found.PRESENT, size=job.expected_file_bytes, sha256=SHA256.hex())
+    transitions.append_evidence(job, FoundByReplacement(files={str(job.expected_file_name): file}))
+    return job
+
+
+class Case(NamedTuple):
+    """How to create an export, the step that each role should be suggested, and whether anyone may run it again."""
+
+    create: Callable[[Destination], ExportJob]
+    suggested: dict[str, str]
+    runs_again: bool = False
+
+
+EVERY_STATUS = {
+    "queued": Case(histories.queued, {}),
+    "running": Case(histories.running, {}),
+    "delivering": Case(histories.delivering, {}),
+    "delivered": Case(histories.completed, {}, runs_again=True),
+    "cancelled": Case(histories.canceled, RUN_AGAIN, runs_again=True),
+    "stopped": Case(histories.stopped, RUN_AGAIN, runs_again=True),
+    "rejected": Case(histories.rejected, RUN_AGAIN, runs_again=True),
+    "unknown": Case(histories.unknown, RECONCILE),
+    "proved unsent": Case(histories.build_failed, REPLACE),
+    "failed on a person's word": Case(histories.reconciled, {APPROVERS: "Replace"}),
+}
+FURTHER_CASES = {
+    "stopping": Case(histories.stop_requested, {}),
+    "never published": Case(histories.failed_by_recovery, REPLACE),
+    "not replaceable": Case(name_occupied, RUN_AGAIN, runs_again=True),
+    "sent again": Case(sent_again, dict.fromkeys(GROUPS, "Open omar's export")),
+    "partner disabled": Case(partner_disabled, {"Export administrators": "Open partner settings"}),
+    "replaced": Case(partial(being_replaced, histories.build_failed), dict.fromkeys(GROUPS, "Open its replacement")),
+    "unknown and replaced": Case(partial(being_replaced, histories.unknown), RECONCILE),
+    "cancelled replacement": Case(partial(cancelled_replacement, histories.build_failed), REPLACE),
+    "cancelled replacement of an unknown": Case(
+        partial(cancelled_replacement, histories.unknown), {STAFF: "Reconcile the original"}
+    ),
+    "found": Case(partial(found_by_replacement, histories.reconciled), {STAFF: "Mark as delivered"}),
+    "found after a correction": Case(partial(found_by_replacement, corrected_against_proof), {OPERATORS: "Dismiss"}),
+}
+
+
+def list_offered(page: Any, job: ExportJob) -> set[str]:
+    return set(re.findall(rf'"{EXPORTS}{job.id}/(\w+)/"', page.content.decode())) & ACTIONS.keys()
+
+
+def is_accepted(web_client: RoleClient, job: ExportJob, action: str) -> bool:
+    """Return whether an action's page leads to a form that has an effect."""
+    page = web_client.get(export_url(job.id, action), follow=True)
+    assert page.status_code in {200, 403}, (action, page.status_code)
+    return b'id="action-form"' in page.content and b"Only your request is recorded" not in page.content
+
+
+@pytest.mark.parametrize(
+    "cases",
+    [
+        pytest.param(EVERY_STATUS, id="statuses"),
+        pytest.param(FURTHER_CASES, id="further", marks=pytest.mark.exhaustive),
+    ],
+)
+def test_every_role_is_offered_exactly_what_is_accepted(cases: dict[str, Case], tenant: Tenant) -> None:
+    jobs = {name: case.create(DestinationFactory.create(tenant=tenant, approved=True)) for name, case in cases.items()}
+    if cases is EVERY_STATUS:
+        assert {job.status for job in jobs.values()} == set(Status)
+    pages = [name for name, action in ACTIONS.items() if "get" in action.http_method_names]
+
+    for role in GROUPS:
+        web_client = sign_in_as(role, tenant)
+        listed = web_client.get(EXPORTS)
+        rows = listed.content.decode().split("<tr>")
+        # A page whose own permission the role lacks is refused before the status matters, so once is enough.
+        forbidden = {name for name in pages if not ACTIONS[name].is_allowed(listed.wsgi_request)}
+        assert not any(is_accepted(web_client, list(jobs.values())[-1], name) for name in forbidden)
+
+        for name, job in jobs.items():
+            page = web_client.get(export_url(job.id))
+            accepted = {action for action in set(pages) - forbidden if is_accepted(web_client, job, action)}
+            assert list_offered(page, job) == accepted, (role, name)
+            assert ("again" in accepted) == (cases[name].runs_again and role in RUN_AGAIN), (role, name)
+
+            suggested = find_suggested(page)
+            assert next(iter(suggested), None) == cases[name].suggested.get(role), (role, name)
+            if cases[name].suggested and not any(suggested.values()):
+                assert "requires the role" in text_of(page), (role, name)
+            (row,) = (row for row in rows if f'"row"><a href="{export_url(job.id)}"' in row)
+            assert re.findall(r'data-suggested href="([^"]*)"', row) == list(filter(None, suggested.values()))
+
+
+def test_operator_cannot_replace_what_may_have_arrived(operator: RoleClient, tenant: Tenant) -> None:
+    def contradicted(partner: Destination) -> ExportJob:
+        job = histories.failed_by_recovery(partner)
+        transitions.append_evidence(job, decisions.build_partner_statement(job))
+        return job
+
+    def replaced_in_doubt(partner: Destination) -> ExportJob:
+        job = histories.build_failed(partner)
+        ExportFactory.create(original=job, reconciled_to_failed=True)
+        return job
+
+    creators = (histories.unknown, histories.reconciled, corrected_against_proof, contradicted, replaced_in_doubt)
+    jobs = [create(DestinationFactory.create(tenant=tenant, approved=True)) for create in creators]
+    everything = REPLACEMENT_ANSWERS | {"why_nevertheless": "urgent", "send_again": "on"}
+
+    for job in jobs:
+        response = operator.post(export_url(job.id, "replace"), everything | {"request_id": str(uuid.uuid4())})
+        assert response.status_code == 403
+        assert APPROVERS in text_of(response)
+
+    plan = operator.post(f"{EXPORTS}many/?kind=replace", {"job": [job.id for job in jobs]})["Location"]
+    assert submit_form(operator, plan, **everything).status_code == 302
+    BulkActionItem.objects.update(outcome=None)  # as if the proof had been lost after the confirmation
+    run_bulk_actions()
+
+    assert "5 May have arrived" in text_of(operator.get(plan))
+    assert not ExportJob.objects.filter(created_by="user:olga").exists()
+
+
+def test_operator_cannot_overwrite(operator: RoleClient, approved_destination: Destination) -> None:
+    job = histories.failed_by_recovery(approved_destination)
+    OverwriteAgreementFactory.create(destination=approved_destination, ref="letter 12")
+    url = export_url(job.id, "replace")
+    assert "overwrit" not in text_of(operator.get(url)).lower()
+
+    assert APPROVERS in text_of(submit_form(operator, url, reason="fixed", agreement="letter 12"))
+    assert submit_form(operator, url, reason="fixed").status_code == 302
+
+    assert ExportJob.objects.get(replaces_job_id=job.id).overwrite_agreement_ref is None
+
+
+def test_approver_cancels_only_their_own_replacement(tenant: Tenant, approved_destination: Destination) -> None:
+    user = UserFactory.create(tenants=[tenant], role="Export viewers")  # with a custom role from release 1.1
+    user.user_permissions.add(Permission.objects.get(codename="replace_exportjob"))
+    approver = signed_in(user)
+    url = export_url(histories.build_failed(approved_destination).id, "replace")
+    assert "overwrit" not in text_of(approver.get(url)).lower(), "No file was ever built."
+    submit_form(approver, url, reason="fixed")
+    job = ExportJob.objects.get(status=Status.QUEUED)
+    cancel = export_url(job.id, "cancel")
+    form = fields_of(approver.get(cancel))
+
+    assert list_offered(approver.get(export_url(job.id)), job) == {"cancel"}
+    assert sign_in_as(APPROVERS, tenant).post(cancel, form).status_code == 403
+    assert "Cancelled before it started." in text_of(approver.post(cancel, form, follow=True))
+    assert reload(job).status == Status.CANCELED
+
+
+def test_rows_of_unknown_exports_name_their_files(viewer: RoleClient, approved_destination: Destination) -> None:
+    jobs = ExportFactory.create_batch(2, destination=approved_destination, unknown=True)
+
+    for path in (EXPORTS, "/admin/attention/"):
+        text = text_of(viewer.get(path))
+        assert [text.count(str(job.expected_file_name)) for job in jobs] == [1, 1]
+
+
+def test_late_cancellation_says_what_to_do(operator: RoleClient, approved_destination: Destination) -> None:
+    job = histories.delivering(approved_destination)
+
+    outcome = operator.get(submit_form(operator, export_url(job.id, "cancel"))["Location"])
+
+    assert f"Ask {approved_destination.name} to delete {job.expected_file_name}" in text_of(outcome)
+
+
+def test_refused_password_leads_to_its_form(tenant: Tenant, approved_destination: Destination) -> None:
+    HoldFactory.create(destination=approved_destination, cause=HoldCause.UNREACHABLE)
+    administrator = sign_in_as("Export administrators", tenant)
+
+    (url,) = find_suggested(administrator.get(export_url(histories.queued(approved_destination).id))).values()
+
+    assert b'type="password"' in administrator.get(url).content
+
+
+def test_returned_lease_shows_no_date(viewer: RoleClient, approved_destination: Destination) -> None:
+    job = histories.running(approved_destination)
+    ExportJob.objects.db_manager("worker").return_lease(job_id=job.id, attempt_id=job.get_attempt_id())
+
+    assert "Jan 1970" not in text_of(viewer.get(export_url(job.id)))

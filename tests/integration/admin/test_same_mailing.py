@@ -1,0 +1,285 @@
+"""Nobody sends a mailing a second time from the console without ticking a box."""
+
+import uuid
+from concurrent.futures import ThreadPoolExecutor
+from datetime import timedelta
+from typing import Any
+
+import pytest
+from django.db import connection, connections
+from django.db.models import F
+
+from config.dev.partner import PartnerAccount
+from exports.access import APPROVERS
+from exports.actions.repeats import REPEAT_CONFIRMED
+from exports.admin.exports.action_page import export_url
+from exports.contacts.conditions import Condition, OneRowPer
+from exports.files.safety import Check, Finding
+from exports.files.selections import build_selection, save_selection
+from exports.models import AuditEntry, Destination, ExportJob, Hold, Selection, Tenant
+from exports.queries.mailings import Mailing, find_repeats
+from exports.queue.holds import hold_for_review
+from exports.states import FailureReason, Status
+from tests.support import valid_histories as histories
+from tests.support.console.pages import (
+    EXPORTS,
+    fields_of,
+    find_suggested,
+    run_bulk_actions,
+    sign_in_as,
+    submit_form,
+    text_of,
+)
+from tests.support.constants import ALIASES
+from tests.support.contacts import delete
+from tests.support.database.sessions import session
+from tests.support.factories import ContactFactory, DestinationFactory, ExportFactory, Recipient, RecipientFactory
+from tests.support.queries import reload
+from tests.support.roles import RoleClient, run_as
+from tests.support.waiting import wait_until
+from tests.support.worker import LocalWorker
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+START = f"{EXPORTS}start/"
+CONFIRMED = {"confirmed": "yes"}
+TICKED = CONFIRMED | {"send_again": "on"}
+
+
+def send_queued(operator: RoleClient, local_worker: LocalWorker) -> None:
+    for job in ExportJob.objects.filter(status=Status.QUEUED):
+        operator.post(export_url(job.id, "send_now"))
+        local_worker.run(job)
+
+
+def backdate(job: ExportJob, days: int) -> None:
+    age = timedelta(days=days)
+    ExportJob.objects.filter(id=job.id).update(
+        created_at=F("created_at") - age, delivery_authorized_at=F("delivery_authorized_at") - age
+    )
+
+
+@pytest.mark.usefixtures("check_invariants")
+def test_failure_that_was_started_anew_is_not_sent_again(recipient: Recipient, local_worker: LocalWorker) -> None:
+    omar = sign_in_as("Export operators", recipient.tenant, username="omar")
+    ruth = sign_in_as(APPROVERS, recipient.tenant)
+    failed = histories.build_failed(recipient.destination)
+    stale_tab = fields_of(ruth.get(export_url(failed.id, "replace")))
+    later_url = submit_form(omar, START, name="Retyped", **CONFIRMED)["Location"]
+    send_queued(omar, local_worker)
+
+    refused = ruth.post(export_url(failed.id, "replace"), stale_tab | {"reason": "fixed"})
+    send_queued(omar, local_worker)
+
+    assert len(recipient.list_files()) == 1
+    assert (refused.status_code, fields_of(refused)["reason"]) == (409, "fixed")
+    assert "already has this mailing" in text_of(refused)
+    for page in (refused, omar.get("/admin/attention/")):
+        assert find_suggested(page) == {"Open omar's export": later_url}
+    omar.post(export_url(failed.id, "dismiss"), fields_of(omar.get(export_url(failed.id)), "dismiss-form"))
+    assert find_suggested(omar.get("/admin/attention/")) == {}
+
+    ruth.post(export_url(failed.id, "replace"), fields_of(refused) | TICKED)
+    send_queued(omar, local_worker)
+    assert len(recipient.list_files()) == 2
+
+
+def count_waiting_sessions() -> int:
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT count(*) FROM pg_locks WHERE NOT granted")
+        return int(cursor.fetchone()[0])
+
+
+@pytest.mark.parametrize("second_page", ["start", "replace"])
+def test_simultaneous_submissions_create_one_export(second_page: str, approved_destination: Destination) -> None:
+    failed = histories.build_failed(approved_destination)
+    urls = [START, START if second_page == "start" else export_url(failed.id, "replace")]
+    operators = [sign_in_as("Export operators", failed.tenant) for _ in urls]
+
+    def submit(operator: RoleClient, url: str) -> int:
+        try:
+            with connections["api"].cursor() as cursor:
+                cursor.execute("SET lock_timeout = 0")  # The first must wait for the second, however slow that is.
+            return int(submit_form(operator, url, reason="fixed", **CONFIRMED).status_code)
+        finally:
+            connections.close_all()
+
+    with ThreadPoolExecutor() as pool, session("default") as gate:
+        # Without a lock of their own, both would pass the check, and then wait here to write.
+        gate.execute("BEGIN; LOCK outbox IN SHARE MODE")
+        statuses = pool.map(submit, operators, urls)
+        wait_until(lambda: count_waiting_sessions() == 2)
+        gate.execute("ROLLBACK")
+
+        assert sorted(statuses) == [302, 409]
+    assert ExportJob.objects.filter(status=Status.QUEUED).count() == 1
+
+
+def test_tick_covers_only_the_exports_that_were_shown(operator: RoleClient, approved_destination: Destination) -> None:
+    first = histories.completed(approved_destination)
+    stale_tab = operator.get(START)
+    assert "Start the export" not in text_of(stale_tab)
+    unknown = histories.unknown(approved_destination)
+
+    refused = operator.post(START, fields_of(stale_tab) | TICKED | {"repeat_reason": "urgent"})
+    assert (refused.status_code, "send_again" in fields_of(refused)) == (409, False)
+    assert operator.post(START, fields_of(refused) | TICKED | {"repeat_reason": " "}).status_code == 409
+    assert ExportJob.objects.count() == 2
+
+    (url,) = {operator.post(START, fields_of(refused) | TICKED)["Location"] for _ in range(2)}
+    assert AuditEntry.objects.get(action=REPEAT_CONFIRMED).detail == f"urgent\nRepeats: {unknown.id}, {first.id}"
+    assert "Sending the mailing again was confirmed by olga urgent" in text_of(operator.get(url))
+
+
+def test_exports_count_if_they_send_or_recently_sent(approved_destination: Destination) -> None:
+    partner = approved_destination
+    for create in (histories.canceled, histories.rejected, histories.stopped, histories.build_failed):
+        create(partner)
+    found = histories.reconciled(partner)
+    ExportFactory.create(original=found, failed=True, failure_reason=FailureReason.ORIGINAL_DELIVERED)
+    old_delivery = histories.completed(partner)
+    old_unknown = histories.unknown(partner)
+    backdate(old_delivery, 2)
+    backdate(old_unknown, 30)
+    expected = {found, old_unknown}
+    for create in (histories.completed, histories.queued, histories.running, histories.delivering):
+        expected.add(create(partner))
+    histories.stop_requested(partner)
+    histories.queued(DestinationFactory.create(tenant=partner.tenant))
+
+    assert set(run_as("api", find_repeats, Mailing(partner, None, {}))) == expected
+    older = Mailing(partner, None, {}, requested_at=found.created_at - timedelta(days=3))
+    assert set(run_as("worker", find_repeats, older)) == expected | {old_delivery}
+
+
+def test_selections_are_compared_by_their_meaning(tenant: Tenant, approved_destination: Destination) -> None:
+    for external_id in "abc":
+        ContactFactory.create(tenant=tenant, external_id=external_id)
+
+    def select(ids: str | None = None, rule: OneRowPer | None = None, **values: str) -> Selection:
+        conditions = [
+            Condition.model_validate({"field": field, "operator": "one_of", "values": text.split()})
+            for field, text in values.items()
+        ]
+        return build_selection(tenant.id, uuid.uuid4(), conditions, ids and list(ids), rule).selection
+
+    def find(selection: Selection | None) -> list[ExportJob]:
+        return run_as("api", find_repeats, Mailing(approved_destination, selection, {}))
+
+    selections = [
+        select(city="Köln Ulm", country="DE"),
+        select("ab"),
+        select("bc"),
+        select(city="Köln Ulm"),
+        select(city="Ulm"),
+        select("ab", city="Ulm"),
+        select(rule=OneRowPer(field="email"), city="Ulm"),
+    ]
+    jobs = []
+    for selection in selections:
+        save_selection(selection)
+        jobs.append(ExportFactory.create(destination=approved_destination, selection_id=selection.id))
+    everyone = histories.queued(approved_destination)
+
+    assert [find(selection) for selection in selections] == [[job] for job in jobs]
+    assert find(None) == [everyone]
+    assert find(select(country="de", city="ulm köln")) == [jobs[0]]
+    delete(tenant, "a")
+    assert find(select("b")) == [jobs[1]]
+
+
+def test_delta_repeats_nothing(operator: RoleClient, tenant: Tenant) -> None:
+    partner = DestinationFactory.create(
+        tenant=tenant, approved=True, terms={"only_changes": True, "key_column": "external_id"}
+    )
+    failed = histories.build_failed(partner)
+
+    assert [submit_form(operator, START, **CONFIRMED).status_code for _ in range(2)] == [302, 302]
+    assert list(find_suggested(operator.get(export_url(failed.id)))) == ["Open olga's export"]
+
+
+@pytest.mark.parametrize(
+    ("terms", "campaign", "expected"),
+    [
+        ({}, "May", "It has another value for “Campaign”"),
+        (
+            {"filters": [{"field": "birthday", "operator": "within_days", "values": ["7"]}]},
+            "April",
+            "depends on the date",
+        ),
+    ],
+)
+def test_failure_says_when_a_later_file_does_not_make_up_for_it(
+    terms: dict[str, Any], campaign: str, expected: str, operator: RoleClient, tenant: Tenant
+) -> None:
+    partner = DestinationFactory.create(tenant=tenant, approved=True, terms=terms)
+    failed = ExportFactory.create(destination=partner, failed=True, column_values={"Campaign": "April"})
+    ExportFactory.create(destination=partner, completed=True, column_values={"Campaign": campaign})
+
+    text = text_of(operator.get(export_url(failed.id)))
+
+    assert expected in text
+    assert "already has" not in text
+
+
+def test_changing_the_partner_checks_the_new_partner(operator: RoleClient, approved_destination: Destination) -> None:
+    terms = {"filters": [{"field": "city", "operator": "is", "values": ["Ulm"]}]}
+    other = DestinationFactory.create(tenant=approved_destination.tenant, approved=True, terms=terms)
+    job = histories.queued(approved_destination)
+    url = export_url(job.id, "terms")
+    review = submit_form(operator, url, destination=other.id, reason="wrong partner")
+    assert f"other people may be selected. {other.name} gets the contacts where City is Ulm." in text_of(review)
+    histories.queued(other)
+
+    refused = operator.post(url, fields_of(review) | CONFIRMED)
+    assert (refused.status_code, reload(job).version) == (409, 1)
+
+    operator.post(url, fields_of(refused) | TICKED)
+    assert reload(job).destination_id == other.id
+
+
+def test_releasing_a_hold_checks_the_mailing(operator: RoleClient, approved_destination: Destination) -> None:
+    job = ExportFactory.create(destination=approved_destination, name="Weekly mailing")
+    run_as("worker", hold_for_review, job, [Finding(check=Check.UNFILLED_LIST, field="Robinson")], "worker-1")
+    url = find_suggested(operator.get("/admin/attention/"))["Review"]
+    review = operator.get(url)
+    assert review.context["title"] == f"Release “Weekly mailing” to {approved_destination.name}"
+    assert b'href="/admin/lists/">Check the lists' in review.content
+    histories.completed(approved_destination)
+
+    refused = operator.post(url, fields_of(review) | {"reason": "expected"})
+    assert (refused.status_code, Hold.objects.get().ended_at) == (409, None)
+
+    operator.post(url, fields_of(refused) | TICKED)
+    assert Hold.objects.get().ended_by == "user:olga"
+
+
+def test_bulk_replacement_sends_a_mailing_once(operator: RoleClient, approved_destination: Destination) -> None:
+    ExportFactory.create_batch(3, destination=approved_destination, failed=True)
+    plan = operator.post(f"{EXPORTS}many/?kind=replace&matching=yes")["Location"]
+    expected = "2 Skipped, because another export sends the same mailing"
+    assert expected in text_of(operator.get(plan))
+
+    submit_form(operator, plan, reason="fixed")
+    run_bulk_actions()
+
+    assert expected in text_of(operator.get(plan))
+    assert ExportJob.objects.filter(status=Status.QUEUED).count() == 1
+
+
+def test_new_export_previews_the_name_and_rows_that_are_sent(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    terms = {"file_name": "list_{nnn}.csv", "one_row_per": {"field": "city"}, "columns": ["external_id"]}
+    recipient = RecipientFactory.create(account=partner, terms=terms)
+    ContactFactory.create_batch(3, tenant=recipient.tenant, city="Ulm")
+    local_worker.run(histories.queued(recipient.destination))
+    operator = sign_in_as("Export operators", recipient.tenant)
+    page = operator.get(START)
+
+    operator.post(START, fields_of(page) | TICKED)
+    send_queued(operator, local_worker)
+
+    _header, *rows = (recipient.inbox / "list_002.csv").read_text().splitlines()
+    assert "Preview · list_002.csv" in text_of(page)
+    assert f"The file will have {len(rows)} row" in text_of(page)
