@@ -205,7 +205,7 @@ def _describe_export(steps: NextSteps) -> AttentionItem:
         subject = f"{situation.history.name} · {subject}"
     summary = situation.state.summary
     if situation.later_export:
-        summary = f"{summary} A later export has the same selection."
+        summary = f"{summary} Another export has the same selection."
 
     step = steps.shortcut or Step("Open", export_url(job.id))
     return AttentionItem(

@@ -5,6 +5,7 @@ have the same partner and equal selections, or none. Names and campaign codes do
 """
 
 import json
+import math
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -21,6 +22,7 @@ from exports.sql import strip_header
 
 RECENT: Final = timedelta(hours=24)
 MAX_REPEATS: Final = 25
+MAX_COMPARISONS: Final = 5_000
 _SAME_MAILING: Final = strip_header(Path(__file__).with_name("same_mailing.sql").read_text(encoding="utf-8"))
 _CONTACT_EXISTS: Final = "(SELECT deleted_at IS NULL FROM contacts WHERE id = unshared.number)"
 
@@ -73,13 +75,27 @@ def find_repeats(mailing: Mailing, limit: int | None = MAX_REPEATS) -> list[Expo
     """Return the exports that sending `mailing` now would repeat, newest first. A delta repeats nothing."""
     if mailing.is_delta:
         return []
-    return find_other_exports([mailing], limit)[0]
+    return _search([mailing], limit=limit, depth=None)[0]
 
 
-def find_other_exports(mailings: Sequence[Mailing], limit: int | None = MAX_REPEATS) -> list[list[ExportJob]]:
-    """Return each mailing's exports that are in progress, unknown or recently delivered, newest first, in one query."""
+def find_other_exports(mailings: Sequence[Mailing]) -> list[list[ExportJob]]:
+    """Return other exports of each mailing, for a page that advises on many exports at once.
+
+    A partner can have thousands of exports with other selections, so only its latest are searched. A miss causes no
+    duplicate, because every form that sends a file calls `find_repeats()`, which searches them all.
+    """
     if not mailings:
         return []
+    return _search(mailings, limit=MAX_REPEATS, depth=math.ceil(MAX_COMPARISONS / len(mailings)))
+
+
+def _search(mailings: Sequence[Mailing], *, limit: int | None, depth: int | None) -> list[list[ExportJob]]:
+    """Return each mailing's exports that are in progress, unknown or recently delivered, newest first, in one query.
+
+    Args:
+        limit: How many to return for each mailing.
+        depth: How many of the partner's latest exports to compare, in each of those states.
+    """
     recently = timezone.now() - RECENT
     rows = []
     for position, mailing in enumerate(mailings):
@@ -98,7 +114,8 @@ def find_other_exports(mailings: Sequence[Mailing], limit: int | None = MAX_REPE
     query = _SAME_MAILING.format(contact_exists=_CONTACT_EXISTS if lists_contacts else "true")
 
     found: list[list[ExportJob]] = [[] for _ in mailings]
-    jobs: Any = ExportJob.objects.raw(query, {"mailings": json.dumps(rows, default=str), "limit": limit})
+    params = {"mailings": json.dumps(rows, default=str), "limit": limit, "depth": depth}
+    jobs: Any = ExportJob.objects.raw(query, params)
     for job in jobs:
         job.destination = mailings[job.position].destination
         found[job.position].append(job)

@@ -7,7 +7,7 @@ CROSS JOIN LATERAL (
     -- One branch for each index. They are read in turn until the limit is reached, so unknown outcomes come first.
     FROM ((SELECT * FROM export_jobs
            WHERE destination_id = mailing.destination_id AND status = 'OutcomeUnknown'
-           ORDER BY delivery_authorized_at DESC)
+           ORDER BY delivery_authorized_at DESC LIMIT %(depth)s::int)
           UNION ALL
           SELECT * FROM export_jobs
           WHERE destination_id = mailing.destination_id AND status IN ('Running', 'Delivering')
@@ -15,7 +15,7 @@ CROSS JOIN LATERAL (
           UNION ALL
           (SELECT * FROM export_jobs
            WHERE destination_id = mailing.destination_id AND status = 'Queued'
-           ORDER BY woken_at DESC)
+           ORDER BY woken_at DESC LIMIT %(depth)s::int)
           UNION ALL
           (SELECT * FROM export_jobs sent
            WHERE destination_id = mailing.destination_id AND delivery_authorized_at > mailing.since
@@ -32,7 +32,7 @@ CROSS JOIN LATERAL (
                      SELECT FROM export_jobs
                      WHERE replaces_job_id = sent.id AND failure_reason = 'OriginalDelivered' OFFSET 0)
                  END
-           ORDER BY delivery_authorized_at DESC)) j
+           ORDER BY delivery_authorized_at DESC LIMIT %(depth)s::int)) j
     LEFT JOIN LATERAL (
         SELECT s.rules, s.numbers
         FROM creation_requests c JOIN selections s ON s.id = c.selection_id

@@ -33,7 +33,7 @@ from exports.actions.bulk_action import (
 from exports.actions.request_cancellation import decide
 from exports.admin.base import navigation
 from exports.admin.base.access import current_user, may, tenant_scope
-from exports.admin.base.formats import render_csv
+from exports.admin.base.formats import counted, render_csv
 from exports.admin.base.forms import ActionForm, long_text, posted_data
 from exports.admin.base.views import Notice, Page, RecordType, reject_null_characters
 from exports.admin.exports.filter_form import ExportFilterForm
@@ -225,12 +225,12 @@ class BulkView(BulkPage):
             is_truncated=total == MAX_EXPORTS,
             partners=list(by_partner[:MAX_SHOWN]),
             expected=[(count, RESULTS[outcome]) for outcome, count in expected.most_common()],
-            button=f"{self.kind.label} {total} exports",
+            button=f"{self.kind.label} {counted(total, 'export')}",
         )
 
     def _render_progress(self, action: BulkAction) -> HttpResponse:
-        counted = action.items.values_list("outcome").annotate(count=Count("id")).order_by("-count")
-        counts = dict(counted)
+        by_outcome = action.items.values_list("outcome").annotate(count=Count("id")).order_by("-count")
+        counts = dict(by_outcome)
         left = counts.pop(None, 0)
         results = [] if left else _list_results(self.request, action, MAX_SHOWN)
         return self.render_template(

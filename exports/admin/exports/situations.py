@@ -14,9 +14,6 @@ from exports.queries.mailings import Mailing, build_mailing, find_other_exports
 from exports.queries.replacements import find_proven_unsent
 from exports.states import REPLACEABLE_FAILURES, UNDELIVERED, EventKind, Status
 
-MAX_OTHER_EXPORTS = 5
-"""How many exports of the same mailing are loaded for each row. A page names only one of them."""
-
 
 @dataclass(slots=True)
 class Situation:
@@ -134,7 +131,7 @@ def _add_replacement_facts(situations: list[Situation]) -> None:
 
 def _add_remedies_and_mailings(situations: list[Situation]) -> None:
     remedies = find_remedies([situation.history for situation in situations])
-    found = find_other_exports([situation.mailing for situation in situations], MAX_OTHER_EXPORTS)
+    found = find_other_exports([situation.mailing for situation in situations])
     for situation, others in zip(situations, found, strict=True):
         situation.remedy = remedies.get(situation.job.id)
         situation.same_mailing = others

@@ -188,6 +188,21 @@ def test_selections_are_compared_by_their_meaning(tenant: Tenant, approved_desti
     assert find(select("b")) == [jobs[1]]
 
 
+def test_form_finds_a_repeat_beyond_the_exports_that_a_list_compares(
+    operator: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("exports.queries.mailings.MAX_COMPARISONS", 1)
+    failed = histories.build_failed(approved_destination)
+    histories.completed(approved_destination)
+    selection = build_selection(failed.tenant_id, uuid.uuid4(), [], ["a"]).selection
+    save_selection(selection)
+    ExportFactory.create(destination=approved_destination, completed=True, selection_id=selection.id)
+
+    url = find_suggested(operator.get(EXPORTS))["Replace"]
+
+    assert submit_form(operator, url, reason="fixed").status_code == 409
+
+
 def test_delta_repeats_nothing(operator: RoleClient, tenant: Tenant) -> None:
     partner = DestinationFactory.create(
         tenant=tenant, approved=True, terms={"only_changes": True, "key_column": "external_id"}

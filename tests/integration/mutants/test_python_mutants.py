@@ -173,6 +173,18 @@ GUARDS = [
     ("actions.create_export", "destination.traits.needs_user and not from_console", "False", _DOWNLOAD_REJECTIONS),
     ("actions.change_terms", "job.destination.traits.needs_user or ", "", _DOWNLOAD_REJECTIONS),
     ("actions.change_terms", " or destination.traits.needs_user", "", _DOWNLOAD_REJECTIONS),
+    (
+        "actions.repeats",
+        "pg_advisory_xact_lock",
+        "",
+        "admin/test_same_mailing.py::test_simultaneous_submissions_create_one_export",
+    ),
+    (
+        "actions.create_replacement",
+        "not self.request.is_approver",
+        "False",
+        "admin/test_next_steps.py::test_operator_cannot_overwrite",
+    ),
     ("admin.exports.start", "not self.may_download", "False", _DOWNLOAD_REJECTIONS),
     ("queue.policy", "not _has_recipient(job)", "False", _DOWNLOAD_REJECTIONS),
 ]
