@@ -105,7 +105,7 @@ class DisclosureSerializer(serializers.Serializer[Any]):
     authorized_at = serializers.DateTimeField(source="export.delivery_authorized_at")
     status = serializers.CharField(source="export.status")
     may_have_arrived = serializers.BooleanField(
-        help_text="False if the export failed and left no temporary file, or is a download that nobody fetched."
+        help_text="False if the export failed and left nothing at the partner, or is a download that nobody fetched."
     )
     contacts = serializers.ListField(source="contact_ids", child=serializers.IntegerField())
     columns = DisclosedColumnSerializer(many=True)

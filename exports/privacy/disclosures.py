@@ -17,10 +17,10 @@ from exports.states import Status
 _FILES: Final = """
 SELECT f.job_id, claim.contract_id, f.revision, array_agg(contact.id), exports_never_left(j),
        EXISTS (SELECT FROM downloads WHERE file_id = j.id AND is_presumed),
+       exports_failed_but_arrived(j),
        bool_or(j.status = 'Failed') AND NOT EXISTS (
            SELECT FROM exports_history(f.job_id, f.attempt_id)
-           WHERE kind IN ('Finished', 'ResolvedByRecovery') AND outcome = 'Completed'
-              OR kind = 'DeliveryEvidence' AND exports_evidence(detail) ->> 'kind' = 'cleaned_up')
+           WHERE kind = 'DeliveryEvidence' AND exports_evidence(detail) ->> 'kind' = 'cleaned_up')
 FROM unnest(%(contact_ids)s::bigint[]) contact (id)
 JOIN exported_contacts c ON c.part = (contact.id >> 16)::int AND get_bit(c.members, contact.id & 65535) = 1
 JOIN authorized_files f ON f.attempt_id = c.attempt_id
@@ -43,6 +43,8 @@ class Disclosure:
     revision: int
     """The revision number of the tenant's contact data at the time the export file was built."""
     contact_ids: list[int]
+    failed_but_arrived: bool
+    """Whether the export is recorded as failed, although its delivery was proved or the partner has reported a file."""
     is_left_behind: bool
     """Whether the export failed, and its temporary file is not known to have been removed from the partner's server."""
     is_not_downloaded: bool
@@ -53,7 +55,9 @@ class Disclosure:
     @property
     def may_have_arrived(self) -> bool:
         """Whether the partner may have the data. False if it was not downloaded, or failed and left nothing behind."""
-        return not self.is_not_downloaded and (self.export.status != Status.FAILED or self.is_left_behind)
+        if self.is_not_downloaded:
+            return False
+        return self.export.status != Status.FAILED or self.failed_but_arrived or self.is_left_behind
 
     @property
     def columns(self) -> list[Column]:
@@ -76,11 +80,12 @@ def find_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> list[Disclo
             contracts[contract_id],
             revision,
             contacts,
+            failed_but_arrived=arrived,
             is_left_behind=lacks_clean_up and _may_leave_files(contract_id),
             is_not_downloaded=never_left,
             is_download_presumed=is_presumed,
         )
-        for job_id, contract_id, revision, contacts, never_left, is_presumed, lacks_clean_up in files
+        for job_id, contract_id, revision, contacts, never_left, is_presumed, arrived, lacks_clean_up in files
     ]
 
 

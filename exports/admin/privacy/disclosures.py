@@ -32,7 +32,11 @@ def _get_badge(disclosure: Disclosure) -> tuple[str, str]:
         return "Possibly downloaded", "amber"
     if disclosure.export.destination.traits.stores_files and disclosure.export.status == Status.COMPLETED:
         return "Downloaded", "green"
-    return ("Incomplete upload left behind", "amber") if disclosure.is_left_behind else BADGES[disclosure.export.status]
+    if disclosure.failed_but_arrived:
+        return "May have the file", "amber"
+    if disclosure.is_left_behind:
+        return "Incomplete upload left behind", "amber"
+    return BADGES[disclosure.export.status]
 
 
 def get_disclosure_context(tenant_id: UUID, disclosures: Sequence[Disclosure]) -> dict[str, Any]:

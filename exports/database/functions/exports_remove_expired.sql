@@ -20,7 +20,8 @@ BEGIN
                f.attempt_id IS NOT NULL AND NOT public.exports_never_left(j) AND NOT (j.status = 'Failed' AND EXISTS (
                    SELECT FROM public.export_attempt_events r
                    WHERE r.job_id = e.job_id AND r.attempt_id = e.attempt_id AND r.kind = 'DeliveryEvidence'
-                     AND public.exports_evidence(r.detail) ->> 'kind' = 'cleaned_up')) AS was_sent,
+                     AND public.exports_evidence(r.detail) ->> 'kind' = 'cleaned_up')
+                   AND NOT public.exports_failed_but_arrived(j)) AS was_sent,
                ARRAY[j.destination_id::text, c.account, c.location] AS location,
                -- Concurrent deliveries can arrive in any order.
                (SELECT greatest(max(r.recorded_at), j.delivery_authorized_at) FROM public.export_attempt_events r
@@ -47,10 +48,11 @@ BEGIN
         WHERE l.attempt_id = x.attempt_id AND (NOT x.was_sent OR x.ended_at < replaced.at)
           AND x.job_id NOT IN (SELECT unnest(export_ids) FROM public.privacy_notices WHERE closed_at IS NULL)
         RETURNING 1),
-    text AS (  -- rejections and clean-ups stay, because they determine what the partner holds
-        UPDATE public.export_attempt_events e SET detail = NULL FROM expired x
+    text AS (  -- what determines the partner's holdings stays: rejections, clean-ups, and arrivals of failed exports
+        UPDATE public.export_attempt_events e SET detail = NULL FROM expired x JOIN public.export_jobs j ON j.id = x.job_id
         WHERE e.job_id = x.job_id AND e.attempt_id = x.attempt_id AND e.kind = 'DeliveryEvidence'
           AND NOT public.exports_is_rejection(e.detail) AND NOT public.exports_evidence(e.detail) @> '{"kind": "cleaned_up"}'
+          AND NOT (j.status = 'Failed' AND public.exports_shows_arrival(j, e))
         RETURNING 1)
     SELECT (SELECT count(*) FROM list), (SELECT count(*) FROM text);
 

@@ -8,6 +8,7 @@ import random
 from datetime import timedelta
 from pathlib import Path
 from typing import TYPE_CHECKING
+from uuid import UUID
 
 import pytest
 from django.utils import timezone
@@ -91,7 +92,7 @@ def run_exports(
             (recipient.inbox / f"people-{job.delivery_key}.csv").touch()
         assert local_worker.run(job)
         if FAULT_RATE < chance < 3 * FAULT_RATE:
-            get_path(recipient, job).unlink()
+            get_path(recipient, job).rename(recipient.inbox / f"mislaid-{job.id}")
             assert decisions.correct(reload(job)) is DecisionResult.RECORDED
         if FAULT_RATE < chance < 2 * FAULT_RATE:
             replacement = decisions.request_replacement(reload(job))
@@ -120,6 +121,8 @@ def test_disclosure_records_match_the_delivered_files(
     delivered = [job for job in jobs if reload(job).status == Status.COMPLETED]
     assert count / 2 < len(delivered) < count < len(jobs)
     files = {job.id: read_ids(get_path(recipient, job).read_text()) for job in delivered}
+    for path in recipient.inbox.glob("mislaid-*"):  # The partner had these, although their records were corrected.
+        files[UUID(path.name.removeprefix("mislaid-"))] = read_ids(path.read_text())
     assert sum(map(len, files.values())) > PEOPLE
 
     for contact in Contact.objects.all():

@@ -42,6 +42,7 @@ class Export:
         copies: The rows with contact data, by delta key, or by contact ID for a full file.
         removed: The keys of the removal rows.
         is_left_behind: Whether the file stayed on the server under its temporary name.
+        was_confirmed: Whether the partner or its server has confirmed the file. No correction undoes that.
         is_only_stored: Whether the file is a download that nobody has fetched.
     """
 
@@ -57,6 +58,7 @@ class Export:
     has_arrived: bool = False
     is_left_behind: bool = False
     is_only_stored: bool = False
+    was_confirmed: bool = False
     is_corrected: bool = False
     is_expired: bool = False
 
@@ -66,7 +68,9 @@ class Export:
 
     @property
     def counts_as_received(self) -> bool:
-        return (self.status in ("Completed", "OutcomeUnknown") and not self.is_only_stored) or self.is_left_behind
+        if self.is_left_behind or self.was_confirmed:
+            return True
+        return self.status in ("Completed", "OutcomeUnknown") and not self.is_only_stored
 
     @property
     def is_misrecorded(self) -> bool:

@@ -363,6 +363,8 @@ class Company:
         index, export = self.rng.choice(self._find_exports(lambda each: each.is_misrecorded and not each.is_corrected))
         export.status = self.product.correct(export.id, is_delivered=export.has_arrived)
         export.is_corrected = True
+        if export.has_arrived:
+            export.was_confirmed = True
         self.log(f"corrected {export}")
         self.partners[index].doubt("a correction")
 
@@ -502,6 +504,7 @@ class Company:
         selection = run.builds[-1]
         export.is_left_behind = outcome is Outcome.LEFT_BEHIND
         export.has_arrived = outcome.arrives and bool(result.name)
+        export.was_confirmed = export.status == "Completed"
         if export.has_arrived and not partner.is_repeat(export, result.name) and outcome is not Outcome.REJECTED:
             partner.load(export, selection, was_notified_since_build=len(partner.doubts) > run.doubts)
         if export.status != "Failed":

@@ -7,7 +7,8 @@ JOIN (SELECT attempt_id, part, members || ''::bytea AS decompressed FROM exporte
   ON c.part = l.contact_id >> 16 AND get_bit(c.decompressed, l.contact_id & 65535) = 1
 JOIN authorized_files f ON f.attempt_id = c.attempt_id
   AND f.revision <@ int8range(l.first_revision, l.last_revision, '[]')
-JOIN export_jobs j ON j.attempt_id = c.attempt_id AND j.status IN ('Delivering', 'Completed', 'OutcomeUnknown')
+JOIN export_jobs j ON j.attempt_id = c.attempt_id
+  AND (j.status IN ('Delivering', 'Completed', 'OutcomeUnknown') OR exports_failed_but_arrived(j))
 WHERE r.lifted_at IS NULL AND r.process_at IS NULL AND NOT exports_never_left(j)
   AND NOT EXISTS (SELECT FROM privacy_notices n WHERE n.request_id = r.id
                   AND j.id = ANY (n.export_ids) AND l.contact_id = ANY (n.contact_ids));

@@ -5,6 +5,7 @@ FROM (VALUES ('export_jobs', 'tg_export_jobs_creation'), ('export_jobs', 'tg_exp
              ('export_jobs', 'tg_export_jobs_transition'), ('export_jobs', 'tg_export_jobs_proof'),
              ('export_attempt_events', 'tg_export_attempt_events_kind'), ('export_jobs', 'tg_export_jobs_feed'),
              ('export_attempt_events', 'tg_export_attempt_events_rejection'),
+             ('export_attempt_events', 'tg_export_attempt_events_arrival'),
              ('contacts', 'tg_contacts_identifiers'), ('export_jobs', 'tg_export_jobs_reopen_requests'),
              ('contacts', 'tg_contacts_person'), ('contacts', 'tg_contacts_changes'), ('destinations', 'tg_destinations_active'),
              ('destinations', 'tg_destinations_archive'),

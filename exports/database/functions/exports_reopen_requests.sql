@@ -1,0 +1,11 @@
+-- Purpose: Makes the privacy job plan notices again, for the requests that are too recent to have kept their people out
+-- of an export's file.
+-- Locks: the privacy requests that it reopens.
+-- Role: exports_owner (triggers).
+-- Returns: nothing.
+CREATE OR REPLACE FUNCTION exports_reopen_requests(job export_jobs) RETURNS void LANGUAGE sql AS $$
+    UPDATE public.privacy_requests r SET process_at = clock_timestamp()
+    WHERE r.tenant_id = job.tenant_id AND r.lifted_at IS NULL
+      AND (r.created_at > job.created_at - interval '1 minute' OR r.id IN (
+               SELECT request_id FROM public.privacy_links WHERE confirmed_at > job.created_at - interval '1 minute'))
+$$;

@@ -1,0 +1,156 @@
+-- Purpose: A partner may have the file of a failed export, because a person can record that outcome against the
+-- evidence, and evidence can arrive later. Disclosures, notices and retention follow these events, not the status (I14).
+-- Locks: none.
+-- Role: the caller's.
+-- Returns: whether the event proved the delivery, or says that the partner has all or part of the file.
+CREATE OR REPLACE FUNCTION exports_shows_arrival(job export_jobs, event export_attempt_events) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    evidence jsonb;
+BEGIN
+    IF event.kind <> 'DeliveryEvidence' THEN
+        -- A person's decision records what the evidence proved at the time. Any other outcome needs proof.
+        RETURN coalesce(event.evidence_conclusion, event.outcome, '') = 'Completed';
+    END IF;
+    evidence := public.exports_evidence(event.detail);
+    RETURN (CASE evidence ->> 'kind'
+        WHEN 'found_by_replacement' THEN true
+        WHEN 'partner_statement' THEN evidence @> '{"received": true}'
+        WHEN 'acknowledged' THEN evidence @> '{"accepted": true, "binding": "attempt"}'
+        WHEN 'published' THEN evidence #>> '{files, 0, response, reply}' = 'accepted'
+                           OR evidence #>> '{files, 0, after, sha256}' = encode(job.expected_file_sha256, 'hex')
+        WHEN 'later_check' THEN evidence -> 'files' -> job.expected_file_name ->> 'sha256' = encode(job.expected_file_sha256, 'hex')
+    END) IS TRUE;
+END $$;
+
+-- Purpose: Finds the failed exports that still count as received (I14).
+-- Locks: none.
+-- Role: the caller's.
+-- Returns: whether the export is recorded as failed, although an event of its attempt shows that the file arrived.
+CREATE OR REPLACE FUNCTION exports_failed_but_arrived(job export_jobs) RETURNS boolean LANGUAGE sql STABLE AS $$
+    SELECT job.status = 'Failed' AND EXISTS (
+        SELECT FROM public.export_attempt_events e
+        WHERE e.job_id = job.id AND e.attempt_id = job.attempt_id AND public.exports_shows_arrival(job, e))
+$$;
+
+-- Purpose: Makes the privacy job plan notices again, for the requests that are too recent to have kept their people out
+-- of an export's file.
+-- Locks: the privacy requests that it reopens.
+-- Role: exports_owner (triggers).
+-- Returns: nothing.
+CREATE OR REPLACE FUNCTION exports_reopen_requests(job export_jobs) RETURNS void LANGUAGE sql AS $$
+    UPDATE public.privacy_requests r SET process_at = clock_timestamp()
+    WHERE r.tenant_id = job.tenant_id AND r.lifted_at IS NULL
+      AND (r.created_at > job.created_at - interval '1 minute' OR r.id IN (
+               SELECT request_id FROM public.privacy_links WHERE confirmed_at > job.created_at - interval '1 minute'))
+$$;
+
+-- Purpose: A failed export that is corrected to delivered needs notices for the people in its file.
+-- Locks: the privacy requests that it reopens.
+-- Role: exports_owner (SECURITY DEFINER).
+-- Returns: nothing.
+CREATE OR REPLACE FUNCTION export_jobs_reopen_requests() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
+BEGIN
+    IF OLD.status = 'Failed' AND NEW.status = 'Completed' THEN
+        PERFORM public.exports_reopen_requests(NEW);
+    END IF;
+    RETURN NULL;
+END $$;
+
+-- Purpose: Late evidence that a failed export arrived calls for notices, even if its record is never corrected.
+-- Locks: the privacy requests that it reopens.
+-- Role: exports_owner (SECURITY DEFINER).
+-- Returns: nothing.
+CREATE OR REPLACE FUNCTION export_attempt_events_arrival() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
+DECLARE
+    job public.export_jobs;
+BEGIN
+    IF NEW.kind = 'DeliveryEvidence' THEN
+        SELECT * INTO job FROM public.export_jobs WHERE id = NEW.job_id;
+        IF job.status = 'Failed' AND public.exports_shows_arrival(job, NEW) THEN
+            PERFORM public.exports_reopen_requests(job);
+        END IF;
+    END IF;
+    RETURN NULL;
+END $$;
+
+-- Purpose: Reopens privacy requests when a failed export turns out to have arrived.
+CREATE TRIGGER tg_export_attempt_events_arrival AFTER INSERT ON export_attempt_events
+    FOR EACH ROW EXECUTE FUNCTION export_attempt_events_arrival();
+
+-- Purpose: Deletes history whose retention period has passed (I7). Each event keeps its time and author; evidence loses
+-- its text. The caller has no privilege on the history.
+-- Locks: the rows that it changes.
+-- Role: exports_owner (SECURITY DEFINER), for exports_retention.
+-- Returns: the numbers of deleted bitmap parts and of events that lost their text.
+CREATE OR REPLACE FUNCTION exports_remove_expired() RETURNS TABLE (lists bigint, evidence bigint)
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
+BEGIN
+    IF session_user <> 'exports_retention' THEN
+        RAISE EXCEPTION USING ERRCODE = '42501', MESSAGE = format('%s may not remove expired records', session_user);
+    END IF;
+    IF public.exports_retention_obstacle() IS NOT NULL THEN
+        RAISE EXCEPTION USING ERRCODE = '55000', MESSAGE = 'the database is frozen, or was not checked for a rewind';
+    END IF;
+    PERFORM public.exports_compact_baseline(id) FROM public.destinations;
+    PERFORM public.exports_forget_removed_keys(destination_id) FROM public.delta_files GROUP BY destination_id;
+    RETURN QUERY
+    WITH expired AS MATERIALIZED (
+        SELECT e.job_id, e.attempt_id, j.delivery_authorized_at,
+               f.attempt_id IS NOT NULL AND NOT public.exports_never_left(j) AND NOT (j.status = 'Failed' AND EXISTS (
+                   SELECT FROM public.export_attempt_events r
+                   WHERE r.job_id = e.job_id AND r.attempt_id = e.attempt_id AND r.kind = 'DeliveryEvidence'
+                     AND public.exports_evidence(r.detail) ->> 'kind' = 'cleaned_up')
+                   AND NOT public.exports_failed_but_arrived(j)) AS was_sent,
+               ARRAY[j.destination_id::text, c.account, c.location] AS location,
+               -- Concurrent deliveries can arrive in any order.
+               (SELECT greatest(max(r.recorded_at), j.delivery_authorized_at) FROM public.export_attempt_events r
+                WHERE r.job_id = e.job_id AND r.attempt_id = e.attempt_id
+                  AND r.kind IN ('Finished', 'ResolvedByRecovery')) AS ended_at,
+               -- A replacement does not count, because the partner may have dropped it as a repeat. Nor does a download,
+               -- which may never have been passed on.
+               f.attempt_id IS NOT NULL AND j.status = 'Completed' AND j.replaces_job_id IS NULL AND d.kind <> 'download'
+               AND c.key_field IS NULL AND f.counts ->> 'before_narrowing' IS NULL
+               AND NOT EXISTS (SELECT FROM public.export_attempt_events r
+                               WHERE r.job_id = e.job_id AND r.kind = 'DeliveryEvidence'
+                                 AND public.exports_is_rejection(r.detail)) AS replaces_list
+        FROM public.export_attempt_events e
+        JOIN public.destination_contracts c ON c.id = e.contract_id
+        JOIN public.export_jobs j ON j.id = e.job_id
+        JOIN public.destinations d ON d.id = j.destination_id
+        LEFT JOIN public.authorized_files f ON f.attempt_id = e.attempt_id
+        WHERE e.kind = 'Claimed' AND j.status NOT IN ('Queued', 'Running', 'Delivering', 'OutcomeUnknown')
+          AND e.recorded_at < clock_timestamp() - make_interval(days => c.keep_days)),
+    replaced AS (
+        SELECT location, max(delivery_authorized_at) AS at FROM expired WHERE replaces_list GROUP BY location),
+    list AS (  -- a partner holds a file's contacts until a full file replaces its list (I14)
+        DELETE FROM public.exported_contacts l USING expired x LEFT JOIN replaced USING (location)
+        WHERE l.attempt_id = x.attempt_id AND (NOT x.was_sent OR x.ended_at < replaced.at)
+          AND x.job_id NOT IN (SELECT unnest(export_ids) FROM public.privacy_notices WHERE closed_at IS NULL)
+        RETURNING 1),
+    text AS (  -- what determines the partner's holdings stays: rejections, clean-ups, and arrivals of failed exports
+        UPDATE public.export_attempt_events e SET detail = NULL FROM expired x JOIN public.export_jobs j ON j.id = x.job_id
+        WHERE e.job_id = x.job_id AND e.attempt_id = x.attempt_id AND e.kind = 'DeliveryEvidence'
+          AND NOT public.exports_is_rejection(e.detail) AND NOT public.exports_evidence(e.detail) @> '{"kind": "cleaned_up"}'
+          AND NOT (j.status = 'Failed' AND public.exports_shows_arrival(j, e))
+        RETURNING 1)
+    SELECT (SELECT count(*) FROM list), (SELECT count(*) FROM text);
+
+    -- Former identifiers that no recorded file contains. Recent ones may be in a file that is not authorized yet.
+    DELETE FROM public.former_identifiers i
+    USING (SELECT contact_id, last_revision,
+                  lag(last_revision + 1, 1, 0) OVER (PARTITION BY contact_id ORDER BY last_revision) AS first_revision
+           FROM public.former_identifiers) span
+    WHERE (i.contact_id, i.last_revision) = (span.contact_id, span.last_revision)
+      AND i.recorded_at < clock_timestamp() - interval '2 days'
+      AND NOT EXISTS (
+          SELECT FROM public.exported_contacts l JOIN public.authorized_files f USING (attempt_id)
+          WHERE l.part = i.contact_id >> 16 AND f.revision BETWEEN span.first_revision AND span.last_revision
+            AND get_bit(l.members, i.contact_id & 65535) = 1);
+    PERFORM public.exports_forget_deleted_contacts();
+END $$;
+
+-- Send the notices that earlier releases left out.
+SELECT exports_reopen_requests(j) FROM export_jobs j WHERE j.status = 'Failed' AND exports_failed_but_arrived(j);
