@@ -31,6 +31,7 @@ nav:
       - guides/handle-a-privacy-letter.md
   - For reconciliation staff and approvers:
       - guides/reconcile-an-unknown-outcome.md
+      - guides/correct-a-record.md
       - guides/replace-a-failed-export.md
   - For contact managers:
       - guides/import-a-file.md

@@ -51,12 +51,17 @@ def _add_choices(document: Document) -> Document:
     return document
 
 
+def _add_stated_name(document: Document) -> Document:
+    """In version 3, a partner's statement may give the name of its file."""
+    return document
+
+
 CONTRACT: Final = Format("contract", (_add_choices,))
 DRAFT: Final = Format("draft", (_add_choices,))
 """Some of a contract's terms, in the flat shape that forms use. The values may be invalid."""
 SELECTION: Final = Format("selection", (_add_choices,))
-EVIDENCE: Final = Format("delivery evidence", (_add_choices,))
-"""Database functions also read the keys `kind`, `accepted` and `reason`, so those must keep their meaning."""
+EVIDENCE: Final = Format("delivery evidence", (_add_choices, _add_stated_name))
+"""Database functions also read some keys, through `exports_evidence()`. Those must keep their meaning."""
 IMPORT_SETTINGS: Final = Format("import")
 
 

@@ -8,10 +8,13 @@ from enum import StrEnum
 from typing import Final, TypedDict
 from uuid import UUID
 
+from django.db.models import QuerySet
+
 from exports.actions.bulk_action import BUSY
 from exports.delivery.evidence import Document, PartnerStatement
-from exports.delivery.facts import Case, ExpectedFile
+from exports.delivery.facts import Case
 from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
+from exports.delivery.statements import describe_differences, find_differences
 from exports.models import BulkAction, BulkActionItem, ExportJob
 from exports.queries.delivery_case import load_cases, load_evidence
 from exports.states import EventKind, FailureReason, Status
@@ -27,6 +30,7 @@ class Group(StrEnum):
     The category depends on how the partner's list compares with the export's delivery evidence.
 
     Attributes:
+        DISPUTED: The file is on the list, but the export is recorded as failed. Only a correction changes that.
         NAMED: The file's name is on the list, but the list does not prove that the partner received the
             correct content.
         MISSING: The file's name is not on the list, and the evidence proves neither outcome.
@@ -34,6 +38,7 @@ class Group(StrEnum):
             reconcile.
     """
 
+    DISPUTED = "disputed"
     DELIVERED = "delivered"
     NOT_DELIVERED = "not_delivered"
     NAMED = "named"
@@ -59,6 +64,7 @@ Exports in the `NAMED` and `MISSING` groups lack proof, so the user must confirm
 
 # Results of items that were not reconciled. The result of a reconciled item is its new status.
 SKIPPED = "Skipped"
+ANSWER_SAVED = "AnswerSaved"
 CHANGED = "ChangedMeanwhile"
 
 
@@ -77,6 +83,23 @@ class Proposal(TypedDict):
     evidence_count: int
     size: int | None
     sha256: str | None
+
+
+def find_other_failures(action: BulkAction) -> QuerySet[ExportJob]:
+    """Return the partner's exports that were not chosen, and that its list could show to be wrongly recorded."""
+    failures = ExportJob.objects.filter(
+        destination_id__in=action.items.values("job__destination_id"),
+        status=Status.FAILED,
+        failure_reason=FailureReason.NOT_DELIVERED,
+    )
+    return failures.exclude(id__in=action.items.values("job_id"))
+
+
+def add_listed_failures(action: BulkAction, listed: Mapping[str, set[ListedFile]]) -> None:
+    """Add the failed exports that the partner has listed, because someone might otherwise send them again."""
+    failures = find_other_failures(action).filter(expected_file_name__in=listed).order_by("created_at")
+    items = [BulkActionItem(action=action, job=job) for job in failures]
+    BulkActionItem.objects.bulk_create(items, ignore_conflicts=True)
 
 
 def classify_exports(action: BulkAction, listed: Mapping[str, set[ListedFile]], reference: str) -> None:
@@ -101,37 +124,51 @@ def classify_exports(action: BulkAction, listed: Mapping[str, set[ListedFile]], 
 def _propose(
     job: ExportJob, case: Case | None, listed: Mapping[str, set[ListedFile]], action: BulkAction, reference: str
 ) -> Proposal:
-    if case is None or job.status != Status.OUTCOME_UNKNOWN:
-        group = Group.UNCLEAR
-        reason = "There is nothing to reconcile."
-        file = None
+    statements = []
+    if case is not None:
+        sent = case.files[0]
+        statements = [_make_statement(file, action, reference) for file in listed.get(sent.name, ())]
+        matching = [statement for statement in statements if not find_differences(statement, sent)]
+        if case.namesakes and matching:  # a reused name is listed once for each delivery
+            statements = matching
+
+    statement = statements[0] if statements else None
+    if len(statements) > 1:
+        group, reason = Group.UNCLEAR, "The partner's list names this file twice, with different sizes or content."
+    elif case and job.status == Status.OUTCOME_UNKNOWN:
+        group, reason = _classify(case, statement)
+    elif case and statement and job.failure_reason == FailureReason.NOT_DELIVERED:
+        group, reason = _classify_failure(case, statement)
     else:
-        entries = listed.get(case.files[0].name, set())
-        if case.namesakes:  # a reused name is listed once for each delivery
-            entries = {each for each in entries if not _find_difference(each, case.files[0])} or entries
-        file = next(iter(entries)) if len(entries) == 1 else None
-        group, reason = _classify(case, entries, _make_statement(file, action, reference) if file else None)
+        group, reason = Group.UNCLEAR, "There is nothing to reconcile."
     return {
         "group": group,
         "reason": reason,
         "reference": reference,
         "attempt_id": str(job.attempt_id),
         "evidence_count": len(case.evidence) if case else 0,
-        "size": file.size if file else None,
-        "sha256": file.sha256 if file else None,
+        "size": statement.size if statement else None,
+        "sha256": statement.sha256 if statement else None,
     }
 
 
-def _classify(case: Case, entries: set[ListedFile], statement: PartnerStatement | None) -> tuple[Group, str]:
-    if len(entries) > 1:
-        return Group.UNCLEAR, "The partner's list names this file twice, with different sizes or content."
+def _classify_failure(case: Case, statement: PartnerStatement) -> tuple[Group, str]:
+    if difference := describe_differences(statement, case.files[0]):
+        return Group.UNCLEAR, f"It is recorded as failed, but a file of its name is listed. {difference}"
+    is_identified = evaluate(case.with_evidence(statement), Evaluator.USER).conclusion is Conclusion.COMPLETED
+    if (case.namesakes or case.original) and not is_identified:
+        return Group.UNCLEAR, "It is recorded as failed. The listed file may be another export's, of the same name."
+    return Group.DISPUTED, "Do not send it again. The answer is saved, and the record then waits for a correction."
+
+
+def _classify(case: Case, statement: PartnerStatement | None) -> tuple[Group, str]:
     if statement is None:
         verdict = evaluate(case, Evaluator.USER)
         proved = {Conclusion.COMPLETED: Group.DELIVERED, Conclusion.NOT_DELIVERED: Group.NOT_DELIVERED}
         if (group := proved.get(verdict.conclusion)) is not None:
             return group, verdict.reason
         return Group.MISSING, "This file is not in the partner's list."
-    if difference := _find_difference(statement, case.files[0]):
+    if difference := describe_differences(statement, case.files[0]):
         return Group.UNCLEAR, difference
     verdict = evaluate(case.with_evidence(statement), Evaluator.USER)
     if verdict.conclusion is Conclusion.COMPLETED:
@@ -144,14 +181,6 @@ def _classify(case: Case, entries: set[ListedFile], statement: PartnerStatement 
     if verdict_with_hash.conclusion is Conclusion.COMPLETED:
         return Group.NAMED, "The partner has a file of this name, but its list does not identify the content."
     return Group.UNCLEAR, verdict_with_hash.reason
-
-
-def _find_difference(statement: PartnerStatement | ListedFile, expected: ExpectedFile) -> str:
-    if statement.sha256 not in (None, expected.sha256.lower()):
-        return "The partner has a file of this name with other content."
-    if statement.size not in (None, expected.size):
-        return f"The partner's file has {statement.size:,} bytes, ours has {expected.size:,}."
-    return ""
 
 
 def _make_statement(file: ListedFile, action: BulkAction, reference: str, *, received: bool = True) -> PartnerStatement:
@@ -184,6 +213,10 @@ def reconcile_item(item: BulkActionItem) -> str:
     record = _make_record(group, action, proposal)
     evidence = load_evidence(job)
     is_recorded = record in evidence
+    if group is Group.DISPUTED:
+        if not is_recorded:
+            append_record(job.id, attempt_id, record)
+        return ANSWER_SAVED
     if job.status != Status.OUTCOME_UNKNOWN and is_recorded:  # An earlier run crashed before saving its result.
         event = find_event(job, EventKind.RECONCILED)
         return str(job.status) if event and event.observed_by == action.requested_by else CHANGED
@@ -217,7 +250,7 @@ def _make_record(group: Group, action: BulkAction, proposal: Proposal) -> Partne
     `Document` instead. It contains only a reference, such as a ticket number.
     """
     file = ListedFile(proposal["size"], proposal["sha256"])
-    if group is Group.NAMED or file != ListedFile():
+    if group in {Group.NAMED, Group.DISPUTED} or file != ListedFile():
         return _make_statement(file, action, proposal["reference"])
     if group is Group.MISSING:
         return _make_statement(file, action, proposal["reference"], received=False)

@@ -105,7 +105,7 @@ def _read_columns(lines: list[str]) -> list[tuple[str, str, str]] | None:
 
     # Without `strict`, an unclosed quotation mark would hide all later rows, whose files would count as not received.
     _header, *rows = reader(lines, strict=True)
-    return [(_base_name(read(row, "name")), read(row, "size"), read(row, "sha256")) for row in rows]
+    return [(get_base_name(read(row, "name")), read(row, "size"), read(row, "sha256")) for row in rows]
 
 
 def _read_free_text(lines: list[str], wanted: frozenset[str]) -> Iterator[tuple[str, str, str]]:
@@ -117,7 +117,7 @@ def _read_free_text(lines: list[str], wanted: frozenset[str]) -> Iterator[tuple[
         words = [word for word in _SEPARATORS.split(line) if word]
         sha256 = next((word for word in words if _SHA256.fullmatch(word)), "")
         size = listing["size"] if (listing := _LONG_LISTING.match(line)) else ""
-        for name in {_base_name(word) for word in words} & wanted:
+        for name in {get_base_name(word) for word in words} & wanted:
             # Ignoring a size could record a truncated file as delivered.
             if not (size or sha256) and any(word.isdecimal() and word != name for word in words):
                 raise PartnerListError(
@@ -127,8 +127,16 @@ def _read_free_text(lines: list[str], wanted: frozenset[str]) -> Iterator[tuple[
             yield name, size, sha256
 
 
-def _base_name(path: str) -> str:
+def get_base_name(path: str) -> str:
     return path.replace("\\", "/").rpartition("/")[2]
+
+
+def parse_size(text: str) -> int | None:
+    """Read a number of bytes, with or without thousands separators. Return None for any other text."""
+    digits = re.sub(r"\D", "", text)
+    if not _SIZE.fullmatch(text) or len(digits) > MAX_SIZE_DIGITS:
+        return None
+    return int(digits)
 
 
 def _parse_file(name: str, size: str, sha256: str) -> ListedFile:
@@ -136,9 +144,9 @@ def _parse_file(name: str, size: str, sha256: str) -> ListedFile:
 
     A malformed value raises PartnerListError instead of being ignored (invariant I13).
     """
-    digits = re.sub(r"\D", "", size)
-    if size and not (_SIZE.fullmatch(size) and len(digits) <= MAX_SIZE_DIGITS):
+    byte_count = parse_size(size)
+    if size and byte_count is None:
         raise PartnerListError(f"The size of {name} is not a number of bytes. Correct it, or remove the column.")
     if sha256 and not _SHA256.fullmatch(sha256):
         raise PartnerListError(f"The checksum of {name} is not a SHA-256 hash. Correct it, or remove the column.")
-    return ListedFile(int(digits) if size else None, sha256.lower() or None)
+    return ListedFile(byte_count, sha256.lower() or None)

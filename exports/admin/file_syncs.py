@@ -1,6 +1,5 @@
 """The pages that set up a file sync. It is run and deleted like a database sync; see `exports.admin.contacts.syncs`."""
 
-from collections.abc import Mapping
 from functools import cached_property
 from importlib import import_module
 from typing import Any, ClassVar, Final
@@ -15,7 +14,7 @@ from exports.admin.base import navigation
 from exports.admin.base.access import may
 from exports.admin.base.views import FormPage, Notice
 from exports.admin.contacts.imports import PERMISSIONS
-from exports.admin.contacts.syncs import SECRETS_REMOVED, SYNC, ScheduledForm, SyncFormView
+from exports.admin.contacts.syncs import SYNC, ScheduledForm, SyncFormView
 from exports.admin.partners.forms import make_input
 from exports.choices import TransportKind
 from exports.conf import get_settings
@@ -97,8 +96,6 @@ class FileSyncForm(ScheduledForm):
             return
         data, sync = self.cleaned_data, self.instance
         before = sync.location, sync.pattern
-        if SECRETS_REMOVED in self.data:
-            raise forms.ValidationError("Enter the credential again. It has not been saved.")
         if credential := self.read_server():
             sync.ciphertext = encrypt(credential, get_settings().credential_keys)
         is_list = data["into"] not in ImportTarget.values
@@ -172,10 +169,6 @@ class HttpsSyncForm(FileSyncForm):
     password = secret_input(
         "Password or token", "Without a user name, it is sent as a bearer token. Enter it again if the address changes."
     )
-
-    @classmethod
-    def list_secrets(cls, data: Mapping[str, Any]) -> list[str]:
-        return super().list_secrets(data) + (["url"] if "?" in data.get("url", "") else [])
 
     def clean_url(self) -> str:
         url: str = self.cleaned_data["url"]

@@ -10,6 +10,7 @@ from exports.contracts.connection import ProofTerms
 from exports.contracts.delivery import ControlContent
 from exports.delivery.evidence import LaterCheck, PartnerStatement, Published
 from exports.delivery.facts import Case, ExpectedFile
+from exports.delivery.statements import find_differences
 
 
 def render_control_file(content: ControlContent, data: ExpectedFile) -> bytes:
@@ -39,11 +40,17 @@ def list_files(terms: ProofTerms, data: ExpectedFile) -> tuple[ExpectedFile, ...
 def are_control_files_missing(case: Case | None) -> bool:
     """Return whether the partner's latest statement reports that a delivery's control files are missing.
 
-    The report is ignored in either of these cases:
+    The report is ignored in any of these cases:
 
+    - It describes another file than ours. A control file would tell the partner to load that one.
     - The control files were checked or published after the report.
     - The delivery can no longer publish files, because a later export has fenced it.
     """
-    records = case.evidence if case and not case.is_fenced else ()
-    relevant = [each for each in records if isinstance(each, PartnerStatement | Published | LaterCheck)]
-    return bool(relevant) and isinstance(relevant[-1], PartnerStatement) and relevant[-1].lacks_control_files
+    if case is None or case.is_fenced:
+        return False
+    for record in reversed(case.evidence):
+        if isinstance(record, Published | LaterCheck):
+            return False
+        if isinstance(record, PartnerStatement):
+            return record.lacks_control_files and not find_differences(record, case.files[0])
+    return False

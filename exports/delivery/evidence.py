@@ -284,6 +284,7 @@ class PartnerStatement(ManualRecord):
     kind: Literal["partner_statement"] = "partner_statement"
     received: bool
     lacks_control_files: bool = False
+    name: Text | None = None
     size: int | None = None
     sha256: str | None = None
 

@@ -15,7 +15,6 @@ from exports.delivery.evidence import (
     AccessRevoked,
     Binding,
     Found,
-    FoundByReplacement,
     Interrupted,
     NotPublished,
     NotPublishedReason,
@@ -34,6 +33,7 @@ from exports.delivery.facts import (
     is_same_file,
     read_facts,
 )
+from exports.delivery.statements import find_current_statement, find_differences
 
 
 class Conclusion(StrEnum):
@@ -305,39 +305,29 @@ def _apply_partner_responses(case: Case, observed: Verdict) -> Verdict:
     `observed` is the verdict that resulted from checking the server. The partner's responses take
     precedence over that verdict. If the evidence is contradictory, the result is `OutcomeUnknown`.
     """
-    acknowledged = find_acknowledgments(case, Binding.ATTEMPT)
-    statements = [each for each in case.evidence if isinstance(each, PartnerStatement)]
-    denied = _is_denied(case)
-    received = any(each.accepted for each in acknowledged)
-    complete = [each for each in statements if each.received and not each.lacks_control_files]
-    identified = any(_identifies(case, each) for each in complete)
-    claimed = received or any(each.received for each in statements)
-    published = observed.proof is not Proof.NOT_PUBLISHED
-    if any(not each.accepted for each in acknowledged):
+    acknowledgments = find_acknowledgments(case, Binding.ATTEMPT)
+    if any(not acknowledgment.accepted for acknowledgment in acknowledgments):
         return replace(UNPROVEN, reason="The partner rejected the file. Ask what happened to it.")
-    if claimed and (denied or not published):
+
+    current = find_current_statement(case.evidence)
+    if current and find_differences(current, case.files[0]):
+        return replace(UNPROVEN, reason="The partner describes another file than the one that we sent.")
+
+    # A partner can find a file that it had denied. But one that no longer has a file may already have used it.
+    confirmations = [record for record in case.evidence if isinstance(record, PartnerStatement) and record.received]
+    is_denied = current is not None and not current.received
+    if (acknowledgments or confirmations) and (is_denied or observed.proof is Proof.NOT_PUBLISHED):
         return replace(UNPROVEN, reason="The partner's statements and our records contradict each other.")
-    if received:
+
+    if acknowledgments:
         return Verdict(Conclusion.COMPLETED, Proof.ACKNOWLEDGMENT, "The partner acknowledged the file.")
-    if identified:
+    if any(_identifies(case, statement) for statement in confirmations if not statement.lacks_control_files):
         return Verdict(Conclusion.COMPLETED, Proof.STATEMENT, "The partner confirmed that it has this file.")
-    if denied:
+    if is_denied:
         return _evaluate_denial(case, observed)
-    unclear = replace(UNPROVEN, reason="The partner's statement does not identify this file.")
-    return unclear if claimed and observed.conclusion is Conclusion.NOT_DELIVERED else observed
-
-
-def _is_denied(case: Case) -> bool:
-    """Return whether the partner says that it has no file.
-
-    A statement is outdated once a replacement has found the delivery.
-    """
-    for record in reversed(case.evidence):
-        if isinstance(record, FoundByReplacement):
-            break
-        if isinstance(record, PartnerStatement) and not record.received:
-            return True
-    return False
+    if confirmations and observed.conclusion is Conclusion.NOT_DELIVERED:
+        return replace(UNPROVEN, reason="The partner's statement does not identify this file.")
+    return observed
 
 
 def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
@@ -365,6 +355,8 @@ def _identifies(case: Case, statement: PartnerStatement) -> bool:
     The size or hash reported by the partner must match this file and no other file that was sent under
     the same name.
     """
+    if find_differences(statement, case.files[0]):
+        return False
     described = StatResult(found=Found.PRESENT, size=statement.size, sha256=statement.sha256)
     agreed = case.terms.size_identifies
     others = filter(None, (case.original, *case.namesakes))

@@ -1,5 +1,6 @@
 """Database queries that find stuck exports, delayed exports and exports that need a decision."""
 
+from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -15,7 +16,6 @@ from exports.background.backlogs import Backlog
 from exports.choices import HoldCause
 from exports.contracts.pgp import find_expiry
 from exports.contracts.versions import read_contract
-from exports.delivery.evidence import decode
 from exports.models import (
     AttemptProgress,
     ContactImport,
@@ -29,7 +29,7 @@ from exports.models import (
     ImportStatus,
     ImportTarget,
 )
-from exports.queries.evidence_text import contradicts
+from exports.queries.evidence_text import find_contradiction
 from exports.queries.exports import any_of, visible_exports
 from exports.queries.holds import ActiveHold, find_holds
 from exports.states import EventKind, Status
@@ -150,13 +150,15 @@ def _find_contradictions(scope: TenantScope) -> Iterator[UUID]:
 
     Skip an export if a user has dismissed it from the "Needs attention" list.
     """
-    late = _find_late_evidence()
-    candidates = ExportJob.objects.filter(any_of("id", {event.job_id for event in late}), _is_not_dismissed())
+    late: dict[UUID, list[ExportAttemptEvent]] = defaultdict(list)
+    for event in reversed(_find_late_evidence()):
+        late[event.job_id].append(event)
+
+    candidates = ExportJob.objects.filter(any_of("id", late), _is_not_dismissed())
     compared = ("status", "attempt_id", "expected_file_name", "expected_file_bytes", "expected_file_sha256")
-    jobs = scope.narrow(candidates).only(*compared).in_bulk()
-    for event in late:
-        if event.job_id in jobs and contradicts(jobs[event.job_id], event, decode(event.detail)):
-            yield event.job_id
+    for job in scope.narrow(candidates).only(*compared):
+        if find_contradiction(job, late[job.id]):
+            yield job.id
 
 
 @dataclass(frozen=True, slots=True)

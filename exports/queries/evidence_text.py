@@ -3,7 +3,7 @@
 They are shown in the console, in API responses and in notifications.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from enum import StrEnum
 from typing import assert_never
 
@@ -14,6 +14,7 @@ from exports.contracts.connection import ProofTerms
 from exports.delivery import evidence
 from exports.delivery.facts import ExpectedFile, is_same_file
 from exports.delivery.proof_rules import Conclusion
+from exports.delivery.statements import describe_differences, find_differences
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.history import History, load_history
@@ -40,7 +41,8 @@ def format_size(size: int | None) -> str:
     return filesizeformat(size or 0).replace(".0", "")
 
 
-def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 - one branch per kind of evidence
+def describe_evidence(record: evidence.Evidence, sent: ExpectedFile | None = None) -> str:  # noqa: C901, PLR0912 - one branch per kind of evidence
+    """Describe a record. A partner's statement is compared with the file that was `sent`, if that is given."""
     match record:
         case evidence.AboutToPublish(for_download=True):
             return "No privacy request excluded a contact when the file was stored."
@@ -69,10 +71,8 @@ def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 
             return "A later export started. It prevents this attempt from publishing out of order."
         case evidence.Acknowledged(accepted=accepted, text=text):
             return f"The partner {'acknowledged' if accepted else 'rejected'} the file{_quote(text)}."
-        case evidence.PartnerStatement(lacks_control_files=True, reference=reference):
-            return f"The partner said that only the control file is missing ({reference})."
-        case evidence.PartnerStatement(received=received, reference=reference):
-            return f"The partner said that the file is {'there' if received else 'not there'} ({reference})."
+        case evidence.PartnerStatement():
+            return _describe_statement(record, sent)
         case evidence.AccessRevoked(reference=reference):
             return f"This attempt can no longer write to the partner ({reference})."
         case evidence.Document(reference=reference, note=note):
@@ -81,6 +81,23 @@ def describe_evidence(record: evidence.Evidence) -> str:  # noqa: C901, PLR0912 
             return "This record is unreadable." if text else "Deleted after the retention period."
         case _:
             assert_never(record)
+
+
+def _describe_statement(statement: evidence.PartnerStatement, sent: ExpectedFile | None) -> str:
+    reference = statement.reference
+    if not statement.received:
+        return f"The partner said that the file is not there ({reference})."
+    if sent and (differences := describe_differences(statement, sent)):
+        return f"The partner described another file ({reference}). {differences}"
+    if statement.lacks_control_files:
+        return f"The partner said that only the control file is missing ({reference})."
+
+    details = [reference]
+    if statement.size is not None:
+        details.append(f"{statement.size:,} bytes")
+    if statement.sha256 is not None:
+        details.append(f"SHA-256 {statement.sha256[:8]}…")
+    return f"The partner said that the file is there ({', '.join(details)})."
 
 
 def _describe_published(file: evidence.PublishedFile) -> str:
@@ -129,7 +146,7 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
     if job.status not in {Status.FAILED, Status.OUTCOME_UNKNOWN}:
         return ""
     history = history or load_history(job)
-    cause = _find_cause(history)
+    cause = find_cause(history)
     if job.status == Status.OUTCOME_UNKNOWN:
         return f"{cause} Ask the partner whether {history.name_at_partner} arrived."
     transition = history.last_transition
@@ -151,9 +168,7 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
         case FailureReason.FINAL_NAME_OCCUPIED:
             return "The partner already has another file of this name. Nothing was sent. Ask whose file it is."
         case FailureReason.ORIGINAL_DELIVERED:
-            return (
-                "The original export had arrived after all, so nothing was sent again. Correct the original's record."
-            )
+            return "The original export had arrived after all, so nothing was sent again."
         case reason:
             assert_never(reason)
 
@@ -174,27 +189,25 @@ def summarize_failure(history: History) -> str:
     job = history.job
     transition = history.last_transition
     if job.status == Status.OUTCOME_UNKNOWN:
-        return _find_cause(history)
+        return find_cause(history)
     if job.failure_reason == FailureReason.BUILD_FAILED and transition is not None and transition.detail:
         return make_printable(transition.explanation or transition.detail)
     return failure_detail(job, history)
 
 
 def describe_contradiction(history: History) -> str:
-    """Describe the first piece of delivery evidence that contradicts the export's recorded outcome.
-
-    Only evidence that is newer than the outcome is considered. Return an empty string if there is no
-    contradiction.
-    """
-    transition = history.last_transition
-    for event in history.events:
-        record = history.evidence.get(event.id)
-        if record and transition and event.id > transition.id and contradicts(history.job, event, record):
-            return describe_evidence(record)
-    return ""
+    """Describe the later evidence that contradicts an export's outcome. Return an empty string if there is none."""
+    record = find_contradiction(history.job, history.late_events)
+    if record is None:
+        return ""
+    text = describe_evidence(record, read_expected_file(history.job))
+    if history.find_event(EventKind.CORRECTED):
+        return f"{text} The status stays, because its correction is final. The partner may have the file."
+    return text
 
 
-def _find_cause(history: History) -> str:
+def find_cause(history: History) -> str:
+    """Say why a delivery failed, or why its outcome is unknown."""
     records = [history.evidence[event.id] for event in history.attempt_events if event.id in history.evidence]
     was_recovered = any(event.kind == EventKind.RESOLVED_BY_RECOVERY for event in history.attempt_events)
     if was_recovered and not any(isinstance(record, evidence.Published | evidence.NotPublished) for record in records):
@@ -277,6 +290,8 @@ def classify_evidence(
             )
         case evidence.LaterCheck(files=stats) if expected is not None and expected.name in stats:
             return _classify_stat(stats[expected.name], expected, terms)
+        case evidence.PartnerStatement() if expected is not None and find_differences(record, expected):
+            return EvidenceSide.AGAINST
         case (
             evidence.Acknowledged(binding=evidence.Binding.ATTEMPT, accepted=arrived)
             | evidence.PartnerStatement(received=arrived)
@@ -299,7 +314,24 @@ def _classify_stat(stat: evidence.StatResult, expected: ExpectedFile | None, ter
     return EvidenceSide.FOR if expected and is_same_file(stat, expected, size_identifies=True) else EvidenceSide.AGAINST
 
 
-def contradicts(job: ExportJob, event: ExportAttemptEvent, record: evidence.Evidence) -> bool:
+def find_contradiction(job: ExportJob, late_events: Sequence[ExportAttemptEvent]) -> evidence.Evidence | None:
+    """Return the newest record that contradicts an export's outcome, given its later evidence, oldest first.
+
+    Only the partner's latest answer counts, so that a mistyped one can be put right.
+    """
+    has_later_answer = False
+    for event in reversed(late_events):
+        record = evidence.decode(event.detail)
+        if isinstance(record, evidence.PartnerStatement):
+            if has_later_answer:
+                continue
+            has_later_answer = True
+        if _contradicts(job, event, record):
+            return record
+    return None
+
+
+def _contradicts(job: ExportJob, event: ExportAttemptEvent, record: evidence.Evidence) -> bool:
     """Return whether newly added delivery evidence contradicts the export's recorded outcome.
 
     Always return True if the evidence shows that an earlier attempt delivered a file.
@@ -312,4 +344,9 @@ def contradicts(job: ExportJob, event: ExportAttemptEvent, record: evidence.Evid
         return side is EvidenceSide.FOR
     if job.status == Status.COMPLETED:
         return side is EvidenceSide.AGAINST and not isinstance(record, evidence.LaterCheck)
-    return side is EvidenceSide.FOR and job.status == Status.FAILED
+    if job.status != Status.FAILED:
+        return False
+    if isinstance(record, evidence.PartnerStatement):
+        # A file that differs proves no delivery. But it may be ours, converted, so sending again is not safe either.
+        return record.received
+    return side is EvidenceSide.FOR

@@ -72,6 +72,16 @@ class History:
         return transitions[-1] if transitions else None
 
     @property
+    def late_events(self) -> list[ExportAttemptEvent]:
+        """The evidence that was recorded after the last change of status."""
+        transition = self.last_transition
+        return [event for event in self.events if transition and event.id > transition.id]
+
+    def find_event(self, kind: EventKind) -> ExportAttemptEvent | None:
+        """Return the current attempt's first event of a kind."""
+        return next((event for event in self.attempt_events if event.kind == kind), None)
+
+    @property
     def stop_request(self) -> CancellationRequest | None:
         """The first request to stop the export while it was running, if any."""
         return self._cancellation(self.job.stop_request_id)

@@ -15,6 +15,7 @@ from exports.choices import HoldCause
 from exports.contracts.connection import ServerFacts
 from exports.contracts.versions import read_contract
 from exports.models import ExportAttemptEvent
+from exports.queries.delivery_case import read_expected_file
 from exports.queries.evidence_text import (
     describe_contradiction,
     describe_evidence,
@@ -153,7 +154,7 @@ def build_receipt(history: History, format_outcome: EventFormatter = format_deta
             "at": event.recorded_at,
             "by": event.observed_by,
             "kind": record.kind,
-            "description": describe_evidence(record),
+            "description": describe_evidence(record, read_expected_file(job)),
         }
         for event in history.attempt_events
         if (record := history.evidence.get(event.id))

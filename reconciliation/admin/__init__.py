@@ -9,16 +9,15 @@ console.
 
 
 def register() -> None:
-    """Register the console pages for reconciling outcomes, correcting outcomes and adding evidence.
+    """Register the console pages for reconciling and correcting outcomes.
 
     Call this before the URLconf is loaded.
     """
     from exports.admin.exports.action_page import register_action
-    from reconciliation.admin.add_evidence import EvidenceView
     from reconciliation.admin.bulk import register_bulk_action
-    from reconciliation.admin.correct import CorrectView
+    from reconciliation.admin.correct import CorrectView, LateAnswerView
     from reconciliation.admin.reconcile import ReconcileView
 
-    for action in (ReconcileView, CorrectView, EvidenceView):
+    for action in (ReconcileView, CorrectView, LateAnswerView):
         register_action(action)
     register_bulk_action()

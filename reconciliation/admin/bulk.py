@@ -4,44 +4,62 @@ The user enters the partner's list of received files, reviews the proposed outco
 """
 
 from collections import defaultdict
-from typing import Any
+from datetime import datetime
+from typing import Any, NamedTuple
 from uuid import UUID
 
-from allauth.account.decorators import reauthentication_required
 from django import forms
 from django.contrib import messages
+from django.db import transaction
+from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 
 from exports.actions import bulk_action
 from exports.actions.bulk_action import confirm
 from exports.admin.base.forms import ActionForm, long_text, posted_data, radio_choice, short_text
+from exports.admin.base.reauthentication import require_reauthentication
 from exports.admin.exports.bulk import BULK_ACTION_TYPES, RESULTS, BulkActionType, BulkView, bulk_url
+from exports.models import BulkAction, ExportJob
 from exports.states import Status
 from reconciliation.bulk_reconciliation import (
+    ANSWER_SAVED,
     CHANGED,
     PROVED,
     SKIPPED,
     Group,
+    add_listed_failures,
     choose_groups,
     classify_exports,
+    find_other_failures,
     reconcile_item,
 )
 from reconciliation.partner_list import ListedFile, PartnerListError, read_partner_list
 
 TEMPLATE = "admin/reconciliation/bulk.html"
 MAX_UPLOAD_BYTES = 20 * 1024 * 1024
-MAX_EXAMPLES = 5
-"""The maximum number of example exports in each list on the bulk reconciliation page.
-
-The page has one list for each combination of proposed outcome and reason.
-"""
+MAX_EXAMPLES = 25
+"""The maximum number of exports that the preview shows for each proposed outcome."""
 GROUPS = {
+    Group.DISPUTED: "Listed by the partner, but recorded as failed",
     Group.DELIVERED: "Proved delivered",
     Group.NOT_DELIVERED: "Proved not delivered",
     Group.NAMED: "Listed by the partner, without proof of the content",
     Group.MISSING: "Not listed by the partner",
     Group.UNCLEAR: "Inconclusive, left unchanged",
 }
+
+
+class PreviewRow(NamedTuple):
+    job_id: UUID
+    file_name: str | None
+    created_at: datetime
+    reason: str
+
+
+class PreviewGroup(NamedTuple):
+    title: str
+    total: int
+    rows: list[PreviewRow]
 
 
 class ListForm(ActionForm):
@@ -71,20 +89,25 @@ class ListForm(ActionForm):
             self.add_error("lines", "Paste the list, or choose its file.")
         return self.cleaned_data
 
-    def read(self, names: list[str]) -> dict[str, set[ListedFile]]:
-        """Parse the partner's list of received files, and return the entries whose file name is in `names`.
+    def read(self, action: BulkAction) -> dict[str, set[ListedFile]]:
+        """Parse the partner's list of received files, and return the entries about chosen or failed exports.
 
         Raise PartnerListError if the list is invalid.
         """
+        chosen = ExportJob.objects.filter(id__in=action.items.values("job_id"))
         match self.cleaned_data["answer"]:
             case "all":
-                return {name: {ListedFile()} for name in names}
+                return {name: {ListedFile()} for name in _list_names(chosen.filter(status=Status.OUTCOME_UNKNOWN))}
             case "none":
                 return {}
             case _:
                 file = self.cleaned_data["file"]
                 content = file.read() if file else self.cleaned_data["lines"].encode()
-                return read_partner_list(content, names)
+                return read_partner_list(content, _list_names(chosen) + _list_names(find_other_failures(action)))
+
+
+def _list_names(jobs: QuerySet[ExportJob]) -> list[str]:
+    return [name for name in jobs.values_list("expected_file_name", flat=True) if name]
 
 
 class DecisionForm(ActionForm):
@@ -119,7 +142,7 @@ class DecisionForm(ActionForm):
         Exports with a proven outcome are always included. Other categories are included only if the user
         selected them.
         """
-        return [*PROVED, *(Group(name) for name in ("named", "missing") if self.cleaned_data.get(name))]
+        return [*PROVED, Group.DISPUTED, *(Group(name) for name in ("named", "missing") if self.cleaned_data.get(name))]
 
     def clean(self) -> dict[str, Any]:
         """Reject the form if the selected groups contain no exports to reconcile."""
@@ -128,7 +151,6 @@ class DecisionForm(ActionForm):
         return self.cleaned_data
 
 
-@reauthentication_required
 def plan_reconciliation(request: HttpRequest, page: BulkView) -> HttpResponse:
     action = page.record
     if action.items.values("job__destination_id").distinct().count() > 1:
@@ -144,13 +166,15 @@ def _handle_list(request: HttpRequest, page: BulkView) -> HttpResponse:
     action = page.record
     form = ListForm(posted_data(request), request.FILES or None)
     if form.is_valid():
-        names = action.items.values_list("job__expected_file_name", flat=True)
         try:
-            listed = form.read([name for name in names if name])
+            listed = form.read(action)
         except PartnerListError as error:
             form.add_error("file" if form.cleaned_data["file"] else "lines", str(error))
         else:
-            classify_exports(action, listed, form.cleaned_data["reference"])
+            with transaction.atomic():
+                if form.cleaned_data["answer"] == "list":
+                    add_listed_failures(action, listed)
+                classify_exports(action, listed, form.cleaned_data["reference"])
             return HttpResponseRedirect(bulk_url(action.id))
     status = 400 if form.errors else 200
     return page.render_template(
@@ -160,20 +184,20 @@ def _handle_list(request: HttpRequest, page: BulkView) -> HttpResponse:
 
 def _handle_decision(request: HttpRequest, page: BulkView) -> HttpResponse:
     action = page.record
-    found: dict[Group, dict[str, list[UUID]]] = defaultdict(lambda: defaultdict(list))
-    for job_id, proposal in action.items.order_by("id").values_list("job_id", "proposal"):
-        found[Group(proposal["group"])][proposal["reason"]].append(job_id)
-    counts = {group: sum(map(len, found[group].values())) for group in Group}
+    rows: dict[Group, list[PreviewRow]] = defaultdict(list)
+    items = action.items.order_by("id").values_list("job_id", "job__expected_file_name", "job__created_at", "proposal")
+    for job_id, file_name, created_at, proposal in items:
+        rows[Group(proposal["group"])].append(PreviewRow(job_id, file_name, created_at, proposal["reason"]))
+
+    counts = {group: len(rows[group]) for group in Group}
     form = DecisionForm(posted_data(request), counts=counts)
     if form.is_valid():
+        require_reauthentication(request)
         choose_groups(action, form.groups)
         confirm(action, form.cleaned_data["reason"])
         return HttpResponseRedirect(bulk_url(action.id))
-    shown = [
-        (GROUPS[group], counts[group], [(reason, len(ids), ids[:MAX_EXAMPLES]) for reason, ids in found[group].items()])
-        for group in Group
-        if counts[group]
-    ]
+
+    shown = [PreviewGroup(GROUPS[group], counts[group], rows[group][:MAX_EXAMPLES]) for group in Group if counts[group]]
     status = 400 if form.errors else 200
     total = sum(counts.values())
     return page.render_template(
@@ -192,6 +216,7 @@ def register_bulk_action() -> None:
         {
             Status.COMPLETED: "Recorded as delivered",
             Status.FAILED: "Recorded as not delivered",
+            ANSWER_SAVED: "Recorded as failed, but the partner has it. Correct it under Needs attention",
             SKIPPED: "Skipped",
             CHANGED: "Skipped because it has changed meanwhile. Review it individually",
         }

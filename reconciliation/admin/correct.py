@@ -1,141 +1,172 @@
-"""The reconciliation page for correcting an outcome that was recorded wrongly (invariant I6)."""
+"""The pages for an outcome that may have been recorded wrongly (invariant I6)."""
 
-from typing import Any
+from typing import Any, Final
 
 from django import forms
 from django.http import HttpRequest, HttpResponse
-from django.utils.safestring import SafeString
 
-from exports.access import UNCONFIRMED_ALIAS, find_possible_aliases
-from exports.admin.base.forms import INCOMPLETE_FORM, long_text, radio_choice, short_text
+from exports.access import UNCONFIRMED_ALIAS, actor_name, find_possible_aliases
+from exports.admin.base.forms import INCOMPLETE_FORM, conditional, long_text, radio_choice
 from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import export_url
-from exports.admin.exports.situations import Situation
 from exports.admin.status_text import BADGES
 from exports.models import ExportJob
-from exports.states import FailureReason, Status
-from reconciliation.actions import (
-    Decision,
-    correct_outcome,
-    find_other_replacement,
-    list_failure_reasons,
-)
-from reconciliation.admin.case import (
-    AttemptCase,
-    CaseAction,
-    CaseForm,
-    describe_consequences,
-    describe_earlier_decision,
-    load_attempt_case,
-)
+from exports.queries.delivery_case import load_case
+from exports.queries.history import History
+from exports.states import EventKind, FailureReason, Status
+from reconciliation.actions import Decision, correct_outcome, find_other_replacement
+from reconciliation.admin.answer_form import AnswerForm
+from reconciliation.admin.answer_page import AnswerPage
+from reconciliation.admin.case import describe_consequences, describe_earlier_decision, describe_needed_proof
 
-OPPOSITE = {Status.COMPLETED: Status.FAILED, Status.FAILED: Status.COMPLETED}
-FAILURES = {
-    FailureReason.NOT_DELIVERED: "It did not arrive",
-    FailureReason.ORIGINAL_DELIVERED: "Nothing was sent: the original export had arrived",
-}
+OPPOSITE: Final[dict[str, Status]] = {Status.COMPLETED: Status.FAILED, Status.FAILED: Status.COMPLETED}
+FAILURES: Final = [
+    (FailureReason.NOT_DELIVERED, "It did not arrive"),
+    (FailureReason.ORIGINAL_DELIVERED, "Nothing was sent: the original export had arrived"),
+]
 
 
-class CorrectForm(CaseForm):
+class CorrectForm(AnswerForm):
     recorded_status = forms.ChoiceField(
-        widget=forms.HiddenInput(),
-        choices=[(status.value, status.value) for status in OPPOSITE],
-        error_messages={"required": INCOMPLETE_FORM, "invalid_choice": INCOMPLETE_FORM},
+        widget=forms.HiddenInput(), error_messages={"required": INCOMPLETE_FORM, "invalid_choice": INCOMPLETE_FORM}
     )
-    failure_reason = radio_choice("What happened instead?", [])
-    evidence_ref = short_text("Reference", help_text="The ticket or email that your decision is based on.")
-    reason = long_text("Reason", rows=2)
+    failure_reason = radio_choice("What happened instead?", FAILURES, required=False)
+    reason = conditional(long_text("Reason", rows=2))
+    against_proof = forms.BooleanField(
+        label="The proof is wrong: the partner never had this file",
+        required=False,
+        error_messages={"required": "To correct the record against its proof, confirm that the proof is wrong."},
+    )
 
-    def __init__(self, *args: Any, case: AttemptCase, **kwargs: Any) -> None:
-        super().__init__(*args, case=case, initial={"recorded_status": case.job.status}, **kwargs)
-        if self.data.get("recorded_status", case.job.status) != Status.COMPLETED:
+    def __init__(self, **kwargs: Any) -> None:
+        super().__init__(**kwargs)
+        job = self.case.job
+        self.new_status = OPPOSITE[job.status]
+        self.initial["recorded_status"] = job.status
+        self.fields["recorded_status"].choices = [(job.status, job.status)]  # type: ignore[attr-defined] # declared above
+        if self.new_status is Status.COMPLETED:
             del self.fields["failure_reason"]
-            return
-        reasons = list_failure_reasons(case.job, Status.FAILED)
-        self.fields["failure_reason"].choices = [(each.value, FAILURES[each]) for each in reasons if each]  # type: ignore[attr-defined] # declared above
-        if len(reasons) == 1:
-            self.fields["failure_reason"].widget = forms.HiddenInput()
-            self.initial["failure_reason"] = reasons[0]
+        elif job.replaces_job_id is None:
+            self.fields["failure_reason"] = forms.ChoiceField(choices=FAILURES[:1], widget=forms.HiddenInput())
+            self.initial["failure_reason"] = FailureReason.NOT_DELIVERED
 
     @property
-    def new_status(self) -> Status:
-        return OPPOSITE[Status(self.cleaned_data["recorded_status"])]
+    def is_deciding(self) -> bool:
+        return "save" not in self.data
 
     @property
-    def failure(self) -> FailureReason | None:
-        chosen = self.cleaned_data.get("failure_reason")
-        return FailureReason(chosen) if chosen else None
+    def is_proven(self) -> bool:
+        return self.answered_case.proven_status is self.new_status
+
+    @property
+    def is_against_proof(self) -> bool:
+        return self.new_status is Status.FAILED and self.answered_case.was_delivery_proved
+
+    def clean_decision(self) -> None:
+        self.require("evidence_ref")
+        self.require("reason")
+        if self.is_against_proof:
+            self.require("against_proof")
+        if self.new_status is Status.FAILED:
+            self.require("failure_reason")
+        elif not self.is_proven:
+            self.add_error(None, "Marking it as delivered requires proof. Enter what the partner says about its file.")
 
 
-class CorrectView(CaseAction):
+class CorrectView(AnswerPage):
     name = "correct"
     permission = "correct_exportjob"
     form_class = CorrectForm
-    title = submit_label = "Correct the record"
-
-    @classmethod
-    def accepts(cls, _request: HttpRequest, situation: Situation) -> bool:
-        job = situation.job
-        return (
-            Status(job.status) in OPPOSITE
-            and not situation.is_corrected
-            and job.delivery_authorized_at is not None
-            and not job.destination.traits.stores_files
-            and (job.status == Status.COMPLETED or load_attempt_case(job).proven_status is Status.COMPLETED)
-        )
+    title = "Correct the record"
+    template_name = "admin/reconciliation/correct.html"
 
     @classmethod
     def get_label(cls, job: ExportJob) -> str:
         return "Mark as not delivered" if job.status == Status.COMPLETED else "Mark as delivered"
 
-    def list_choices(self) -> list[tuple[str, list[str | SafeString]]]:
-        new_status = OPPOSITE.get(Status(self.case.job.status), Status.COMPLETED)
-        return [(BADGES[new_status].label, describe_consequences(self.case, new_status))]
-
-    def act(self, form: CorrectForm) -> HttpResponse:
-        job = self.record
-        decision = Decision(
-            tenant_id=job.tenant_id,
-            job_id=job.id,
-            found_status=Status(form.cleaned_data["recorded_status"]),
-            status=form.new_status,
-            failure_reason=form.failure,
-            decided_by=self.actor,
-            **{name: form.cleaned_data[name] for name in ("attempt_id", "evidence_count", "evidence_ref", "reason")},
-        )
-        return self.respond(
-            correct_outcome(decision),
-            recorded=f"The record was corrected to: {BADGES[form.new_status].label}.",
-            changed="The record or its replacement has changed. Nothing was recorded.",
-        )
-
-    def find_obstacle(self) -> Notice | None:
+    @classmethod
+    def find_obstacle(cls, request: HttpRequest, history: History) -> Notice | None:
         """Repeat the checks of `correct_outcome()`."""
-        case = self.case
-        job = case.job
-        if job.destination.traits.stores_files:
-            return Notice("grey", "The record of a download cannot be corrected.", ("Start a new export instead.",))
-        if case.corrected is not None:
-            notes = (describe_earlier_decision(case.corrected), "A record can be corrected only once.")
+        job = history.job
+        if obstacle := _find_status_obstacle(job):
+            return obstacle
+        if corrected := history.find_event(EventKind.CORRECTED):
+            notes = (describe_earlier_decision(corrected), "A record can be corrected only once.")
             return Notice("grey", "This record has already been corrected.", notes)
-        if Status(job.status) not in OPPOSITE:
-            return Notice("grey", "Only the record of an export that was delivered or failed can be corrected.")
-        if job.delivery_authorized_at is None:
-            return Notice("grey", "It was never sent, so there is nothing to correct.")
-        reconciled_by = case.reconciled.observed_by if case.reconciled else None
-        if reconciled_by in find_possible_aliases(self.actor) and not job.tenant.allows_self_approval:
-            if reconciled_by != self.actor:
-                return Notice("amber", "Another person has to correct this export.", (UNCONFIRMED_ALIAS,))
-            advice = "For a one-person team, an owner can allow self-approval in the organization's settings."
-            return Notice("amber", "You reconciled this export, so another user has to correct it.", (advice,))
+        if obstacle := _find_personal_obstacle(actor_name(request.user), history):
+            return obstacle
         if job.status == Status.COMPLETED:
             return None
-        if case.proven_status is not Status.COMPLETED:
-            link = ("Add evidence", export_url(job.id, "evidence"))
-            return Notice("amber", "Marking it as delivered requires proof.", (case.missing_proof,), (link,))
+
+        if not describe_needed_proof(load_case(job)):
+            note = "Given the other records, no answer of the partner can prove that this export's file arrived."
+            return Notice("grey", "Marking it as delivered requires proof.", (note,))
         if job.replaces_job_id and (other := find_other_replacement(job)):
-            link = ("Open that replacement", export_url(other.id))
-            return Notice(
-                "amber", "Another replacement is in progress or was sent. Cancel or correct it first.", (), (link,)
-            )
+            sentence = "Another replacement is in progress or was sent, so this one cannot be marked as delivered."
+            return Notice("amber", sentence, links=(("Open that replacement", export_url(other.id)),))
         return None
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        job = self.case.job
+        consequences = describe_consequences(job, OPPOSITE[job.status])
+        return super().get_context_data(button=self.get_label(job), consequences=consequences, **kwargs)
+
+    def decide(self, form: CorrectForm) -> HttpResponse:
+        values = form.cleaned_data
+        decision = Decision(
+            tenant_id=self.record.tenant_id,
+            job_id=self.record.id,
+            attempt_id=values["attempt_id"],
+            found_status=Status(values["recorded_status"]),
+            status=form.new_status,
+            failure_reason=FailureReason(values["failure_reason"]) if "failure_reason" in values else None,
+            evidence_count=len(form.answered_case.evidence),
+            decided_by=self.actor,
+            evidence_ref=values["evidence_ref"],
+            reason=values["reason"],
+        )
+        return self.respond(correct_outcome(decision), f"The record was corrected to: {BADGES[form.new_status].label}.")
+
+
+class LateAnswerView(AnswerPage):
+    """Takes the place of `CorrectView` if the user cannot correct the record.
+
+    The answer still matters: it can dispute the record, and it makes a partner that has the file get privacy notices.
+    """
+
+    name = "answer"
+    label = title = "Record the partner's answer"
+    permission = "reconcile_exportjob"
+
+    @classmethod
+    def find_obstacle(cls, request: HttpRequest, history: History) -> Notice | None:
+        if CorrectView.is_allowed(request) and CorrectView.find_obstacle(request, history) is None:
+            link = (CorrectView.title, export_url(history.job.id, CorrectView.name))
+            return Notice("grey", "Enter the answer where you can also correct the record.", links=(link,))
+        return _find_status_obstacle(history.job)
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        return super().get_context_data(notice=CorrectView.find_obstacle(self.request, self.history), **kwargs)
+
+
+def _find_status_obstacle(job: ExportJob) -> Notice | None:
+    if job.destination.traits.stores_files:
+        return Notice("grey", "The record of a download cannot be corrected.", ("Start a new export instead.",))
+    if job.status not in OPPOSITE:
+        return Notice("grey", "Only the record of an export that was delivered or failed can be corrected.")
+    if job.delivery_authorized_at is None:
+        return Notice("grey", "It was never sent, so there is nothing to correct.")
+    return None
+
+
+def _find_personal_obstacle(actor: str, history: History) -> Notice | None:
+    """Apply the two-person rule: whoever reconciled an export does not correct it."""
+    reconciled = history.find_event(EventKind.RECONCILED)
+    if reconciled is None or history.job.tenant.allows_self_approval:
+        return None
+    if reconciled.observed_by == actor:
+        advice = "For a one-person team, an owner can allow self-approval in the organization's settings."
+        return Notice("amber", "You reconciled this export, so another user has to correct it.", (advice,))
+    if reconciled.observed_by in find_possible_aliases(actor):
+        return Notice("amber", "Another person has to correct this export.", (UNCONFIRMED_ALIAS,))
+    return None

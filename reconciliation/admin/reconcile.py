@@ -1,72 +1,79 @@
 """The page on which staff decide whether an export with an unknown outcome was delivered."""
 
-from django.http import HttpRequest, HttpResponse, QueryDict
-from django.utils.safestring import SafeString
+from typing import Any
 
-from exports.admin.base.forms import conditional, long_text, radio_choice, short_text
+from django.http import HttpRequest, HttpResponse
+from django.utils.html import format_html
+
+from exports.admin.base.forms import conditional, long_text, radio_choice
 from exports.admin.base.views import Notice
-from exports.admin.exports.situations import Situation
 from exports.admin.status_text import BADGES
-from exports.states import FailureReason, Status
+from exports.queries.evidence_text import find_cause
+from exports.queries.history import History
+from exports.states import EventKind, FailureReason, Status
 from reconciliation.actions import Decision, reconcile_outcome
-from reconciliation.admin.case import (
-    AttemptCase,
-    CaseAction,
-    CaseForm,
-    describe_consequences,
-    describe_earlier_decision,
-)
-
-CHOICES = [
-    (Status.COMPLETED.value, "It arrived"),
-    (Status.FAILED.value, "It did not arrive"),
-]
+from reconciliation.admin.answer_form import AnswerForm
+from reconciliation.admin.answer_page import AnswerPage
+from reconciliation.admin.case import describe_consequences, describe_earlier_decision
 
 
-class ReconcileForm(CaseForm):
-    """The form for choosing an export's outcome.
+class ReconcileForm(AnswerForm):
+    """Only an outcome that the evidence proves is preselected. Any other needs a reason and a reference."""
 
-    Unless the evidence proves the chosen outcome, the user must give a reason and cite a ticket or email.
-    """
+    resolution = radio_choice("Did the file arrive?", [], required=False)
+    reason = conditional(long_text("Reason", rows=2, help_text="Needed unless the records prove this outcome."))
 
-    resolution = radio_choice("Did the file arrive?", CHOICES)
-    evidence_ref = conditional(short_text("Reference"))
-    reason = conditional(long_text("Reason", rows=2))
+    def __init__(self, **kwargs: Any) -> None:
+        super().__init__(**kwargs)
+        job = self.case.job
+        self.initial["resolution"] = self.case.proven_status or Status.OUTCOME_UNKNOWN
+        self.fields["resolution"].choices = [  # type: ignore[attr-defined] # declared above
+            (Status.OUTCOME_UNKNOWN, _label("Not yet", "Only the answer is saved, and the outcome stays unknown.")),
+            (Status.COMPLETED, _label("It arrived", describe_consequences(job, Status.COMPLETED))),
+            (Status.FAILED, _label("It did not arrive", describe_consequences(job, Status.FAILED))),
+        ]
 
-    def __init__(self, data: QueryDict | None, *, case: AttemptCase) -> None:
-        super().__init__(data, case=case, initial={"resolution": case.proven_status})
-        reference = self.fields["evidence_ref"]
-        reason = self.fields["reason"]
-        if case.proven_status is None:
-            reference.help_text = "The ticket or email that your decision is based on."
-            reason.help_text = "Explain why you are sure without proof."
-        else:
-            reference.help_text = reason.help_text = "Required only if you decide against the records."
-        self.is_proven = case.proven_status is not None and self["resolution"].value() == case.proven_status
-        reference.required = reason.required = not self.is_proven
+    @property
+    def is_deciding(self) -> bool:
+        return self["resolution"].value() in {Status.COMPLETED, Status.FAILED}
+
+    @property
+    def is_proven(self) -> bool:
+        return Status(self.cleaned_data["resolution"]) is self.answered_case.proven_status
+
+    def clean_decision(self) -> None:
+        if self.has_unseen_difference:
+            # The outcome was chosen without knowing this, so the form comes back without it.
+            self.data = dict(self.data.items()) | {"resolution": Status.OUTCOME_UNKNOWN}
+        elif not self.is_proven:
+            self.require("evidence_ref")
+            self.require("reason")
 
 
-class ReconcileView(CaseAction):
+def _label(choice: str, consequence: str) -> str:
+    return format_html('<span><strong>{}</strong> <span class="under">{}</span></span>', choice, consequence)
+
+
+class ReconcileView(AnswerPage):
     name = "reconcile"
-    label = title = submit_label = "Reconcile"
+    label = title = "Reconcile"
     permission = "reconcile_exportjob"
     form_class = ReconcileForm
+    template_name = "admin/reconciliation/reconcile.html"
 
     @classmethod
-    def accepts(cls, _request: HttpRequest, situation: Situation) -> bool:
-        job = situation.job
-        return job.status == Status.OUTCOME_UNKNOWN
-
-    def find_obstacle(self) -> Notice | None:
-        if self.case.job.status == Status.OUTCOME_UNKNOWN:
+    def find_obstacle(cls, _request: HttpRequest, history: History) -> Notice | None:
+        if history.job.status == Status.OUTCOME_UNKNOWN:
             return None
-        before = (describe_earlier_decision(self.case.reconciled),) if self.case.reconciled else ()
-        return Notice("grey", "Only an unknown outcome can be reconciled.", before)
+        reconciled = history.find_event(EventKind.RECONCILED)
+        notes = (describe_earlier_decision(reconciled),) if reconciled else ()
+        return Notice("grey", "Only an unknown outcome can be reconciled.", notes)
 
-    def list_choices(self) -> list[tuple[str, list[str | SafeString]]]:
-        return [(label, describe_consequences(self.case, Status(value))) for value, label in CHOICES]
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        title = f"Did {self.history.name_at_partner} arrive?"
+        return super().get_context_data(title=title, cause=find_cause(self.history), **kwargs)
 
-    def act(self, form: ReconcileForm) -> HttpResponse:
+    def decide(self, form: ReconcileForm) -> HttpResponse:
         job = self.record
         status = Status(form.cleaned_data["resolution"])
         decision = Decision(
@@ -77,13 +84,9 @@ class ReconcileView(CaseAction):
             failure_reason=FailureReason.NOT_DELIVERED if status is Status.FAILED else None,
             decided_by=self.actor,
             attempt_id=form.cleaned_data["attempt_id"],
-            evidence_count=form.cleaned_data["evidence_count"],
+            evidence_count=len(form.answered_case.evidence),
             evidence_ref=form.cleaned_data["evidence_ref"] or "the recorded evidence",
-            reason=form.cleaned_data["reason"] or form.case.conclusion,
+            reason=form.cleaned_data["reason"] or form.answered_case.verdict.reason,
         )
         justification = "" if form.is_proven else "Decided for the reason given."
-        return self.respond(
-            reconcile_outcome(decision, justification),
-            recorded=f"Recorded: {BADGES[status].label}.",
-            changed="Nothing was recorded. Reload the export.",
-        )
+        return self.respond(reconcile_outcome(decision, justification), f"Recorded: {BADGES[status].label}.")

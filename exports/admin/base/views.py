@@ -4,9 +4,8 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
-from typing import Any, ClassVar, Final, Generic, TypeVar
+from typing import Any, ClassVar, Generic, TypeVar
 
-from allauth.account.decorators import reauthentication_required
 from django.contrib import admin, messages
 from django.core.exceptions import BadRequest, ImproperlyConfigured, ValidationError
 from django.db import OperationalError
@@ -30,6 +29,7 @@ from exports.admin.base.access import (
     tenant_scope,
 )
 from exports.admin.base.navigation import Entry
+from exports.admin.base.reauthentication import require_reauthentication, restore_form
 from exports.contacts.locks import is_lock_timeout
 from exports.models import Tenant
 
@@ -40,7 +40,6 @@ Breadcrumbs = list[tuple[str, str]]
 """The label and URL of each parent page, outermost first."""
 Route = tuple[str, type["Page[Any]"], str]
 """The path of a page, its class and its URL name."""
-ALWAYS: Final = ("GET", "HEAD", "POST")
 
 Record = TypeVar("Record", bound=Model)
 
@@ -120,14 +119,14 @@ class Page(TemplateView, Generic[Record]):
         permission: The codename that the user needs, or several. An empty tuple admits every signed-in user.
         title: A format string with the fields `record` and `page`. The default is the parent's title.
         tenant_preposition: Appends the tenant to the title if the user has several, as in "New list in Nordwind".
-        reauthenticate_on: The HTTP methods for which the user must have authenticated in the last five minutes.
+        requires_reauthentication: Whether the user must confirm their identity to submit the page, but not to read it.
     """
 
     parent: ClassVar[Entry | RecordType[Any]]
     permission: ClassVar[str | tuple[str, ...]]
     title = ""
     tenant_preposition = ""
-    reauthenticate_on: ClassVar[tuple[str, ...]] = ()
+    requires_reauthentication: ClassVar[bool] = False
     http_method_names = ["get", "head", "post"]
 
     @classmethod
@@ -155,13 +154,10 @@ class Page(TemplateView, Generic[Record]):
         return actor_name(self.request.user)
 
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        restore_form(request)
         self.check_access()
-        respond: View = (
-            reauthentication_required(self._respond) if request.method in self.reauthenticate_on else self._respond
-        )
-        return respond(request, *args, **kwargs)
-
-    def _respond(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        if self.requires_reauthentication and request.method == "POST":
+            require_reauthentication(request)
         return self.intercept() or super().dispatch(request, *args, **kwargs)
 
     def check_access(self) -> None:

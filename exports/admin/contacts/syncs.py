@@ -1,12 +1,11 @@
 """The pages that set up, run and delete syncs. `exports.admin.file_syncs` sets up those that fetch files."""
 
 import ssl
-from collections.abc import Mapping
 from typing import Any, ClassVar, Final
 
 from django import forms
 from django.db import transaction
-from django.http import HttpRequest, HttpResponse, HttpResponseBase
+from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.utils import timezone
 from django.utils.decorators import method_decorator
@@ -14,10 +13,9 @@ from django.views.decorators.debug import sensitive_post_parameters
 
 from exports.admin.base import navigation
 from exports.admin.base.access import audit, require_permission
-from exports.admin.base.views import ALWAYS, FormPage, RecordType
+from exports.admin.base.views import FormPage, RecordType
 from exports.admin.contacts.imports import PERMISSIONS
 from exports.admin.schedules.forms import find_first_run
-from exports.compat.allauth import ReauthenticationRequired
 from exports.conf import get_settings
 from exports.contracts.checks import list_time_zones
 from exports.imports.lifecycle import start_sync
@@ -26,12 +24,6 @@ from exports.support.credentials import Secret, encrypt
 
 SYNC: Final = RecordType(DatabaseSync.objects.all(), "tenant_id", navigation.IMPORTS)
 DEFAULT_PORTS: Final = {DatabaseEngine.POSTGRESQL: 5432, DatabaseEngine.MYSQL: 3306}
-SECRETS_REMOVED: Final = "password_removed"
-"""The name of a marker field in the POST data.
-
-If the user must authenticate again before the form is processed, the view removes the sync's credential from the POST
-data and adds this field.
-"""
 SERVER_FIELDS: Final = ("engine", "host", "port", "database", "username", "tls_mode", "ca_certificate")
 """The form fields that identify a sync's database server.
 
@@ -63,11 +55,6 @@ class ScheduledForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the
         choices=lambda: [(name, name) for name in sorted(list_time_zones())],
         initial=timezone.get_current_timezone_name,
     )
-
-    @classmethod
-    def list_secrets(cls, data: Mapping[str, Any]) -> list[str]:
-        """Return the names of the submitted inputs that hold a secret."""
-        return [name for name in cls.secret_inputs if data.get(name)]
 
     def clean(self) -> None:
         if not self.errors:
@@ -111,9 +98,7 @@ class SyncForm(ScheduledForm):
 
     def __init__(self, **kwargs: Any) -> None:
         super().__init__(**kwargs)
-        if SECRETS_REMOVED in self.data:
-            self.fields["password"].error_messages["required"] = "Enter the password again. It has not been saved."
-        elif self.instance.ciphertext:
+        if self.instance.ciphertext:
             self.fields["password"].required = False
             self.fields["password"].help_text = "Leave empty to keep the password, unless the server changes."
 
@@ -159,22 +144,10 @@ class SyncPage(FormPage[DatabaseSync]):
 
 @method_decorator(sensitive_post_parameters(), name="dispatch")
 class SyncFormView(SyncPage):
-    reauthenticate_on = ALWAYS
+    requires_reauthentication = True
 
     def get_form_class(self) -> type[ScheduledForm]:
         return SyncForm
-
-    def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        """Clear the credential before a reauthentication, for which django-allauth stores the form unencrypted."""
-        try:
-            return super().dispatch(request, *args, **kwargs)
-        except ReauthenticationRequired:
-            if secrets := self.get_form_class().list_secrets(request.POST):
-                data = request.POST.copy()
-                for name in (*secrets, SECRETS_REMOVED):
-                    data[name] = ""
-                request.POST = data  # type: ignore[assignment] # the stubs declare it immutable
-            raise
 
     def act(self, form: ScheduledForm) -> HttpResponse:
         with transaction.atomic():

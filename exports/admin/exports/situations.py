@@ -54,7 +54,7 @@ class Situation:
 
     @property
     def is_corrected(self) -> bool:
-        return any(event.kind == EventKind.CORRECTED for event in self.history.attempt_events)
+        return self.history.find_event(EventKind.CORRECTED) is not None
 
     @property
     def is_undelivered(self) -> bool:

@@ -13,6 +13,7 @@ from exports.admin.status_text import StatusText, describe_decision, label_hold
 from exports.choices import HoldCause
 from exports.delivery import evidence
 from exports.models import AuditEntry, CancellationRequest, ExportAttemptEvent, Hold, Schedule
+from exports.queries.delivery_case import read_expected_file
 from exports.queries.evidence_text import describe_evidence, format_actor, format_size
 from exports.queries.history import History
 from exports.states import RETURNED, TERMINAL, CancellationOutcome, EventKind, Status
@@ -139,7 +140,8 @@ def _list_events(history: History) -> Iterator[Entry]:
         if isinstance(record, evidence.AboutToPublish) and not record.directly:
             yield Entry(event.recorded_at, f"Uploaded {format_size(history.job.expected_file_bytes)}")
         elif record is not None:
-            yield Entry(event.recorded_at, describe_evidence(record).removesuffix(".") + _added_by(event))
+            text = describe_evidence(record, read_expected_file(history.job))
+            yield Entry(event.recorded_at, text.removesuffix(".") + _added_by(event))
         else:
             yield _describe_transition(event, history)
 

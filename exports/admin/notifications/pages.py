@@ -21,7 +21,7 @@ from exports.admin.base import navigation
 from exports.admin.base.access import audit, may
 from exports.admin.base.formats import time_tag
 from exports.admin.base.lists import ConsoleAdmin
-from exports.admin.base.views import ALWAYS, FormPage, RecordType
+from exports.admin.base.views import FormPage, RecordType
 from exports.admin.notifications.forms import MANAGE_WEBHOOKS, SubscriptionForm
 from exports.feed_kinds import FeedKind
 from exports.models import AuditEntry, Channel, FeedEvent, Subscription
@@ -99,7 +99,7 @@ class SubscriptionView(FormPage[Subscription]):
 class IssueSecretView(FormPage[Subscription]):
     parent = WEBHOOK
     permission = "view_exportjob"
-    reauthenticate_on = ALWAYS
+    requires_reauthentication = True
     title = "Issue a signing secret"
     submit_label = "Issue secret"
     effects = (

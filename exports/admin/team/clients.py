@@ -22,7 +22,6 @@ from exports.admin.base.formats import render_active_badge, time_tag
 from exports.admin.base.forms import ActionForm, hidden_uuid, hide_only_tenant
 from exports.admin.base.lists import ConsoleAdmin
 from exports.admin.base.views import (
-    ALWAYS,
     FormPage,
     Notice,
     RecordType,
@@ -73,7 +72,7 @@ class ClientForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
 class AddClientView(FormPage[Any]):
     parent = navigation.CLIENTS
     permission = "add_client"
-    reauthenticate_on = ("POST",)
+    requires_reauthentication = True
     form_class = ClientForm
     title = "Add an API client"
 
@@ -90,7 +89,7 @@ class AddClientView(FormPage[Any]):
 class ClientView(FormPage[Client]):
     parent = CLIENT
     permission = "view_client"
-    reauthenticate_on = ("POST",)
+    requires_reauthentication = True
     template_name = "admin/exports/client.html"
     form_class = ClientForm
 
@@ -172,7 +171,7 @@ class IssueTokenView(FormPage[Client]):
 
     parent = CLIENT
     permission = "change_client"
-    reauthenticate_on = ALWAYS
+    requires_reauthentication = True
     form_class = TokenForm
     title = "Issue a token"
     submit_label = "Issue token"

@@ -17,6 +17,7 @@ from exports.access import TenantScope
 from exports.actions import team
 from exports.admin.base import navigation
 from exports.admin.base.access import current_user, public_url, tenant_scope
+from exports.admin.base.reauthentication import has_reauthenticated, require_reauthentication
 from exports.admin.base.views import FormPage, Page, RecordType
 from exports.admin.team.forms import InvitationForm
 from exports.models import Invitation, Tenant
@@ -43,7 +44,7 @@ def _make_link(request: HttpRequest, invitation: Invitation, *, is_emailed: bool
 class InviteView(FormPage[Any]):
     parent = navigation.TEAM
     permission = "add_membership"
-    reauthenticate_on = ("POST",)
+    requires_reauthentication = True
     form_class = InvitationForm
     title = "Invite a colleague"
     submit_label = "Create invitation"
@@ -78,12 +79,17 @@ class InvitationView(Page[Invitation]):
 
     parent = RecordType(lambda request: find_invitations(tenant_scope(request)), "tenants", navigation.TEAM)
     permission = "add_membership"
-    reauthenticate_on = ("GET", "HEAD")
     template_name = "admin/team/invitation.html"
     title = "Invitation for {record.email}"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        link = _make_link(self.request, self.record) if self.record.invited_by == self.request.user else ""
+        # The link is a credential, which a stolen session must not reveal.
+        if "link" in self.request.GET:
+            require_reauthentication(self.request)
+        link = ""
+        if self.record.invited_by == self.request.user and has_reauthenticated(self.request):
+            link = _make_link(self.request, self.record)
+
         has_account = User.objects.filter(email__iexact=self.record.email).exists()
         return super().get_context_data(invitation=self.record, link=link, has_account=has_account, **kwargs)
 

@@ -55,7 +55,7 @@ class TeamView(Page[Any]):
 
 class MemberPage(FormPage[User]):
     parent = MEMBER
-    reauthenticate_on = ("POST",)
+    requires_reauthentication = True
 
 
 class MemberView(MemberPage):

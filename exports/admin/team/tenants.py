@@ -53,7 +53,7 @@ class TenantForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
 class AddTenantView(FormPage[Any]):
     parent = navigation.TENANTS
     permission = "add_tenant"
-    reauthenticate_on = ("POST",)
+    requires_reauthentication = True
     form_class = TenantForm
     title = "Add an organization"
 
@@ -69,7 +69,7 @@ class AddTenantView(FormPage[Any]):
 class EditTenantView(FormPage[Tenant]):
     parent = RecordType(Tenant.objects.all(), "id", navigation.TENANTS, "exports_tenant_change")
     permission = "change_tenant"
-    reauthenticate_on = ("POST",)
+    requires_reauthentication = True
     form_class = TenantForm
     title = "Edit {record}"
 

@@ -5,6 +5,7 @@
    data-preview     On input, post this form with preview=yes and replace the elements with the listed ids.
    data-key         Keep this element and its inputs during a preview, unless the attribute's value has changed.
    data-submit      Submit this form when one of its select boxes changes, through its data-refresh button if it has one.
+   data-resets      On input in this element, select the first radio button with the given name.
    data-copy        Copy the attribute's value.
    data-print       Print the page.
    data-select-all  Toggle all checkboxes with the given name. */
@@ -157,6 +158,12 @@
         } catch {
             prompt("Copy this text:", target.dataset.copy); // the clipboard API requires HTTPS
         }
+    });
+
+    document.addEventListener("input", ({ target }) => {
+        const name = target.closest("[data-resets]")?.dataset.resets;
+        const [first] = name ? document.getElementsByName(name) : [];
+        if (first) first.checked = true;
     });
 
     document.addEventListener("change", ({ target }) => {

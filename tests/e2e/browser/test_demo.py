@@ -6,6 +6,7 @@ import pytest
 from playwright.sync_api import Browser, Page
 
 from config.processes import PROCESSES
+from tests.support.browser.guide_examples import enter_true_answer
 from tests.support.demo import Demo, running_demo
 from tests.support.installation import manage
 
@@ -24,9 +25,6 @@ def start(page: Page, demo: Demo, scenario: str, action: str = "") -> None:
     if action:
         page.get_by_role("link", name=action, exact=True).click()
         page.wait_for_load_state()
-    if "reauthenticate" in page.url:
-        page.get_by_label("Password").fill(demo.password)
-        page.get_by_role("button", name="Confirm").click()
 
 
 def submit(page: Page, expected: str, **values: str) -> None:
@@ -49,8 +47,10 @@ def follow_scenarios(page: Page, demo: Demo) -> None:
     submit(page, "Too late to stop")
 
     start(page, demo, "Download a file", "Download")
+    page.get_by_role("button", name="Download the file").click()
+    page.get_by_label("Password").fill(demo.password)
     with page.expect_download() as download:
-        page.get_by_role("button", name="Download the file").click()
+        page.get_by_role("button", name="Confirm").click()
     assert download.value.path().read_text().startswith("external_id,given_name")
 
     start(page, demo, "Replace a failure", "Replace")
@@ -65,7 +65,10 @@ def follow_scenarios(page: Page, demo: Demo) -> None:
     submit(page, "root confirmed it", reference="Ticket 7", reason="Confirmed by phone.")
 
     start(page, demo, "Correct a record")
-    submit(page, "root recorded that it did not arrive", reference="Ticket 8", reason="Lost at the partner.")
+    enter_true_answer(page, demo, "Ticket 8")
+    page.get_by_label("Reason").fill("The partner found it.")
+    page.get_by_role("button", name="Mark as delivered").click()
+    page.locator(".notice", has_text="root confirmed it: Ticket 8").wait_for()
 
 
 def test_every_demo_scenario_ends_with_the_expected_outcome(chromium: Browser, demo: Demo) -> None:

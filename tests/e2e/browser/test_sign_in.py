@@ -141,17 +141,19 @@ def fill_in(tab: BrowserTab, path: str, action: str) -> None:
     page = tab.open(path)
     if action == "reconcile":
         page.get_by_role("radio", name="It did not arrive").check()
+    else:
+        page.get_by_label("The proof is wrong").check()
     page.get_by_label("Reference").fill("ticket 9")
     page.get_by_label("Reason").fill("The partner never had it.")
 
 
-DECISIONS = {"reconcile": (Status.OUTCOME_UNKNOWN, "Reconcile"), "correct": (Status.COMPLETED, "Correct the record")}
+DECISIONS = {"reconcile": (Status.OUTCOME_UNKNOWN, "Reconcile"), "correct": (Status.COMPLETED, "Mark as not delivered")}
 
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("action", DECISIONS)
 def test_outcome_form_is_saved_after_the_user_reauthenticates(
-    anonymous: BrowserTab, rita: User, destination: Destination, settings: Any, action: str
+    anonymous: BrowserTab, rita: User, destination: Destination, action: str
 ) -> None:
     status, button = DECISIONS[action]
     AuthenticatorFactory.create(user=rita)
@@ -159,13 +161,11 @@ def test_outcome_form_is_saved_after_the_user_reauthenticates(
     anonymous.submit_password("rita")
     enter_code(anonymous, generate_totp_code())
     anonymous.page.wait_for_url(f"**{LIST}")
-    anonymous.open(f"{LIST}{job.id}/{action}/")
-    anonymous.check_accessibility(f"prove-before-{action}")
-    enter_code(anonymous, generate_totp_code(), "Confirm")
     fill_in(anonymous, f"{LIST}{job.id}/{action}/", action)
-    settings.ACCOUNT_REAUTHENTICATION_TIMEOUT = 0  # five minutes have passed
+    anonymous.check_accessibility(action)
     press(anonymous, button)
-    settings.ACCOUNT_REAUTHENTICATION_TIMEOUT = 300
+    anonymous.page.wait_for_url("**/reauthenticate/**")
+    anonymous.check_accessibility(f"prove-before-{action}")
     enter_code(anonymous, generate_totp_code(), "Confirm")
 
     anonymous.page.wait_for_url("**/change/")

@@ -61,7 +61,7 @@ ACTION_ROLES = {
     "replace_agreement": APPROVERS,
     "reconcile": STAFF,
     "correct": STAFF,
-    "evidence": STAFF,
+    "answer": STAFF,
 }
 """Maps each export action in the console to the user role that is needed to open the action's page."""
 SHARED_WITH_DOWNLOADERS = {"cancel", "cancel_outcome", "again", "send_now"}
@@ -88,8 +88,7 @@ class TenantPages:
 
     def action_url(self, name: str) -> str:
         more = [self.request_id] if name == "cancel_outcome" else []
-        url = reverse(f"admin:exports_exportjob_{name}", args=[self.job.id, *more])
-        return f"{url}?kind=document" if name == "evidence" else url
+        return reverse(f"admin:exports_exportjob_{name}", args=[self.job.id, *more])
 
     def records(self) -> dict[str, object]:
         """Map each model name to the primary key of a sample object that belongs to `self.tenant`."""

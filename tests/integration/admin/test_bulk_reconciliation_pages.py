@@ -10,8 +10,8 @@ from exports.models import BulkAction, BulkActionItem, Destination, ExportAttemp
 from exports.sql import execute
 from exports.states import EventKind, Status
 from tests.support import decisions, transitions
-from tests.support.console.pages import fields_of, run_bulk_actions, sign_in_as, text_of
-from tests.support.constants import ALIASES, CONTENT, SHA256
+from tests.support.console.pages import expire_reauthentication, fields_of, run_bulk_actions, sign_in_as, text_of
+from tests.support.constants import ALIASES, CONTENT, PASSWORD, SHA256
 from tests.support.export_series import ExportSeries
 from tests.support.factories import BatchState, DestinationFactory, ExportBatchFactory, ExportFactory
 from tests.support.queries import reload
@@ -239,3 +239,24 @@ def test_replacement_file_does_not_prove_that_the_original_arrived(
     staff = sign_in_as("Reconciliation staff", series.recipient.tenant)
 
     assert "Inconclusive, left unchanged · 1 export" in submit_list(staff, plan(staff, lost), listed)
+
+
+def test_listed_file_that_is_recorded_as_failed_is_shown_and_disputed(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    unknown = ExportFactory.create(destination=approved_destination, unknown=True)
+    failed, unlisted = ExportFactory.create_batch(2, destination=approved_destination, reconciled_to_failed=True)
+    path = plan(staff, unknown)
+    expire_reauthentication(staff)
+
+    shown = submit_list(staff, path, f"name,size,sha256\n{line(unknown)}\n{line(failed)}")
+
+    assert f"but recorded as failed · 1 export File Why {failed.expected_file_name}" in shown
+    assert f"Proved delivered · 1 export File Why {unknown.expected_file_name}" in shown
+    assert str(unlisted.expected_file_name) not in shown
+    prompt = staff.post(path, REASON)["Location"]
+    assert BulkAction.objects.get().confirmed_at is None
+    staff.post(prompt, {"password": PASSWORD})
+    run_bulk_actions()
+    assert outcomes(unknown, failed) == ["Completed", "AnswerSaved"]
+    assert "Disputed" in text_of(staff.get(f"{LIST}{failed.id}/change/"))

@@ -321,7 +321,7 @@ def test_delivered_export_offers_its_rare_actions_only_under_more(approved_desti
     shown = page(sign_in_with_all_roles(job.tenant), job)
 
     more, rest = shown.split('<details class="more">')[1].split("</details>", 1)
-    assert re.findall(r">([^<]+)</a>", more) == ["Run again", "Mark as not delivered", "Add evidence to the record"]
+    assert re.findall(r">([^<]+)</a>", more) == ["Run again", "Mark as not delivered"]
     assert not re.search("/(correct|evidence)/", rest)
 
 

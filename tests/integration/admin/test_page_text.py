@@ -7,7 +7,7 @@ import pytest
 from exports.models import Tenant
 from tests.support.console.crawler import list_pages, resolve_url
 from tests.support.console.page_data import PageData
-from tests.support.console.pages import signed_in
+from tests.support.console.pages import expire_reauthentication, signed_in
 from tests.support.console.text_rules import RULES
 from tests.support.constants import ALIASES
 from tests.support.factories import ExportFactory, UserFactory
@@ -28,10 +28,13 @@ def test_every_page_follows_the_rules_for_text() -> None:
     data.grow(1, adds_tenants=False)
     ExportFactory.create(destination=data.destination, reconciled_to_failed=True)
     web_client = signed_in(UserFactory.create(is_superuser=True, tenants=[data.tenant]))
+    expire_reauthentication(web_client)
     pages = [page for page in list_pages(data.tenant) if not page.name.startswith("list ")]
 
     responses = {page.name: web_client.get(resolve_url(web_client, page)) for page in pages}
 
+    prompts = [name for name, response in responses.items() if "reauthenticate" in response.get("Location", "")]
+    assert not prompts, "Reading a page must not ask for the password."
     violations = [
         f"{name}: {rule}: {found}"
         for name, response in responses.items()

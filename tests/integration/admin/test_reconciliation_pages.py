@@ -28,7 +28,6 @@ from tests.support.factories import (
     UserFactory,
 )
 from tests.support.queries import reload
-from tests.support.recovery import recover
 from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -37,7 +36,7 @@ ARRIVED = {"resolution": "Completed", "evidence_ref": "ticket 7", "reason": "the
 CORRECTION = {"evidence_ref": "ticket 9", "reason": "the partner never had it"}
 NOT_ARRIVED = {
     "reconcile": {**ARRIVED, "resolution": "Failed"},
-    "correct": {**CORRECTION, "failure_reason": "NotDelivered"},
+    "correct": {**CORRECTION, "failure_reason": "NotDelivered", "against_proof": "on"},
 }
 
 
@@ -77,7 +76,7 @@ def test_reconciliation_page_shows_and_explains_the_evidence(
     page = staff.get(get_url(job))
 
     shown = text_of(page)
-    sides = shown.partition("For delivery ")[2].partition("What happens next")[0]
+    sides = shown.partition("For delivery ")[2]
     arrived, _, rest = sides.partition(" Against delivery ")
     missing, _, neither = rest.partition(" Inconclusive ")
     assert f"The server did not confirm {job.expected_file_name}. It is there" in arrived
@@ -154,7 +153,7 @@ def test_reconciliation_requires_an_evidence_reference_if_the_outcome_is_unprove
     response = submit_form(staff, get_url(job), resolution="Completed")
 
     assert response.context["form"].errors.keys() == {"evidence_ref", "reason"}
-    assert "(optional)" not in text_of(response)
+    assert not re.search(r"(Reference|Reason) \(optional\)", text_of(response))
     assert status_of(job) == Status.OUTCOME_UNKNOWN
     assert submit_form(staff, get_url(job), **ARRIVED).status_code == 302
     assert status_of(job) == Status.COMPLETED
@@ -169,18 +168,14 @@ def test_form_explains_which_evidence_a_correction_requires(
         destination=DestinationFactory.create(approved=True, tenant=tenant, terms={"size_identifies": size_identifies}),
         reconciled_to_failed=True,
     )
-    staff.cookies["timezone"] = "Pacific/Auckland"
-    for action in ("evidence", "correct"):
-        assert ("size or SHA-256" in text_of(staff.get(get_url(job, action)))) is size_identifies
+    assert ("size or SHA-256" in text_of(staff.get(get_url(job, "correct")))) is size_identifies
 
-    submit_form(
-        staff, get_url(job, "evidence"), statement="received", size=str(job.expected_file_bytes), reference="ticket 1"
-    )
+    submit_form(staff, get_url(job, "correct"), **STATEMENT, size=str(job.expected_file_bytes), save="yes")
 
     record = seen.decode(ExportAttemptEvent.objects.latest("id").detail)
     assert isinstance(record, seen.PartnerStatement)
-    assert abs(record.observed_at - job.created_at) < timedelta(hours=1)  # the default is now, in the user's zone
-    assert submit_form(staff, get_url(job, "correct"), **CORRECTION).status_code == (302 if size_identifies else 409)
+    assert abs(record.observed_at - job.created_at) < timedelta(hours=1)
+    assert submit_form(staff, get_url(job, "correct"), **CORRECTION).status_code == (302 if size_identifies else 400)
 
 
 @pytest.mark.exhaustive
@@ -249,8 +244,8 @@ def test_cannot_change_a_failed_export_to_delivered_without_proof(
     job = ExportFactory.create(destination=approved_destination, reconciled_to_failed=True)
     waiting = replacement_of(job)
     refused = submit_form(staff, get_url(job, "correct"), **CORRECTION)
-    assert refused.status_code == 409
-    assert get_url(job, "evidence") in refused.content.decode()
+    assert refused.status_code == 400
+    assert "Marking it as delivered requires proof." in text_of(refused)
     transitions.append_evidence(job, decisions.build_partner_statement(job))
     with session("default") as holder:  # the page must open while both rows are locked
         holder.execute("BEGIN")
@@ -336,63 +331,48 @@ def test_reconciliation_and_correction_require_an_attempt_id(
     assert status_of(job) == job.status
 
 
-STATEMENT = {"statement": "received", "reference": "mail of 3 May", "observed_at": "2020-05-03T10:00"}
-
-
-def test_evidence_form_offers_the_newest_attempts(
-    staff: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr("reconciliation.admin.add_evidence.MAX_ATTEMPTS_SHOWN", 2)
-    job = ExportFactory.create(destination=approved_destination)
-    for _ in range(2):
-        transitions.claim(job, approved_destination)
-        transitions.expire_lease(job)
-        recover()
-    transitions.claim(job, approved_destination)
-    transitions.authorize(reload(job), approved_destination)
-
-    page = staff.get(f"{get_url(job, 'evidence')}?kind=statement")
-
-    assert re.findall(r"Attempt \d", text_of(page)) == ["Attempt 3", "Attempt 2"]
+STATEMENT = {"statement": "received", "evidence_ref": "mail of 3 May"}
 
 
 def test_submitting_a_partner_statement_twice_creates_one_evidence_record(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
-    path = "?kind=statement"
-    described = {"size": str(len(CONTENT)), "sha256": SHA256.hex().upper(), "note": "by telephone"}
-    opened = staff.get(f"{get_url(job, 'evidence')}{path}")
+    described = {"size": str(len(CONTENT)), "sha256": SHA256.hex().upper()}
+    opened = staff.get(get_url(job))
 
-    responses = [submit(staff, f"{get_url(job, 'evidence')}{path}", opened, **STATEMENT, **described) for _ in range(2)]
+    responses = [submit(staff, get_url(job), opened, **STATEMENT, **described) for _ in range(2)]
 
     assert {response["Location"] for response in responses} == {get_url(job)}
     event = ExportAttemptEvent.objects.get(job_id=job.id, observed_by="user:rita")
     record = seen.decode(event.detail)
     assert isinstance(record, seen.PartnerStatement)
     assert (record.received, record.observed_by, record.size) == (True, "user:rita", len(CONTENT))
-    assert (record.sha256, record.reference, record.note) == (SHA256.hex(), "mail of 3 May", "by telephone")
+    assert (record.sha256, record.reference) == (SHA256.hex(), "mail of 3 May")
     assert (event.attempt_id, status_of(job)) == (job.attempt_id, Status.OUTCOME_UNKNOWN)
 
 
-def test_reporting_a_missing_control_file_triggers_a_poll(staff: RoleClient, approved_destination: Destination) -> None:
-    job = ExportFactory.create(destination=approved_destination, unknown=True)
+def test_reporting_a_missing_control_file_triggers_a_poll(staff: RoleClient, tenant: Tenant) -> None:
+    terms = {"control_files": [{"suffix": ".fin"}]}
+    job = ExportFactory.create(
+        destination=DestinationFactory.create(approved=True, tenant=tenant, terms=terms), unknown=True
+    )
     Destination.objects.update(polled_at=job.created_at)
 
-    submit_form(staff, f"{get_url(job, 'evidence')}?kind=statement", **STATEMENT | {"statement": "incomplete"})
+    submit_form(staff, get_url(job), **STATEMENT | {"statement": "incomplete"})
 
     assert Destination.objects.get(id=job.destination_id).polled_at is None
     assert "The partner said that only the control file is missing" in text_of(staff.get(get_url(job)))
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize(("kind", "record"), [("revoked", seen.AccessRevoked), ("document", seen.Document)])
+@pytest.mark.parametrize(("field", "record"), [("is_revoked", seen.AccessRevoked), ("note", seen.Document)])
 def test_user_can_add_evidence_to_a_completed_export(
-    staff: RoleClient, approved_destination: Destination, kind: str, record: type
+    staff: RoleClient, approved_destination: Destination, field: str, record: type
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)
 
-    submit_form(staff, f"{get_url(job, 'evidence')}?kind={kind}", reference="ticket 3", observed_at="2020-05-03T10:00")
+    submit_form(staff, get_url(job, "correct"), evidence_ref="ticket 3", save="yes", **{field: "on"})
 
     assert isinstance(seen.decode(ExportAttemptEvent.objects.filter(job_id=job.id).latest("id").detail), record)
     assert status_of(job) == Status.COMPLETED
@@ -417,7 +397,7 @@ def test_reconciliation_urls_require_a_configured_reconciler_role(*, has_role: b
 
     names = {name.removeprefix("exports_exportjob_") for name in done.stdout.split()}
     assert {"cancel", "terms", "replace"} <= names
-    assert names.isdisjoint({"reconcile", "correct", "evidence"}) is not has_role
+    assert names.isdisjoint({"reconcile", "correct", "answer"}) is not has_role
 
 
 @pytest.mark.exhaustive

@@ -15,6 +15,7 @@ from django.utils import timezone
 
 from exports.imports.lifecycle import start_sync
 from exports.models import Contact, ContactImport, DatabaseSync, ImportStatus, Tenant
+from exports.support.credentials import decrypt
 from exports.support.network import LOOPBACK_NETWORKS
 from tests.support.console.pages import fields_of, submit_form, text_of
 from tests.support.constants import PASSWORD
@@ -307,9 +308,9 @@ def test_reauthentication_keeps_the_crm_password_out_of_the_session(
 
     assert "the-crm-password" not in str([session.get_decoded() for session in Session.objects.all()])
     settings.ACCOUNT_REAUTHENTICATION_TIMEOUT = 300
-    resumed = manager.post(interrupted["Location"], {"password": PASSWORD})
-    assert "Enter the password again" in text_of(resumed)
-    assert fields_of(resumed)["name"] == "Renamed"
+    manager.post(interrupted["Location"], {"password": PASSWORD})
+    saved = DatabaseSync.objects.get(name="Renamed")
+    assert decrypt(bytes(saved.ciphertext), settings.EXPORTS.credential_keys).password == "the-crm-password"
 
 
 def run_on_schedule() -> ContactImport:

@@ -17,7 +17,7 @@ from config.dev.partner import PartnerAccount
 from exports.errors import PartnerUnavailableError
 from exports.models import ContactImport, DatabaseSync, PrivacyRequest, Tenant
 from tests.support.console.pages import fields_of, signed_in, submit_form, text_of
-from tests.support.constants import UNUSED_HOST_KEY
+from tests.support.constants import PASSWORD, UNUSED_HOST_KEY
 from tests.support.contacts import preview_and_confirm, read_values, run_imports
 from tests.support.factories import ContactFactory, ListFactory, UserFactory
 from tests.support.roles import RoleClient
@@ -367,9 +367,11 @@ def test_credential_is_not_stored_while_the_user_confirms_their_identity(
 
     stored = str([each.get_decoded() for each in Session.objects.all()])
     assert "reauthenticate" in response["Location"]
-    assert "pattern=crm-" in stored
     assert quote_plus(partner.password) not in stored
     assert "a-private-key" not in stored
+    resumed = manager.post(response["Location"], {"password": PASSWORD})
+    assert fields_of(resumed)["pattern"] == "crm-*.csv"
+    assert f'action="{NEW}sftp"' in resumed.content.decode()
 
 
 def test_only_a_privacy_officer_sets_up_or_changes_a_sync_of_objections(

@@ -114,7 +114,7 @@ def test_download_is_not_corrected(shop: PrintShop, local_worker: LocalWorker) -
 
     assert decisions.correct(job) is DecisionResult.IS_DOWNLOAD
     assert "cannot be corrected" in text_of(user.post(f"{EXPORTS}{job.id}/correct/"))
-    assert "needs no evidence" in text_of(user.post(f"{EXPORTS}{job.id}/evidence/"))
+    assert "cannot be corrected" in text_of(user.post(f"{EXPORTS}{job.id}/answer/"))
     assert ExportAttemptEvent.objects.count() == events
 
 

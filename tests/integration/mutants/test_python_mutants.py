@@ -167,7 +167,12 @@ GUARDS = [
     ("transports.download.downloading", "_require(_record(job, user_id))", "_record(job, user_id)", _DOWNLOADS),
     ("transports.download.downloading", "name_links_lock(job.tenant_id)", "'another'", _DOWNLOAD_RACES),
     ("transports.download.downloading", ".filter(id=download_id).exists()", "", "downloads/test_crashes.py"),
-    ("admin.transports.download.page", "reauthenticate_on = ALWAYS", "reauthenticate_on = ()", _DOWNLOADS),
+    (
+        "admin.transports.download.page",
+        "requires_reauthentication = True",
+        "requires_reauthentication = False",
+        _DOWNLOADS,
+    ),
     ("privacy.erasure", ".delete_content(DeletionCause.ERASURE)", "", _DOWNLOADS),
     ("privacy.processing", ".delete_content(DeletionCause.EXPIRY)", "", _DOWNLOADS),
     ("actions.create_export", "destination.traits.needs_user and not from_console", "False", _DOWNLOAD_REJECTIONS),

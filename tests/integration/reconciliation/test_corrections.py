@@ -11,11 +11,12 @@ from exports.access import APPROVERS
 from exports.actions.create_export import Created
 from exports.actions.create_replacement import ReplacementRefused
 from exports.delivery.evidence import PartnerStatement
+from exports.delivery.proof_rules import Conclusion
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.operations.pruning import remove_expired
 from exports.queue.replacements import OVERWRITES_CONTROL_FILES
 from exports.states import EventKind, FailureReason, Status
-from reconciliation.actions import DecisionResult
+from reconciliation.actions import DecisionResult, evaluate_for_user
 from tests.support import decisions, transitions
 from tests.support.console.pages import EXPORTS, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
@@ -85,7 +86,11 @@ def test_evidence_that_retention_has_deleted_proves_nothing(series: ExportSeries
 
     text = text_of(sign_in_as(STAFF, job.tenant).get(f"{EXPORTS}{job.id}/correct/"))
 
-    assert "The records prove neither outcome. Some evidence was deleted" in text
+    assert "The records prove that this file arrived." in text, "The conclusion outlives its evidence."
+    verdict = evaluate_for_user(job)
+    assert verdict is not None
+    assert verdict.conclusion is Conclusion.OUTCOME_UNKNOWN
+    assert "Some evidence was deleted" in verdict.reason
 
 
 def test_replacement_cannot_overwrite_a_file_that_has_control_files(series: ExportSeries) -> None:

@@ -105,10 +105,6 @@ def add_webhook(page: Page) -> None:
 def connect_database(page: Page, picture: str, name: str, guide: str, clause: str) -> None:
     query = get_example(f"guides/{guide}", clause, "sql")
     navigate(page, "Imports", "Connect a database")
-    page.wait_for_load_state()
-    if "reauthenticate" in page.url:
-        page.get_by_label("Password").fill(PASSWORD)
-        press(page, "Confirm")
     server = {"Host": "crm.example.org", "Database": "crm", "Username": "contact_sync", "Password": PASSWORD}
     for label, value in {"Name": name, **server, "Query": query, "Schedule": "0 5 * * *"}.items():
         page.get_by_label(re.compile(rf"^\s*{label}")).fill(value)

@@ -162,9 +162,11 @@ def send_mailing(page: Page) -> None:
     page.reload()
     save(page, "mailing-ready", find_top(page), page.locator("#stages"))
     follow(page, "Download")
-    confirm_identity(page)
+    submit(page, "Download the file")
+    fill(page, {"Password": PASSWORD})
     with page.expect_download():
-        press(page, "Download the file")
+        press(page, "Confirm")
+    follow(page, "Back to the console")
     navigate(page, "Contacts", "Adler")
     save(page, "why-not-sent", find_top(page), find_card(page, "Would this contact be sent now?"))
 
@@ -289,12 +291,12 @@ def fetch_files(page: Page, demo: Demo) -> None:
     navigate(page, "Imports", "Fetch files")
     page.get_by_label("A folder on an SFTP server").check()
     submit(page, "Continue")
-    confirm_identity(page)
     fill(page, {"Name": "CRM", "Host": "sftp.riverside.example", "User": "exports", "Folder": "/nightly"})
     fill(page, {"File name": "contacts-*.csv", "Schedule": "0 5 * * *"})
     save(page, "file-sync", page.locator("#action-form"))
     fill(page, {"Host": account["host"], "Port": str(account["port"]), "User": account["user"], "Folder": "/"})
     submit(page, "Save")
+    confirm_identity(page)
     page.get_by_label("SHA256:").check()
     fill(page, {"Password": account["password"]})
     submit(page, "Save")
@@ -315,21 +317,34 @@ def add_bucket_partner(page: Page) -> None:
     save(page, "bucket", find_top(page), find_card(page, "Bucket"))
 
 
+def enter_true_answer(page: Page, demo: Demo, reference: str) -> None:
+    """Describe the partner's copy of the file that the page asks about."""
+    name = page.locator(".compared code").first.inner_text()
+    (file,) = demo.directory.glob(f"partner/*/{name}")
+    content = file.read_bytes()
+    page.get_by_label("They have the file").check()
+    fill(page, {"Size in bytes": f"{len(content):,}", "SHA-256": sha256(content).hexdigest(), "Reference": reference})
+    page.locator("#compared-sha256", has_text="Same").wait_for()
+
+
 def resolve_problems(demo: Demo, browser: Browser) -> None:
-    """Reconcile and replace an export. The demo's scenarios provide the faults."""
+    """Reconcile, correct and replace an export. The demo's scenarios provide the faults."""
     page = demo.sign_in(browser)
     submit(page, "Reconcile an outcome")
     page.reload()  # Removes the demo's hint.
     save(page, "unknown", find_top(page), page.locator("#stages"))
-    file = max(demo.directory.glob("partner/harbour/*.csv"))
-    page.get_by_text("More", exact=True).click()
-    follow(page, "Add evidence to the record")
-    page.get_by_label("The file is there", exact=True).check()
-    fill(page, {"SHA-256 of their file": sha256(file.read_bytes()).hexdigest(), "Reference": "Ticket 4711"})
-    submit(page, "Add evidence")
-    confirm_identity(page, demo.password)
-    page.get_by_text("The records prove that it arrived.").wait_for()
-    save(page, "reconcile", find_top(page), page.locator("main > .grid"))
+    follow(page, "Reconcile")
+    enter_true_answer(page, demo, "Ticket 4711")
+    page.get_by_label("It arrived").check()
+    save(page, "reconcile", find_top(page), page.locator("main > .columns"))
+
+    page.goto(demo.url)
+    submit(page, "Correct a record")
+    enter_true_answer(page, demo, "Ticket 4712")
+    submit(page, "Save the answer")
+    page.reload()
+    fill(page, {"Reason": "The partner found the file"})
+    save(page, "correct", find_top(page), page.locator("main > .columns"))
 
     page.goto(demo.url)
     submit(page, "Replace a failure")

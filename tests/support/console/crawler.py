@@ -46,7 +46,7 @@ EXPORT_PAGES = {
     "replace": Status.OUTCOME_UNKNOWN,
     "replace_agreement": Status.OUTCOME_UNKNOWN,
     "reconcile": Status.OUTCOME_UNKNOWN,
-    "evidence": Status.OUTCOME_UNKNOWN,
+    "answer": Status.FAILED,
     "correct": Status.COMPLETED,
     "receipt": Status.COMPLETED,
     "contacts": Status.COMPLETED,
@@ -163,8 +163,7 @@ def _exports(tenant: Tenant) -> Iterator[tuple[str, str]]:
                 *(action for action, required_status in EXPORT_PAGES.items() if required_status is status),
             ]
             for action in actions:
-                query = "?kind=statement" if action == "evidence" else ""
-                yield f"{action}: {status}", reverse(f"admin:exports_exportjob_{action}", args=[job.id]) + query
+                yield f"{action}: {status}", reverse(f"admin:exports_exportjob_{action}", args=[job.id])
     request = CancellationRequest.objects.filter(tenant=tenant).order_by("-recorded_at", "-id").first()
     if request is not None:
         yield (

@@ -48,6 +48,13 @@ def sign_in_with_all_roles(tenant: Tenant, *permissions: str) -> RoleClient:
     return signed_in(user)
 
 
+def expire_reauthentication(web_client: RoleClient) -> None:
+    """Make the console ask this user for the password before the next sensitive change."""
+    session = web_client.session
+    del session["account_authentication_methods"]
+    session.save()
+
+
 def text_of(response: Any) -> str:
     """Return a response's visible text with normalized whitespace."""
     page = re.sub(r"<(script|style|svg)\b.*?</\1>", " ", response.content.decode(), flags=re.DOTALL)

@@ -248,6 +248,7 @@ INCONCLUSIVE: list[Evidence] = [plan(), result(Reply.NO_RESPONSE, ABSENT, ABSENT
 RECEIVED = PartnerStatement(received=True, sha256=FILE.sha256, reference="T-1", observed_by="user:ann", observed_at=NOW)
 VAGUE = RECEIVED.model_copy(update={"sha256": None, "size": FILE.size})
 DENIED = RECEIVED.model_copy(update={"received": False, "sha256": None})
+DIFFERING = RECEIVED.model_copy(update={"size": FILE.size + 1})
 REVOKED = AccessRevoked(reference="T-2", observed_by="user:ann", observed_at=NOW)
 ACKNOWLEDGED = Acknowledged(binding=Binding.ATTEMPT)
 REJECTED = Acknowledged(binding=Binding.ATTEMPT, accepted=False)
@@ -266,6 +267,13 @@ REJECTED = Acknowledged(binding=Binding.ATTEMPT, accepted=False)
         ([*INCONCLUSIVE, VAGUE], UNKNOWN),
         ([*INCONCLUSIVE, RECEIVED, DENIED], UNKNOWN),
         ([*INCONCLUSIVE, DENIED], UNKNOWN),
+        ([*INCONCLUSIVE, DENIED, RECEIVED], COMPLETED),
+        ([*INCONCLUSIVE, VAGUE, DENIED, REVOKED], UNKNOWN),
+        ([*INCONCLUSIVE, DIFFERING], UNKNOWN),
+        ([*INCONCLUSIVE, DIFFERING, VAGUE], UNKNOWN),
+        ([*INCONCLUSIVE, DIFFERING, RECEIVED], COMPLETED),
+        ([*INCONCLUSIVE, RECEIVED, DIFFERING], UNKNOWN),
+        ([plan(), result(Reply.ACCEPTED, OURS), DIFFERING], UNKNOWN),
         ([*INCONCLUSIVE, DENIED.model_copy(update={"sha256": FILE.sha256})], UNKNOWN),
         ([plan(), result(Reply.ACCEPTED, OURS), VAGUE], COMPLETED),
         ([*INCONCLUSIVE, DENIED, REVOKED], NOT_DELIVERED),

@@ -9,7 +9,7 @@ from django.utils.http import content_disposition_header
 
 from exports.access import actor_name
 from exports.admin.base.access import audit, current_user
-from exports.admin.base.views import ALWAYS, Notice
+from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import (
     ExportAction,
     export_url,
@@ -40,7 +40,7 @@ class DownloadView(ExportAction):
     name = "file"
     label = "Download"
     permission = "download_exportjob"
-    reauthenticate_on = ALWAYS
+    requires_reauthentication = True
     template_name = "admin/exports/transports/download/file.html"
     title = "Download the file"
 

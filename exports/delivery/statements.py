@@ -1,0 +1,51 @@
+"""Compares what a partner says about a file with the file that was sent."""
+
+from collections.abc import Sequence
+from typing import Literal, NamedTuple
+
+from exports.delivery.evidence import Evidence, FoundByReplacement, PartnerStatement
+from exports.delivery.facts import ExpectedFile
+
+
+class Difference(NamedTuple):
+    """An attribute in which the partner's file differs from ours. `text` is a sentence with both values."""
+
+    attribute: Literal["name", "size", "sha256"]
+    text: str
+
+
+def find_differences(statement: PartnerStatement, sent: ExpectedFile) -> list[Difference]:
+    """Compare each value that the partner has given. One that matches does not make up for one that differs."""
+    differences = []
+    if statement.name is not None and statement.name != sent.name:
+        text = f"The partner's file is named {statement.name}, ours {sent.name}."
+        differences.append(Difference("name", text))
+    if statement.size is not None and statement.size != sent.size:
+        text = f"The partner's file has {statement.size:,} bytes, ours has {sent.size:,}."
+        differences.append(Difference("size", text))
+    if statement.sha256 is not None and statement.sha256.lower() != sent.sha256.lower():
+        text = f"The partner's SHA-256 is {statement.sha256}, ours is {sent.sha256}."
+        differences.append(Difference("sha256", text))
+    return differences
+
+
+def describe_differences(statement: PartnerStatement, sent: ExpectedFile) -> str:
+    return " ".join(difference.text for difference in find_differences(statement, sent))
+
+
+def disputes_delivery(statement: PartnerStatement, sent: ExpectedFile) -> bool:
+    """Return whether the partner says that it has no file, or describes another one."""
+    return not statement.received or bool(find_differences(statement, sent))
+
+
+def find_current_statement(evidence: Sequence[Evidence]) -> PartnerStatement | None:
+    """Return the partner's latest statement, unless a replacement has since found the file.
+
+    Evidence cannot be edited, so a later statement is how a mistyped or outdated one is put right.
+    """
+    for record in reversed(evidence):
+        if isinstance(record, FoundByReplacement):
+            return None
+        if isinstance(record, PartnerStatement):
+            return record
+    return None
