@@ -1,0 +1,59 @@
+"""A partner that knows what it has received, and says so."""
+
+import hashlib
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from tests.support.factories import Recipient
+
+
+class ReceivedFile(NamedTuple):
+    name: str
+    content: bytes
+
+
+@dataclass
+class Partner:
+    """A partner that expects one mailing, and mails every complete file that it gets.
+
+    Attributes:
+        moves_files: Whether it empties its folder. Neither recovery nor a replacement can then see what arrived.
+        damaged: Files that it got only in part, and cannot use.
+    """
+
+    recipient: Recipient
+    moves_files: bool
+    mailed: list[ReceivedFile] = field(default_factory=list)
+    damaged: list[ReceivedFile] = field(default_factory=list)
+
+    def collect(self, *, truncates: bool = False) -> None:
+        for path in self.recipient.inbox.glob("mailing-*.csv"):
+            file = ReceivedFile(path.name, path.read_bytes())
+            if not self.moves_files:
+                if file not in self.mailed:
+                    self.mailed.append(file)
+                continue
+
+            if truncates:
+                self.damaged.append(ReceivedFile(file.name, file.content[:-10]))
+            else:
+                self.mailed.append(file)
+            path.unlink()
+
+    def answer(self, name: str) -> dict[str, str]:
+        """Return what the partner says about a file, as the values of the console's form."""
+        for file in self.mailed:
+            if file.name == name:
+                return _describe(file)
+
+        for file in self.damaged:
+            if file.name == name:
+                # The question makes the partner notice the damage, and it discards the file.
+                self.damaged.remove(file)
+                return _describe(file)
+
+        return {"statement": "missing", "size": "", "sha256": ""}
+
+
+def _describe(file: ReceivedFile) -> dict[str, str]:
+    return {"statement": "received", "size": str(len(file.content)), "sha256": hashlib.sha256(file.content).hexdigest()}

@@ -1,0 +1,198 @@
+"""Random histories of one mailing, in which colleagues use the console while deliveries go wrong."""
+
+import random
+import uuid
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from enum import Enum
+from functools import partial
+from itertools import product
+from typing import Final
+
+from config.dev.stack import Stack
+from exports.access import APPROVERS, TenantScope
+from exports.errors import ExportBuildError
+from exports.models import ExportJob
+from exports.queries.attention import find_undecided_exports
+from exports.states import TERMINAL, Status
+from tests.support import transitions
+from tests.support.console.pages import EXPORTS, sign_in_as
+from tests.support.factories import RecipientFactory
+from tests.support.faults import wire_proxy
+from tests.support.faults.child_processes import run_in_child
+from tests.support.obedient_users.partner import Partner
+from tests.support.obedient_users.user import User
+from tests.support.recovery import recover
+from tests.support.worker import LocalWorker, armed
+
+ATTENTION: Final = "/admin/attention/"
+MAX_STEPS: Final = 300
+ROLES: Final = {
+    "olga": "Export operators",
+    "omar": "Export operators",
+    "ruth": APPROVERS,
+    "rosa": "Reconciliation staff",
+    "rudi": "Reconciliation staff",
+}
+
+
+class Fault(Enum):
+    BUILD_FAILS = "the build fails"
+    RESPONSE_LOST = "the database's response is lost"
+    DIES_PREPARING = "the worker dies while preparing"
+    DIES_UPLOADING = "the worker dies while uploading"
+    DIES_BEFORE_PUBLISHING = "the worker dies just before publishing"
+    DIES_AFTER_PUBLISHING = "the worker dies just after publishing"
+    FILE_TRUNCATED = "the worker dies, and the partner gets only a part of the file"
+
+
+KILL_POINTS: Final = {
+    Fault.DIES_PREPARING: "build.after",
+    Fault.DIES_UPLOADING: "delivery.after_close",
+    Fault.DIES_BEFORE_PUBLISHING: "delivery.before_publish",
+    Fault.DIES_AFTER_PUBLISHING: "delivery.after_publish",
+    Fault.FILE_TRUNCATED: "delivery.after_publish",
+}
+
+
+@dataclass(frozen=True)
+class Servers:
+    stack: Stack
+    worker: LocalWorker
+    proxy: wire_proxy.WireProxy
+    proxied_alias: str
+
+
+@dataclass
+class Simulation:
+    """One history.
+
+    Attributes:
+        faults: What goes wrong in the next attempts. Later attempts succeed.
+        senders: The operators who were asked to send the mailing, and have not begun. Neither knows of the other.
+        read_pages: Who has read which page since the last change. Reading it again would show nothing new.
+    """
+
+    servers: Servers
+    rng: random.Random
+    partner: Partner
+    users: list[User]
+    senders: list[User]
+    faults: list[Fault]
+    log: Callable[[str], None]
+    read_pages: set[tuple[User, str]] = field(default_factory=set)
+
+    def run(self) -> None:
+        for _ in range(MAX_STEPS):
+            steps = self._list_steps()
+            assert steps, "A failure is unresolved, and no step is suggested to anyone"
+            self.rng.choice(steps)()
+            self._judge()
+            if self._is_over():
+                assert self.partner.mailed, "Nothing needs attention, but the partner never got the mailing"
+                return
+        raise AssertionError("The suggested steps did not resolve every failure")
+
+    def _list_exports(self) -> list[ExportJob]:
+        return list(ExportJob.objects.filter(tenant=self.partner.recipient.tenant).order_by("created_at"))
+
+    def _list_steps(self) -> list[Callable[[], None]]:
+        steps: list[Callable[[], None]] = [partial(self._submit, user) for user in self.users if user.tabs]
+        if self.senders:
+            steps.append(self._begin_mailing)
+
+        jobs = self._list_exports()
+        for job in jobs:
+            if job.status == Status.QUEUED:
+                steps.append(partial(self._attempt, job))
+            elif job.status not in TERMINAL:
+                steps.append(partial(self._recover, job))
+
+        urls = [ATTENTION, *(f"{EXPORTS}{job.id}/change/" for job in jobs)]
+        unread = [(user, url) for user, url in product(self.users, urls) if (user, url) not in self.read_pages]
+        if jobs and unread:
+            steps.append(partial(self._read, *self.rng.choice(unread)))
+        return steps
+
+    def _read(self, user: User, url: str) -> None:
+        self.read_pages.add((user, url))
+        user.look_at(url)
+
+    def _submit(self, user: User) -> None:
+        self.read_pages.clear()
+        user.submit_tab()
+
+    def _begin_mailing(self) -> None:
+        self.senders.pop().open_form(f"{EXPORTS}start/?destination={self.partner.recipient.destination.id}")
+
+    def _attempt(self, job: ExportJob) -> None:
+        fault = self.faults.pop(0) if self.faults else None
+        self.log(f"{job.id} runs, and {fault.value if fault else 'nothing goes wrong'}")
+        self.read_pages.clear()
+        worker = self.servers.worker
+        if fault is None:
+            worker.run(job)
+        elif fault is Fault.BUILD_FAILS:
+            with armed("build.before", _fail_build):
+                worker.run(job)
+        elif fault is Fault.RESPONSE_LOST:
+            statement = self.rng.choice(["claim", "authorize_delivery", "finish_delivery"])
+            self.servers.proxy.inject(statement, wire_proxy.Fault.CUT_REPLY)
+            worker.run(job, self.servers.proxied_alias)
+        else:
+            with run_in_child("deliver", job.id, f"{KILL_POINTS[fault]}=kill") as child:
+                child.wait()
+        self.partner.collect(truncates=fault is Fault.FILE_TRUNCATED)
+
+    def _recover(self, job: ExportJob) -> None:
+        self.log(f"recovery takes over {job.id}")
+        self.read_pages.clear()
+        transitions.expire_lease(job)
+        recover()
+
+    def _judge(self) -> None:
+        """Compare the records with what the partner has received."""
+        mailed = [file.name for file in self.partner.mailed]
+        assert len(mailed) <= 1, f"The partner got the mailing twice: {mailed}"
+
+        jobs = self._list_exports()
+        delivered = [job.expected_file_name for job in jobs if job.status == Status.COMPLETED]
+        if delivered or all(map(_has_outcome, jobs)):
+            assert delivered == mailed, f"False outcome: the records say {delivered}, and the partner has {mailed}"
+
+    def _is_over(self) -> bool:
+        if self.senders or any(user.tabs for user in self.users):
+            return False
+        if not all(map(_has_outcome, self._list_exports())):
+            return False
+        return not find_undecided_exports(TenantScope(frozenset({self.partner.recipient.tenant.id})))
+
+
+def _fail_build() -> None:
+    raise ExportBuildError("The disk is full.")
+
+
+def _has_outcome(job: ExportJob) -> bool:
+    return job.status in TERMINAL and job.status != Status.OUTCOME_UNKNOWN
+
+
+def simulate(servers: Servers, seed: int, faults: list[Fault], *, moves_files: bool = True) -> None:
+    """Run one history for a new organization. A failure tells the history, and gives its seed."""
+    rng = random.Random(seed)  # noqa: S311 - reproducible test data
+    story: list[str] = []
+    account = servers.stack.partner.add_account(f"obedient-{uuid.uuid4().hex}")
+    # The check of default file names would report the right replacement of a truncated file as a second write.
+    terms = {"console_cancellation_seconds": 0, "file_name": "mailing-{key}.csv"}
+    recipient = RecipientFactory.create(account=account, contacts=3, terms=terms)
+    partner = Partner(recipient, moves_files)
+
+    users = []
+    for name, role in ROLES.items():
+        users.append(User(name, sign_in_as(role, recipient.tenant), partner, rng, story.append))
+    senders = [user for user in users if ROLES[user.name] == "Export operators"]
+
+    try:
+        Simulation(servers, rng, partner, users, senders, list(faults), story.append).run()
+    except AssertionError as error:
+        error.add_note("\n".join([*story, f"EXPORT_TEST_SEED={seed}"]))
+        raise
