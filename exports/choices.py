@@ -27,6 +27,7 @@ class FieldRole(StrEnum):
     STREET = "street"
     HOUSE_NUMBER = "house_number"
     ADDRESS_LINE_2 = "address_line_2"
+    ADDRESS_LINE_3 = "address_line_3"
     POSTAL_CODE = "postal_code"
     CITY = "city"
     REGION = "region"
@@ -40,6 +41,10 @@ class FieldRole(StrEnum):
 NAME_ROLES = (FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME, FieldRole.FULL_NAME)
 
 
+FURTHER_LINES = (FieldRole.ADDRESS_LINE_2, FieldRole.ADDRESS_LINE_3)
+"""The lines that most addresses lack."""
+
+
 class IdentifierKind(StrEnum):
     """A kind of value by which a person is recognized. A name only tells people apart, and matches nothing alone."""
 
@@ -50,6 +55,10 @@ class IdentifierKind(StrEnum):
     NAME = "name"
     NEAR = "near"
     """A name with an address or a phone number, less one part. It makes a possible match, and never a link."""
+    INITIALS = "initials"
+    """Matches nothing. It only tells two equal names apart, such as Paul A. Webb and Paula Webb."""
+    FLAT = "flat"
+    """Matches nothing. It only tells two similar neighbours apart."""
 
 
 class ListKind(StrEnum):
@@ -85,12 +94,19 @@ class LinkState(StrEnum):
     """The contact is left out while it has the person's ID, email address, an entered number or similar details."""
     FORMER = "Former"
     """The contact once had an entered email address. It is not left out."""
+    NAMESAKE = "Namesake"
+    """The request found nobody, but the contact has its name. It is not left out."""
     REJECTED = "Rejected"
     """A user decided that the contact is someone else."""
 
     @property
     def is_undecided(self) -> bool:
         return self not in {LinkState.CONFIRMED, LinkState.REJECTED}
+
+    @property
+    def is_match(self) -> bool:
+        """Whether a request with such a contact has found anyone."""
+        return self not in {LinkState.NAMESAKE, LinkState.REJECTED}
 
 
 class HoldCause(StrEnum):

@@ -5,7 +5,6 @@ The CRM can also list the exports that contained the person's data.
 """
 
 import uuid
-from dataclasses import fields
 from typing import Any, ClassVar
 
 from drf_spectacular.utils import OpenApiParameter
@@ -127,7 +126,7 @@ class PrivacyRequestViewSet(ClientViewSet):
         returns the privacy request that was already recorded.
         """
         body = self.read_body(PrivacyRequestBody)
-        subject = Subject(**{each.name: body.pop(each.name) for each in fields(Subject) if each.name in body})
+        subject = Subject(**{part: body.pop(part) for part in Subject._fields if part in body})
         decisions = None
         if body.keys() & {"contacts", "rejected_contacts"}:
             decisions = Decisions(body.pop("contacts", ()), body.pop("rejected_contacts", ()), confirms_id=True)

@@ -6,6 +6,7 @@ from rest_framework import serializers
 
 from exports.api.strict import RequestIdField, StrictSerializer
 from exports.choices import IdentifierKind, LinkState
+from exports.contacts.matching.rules import MATCHING
 from exports.models import RequestKind
 from exports.models.privacy import validate_receipt
 from exports.privacy.subjects import MAX_MATCHES
@@ -27,6 +28,7 @@ class SubjectBody(StrictSerializer):
     street = serializers.CharField(required=False, max_length=255)
     house_number = serializers.CharField(required=False, max_length=50, help_text="Unless it is part of `street`.")
     address_line_2 = serializers.CharField(required=False, max_length=255)
+    address_line_3 = serializers.CharField(required=False, max_length=255)
     postal_code = serializers.CharField(required=False, max_length=20)
     allow_shared = serializers.BooleanField(
         required=False, help_text="Accept an email address or phone number that ten or more people share."
@@ -71,10 +73,10 @@ class MatchSerializer(serializers.Serializer[Any]):
     external_id = serializers.CharField(source="contact.external_id", allow_null=True, help_text="Null if deleted.")
     state = serializers.ChoiceField(
         [each.value for each in LinkState],
-        help_text="Linked, Possible and Former are undecided. Former and Rejected contacts are still exported.",
+        help_text="All but Confirmed and Rejected are undecided. Former, Namesake and Rejected are still exported.",
     )
     matched_by = serializers.ListField(
-        child=serializers.ChoiceField([each.value for each in IdentifierKind]),
+        child=serializers.ChoiceField([kind.value for kind in IdentifierKind if kind in MATCHING]),
         help_text="`near` means a similar name with a similar address or the same phone number.",
     )
     has_address = serializers.BooleanField(help_text="The contact has the given address now.")

@@ -1,4 +1,4 @@
-"""Stores which contacts "is not on list" leaves out for each list of postal addresses (invariant I11).
+"""Stores which contacts match each list of postal addresses, and how closely (invariant I11).
 
 A contact has several hashes to compare with such a list, which would cost a build more than writing its file.
 So every transaction that changes a contact or a list also updates the matches, and builds only read them.
@@ -8,40 +8,82 @@ other's changes.
 """
 
 from collections.abc import Callable, Collection
-from typing import Final
+from typing import Final, NamedTuple
 from uuid import UUID
+
+from django.db.models import Count, Q, QuerySet
+from psycopg import sql
 
 from exports.choices import ListKind
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, share_store, wait_for_lock
-from exports.models import IdentifierList, ListMatch
+from exports.contacts.matching import release_1_0
+from exports.contacts.matching.rules import NO_FLAT
+from exports.models import Closeness, IdentifierList, ListMatch
 from exports.sql import execute
 
-PAGE_SIZE: Final = 250_000
+PAGE_SIZE: Final = 100_000
 """The number of contacts that one statement compares with a list, in about two seconds."""
+MAX_FLATS: Final = 5
+"""An address without a flat leaves out its whole building only if contacts live in at most this many flats there."""
 
+
+class _Hashes(NamedTuple):
+    """SQL for the arrays of a contact's hashes that are compared with a list, by the `Closeness` that they give."""
+
+    exact: str
+    near: str
+    building: str = "ARRAY[]::bigint[]"
+
+
+# `Hasher.hash_listed_address()` and `Hasher.hash_listed_resident()` make the other side.
 _HASHES: Final = {
-    ListKind.POSTAL: "ARRAY[address_hash, building_hash, postal_hash]",
-    ListKind.NAME_POSTAL: "near_hashes || ARRAY[full_name_hash # address_hash, name_hash # postal_hash]",
+    ListKind.POSTAL: _Hashes(exact="ARRAY[address_hash]", near="near_address_hashes", building="near_building_hashes"),
+    ListKind.NAME_POSTAL: _Hashes(
+        exact="ARRAY[initials_hash # address_hash]",
+        near=f"""near_hashes || (full_name_hash # address_hash)
+                 || ARRAY(SELECT unnest(near_hashes) # coalesce(flat_hash, {NO_FLAT}))""",
+    ),
 }
 _DELETE: Final = "DELETE FROM list_matches WHERE list_id = %(list)s AND contact_id = ANY (%(numbers)b::bigint[])"
-# The planner has no statistics on uncommitted entries. Without OFFSET 0, it could read all of them for each contact.
 _INSERT: Final = """
-INSERT INTO list_matches (list_id, contact_id)
-SELECT %(list)s, id FROM contacts
-WHERE id = ANY (%(numbers)b::bigint[]) AND external_id IS NOT NULL
-  AND EXISTS (SELECT FROM list_entries WHERE list_id = %(list)s AND hash = ANY ({hashes}) OFFSET 0)
-"""
-# For all contacts, a hash join is three times as fast as those index lookups.
-_INSERT_PAGE: Final = """
 WITH page AS (
-    SELECT id, external_id, {hashes} AS hashes FROM contacts
-    WHERE tenant_id = %(tenant)s AND external_id > %(after)s ORDER BY external_id LIMIT %(limit)s),
+    SELECT id, external_id, full_name_hash, address_hash,
+           near_building_hashes[1] >> 2 AS building_hash,  -- without its side
+           {hashes.exact} AS exact, {hashes.near} AS near, {hashes.building} AS building
+    FROM contacts contact WHERE {contacts}),
+found AS ({found}),
 inserted AS (
-    INSERT INTO list_matches (list_id, contact_id)
-    SELECT DISTINCT list_id, id FROM (SELECT id, unnest(hashes) AS hash FROM page) contact
-    JOIN list_entries USING (hash) WHERE list_id = %(list)s)
+    INSERT INTO list_matches (list_id, contact_id, closeness, hashes, building_hash, address_hash)
+    SELECT %(list)s, id,
+           CASE WHEN hashes && exact THEN 'Exact'
+                WHEN hashes <@ (SELECT r.hashes FROM list_releases r
+                                WHERE r.list_id = %(list)s AND r.contact_id = found.id
+                                  AND r.full_name_hash IS NOT DISTINCT FROM found.full_name_hash) THEN 'Released'
+                WHEN hashes && near OR building_hash IS NULL THEN 'Near'
+                ELSE 'Building' END,
+           CASE WHEN hashes && exact THEN ARRAY[]::bigint[] ELSE hashes END, building_hash, address_hash
+    FROM found WHERE hashes IS NOT NULL)
 SELECT max(external_id), count(*) FROM page
 """
+_GIVEN_CONTACTS: Final = "id = ANY (%(numbers)b::bigint[]) AND external_id IS NOT NULL"
+_NEXT_CONTACTS: Final = "tenant_id = %(tenant)s AND external_id > %(after)s ORDER BY external_id LIMIT %(limit)s"
+# The planner has no statistics on uncommitted entries. With a join, it could read all of them for each contact.
+_FOUND_BY_INDEX: Final = """
+SELECT * FROM page, LATERAL (SELECT array_agg(hash) AS hashes FROM list_entries
+                             WHERE list_id = %(list)s AND hash = ANY (exact || near || building)) entries
+"""
+# For all contacts, a hash join is three times as fast as those index lookups.
+_FOUND_BY_JOIN: Final = """
+SELECT * FROM page JOIN (SELECT id, array_agg(hash) AS hashes
+                         FROM (SELECT id, unnest(exact || near || building) AS hash FROM page) contact
+                         JOIN list_entries USING (hash) WHERE list_id = %(list)s GROUP BY id) entries USING (id)
+"""
+# A building's size is not stored, because a match would then have to change whenever a neighbour does.
+_IS_LEFT_OUT: Final = sql.SQL("""
+EXISTS (SELECT FROM list_matches m WHERE m.list_id = {list} AND m.contact_id = contact.id AND m.closeness <> 'Released'
+          AND (m.closeness <> 'Building' OR m.building_hash NOT IN (
+                   SELECT building_hash FROM list_matches WHERE list_id = {list} AND building_hash IS NOT NULL
+                   GROUP BY building_hash HAVING count(DISTINCT address_hash) > {max_flats})))""")
 _FORCE_HASH_JOIN: Final = (
     "SET LOCAL enable_nestloop = off; SET LOCAL enable_mergejoin = off; SET LOCAL work_mem = '64MB'"
 )
@@ -56,14 +98,15 @@ def match_contacts(target: IdentifierList, numbers: Collection[int]) -> None:
     """Compare saved or deleted contacts with a postal list again. The transaction must hold or share the store lock."""
     parameters = {"list": target.id, "numbers": list(numbers)}
     execute(_DELETE, parameters, prepare=False)
-    execute(_INSERT.format(hashes=_HASHES[ListKind(target.kind)]), parameters, prepare=False)
+    statement = _INSERT.format(hashes=_get_hashes(target), contacts=_GIVEN_CONTACTS, found=_FOUND_BY_INDEX)
+    execute(statement, parameters, prepare=False)
 
 
 def match_all_contacts(target: IdentifierList, checkpoint: Callable[[], None]) -> None:
     """Compare a postal list whose entries have changed with all contacts. `checkpoint` may raise to stop."""
     wait_for_lock(share_store, target.tenant_id, MAX_IMPORT_WAIT_SECONDS, checkpoint)
     ListMatch.objects.filter(list=target).delete()
-    statement = _INSERT_PAGE.format(hashes=_HASHES[ListKind(target.kind)])
+    statement = _INSERT.format(hashes=_get_hashes(target), contacts=_NEXT_CONTACTS, found=_FOUND_BY_JOIN)
     parameters = {"tenant": target.tenant_id, "list": target.id, "limit": PAGE_SIZE}
     execute(_FORCE_HASH_JOIN, prepare=False)
     after, count = "", PAGE_SIZE
@@ -71,3 +114,42 @@ def match_all_contacts(target: IdentifierList, checkpoint: Callable[[], None]) -
         ((after, count),) = execute(statement, {**parameters, "after": after}, prepare=False)
         checkpoint()
     execute(_RESET_PLANNER, prepare=False)
+
+
+def _get_hashes(target: IdentifierList) -> _Hashes:
+    """Return what to compare with a list, including what the entries of earlier releases need."""
+    kind = ListKind(target.kind)
+    exact, near, building = _HASHES[kind]
+    if target.has_broad_entries and kind is ListKind.POSTAL:
+        building += " || building_hash"
+    if target.has_broad_entries and kind is ListKind.NAME_POSTAL:
+        exact += " || (full_name_hash # address_hash)"
+    if target.has_unstandardized_entries:
+        exact += f" || {release_1_0.LIST_HASHES[kind]}"
+    return _Hashes(exact, near, building)
+
+
+def compose_is_left_out(target: IdentifierList) -> sql.Composed:
+    """Return whether "is not on list" leaves out the row of the table alias `contact`."""
+    return _IS_LEFT_OUT.format(list=target.id, max_flats=MAX_FLATS)
+
+
+def find_spared(target: IdentifierList) -> QuerySet[ListMatch]:
+    """Return the matches that are not left out, because their entry names a large building but no flat."""
+    return ListMatch.objects.filter(_is_spared(target), list=target)
+
+
+def find_near_matches(target: IdentifierList) -> QuerySet[ListMatch]:
+    """Return the matches that are left out although they are not exact."""
+    near = ListMatch.objects.filter(list=target, closeness__in=(Closeness.NEAR, Closeness.BUILDING))
+    return near.exclude(_is_spared(target))
+
+
+def find_released(target: IdentifierList) -> QuerySet[ListMatch]:
+    return ListMatch.objects.filter(list=target, closeness=Closeness.RELEASED)
+
+
+def _is_spared(target: IdentifierList) -> Q:
+    buildings = ListMatch.objects.filter(list=target, building_hash__isnull=False).values("building_hash")
+    large = buildings.annotate(flats=Count("address_hash", distinct=True)).filter(flats__gt=MAX_FLATS)
+    return Q(closeness=Closeness.BUILDING, building_hash__in=large.values("building_hash"))

@@ -15,8 +15,9 @@ from django.db.models import Exists, F, OuterRef, Q
 from exports.choices import ListKind
 from exports.contacts.conditions import Stored, find_list_conditions, read_stored
 from exports.contacts.fields import ContactDataError
-from exports.contacts.list_matches import match_all_contacts
+from exports.contacts.list_matches import find_near_matches, find_released, match_all_contacts, match_contacts
 from exports.contacts.locks import share_store
+from exports.contacts.matching.identifiers import Entry
 from exports.models import (
     AuditEntry,
     CreationRequest,
@@ -26,6 +27,7 @@ from exports.models import (
     ImportStatus,
     ListEntry,
     ListMatch,
+    ListRelease,
     Schedule,
     Selection,
 )
@@ -43,7 +45,9 @@ FROM list_entries WHERE list_id = %(list)s AND hash BETWEEN %(first)s AND %(last
 """
 _INSERT: Final = "INSERT INTO list_entries (list_id, hash) SELECT %(list)s, unnest(%(hashes)s::bigint[])"
 _INSERT_VARIANTS: Final = """
-INSERT INTO list_entries (list_id, hash, is_variant) SELECT %(list)s, unnest(%(hashes)s::bigint[]), true
+INSERT INTO list_entries (list_id, hash, is_variant, import_id, line)
+SELECT %(list)s, hash, true, %(import)s, nullif(line, 0)
+FROM unnest(%(hashes)s::bigint[], %(lines)s::int[]) given (hash, line)
 """
 _DELETE: Final = "DELETE FROM list_entries WHERE list_id = %(list)s AND hash = ANY (%(hashes)s::bigint[])"
 
@@ -141,10 +145,54 @@ def delete_list(target: IdentifierList, actor: str) -> None:
         if ListKind(locked.kind).is_postal:
             share_store(locked.tenant_id)  # A writer of contacts would add matches.
             ListMatch.objects.filter(list=locked).delete()
+            ListRelease.objects.filter(list=locked).delete()
         for _, first, last in _list_ranges():
             ListEntry.objects.filter(list=locked, hash__range=(first, last)).delete()
         AuditEntry.objects.record(actor, "Deleted list", locked, f"Entries: {locked.size:,}.")
         locked.delete()
+
+
+def release_contact(target: IdentifierList, number: int, actor: str) -> None:
+    """Record that a near match is someone else, so that it is exported again. Repeating this changes nothing.
+
+    Raises:
+        ContactDataError: The contact is not a near match of the list.
+        OperationalError: A running import kept the list or the contacts locked.
+    """
+    with transaction.atomic():
+        locked = _lock_matches(target)
+        if find_released(locked).filter(contact_id=number).exists():
+            return
+        match = find_near_matches(locked).filter(contact_id=number).first()
+        if match is None:
+            raise ContactDataError("This contact is no longer a near match of the list. Nothing was changed.")
+        ListRelease.objects.filter(list=locked, contact_id=number).delete()  # one that has ceased to apply
+        ListRelease.objects.create(
+            list=locked, contact_id=number, hashes=match.hashes, full_name_hash=match.contact.full_name_hash
+        )
+        match_contacts(locked, [number])
+        AuditEntry.objects.record(actor, "Released near match", locked, f"Contact number {number}")
+
+
+def withdraw_release(target: IdentifierList, number: int, actor: str) -> None:
+    """Undo `release_contact()`, with the same errors."""
+    with transaction.atomic():
+        locked = _lock_matches(target)
+        deleted, _ = ListRelease.objects.filter(list=locked, contact_id=number).delete()
+        if deleted:
+            match_contacts(locked, [number])
+            # A file that was built with the contact is then built again.
+            IdentifierList.objects.filter(id=locked.id).update(version=F("version") + 1)
+            AuditEntry.objects.record(actor, "Left out near match again", locked, f"Contact number {number}")
+
+
+def _lock_matches(target: IdentifierList) -> IdentifierList:
+    """Keep both the list and the contacts from changing, and return the list as it is now."""
+    locked = IdentifierList.objects.select_for_update(no_key=True).filter(id=target.id).first()
+    if locked is None:
+        raise ContactDataError("The list was deleted.")
+    share_store(locked.tenant_id)
+    return locked
 
 
 class Difference(NamedTuple):
@@ -154,24 +202,28 @@ class Difference(NamedTuple):
 
 
 class NewEntries:
-    """Collects the hashes that an import puts on a list, in eight bytes each.
+    """Collects the hashes that an import puts on a list, in eight bytes each, and four more for a variant's line.
 
     Attributes:
         has_changes: Whether `save()` has written anything, if only a variant.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, import_id: UUID) -> None:
+        self._import_id = import_id
         self.has_changes = False
         self._ranges = {number: array("q") for number in _RANGES}
         self._variants = {number: array("q") for number in _RANGES}
+        self._lines = {number: array("I") for number in _RANGES}
         self._removed: set[int] = set()
 
-    def add(self, hashes: Iterable[int], variants: Iterable[int] = ()) -> None:
-        for each in hashes:
-            self._ranges[each >> _RANGE_BITS].append(each)
-            self._removed.discard(each)
-        for each in variants:
-            self._variants[each >> _RANGE_BITS].append(each)
+    def add(self, entry: Entry, line: int = 0) -> None:
+        """Add an entry. `line` is 0 unless it comes from a file."""
+        for value in entry.hashes:
+            self._ranges[value >> _RANGE_BITS].append(value)
+            self._removed.discard(value)
+        for value in entry.variants:
+            self._variants[value >> _RANGE_BITS].append(value)
+            self._lines[value >> _RANGE_BITS].append(line)
 
     def remove(self, hashes: Iterable[int]) -> None:
         """Take entries off the list, unless they are added again later."""
@@ -179,16 +231,30 @@ class NewEntries:
 
     def save(self, target: IdentifierList, *, replaces: bool, checkpoint: Callable[[], None]) -> Difference:
         """Write only what differs from the stored entries. The transaction must have locked the list's row."""
+        renews = replaces and (target.has_broad_entries or target.has_unstandardized_entries)
+        if renews:
+            target.has_broad_entries = target.has_unstandardized_entries = False
+            target.save(update_fields=["has_broad_entries", "has_unstandardized_entries"])
+            self.has_changes = True
+
         added = unchanged = deleted = 0
         for number, first, last in _list_ranges():
+            if renews:  # so that every variant gets its line
+                ListEntry.objects.filter(list=target, is_variant=True, hash__range=(first, last)).delete()
             (row,) = execute(_READ, {"list": target.id, "first": first, "last": last})
-            stored, stored_variants = (set(each or ()) for each in row)
-            new, variants = set(self._ranges[number]) - self._removed, set(self._variants[number])
-            entries = new if replaces else (stored | new) - self._removed
-            variants = (variants if replaces else variants | stored_variants) - entries
+            stored, stored_variants = (set(hashes or ()) for hashes in row)
+            new = set(self._ranges[number]) - self._removed
+            lines = dict(zip(self._variants[number], self._lines[number], strict=True))
+            if replaces:
+                entries = new
+                variants = lines.keys() - entries
+            else:
+                entries = (stored | new) - self._removed
+                variants = (lines.keys() | stored_variants) - entries
+
             _write(_DELETE, target, (stored - entries) | (stored_variants - variants))
             _write(_INSERT, target, entries - stored)
-            _write(_INSERT_VARIANTS, target, variants - stored_variants)
+            self._insert_variants(target, {value: lines[value] for value in sorted(variants - stored_variants)})
             added += len(new - stored)
             unchanged += len(new & stored)
             deleted += len(stored - entries)
@@ -198,12 +264,20 @@ class NewEntries:
             match_all_contacts(target, checkpoint)
         return Difference(added, unchanged, deleted)
 
+    def _insert_variants(self, target: IdentifierList, lines: dict[int, int]) -> None:
+        if lines:
+            arrays = {"hashes": _format_array(lines), "lines": _format_array(lines.values())}
+            execute(_INSERT_VARIANTS, {"list": target.id, "import": self._import_id, **arrays}, prepare=False)
+
 
 def _write(statement: str, target: IdentifierList, hashes: set[int]) -> None:
     if hashes:
-        # psycopg adapts a list element by element, which is several times slower than this array literal.
-        literal = f"{{{','.join(map(str, sorted(hashes)))}}}"
-        execute(statement, {"list": target.id, "hashes": literal}, prepare=False)
+        execute(statement, {"list": target.id, "hashes": _format_array(sorted(hashes))}, prepare=False)
+
+
+def _format_array(numbers: Iterable[int]) -> str:
+    # psycopg adapts a list element by element, which is several times slower than this array literal.
+    return f"{{{','.join(map(str, numbers))}}}"
 
 
 def _list_ranges() -> Iterator[tuple[int, int, int]]:

@@ -33,6 +33,7 @@ WAKE_UP = "message_id kind job_id tenant_id destination_id created_at"
 CONTACT = (
     "external_id originals normalized has_invalid email_hashes phone_hashes postal_hash name_hash keys_digest"
     " full_name_hash family_name_hash address_hash building_hash mailbox_hash near_hashes"
+    " near_address_hashes near_building_hashes initials_hash flat_hash"
     " near_phone_hashes row_hash updated_at deleted_at"
 )
 FILE_NAME = "destination_id job_id location pattern name file_time period number"
@@ -182,16 +183,17 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "contact_import_chunks": insert(ALL) | {"DELETE": ALL},
         # Conditions refer to a list by name, so its name and kind are immutable.
         "lists": insert(ALL)
-        | update("max_age_days version size filled_at has_unstandardized_entries")
+        | update("max_age_days version size filled_at has_unstandardized_entries has_broad_entries")
         | {"DELETE": ALL},
         "list_entries": insert(ALL) | {"DELETE": ALL},
+        "list_releases": insert(ALL) | {"DELETE": ALL},
         "list_matches": insert(ALL) | {"DELETE": ALL},
         # Imports run under this role, so unlike a partner's credential, it can read a sync's encrypted password.
         "database_syncs": EDIT,
         "contact_stores": insert("tenant_id ciphertext revision hashed_revision has_legacy_hashes imported_at")
         | update("revision hashed_revision imported_at"),
         "privacy_requests": insert(
-            f"id tenant_id kind reference received_on created_by created_at problem {PRIVACY_PROGRESS}"
+            f"id tenant_id kind reference import_id line received_on created_by created_at problem {PRIVACY_PROGRESS}"
         )
         | update(PRIVACY_PROGRESS),
         "privacy_identifiers": insert(ALL) | {"DELETE": ALL},
@@ -265,7 +267,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "privacy_identifiers": READ,
         "privacy_links": READ,
         "former_identifiers": READ,
-        "privacy_notices": insert(NOTICE) | update("export_ids due_at problem sent_to closed_at"),
+        "privacy_notices": insert(NOTICE) | update("export_ids contact_ids due_at problem sent_to closed_at"),
         # The cleanup job deletes the heartbeats of stopped processes.
         "process_heartbeats": HEARTBEAT | {"DELETE": ALL},
         "background_jobs": BACKGROUND_JOB,

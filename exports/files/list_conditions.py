@@ -1,7 +1,7 @@
 """Translates "is on list" and "is not on list" to SQL predicates on the table alias `contact` (invariant I11).
 
 A contact is on a list if any of its identifiers of the list's kind is. "Is not on list" is more generous. It also
-fails for a similar name and address, for the listed building, and for an invalid value of the list's kind, because
+fails for a similar name and address, for a small listed building, and for an invalid value of the list's kind, because
 nobody can tell whether that value is listed.
 """
 
@@ -12,9 +12,11 @@ from uuid import UUID
 from psycopg import sql
 from pyroaring import BitMap64
 
-from exports.choices import FieldRole, FieldType, ListKind, Operator
+from exports.choices import FURTHER_LINES, FieldRole, FieldType, ListKind, Operator
 from exports.contacts.conditions import LIST_FIELDS, Condition
 from exports.contacts.fields import EXTERNAL_ID, get_roles, is_invalid_sql, original_sql
+from exports.contacts.list_matches import compose_is_left_out
+from exports.contacts.matching import release_1_0
 from exports.errors import SelectionError
 from exports.models import ContactField, IdentifierList
 from exports.sql import execute
@@ -31,14 +33,8 @@ _HASHES: Final = {
     ListKind.POSTAL: "contact.address_hash",
     ListKind.NAME_POSTAL: "(contact.full_name_hash # contact.address_hash)",
 }
-_UNSTANDARDIZED_HASHES: Final = {
-    ListKind.POSTAL: "contact.postal_hash",
-    ListKind.NAME_POSTAL: "(contact.name_hash # contact.postal_hash)",
-}
-_IS_MATCH: Final = sql.SQL("EXISTS (SELECT FROM list_matches WHERE list_id = {} AND contact_id = contact.id)")
 _ARRAYS: Final = {ListKind.EMAIL: "email_hashes", ListKind.PHONE: "phone_hashes"}
 _FIELD_TYPES: Final = {ListKind.EMAIL: FieldType.EMAIL, ListKind.PHONE: FieldType.PHONE}
-_NAME_PARTS: Final = (FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME)
 _ADDRESS_ROLES: Final = (FieldRole.STREET, FieldRole.POSTAL_CODE)
 # A list that was deleted before the build's snapshot gets version 0, so that the file is never authorized.
 _VERSIONS: Final = sql.SQL("""
@@ -83,14 +79,11 @@ def compose_is_invalid(condition: Condition, fields: Mapping[str, ContactField])
     roles = get_roles(fields)
     if not roles.keys() >= set(_ADDRESS_ROLES):
         raise SelectionError("A list of postal addresses needs fields with the roles Street and Postal code.")
-    lines = (*_ADDRESS_ROLES, FieldRole.ADDRESS_LINE_2)
+    lines = (*_ADDRESS_ROLES, *FURTHER_LINES)
     parts = sql.SQL(", ").join(original_sql(roles[role]) for role in lines if role in roles)
     is_missing = sql.SQL("{} IS NULL").format(sql.SQL(_HASHES[kind]))
     if get_list(condition, fields).has_unstandardized_entries:
-        is_missing = sql.SQL("{} IS NULL").format(sql.SQL(_UNSTANDARDIZED_HASHES[kind]))
-        if kind is ListKind.NAME_POSTAL:  # Release 1.0 read no full names, and left these contacts out.
-            names = [original_sql(roles[role]) for role in _NAME_PARTS if role in roles]
-            is_missing += sql.SQL(" OR coalesce({}) IS NULL").format(sql.SQL(", ").join([*names, sql.NULL]))
+        is_missing = release_1_0.compose_is_unreadable(kind, roles)
     return sql.SQL("(({}) AND coalesce({}) IS NOT NULL)").format(is_missing, parts)
 
 
@@ -116,13 +109,13 @@ def count_on_list(target: IdentifierList, limit: int | None = None) -> int:
 
 
 def _compose_may_be_listed(target: IdentifierList) -> sql.Composed:
-    return _IS_MATCH.format(target.id) if ListKind(target.kind).is_postal else _compose_is_listed(target)
+    return compose_is_left_out(target) if ListKind(target.kind).is_postal else _compose_is_listed(target)
 
 
 def _compose_is_listed(target: IdentifierList) -> sql.Composed:
     kind = ListKind(target.kind)
     if target.has_unstandardized_entries:
-        tests = (_CONTAINS.format(target.id, sql.SQL(each[kind])) for each in (_HASHES, _UNSTANDARDIZED_HASHES))
+        tests = (_CONTAINS.format(target.id, sql.SQL(hashes[kind])) for hashes in (_HASHES, release_1_0.LIST_HASHES))
         return sql.SQL("({} OR {})").format(*tests)
     if kind in _HASHES:
         return _CONTAINS.format(target.id, sql.SQL(_HASHES[kind]))

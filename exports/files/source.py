@@ -13,7 +13,7 @@ from uuid import UUID
 
 from psycopg import sql
 
-from exports.choices import FieldRole
+from exports.choices import FURTHER_LINES
 from exports.contacts.conditions import (
     ADDRESS_RULES,
     LIST_FIELDS,
@@ -240,7 +240,7 @@ class ContactQuery:
             f"{column.title} ({count:,})"
             for index, column in enumerate(self.contract.columns)
             if column.has_contact_data
-            and get_field(column.field, self.fields).role != FieldRole.ADDRESS_LINE_2  # which most addresses lack
+            and get_field(column.field, self.fields).role not in FURTHER_LINES
             and 2 * (count := sum(not row[index] for row in rows)) > len(rows)
         ]
         scope = f"the first {len(rows):,}" if len(rows) == MAX_INSPECTED_ROWS else f"the {len(rows):,}"

@@ -5,13 +5,13 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
 from itertools import chain, filterfalse, groupby
-from typing import IO, Final, NamedTuple
+from typing import IO, Any, Final
 
 import phonenumbers
 
 from exports.choices import FieldType
 from exports.contacts.fields import ContactDataError, get_fields
-from exports.contacts.matching.identifiers import Details, find_emails
+from exports.contacts.matching.identifiers import find_emails
 from exports.contacts.normalization import DateOrder, normalize_country, normalize_date
 from exports.contacts.phones import find_phones
 from exports.contacts.spreadsheets import ROUNDED_ID, is_rounded, may_be_wrapped, unwrap_cells
@@ -29,6 +29,7 @@ from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
 from exports.imports.reading.tables import MIN_PHONE_DIGITS, Table, is_unnamed, open_table
 from exports.imports.report import Report, Risk
 from exports.models import Contact, ContactImport, ImportStatus
+from exports.privacy.subjects import Subject
 
 MAX_UNREADABLE_PERCENT: Final = 10
 MIN_COUNTRY_SHARE: Final = 0.9
@@ -53,41 +54,15 @@ _NUMBERED: Final = re.compile(r"(^|\s)\d")
 _SAMPLED_CONTACTS: Final = 1_000
 _CELL_SEPARATOR: Final = "; "
 
-
-class Row(NamedTuple):
-    """The text of one row, by what it means. Several email or phone columns are joined."""
-
-    external_id: str = ""
-    email: str = ""
-    phone: str = ""
-    name: str = ""
-    given_name: str = ""
-    family_name: str = ""
-    street: str = ""
-    house_number: str = ""
-    address_line_2: str = ""
-    postal_code: str = ""
-    country: str = ""
-
-    @property
-    def details(self) -> Details:
-        address = self.street, self.house_number, self.address_line_2, self.postal_code
-        return Details(self.name, self.given_name, self.family_name, *address)
-
-    @property
-    def phones(self) -> list[str]:
-        """The numbers in E.164. Each cell is read alone, so that its notation cannot spoil the others."""
-        cells = self.phone.split(_CELL_SEPARATOR)
-        return list(dict.fromkeys(number for cell in cells for number in find_phones(cell, self.country)))
-
-
-_HEADERS: Final = {part: ALIASES["full_name" if part == "name" else part] for part in Row._fields}
+ROW_PARTS: Final = Subject._fields[: Subject._fields.index("country") + 1]
+"""The parts of a `Subject` that a file can have columns for."""
+_HEADERS: Final = {part: ALIASES["full_name" if part == "name" else part] for part in ROW_PARTS}
 IDENTIFYING_PARTS: Final = frozenset({"external_id", "email", "phone", "street"})
 _REPEATABLE: Final = ("email", "phone")
 
 
 class IdentifierImporter(Importer):
-    """The base of the importers that read `Row` objects. Columns are found by their header, or else by their values."""
+    """The base of the importers that read subjects. Columns are found by their header, or else by their values."""
 
     rows_read = 0
     deletion_effect: str
@@ -135,14 +110,14 @@ class IdentifierImporter(Importer):
         """Return whether a column may merely number the rows."""
         return simplify(header) == "id" and header not in self.settings.columns
 
-    def read_rows(self, table: Table, report: Report) -> Iterator[list[tuple[int, Row]]]:
+    def read_rows(self, table: Table, report: Report) -> Iterator[list[tuple[int, Subject]]]:
         """Yield batches of (line, row). A row's `country` is an ISO alpha-2 code, or empty if it is unknown.
 
         A row that a change list marks as a deletion is passed to `delete_row()` instead, in the order of the file.
         """
         settings = report.settings
         mapped = [settings.columns.get(name) for name in table.header]
-        indexes = [[index for index, each in enumerate(mapped) if each == part] for part in Row._fields]
+        indexes = [[index for index, each in enumerate(mapped) if each == part] for part in ROW_PARTS]
         default_country = settings.default_country or ""
         phones = [name for name, part in settings.columns.items() if part == "phone"]
         split_phones = find_split_phones(table, phones, settings.columns)
@@ -155,7 +130,7 @@ class IdentifierImporter(Importer):
             join_split_phones(rows, split_phones)
             *columns, countries = (_join_cells(rows, each) for each in indexes)
             codes = {text: (normalize_country(text) or "") if text else default_country for text in set(countries)}
-            batch = list(zip(read.lines, map(Row, *columns, map(codes.__getitem__, countries)), strict=True))
+            batch = list(zip(read.lines, map(Subject, *columns, map(codes.__getitem__, countries)), strict=True))
             if not is_readable("".join(chain(*columns))):
                 batch = [(line, row) for line, row in batch if _accept_text(line, row, report)]
             batch = _keep_literal(batch, report)
@@ -169,12 +144,12 @@ class IdentifierImporter(Importer):
             self.rows_read += len(rows)
             self.checkpoint(self.rows_read, table.get_percent())
 
-    def delete_row(self, line: int, row: Row, report: Report) -> None:
+    def delete_row(self, line: int, row: Subject, report: Report) -> None:
         raise NotImplementedError
 
     def _follow_changes(
-        self, batch: list[tuple[int, Row]], changes: Mapping[int, str], report: Report
-    ) -> Iterator[list[tuple[int, Row]]]:
+        self, batch: list[tuple[int, Subject]], changes: Mapping[int, str], report: Report
+    ) -> Iterator[list[tuple[int, Subject]]]:
         for is_deletion, run in groupby(batch, lambda each: changes[each[0]].lower() in _DELETIONS):
             if not is_deletion:
                 yield list(run)
@@ -183,7 +158,7 @@ class IdentifierImporter(Importer):
                 report.counts["marked"] += 1
                 self.delete_row(line, row, report)
 
-    def _check_each_phone(self, batch: list[tuple[int, Row]], report: Report) -> None:
+    def _check_each_phone(self, batch: list[tuple[int, Subject]], report: Report) -> None:
         """Report an invalid number beside a valid one, which may come from a column that was guessed wrongly."""
         for line, row in batch:
             cells = [cell for cell in row.phone.split(_CELL_SEPARATOR) if any(map(str.isdigit, cell))]
@@ -238,7 +213,13 @@ def label_part(part: str) -> str:
     return {"external_id": "Contact ID", CHANGE: "Add or delete"}.get(part) or part.replace("_", " ").capitalize()
 
 
-def describe_invalid_phone(row: Row) -> str:
+def list_phones(row: Subject) -> list[str]:
+    """Return a row's numbers in E.164. Each cell is read alone, so that its notation cannot spoil the others."""
+    cells = row.phone.split(_CELL_SEPARATOR)
+    return list(dict.fromkeys(number for cell in cells for number in find_phones(cell, row.country)))
+
+
+def describe_invalid_phone(row: Subject) -> str:
     if row.country or row.phone.startswith("+"):
         return "the phone number is not valid"
     return "the phone number has no country code, and the import has no default country"
@@ -328,7 +309,7 @@ def _join_cells(rows: Sequence[list[str]], indexes: Sequence[int]) -> list[str]:
     return [_CELL_SEPARATOR.join(filter(None, each)) for each in zip(*columns, strict=True)]
 
 
-def _keep_literal(batch: list[tuple[int, Row]], report: Report) -> list[tuple[int, Row]]:
+def _keep_literal(batch: list[tuple[int, Subject]], report: Report) -> list[tuple[int, Subject]]:
     """Report and remove the values that stand for many people, or for someone who cannot be told."""
     rows = dict(batch)
     for part, pattern in _NOT_LITERAL.items():
@@ -340,7 +321,8 @@ def _keep_literal(batch: list[tuple[int, Row]], report: Report) -> list[tuple[in
                 continue
             reason = ROUNDED_ID if is_rounded(text) else "wildcards, ranges and whole domains are not supported"
             kept = _CELL_SEPARATOR.join(filterfalse(pattern.search, text.split(_CELL_SEPARATOR)))
-            rows[line] = rows[line]._replace(**{part: kept})
+            change: dict[str, Any] = {part: kept}
+            rows[line] = rows[line]._replace(**change)
             if any(getattr(rows[line], each) for each in IDENTIFYING_PARTS):
                 report.remark(line, f"Ignored a value: {reason}.")
             else:
@@ -349,7 +331,9 @@ def _keep_literal(batch: list[tuple[int, Row]], report: Report) -> list[tuple[in
     return list(rows.items())
 
 
-def _accept_text(line: int, row: Row, report: Report) -> bool:
-    if not (is_text := is_readable("".join(row))):
-        report.reject(line, describe_unreadable(row))
+def _accept_text(line: int, row: Subject, report: Report) -> bool:
+    cells = [getattr(row, part) for part in ROW_PARTS]
+    is_text = is_readable("".join(cells))
+    if not is_text:
+        report.reject(line, describe_unreadable(cells))
     return is_text

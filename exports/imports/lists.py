@@ -6,20 +6,20 @@ from typing import IO, Final
 
 from exports.choices import IdentifierKind, ListKind
 from exports.contacts.fields import ContactDataError, MappingError
+from exports.contacts.list_matches import find_near_matches, find_spared
 from exports.contacts.lists import NewEntries
 from exports.contacts.matching.identifiers import (
     ADDRESS_PARTS,
+    Entry,
     Hasher,
     Identifiers,
-    counterpart,
     get_hasher,
-    list_near_matches,
     remove_invisible,
 )
 from exports.contacts.normalization import normalize_id
 from exports.contacts.spreadsheets import IdSpellings
 from exports.files.list_conditions import count_on_list
-from exports.imports.identifier_rows import IdentifierImporter, Row, describe_invalid_phone
+from exports.imports.identifier_rows import IdentifierImporter, describe_invalid_phone, list_phones
 from exports.imports.importer import Importer
 from exports.imports.lifecycle import supersede_imports
 from exports.imports.reading.import_settings import ImportSettings
@@ -37,6 +37,7 @@ from exports.models import (
     ImportTarget,
     StoredFile,
 )
+from exports.privacy.subjects import Subject
 from exports.queries.exported_contacts import list_contact_numbers
 from exports.states import Status
 
@@ -46,7 +47,7 @@ MAX_COUNTED_ADDITIONS: Final = 2_000_000
 """The planner has no statistics on uncommitted entries, so a count could load all of them into memory."""
 BATCH_SIZE: Final = 5_000
 
-_OPTIONAL_PARTS: Final = frozenset({"name", "house_number", "address_line_2", "country"})
+_OPTIONAL_PARTS: Final = frozenset({"name", "house_number", "address_line_2", "address_line_3", "country"})
 PARTS: Final = {
     ListKind.ID: ("external_id",),
     ListKind.EMAIL: ("email",),
@@ -69,9 +70,6 @@ _UNUSABLE_ROWS: Final = {
     ListKind.NAME_POSTAL: "the name, the street or the postal code is missing",
 }
 
-_Hashes = tuple[list[int], list[int]]
-"""The entries for one person, and their variants."""
-
 
 class ListImporter(Importer):
     rows_read = 0
@@ -87,15 +85,17 @@ class ListImporter(Importer):
         if target is None:
             raise ContactDataError("The list was deleted.")
         self._list = target
-        self._entries = entries = NewEntries()
+        self._entries = entries = NewEntries(self.record.id)
         report = self.collect(table, ListKind(target.kind), entries)
         replaces = self.record.mode == ImportMode.FULL
+        had_older_hashes = target.has_unstandardized_entries
         difference = entries.save(target, replaces=replaces, checkpoint=lambda: self.checkpoint(self.rows_read, 99))
         report.counts.update(difference._asdict())
         report.record_replaced(target.version)
         table.notes.append(_describe_matches(target, difference.added))
-        # The same addresses now have other hashes, so only a shorter list is a sign of missing ones.
-        removed = difference.deleted - (difference.added if target.has_unstandardized_entries else 0)
+        removed = difference.deleted
+        if had_older_hashes:  # The same addresses now have other hashes, so only a shorter list is suspicious.
+            removed -= difference.added
         if 100 * removed > MAX_REMOVED_PERCENT * target.size:
             summary = f"This would remove {removed:,} of the list’s {target.size:,} entries."  # noqa: RUF001
             report.risks.append(Risk(summary, "Is the new list complete?"))
@@ -114,8 +114,6 @@ class ListImporter(Importer):
         target.size += added - deleted
         lists = IdentifierList.objects.filter(id=target.id)
         lists.update(version=target.version, size=target.size, filled_at=record.data_time)
-        if record.mode == ImportMode.FULL:
-            lists.update(has_unstandardized_entries=False)
         action = "Replaced list" if record.mode == ImportMode.FULL else "Added to list"
         detail = f"Version {target.version}: {added:,} added, {deleted:,} removed. {record}."
         AuditEntry.objects.record(record.created_by, action, target, detail)
@@ -126,8 +124,15 @@ def _describe_matches(target: IdentifierList, added: int) -> str:
     if added > MAX_COUNTED_ADDITIONS:
         return "The page of the list says how many of your contacts it matches."
     matched = count_on_list(target)
-    advice = "" if matched else " If you expected some, check the columns and the kind of list."
-    return f"With this import, the list matches {matched:,} of your contacts.{advice}"
+    spared = find_spared(target).count()
+    sentences = [f"With this import, the list matches {matched:,} of your contacts."]
+    if near := find_near_matches(target).count():
+        sentences.append(f"Near matches among them: {near:,}.")
+    if spared:
+        sentences.append(f"Contacts not left out, because an entry names their large building but no flat: {spared:,}.")
+    if not (matched or spared):
+        sentences.append("If you expected some, check the columns and the kind of list.")
+    return " ".join(sentences)
 
 
 class ListFileImporter(IdentifierImporter, ListImporter):
@@ -144,23 +149,23 @@ class ListFileImporter(IdentifierImporter, ListImporter):
         spellings = IdSpellings(self.record.tenant_id)
         for batch in self.read_rows(table, report):
             for line, row in _respell_ids(batch, spellings, report):
-                hashes, variants = _hash_row(row, kind, hasher)
-                if hashes:
-                    entries.add(hashes, variants)
+                entry = _hash_row(row, kind, hasher)
+                if entry.hashes:
+                    entries.add(entry, line)
                 else:
                     report.reject(line, describe_invalid_phone(row) if row.phone else _UNUSABLE_ROWS[kind])
         self.check_rows(table, report)
         return report
 
-    def delete_row(self, line: int, row: Row, report: Report) -> None:
+    def delete_row(self, line: int, row: Subject, report: Report) -> None:
         kind = ListKind(self._list.kind)
         if kind.is_postal:  # several people's entries can have a hash in common
             report.reject(line, "a postal address cannot be deleted by itself; replace the list instead")
         else:
-            self._entries.remove(_hash_row(row, kind, self._hasher)[0])
+            self._entries.remove(_hash_row(row, kind, self._hasher).hashes)
 
 
-def _respell_ids(batch: list[tuple[int, Row]], spellings: IdSpellings, report: Report) -> list[tuple[int, Row]]:
+def _respell_ids(batch: list[tuple[int, Subject]], spellings: IdSpellings, report: Report) -> list[tuple[int, Subject]]:
     stored = spellings.respell(row.external_id for _, row in batch if row.external_id)
     for index, (line, row) in enumerate(batch if stored else ()):
         if row.external_id in stored:
@@ -169,27 +174,19 @@ def _respell_ids(batch: list[tuple[int, Row]], spellings: IdSpellings, report: R
     return batch
 
 
-def _hash_row(row: Row, kind: ListKind, hasher: Hasher) -> _Hashes:
-    if kind is ListKind.PHONE:
-        return [hasher.hash(IdentifierKind.PHONE, number) for number in row.phones], []
-    if kind is ListKind.EMAIL:
-        return hasher.hash_emails(row.email), []
-    if kind is ListKind.ID:
-        external_id = remove_invisible(row.external_id).strip()
-        return [hasher.hash_id(normalize_id(external_id))] if external_id else [], []
-    return _hash_address(hasher.identify(row.details), kind)
-
-
-def _hash_address(person: Identifiers, kind: ListKind) -> _Hashes:
-    """Return the hashes that `exports.contacts.list_matches` compares with those of contacts."""
-    if kind is ListKind.POSTAL:
-        if person.address_hash is None or person.building_hash is None:
-            return [], []
-        return [person.address_hash], [counterpart(person.building_hash)]
-    variants = list_near_matches(person.near_hashes)
-    if person.address_hash is None or person.full_name_hash is None:
-        return variants[:1], variants
-    return [person.full_name_hash ^ person.address_hash], variants
+def _hash_row(row: Subject, kind: ListKind, hasher: Hasher) -> Entry:
+    match kind:
+        case ListKind.PHONE:
+            return Entry([hasher.hash(IdentifierKind.PHONE, number) for number in list_phones(row)])
+        case ListKind.EMAIL:
+            return Entry(hasher.hash_emails(row.email))
+        case ListKind.ID:
+            external_id = remove_invisible(row.external_id).strip()
+            return Entry([hasher.hash_id(normalize_id(external_id))]) if external_id else Entry()
+        case ListKind.POSTAL:
+            return hasher.hash_listed_address(row.details)
+        case ListKind.NAME_POSTAL:
+            return hasher.hash_listed_resident(row.details)
 
 
 def import_recipients(
@@ -240,9 +237,10 @@ class RecipientImporter(ListImporter):
         listed = start = 0
         while numbers := list_contact_numbers(job, start=start, limit=BATCH_SIZE):
             for values in contacts.filter(id__in=numbers):
-                hashes, variants = _get_hashes(Identifiers(*values), kind)
-                entries.add(hashes, variants)
-                listed += bool(hashes)
+                entry = _make_exact_entry(Identifiers(*values), kind)
+                if entry.hashes:
+                    entries.add(entry)
+                    listed += 1
             start = numbers[-1] + 1
             self.rows_read += len(numbers)
             self.checkpoint(self.rows_read, 99 * self.rows_read // max(file.rows, self.rows_read))
@@ -253,12 +251,19 @@ class RecipientImporter(ListImporter):
         return report
 
 
-def _get_hashes(identifiers: Identifiers, kind: ListKind) -> _Hashes:
+def _make_exact_entry(contact: Identifiers, kind: ListKind) -> Entry:
+    """Return the entry for one of our own contacts. Its spelling is known, so it needs no near matches."""
+    address, name = contact.address_hash, contact.full_name_hash
     match kind:
         case ListKind.ID:
-            return [identifiers.id_hash], []
+            return Entry([contact.id_hash])
         case ListKind.EMAIL:
-            return identifiers.email_hashes, []
+            return Entry(contact.email_hashes)
         case ListKind.PHONE:
-            return identifiers.phone_hashes, []
-    return _hash_address(identifiers, kind)
+            return Entry(contact.phone_hashes)
+        case ListKind.POSTAL if address is not None:
+            return Entry([address])
+        case ListKind.NAME_POSTAL if address is not None and name is not None:
+            variants = [] if contact.initials_hash is None else [contact.initials_hash ^ address]
+            return Entry([name ^ address], variants)
+    return Entry()

@@ -2,7 +2,6 @@
 
 import json
 from collections.abc import Sequence
-from dataclasses import replace
 from typing import Final
 from uuid import UUID
 
@@ -10,7 +9,13 @@ from exports.choices import LinkState
 from exports.contacts.fields import MappingError
 from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_links, wait_for_lock
 from exports.contacts.matching.identifiers import ADDRESS_PARTS, Hasher, find_emails, get_hasher
-from exports.imports.identifier_rows import IDENTIFYING_PARTS, IdentifierImporter, Row, describe_invalid_phone
+from exports.imports.identifier_rows import (
+    IDENTIFYING_PARTS,
+    ROW_PARTS,
+    IdentifierImporter,
+    describe_invalid_phone,
+    list_phones,
+)
 from exports.imports.lifecycle import supersede_imports
 from exports.imports.reading.tables import Table
 from exports.imports.report import Report, Risk
@@ -36,7 +41,7 @@ class ObjectionImporter(IdentifierImporter):
     deletion_effect = "They would not be recorded."
 
     def apply(self, table: Table) -> Report:
-        report = self.map_columns(table, Row._fields)
+        report = self.map_columns(table, ROW_PARTS)
         if IDENTIFYING_PARTS.isdisjoint(report.settings.columns.values()):
             raise MappingError(
                 "No column identifies a person. Use the headers external_id, email, phone, "
@@ -69,7 +74,7 @@ class ObjectionImporter(IdentifierImporter):
         AuditEntry.objects.record(record.created_by, "Imported objections", record, detail)
         supersede_imports(record)
 
-    def delete_row(self, line: int, _row: Row, report: Report) -> None:
+    def delete_row(self, line: int, _row: Subject, report: Report) -> None:
         report.skip(line, "the row is marked as a deletion; to withdraw an objection, lift its request")
 
     def _ignore_doubtful_id(self, table: Table, report: Report) -> None:
@@ -111,6 +116,8 @@ class ObjectionImporter(IdentifierImporter):
             tenant_id=self.record.tenant_id,
             kind=RequestKind.OBJECTION,
             reference=f"{self.record}, line {line}",
+            import_id=self.record.id,
+            line=line,
             created_by=self.record.created_by,
         )
 
@@ -123,7 +130,7 @@ def _drop_value(subject: Subject, value: int, hasher: Hasher) -> Subject:
     """Return a row's subject without the email address or phone number that has the hash `value`."""
     emails = [each for each in subject.email.split() if value not in hasher.hash_emails(each)]
     phones = [each for each in subject.phone.split("; ") if value not in hasher.hash_phones(each)]
-    return replace(subject, email=" ".join(emails), phone="; ".join(phones))
+    return subject._replace(email=" ".join(emails), phone="; ".join(phones))
 
 
 def _serialize(subject: Subject) -> str:
@@ -137,7 +144,7 @@ def _serialize(subject: Subject) -> str:
 def _report_doubts(lines: dict[UUID, int], report: Report) -> None:
     """List the new requests that match nobody, or not for certain. `lines` has the line of each request."""
     links = list(PrivacyLink.objects.filter(request_id__in=lines).values_list("request_id", "state"))
-    unmatched = lines.keys() - {request_id for request_id, _ in links}
+    unmatched = lines.keys() - {request_id for request_id, state in links if LinkState(state).is_match}
     undecided = {request_id for request_id, state in links if LinkState(state).is_undecided}
     report.counts.update(unmatched=len(unmatched), undecided=len(undecided))
     for line in sorted(lines[each] for each in unmatched):
@@ -155,19 +162,16 @@ def _drop_recorded(rows: dict[UUID, tuple[int, Subject]]) -> None:
                 rows[derive_id(request_id, "again")] = row
 
 
-def _read_subject(line: int, row: Row, report: Report, hasher: Hasher) -> Subject:
+def _read_subject(line: int, row: Subject, report: Report, hasher: Hasher) -> Subject:
     """Return a row's usable values. One mistyped value must not void an objection that the others identify."""
-    emails, phones = find_emails(row.email), row.phones
+    emails, phones = find_emails(row.email), list_phones(row)
     if row.email and not emails:
         report.remark(line, "Ignored a value: the email address is not valid.")
     if row.phone and not phones:
         report.remark(line, f"Ignored a value: {describe_invalid_phone(row)}.")
-    address = {part: getattr(row, part) for part in ADDRESS_PARTS}
-    without_address = Subject(
-        row.external_id, " ".join(emails), "; ".join(phones), row.name, row.given_name, row.family_name
-    )
-    subject = replace(without_address, **address)
-    if any(address.values()) and not hasher.identify(row.details).has_usable_address:
+    subject = row._replace(email=" ".join(emails), phone="; ".join(phones))
+    has_address = any(getattr(row, part) for part in ADDRESS_PARTS)
+    if has_address and not hasher.identify(row.details).has_usable_address:
         report.remark(line, "Ignored a value: the address lacks the street or the postal code.")
-        return without_address
+        return subject._replace(street="", house_number="", address_line_2="", address_line_3="", postal_code="")
     return subject

@@ -1,4 +1,4 @@
-"""Gives the contacts of a database from release 1.0 the hashes of standardized names and addresses.
+"""Hashes all contacts again after an upgrade that has changed the match keys.
 
 This is not a migration, because it needs the tenants' secret keys and the current matching rules.
 """
@@ -8,13 +8,14 @@ from uuid import UUID
 
 from django.db.models import F
 
-from exports.choices import FieldRole, FieldType, ListKind
+from exports.choices import FieldRole, FieldType
 from exports.contacts.changes import Change
 from exports.contacts.fields import EXTERNAL_ID, get_fields
+from exports.contacts.list_matches import find_postal_lists, match_all_contacts
 from exports.contacts.normalization import DEFAULT_OPTIONS
 from exports.contacts.store import BATCH_SIZE, ContactWriter, changing_contacts
 from exports.imports.mapping import suggest_role
-from exports.models import Contact, ContactStore, IdentifierList
+from exports.models import Contact, ContactStore, IdentifierList, ListEntry
 
 _NEW_ROLES = (FieldRole.FULL_NAME, FieldRole.HOUSE_NUMBER, FieldRole.ADDRESS_LINE_2)
 
@@ -27,19 +28,28 @@ def rehash_contacts(report: Callable[[str], object]) -> None:
     for store in ContactStore.objects.filter(hashed_revision=None).select_related("tenant"):
         report(f"Hashing the contacts of {store.tenant} again. This takes a few minutes for each million.")
         with changing_contacts(store.tenant_id) as linker:
-            _assign_new_roles(store.tenant_id, report)
-            # Here and not in the migration, after which a process of release 1.0 may still have filled a list.
-            lists = IdentifierList.objects.filter(tenant_id=store.tenant_id, size__gt=0)
-            lists.filter(kind__in=(ListKind.POSTAL, ListKind.NAME_POSTAL)).update(has_unstandardized_entries=True)
+            if store.has_legacy_hashes:
+                _upgrade_from_release_1_0(store.tenant_id, report)
             writer = ContactWriter(store.tenant_id, DEFAULT_OPTIONS, linker)
             contacts = Contact.objects.filter(tenant_id=store.tenant_id).order_by("external_id")
+            external_ids = contacts.values_list("external_id", flat=True)
             after = ""
-            while ids := list(
-                contacts.filter(external_id__gt=after).values_list("external_id", flat=True)[:BATCH_SIZE]
-            ):
-                writer.save([Change(str(each), {}) for each in ids])
-                after = str(ids[-1])
+            while batch := list(external_ids.filter(external_id__gt=after)[:BATCH_SIZE]):
+                writer.save([Change(str(external_id), {}) for external_id in batch])
+                after = str(batch[-1])
+            for target in find_postal_lists(store.tenant_id):
+                match_all_contacts(target, checkpoint=lambda: None)
             ContactStore.objects.filter(tenant_id=store.tenant_id).update(hashed_revision=F("revision"))
+
+
+def _upgrade_from_release_1_0(tenant_id: UUID, report: Callable[[str], object]) -> None:
+    """Mark the lists that release 1.0 filled, and assign the roles that it lacked, unless release 1.1 has done so."""
+    if Contact.all_objects.filter(tenant_id=tenant_id).exclude(full_name_hash=None, address_hash=None).exists():
+        return
+    for target in find_postal_lists(tenant_id):
+        if target.size and not ListEntry.objects.filter(list=target, is_variant=True).exists():
+            IdentifierList.objects.filter(id=target.id).update(has_unstandardized_entries=True)
+    _assign_new_roles(tenant_id, report)
 
 
 def _assign_new_roles(tenant_id: UUID, report: Callable[[str], object]) -> None:

@@ -30,7 +30,7 @@ from exports.models.imports import (
     ImportTarget,
     TlsMode,
 )
-from exports.models.lists import IdentifierList, ListEntry, ListMatch
+from exports.models.lists import Closeness, IdentifierList, ListEntry, ListMatch, ListRelease
 from exports.models.notifications import Channel, FeedEvent, Interval, RefusedEvent, Subscription, SubscriptionSecret
 from exports.models.operations import AttemptProgress, BackgroundJob, ExportProblem, Hold, ProcessHeartbeat
 from exports.models.privacy import (
@@ -59,6 +59,7 @@ __all__ = [
     "Client",
     "ClientScope",
     "ClientToken",
+    "Closeness",
     "ConnectionTest",
     "Contact",
     "ContactChange",
@@ -101,6 +102,7 @@ __all__ = [
     "Invitation",
     "ListEntry",
     "ListMatch",
+    "ListRelease",
     "Membership",
     "OutboxMessage",
     "OverwriteAgreement",

@@ -49,9 +49,8 @@ class ContactStore(models.Model):
     revision = models.BigIntegerField(db_default=0)
     """A counter that increases whenever contacts change. It identifies the snapshot that a file was built from."""
     hashed_revision = models.BigIntegerField(null=True, db_default=0)
-    """NULL until `manage.py setup` has added the hashes that release 1.0 lacked, and then equal to `revision`.
-
-    A process of that release raises only `revision`, so it cannot commit contacts without those hashes.
+    """Equal to `revision`. A migration that changes the match keys sets it to NULL, until `manage.py setup` has
+    hashed the contacts again.
     """
     has_legacy_hashes = models.BooleanField(db_default=True)
     """Whether release 1.0 created the row. Lists, tombstones and requests may then have only that release's hashes."""
@@ -149,7 +148,7 @@ class Contact(models.Model):
     phone_hashes = ArrayField(models.BigIntegerField(), db_default=[])
     postal_hash = models.BigIntegerField(null=True)
     name_hash = models.BigIntegerField(null=True)
-    """These two are not standardized, and are NULL unless `ContactStore.has_legacy_hashes`."""
+    """These two serve only `exports.contacts.matching.release_1_0`."""
     full_name_hash = models.BigIntegerField(null=True)
     family_name_hash = models.BigIntegerField(null=True)
     address_hash = models.BigIntegerField(null=True)
@@ -162,6 +161,14 @@ class Contact(models.Model):
     """Parts of the name with parts of the address. `list_near_matches()` says which of them match."""
     near_phone_hashes = ArrayField(models.BigIntegerField(), db_default=[])
     """Parts of the name with a phone number. They have no index, because the number finds the contact."""
+    near_address_hashes = ArrayField(models.BigIntegerField(), db_default=[])
+    """The address with only the stem of its street, for lists of addresses."""
+    near_building_hashes = ArrayField(models.BigIntegerField(), db_default=[])
+    """Likewise, for the entries that name the building but no unit. Empty unless the contact has a unit."""
+    initials_hash = models.BigIntegerField(null=True)
+    """The full name, with the number of its initials in the lowest bits."""
+    flat_hash = models.BigIntegerField(null=True)
+    """The unit alone. NULL unless it is one label, such as 4B."""
     former_email_hashes = ArrayField(models.BigIntegerField(), db_default=[])
     """The addresses that the contact once had and has no longer. A trigger maintains this."""
     first_revision = models.BigIntegerField(db_default=0)

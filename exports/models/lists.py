@@ -3,6 +3,7 @@
 import uuid
 from datetime import timedelta
 
+from django.contrib.postgres.fields import ArrayField
 from django.db import models
 from django.utils import timezone
 
@@ -27,6 +28,8 @@ class IdentifierList(models.Model):
     """When the last import completed, whether or not it changed the entries."""
     has_unstandardized_entries = models.BooleanField(db_default=False)
     """Whether release 1.0 hashed some of the postal addresses, which therefore match only as they were written."""
+    has_broad_entries = models.BooleanField(db_default=False)
+    """Whether a release before 1.2 added postal addresses. Their variants match more people, and have no `line`."""
 
     class Meta:
         db_table = "lists"
@@ -57,6 +60,9 @@ class ListEntry(models.Model):
     hash = models.BigIntegerField()
     is_variant = models.BooleanField(db_default=False)
     """Whether the hash only widens another entry, for "is not on list". It does not count toward the list's size."""
+    import_id = models.UUIDField(null=True)
+    line = models.IntegerField(null=True)
+    """The import that added a variant, and the line of its file, so that a user can look up what it says."""
 
     class Meta:
         db_table = "list_entries"
@@ -66,12 +72,29 @@ class ListEntry(models.Model):
         return f"Entry of list {self.list_id}"
 
 
+class Closeness(models.TextChoices):
+    """How a contact matches a postal list."""
+
+    EXACT = "Exact"
+    NEAR = "Near"
+    BUILDING = "Building"
+    """The contact has a flat, and the entry names only the building. It is left out unless the building is large."""
+    RELEASED = "Released"
+    """A `ListRelease` applies, so the contact is not left out."""
+
+
 class ListMatch(models.Model):
-    """A contact that "is not on list" leaves out for a postal list. See `exports.contacts.list_matches`."""
+    """A contact that matches a postal list. See `exports.contacts.list_matches`."""
 
     pk = models.CompositePrimaryKey("list", "contact")
     list = unconstrained_foreign_key("exports.IdentifierList")
     contact = unconstrained_foreign_key("exports.Contact")
+    closeness = models.TextField(choices=Closeness, db_default="Exact")
+    hashes = ArrayField(models.BigIntegerField(), db_default=[])
+    """The hashes of the entries and variants that match. Empty for an exact match, which nobody reviews."""
+    building_hash = models.BigIntegerField(null=True)
+    address_hash = models.BigIntegerField(null=True)
+    """These two are taken from the contact, so that the flats of a building are counted without reading contacts."""
 
     class Meta:
         db_table = "list_matches"
@@ -79,3 +102,24 @@ class ListMatch(models.Model):
 
     def __str__(self) -> str:
         return f"Match of list {self.list_id}"
+
+
+class ListRelease(models.Model):
+    """A user's decision that a near match of a postal list is someone else. It outlasts the list's imports.
+
+    It applies while the contact keeps its name, and matches by nothing but `hashes`. So a widow who was released from
+    her husband's entry is left out again when the list names her.
+    """
+
+    pk = models.CompositePrimaryKey("list", "contact")
+    list = unconstrained_foreign_key("exports.IdentifierList")
+    contact = unconstrained_foreign_key("exports.Contact")
+    hashes = ArrayField(models.BigIntegerField())
+    full_name_hash = models.BigIntegerField(null=True)
+
+    class Meta:
+        db_table = "list_releases"
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"Release from list {self.list_id}"

@@ -37,6 +37,9 @@ class PrivacyRequest(models.Model):
     tenant = models.ForeignKey("exports.Tenant", on_delete=models.PROTECT, related_name="+", db_index=False)
     kind = models.TextField(choices=RequestKind)
     reference = models.TextField(default="")
+    import_id = models.UUIDField(null=True)
+    line = models.IntegerField(null=True)
+    """For a row in a file of objections, its import and its line."""
     received_on = models.DateField(db_default=Cast(ClockTimestamp(), models.DateField()))
     """The day on which the person's letter or call arrived, which starts the time limit."""
     is_stale = models.BooleanField(db_default=False)
@@ -94,12 +97,24 @@ class PrivacyRequest(models.Model):
 
     @property
     def is_overdue(self) -> bool:
-        return self.status in {"InProgress", "NeedsAttention"} and timezone.localdate() > self.due_on
+        """Whether the person is still waiting. Once a contact is confirmed, an undecided relative does not count."""
+        if self.lifted_at or timezone.localdate() <= self.due_on:
+            return False
+        return not self._is_carried_out or (self.has_undecided_links and not self.contact_ids)
+
+    @property
+    def has_undecided_links(self) -> bool:
+        return any(LinkState(link.state).is_undecided for link in self.links.all())
+
+    @property
+    def _is_carried_out(self) -> bool:
+        completed_at = self.erased_at if self.kind == RequestKind.ERASURE else self.planned_at
+        return completed_at is not None and all(notice.closed_at for notice in self.notices.all())
 
     @property
     def is_unmatched(self) -> bool:
-        """Whether no contact, live or deleted, is or may be the person."""
-        return all(each.state == LinkState.REJECTED for each in self.links.all())
+        """Whether no contact, live or deleted, has more in common with the person than the name."""
+        return not any(LinkState(link.state).is_match for link in self.links.all())
 
     @property
     def contact_ids(self) -> list[int]:
@@ -124,11 +139,9 @@ class PrivacyRequest(models.Model):
         """
         if self.lifted_at:
             return "Lifted"
-        notices = {each.status for each in self.notices.all()}
-        if "NeedsAttention" in notices or any(LinkState(each.state).is_undecided for each in self.links.all()):
+        if self.has_undecided_links or any(notice.status == "NeedsAttention" for notice in self.notices.all()):
             return "NeedsAttention"
-        completed_at = self.erased_at if self.kind == RequestKind.ERASURE else self.planned_at
-        return "Completed" if completed_at and "Pending" not in notices else "InProgress"
+        return "Completed" if self._is_carried_out else "InProgress"
 
 
 class PrivacyIdentifier(models.Model):
@@ -174,7 +187,7 @@ class PrivacyLink(models.Model):
             models.Index(
                 fields=("request",),
                 name="ix_x_privacy_links_undecided",
-                condition=models.Q(state__in=("Linked", "Possible", "Former")),
+                condition=models.Q(state__in=("Linked", "Possible", "Former", "Namesake")),
             ),
         )
 

@@ -15,6 +15,7 @@ from typing import Any, Final
 from uuid import UUID
 
 from django.core.mail import EmailMessage
+from django.db import transaction
 from django.db.models import F, QuerySet
 
 from exports.background.backlogs import Backlog, claim_next
@@ -28,7 +29,7 @@ from exports.models import Channel, PrivacyNotice, PrivacyRequest, RequestKind, 
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import post
 from exports.notifications.sending import sign
-from exports.privacy.disclosures import find_confirmed_disclosures
+from exports.privacy.disclosures import Disclosure, find_confirmed_disclosures
 from exports.privacy.identifiers import Identifiers, find_identifiers
 from exports.queries.rewinds import find_open_rewind
 from exports.support.printable import make_printable
@@ -72,13 +73,44 @@ def get_content(notice: PrivacyNotice) -> Content:
 
     The notice contains only data that has already been sent to this partner (invariant I11).
     """
-    request = notice.request
+    received = _find_received(notice, notice.contact_ids)
+    names = dict.fromkeys(str(disclosure.export.expected_file_name) for disclosure in received)
+    identifiers = find_identifiers(notice.request, received)
+    return Content(identifiers, list(names)[:MAX_FILE_NAMES], [disclosure.export.id for disclosure in received])
+
+
+def _find_received(notice: PrivacyNotice, contact_ids: list[int]) -> list[Disclosure]:
     covered = set(notice.export_ids)
-    disclosures = find_confirmed_disclosures(request, notice.contact_ids)
-    received = [each for each in disclosures if each.export.id in covered and each.may_have_arrived]
-    names = dict.fromkeys(str(each.export.expected_file_name) for each in received)
-    identifiers = find_identifiers(request, received)
-    return Content(identifiers, list(names)[:MAX_FILE_NAMES], [each.export.id for each in received])
+    disclosures = find_confirmed_disclosures(notice.request, contact_ids)
+    return [disclosure for disclosure in disclosures if disclosure.export.id in covered and disclosure.may_have_arrived]
+
+
+def _separate_unnamed(notice: PrivacyNotice) -> None:
+    """Move the contacts that no value identifies to this partner into a notice of their own.
+
+    That notice cannot be sent, and so asks a user to contact the partner. The other contacts do not wait for it.
+    """
+    if len(notice.contact_ids) <= 1:
+        return
+    named, unnamed = [], []
+    for number in notice.contact_ids:
+        received = _find_received(notice, [number])
+        if received and not find_identifiers(notice.request, received):
+            unnamed.append(number)
+        else:
+            named.append(number)
+    if not (named and unnamed):
+        return
+    with transaction.atomic():
+        if NOTICES.rows.filter(id=notice.id, contact_ids=notice.contact_ids).update(contact_ids=named):
+            PrivacyNotice.objects.create(
+                request=notice.request,
+                destination_id=notice.destination_id,
+                account=notice.account,
+                export_ids=notice.export_ids,
+                contact_ids=unnamed,
+            )
+    notice.contact_ids = named
 
 
 def close_notice(notice: PrivacyNotice, content: Content, **values: str) -> bool:
@@ -118,6 +150,7 @@ def send_next_notice(tenant_id: UUID) -> bool:
 
 
 def _send_and_record(notice: PrivacyNotice, due: QuerySet[PrivacyNotice]) -> None:
+    _separate_unnamed(notice)
     content = get_content(notice)
     try:
         sent_to = _send(notice, content)

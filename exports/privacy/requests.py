@@ -11,15 +11,18 @@ from uuid import UUID
 from django.db import IntegrityError, transaction
 
 from exports.choices import IdentifierKind, LinkState
-from exports.contacts.matching.identifiers import counterpart, get_hasher
+from exports.contacts.matching import release_1_0
+from exports.contacts.matching.identifiers import get_hasher
 from exports.contacts.matching.links import (
     StoredDirectory,
+    add_namesakes,
     adding_requests,
+    adopt_rejections,
     changing_requests,
     load_people,
     save_people,
 )
-from exports.contacts.matching.rules import ENTERED, Identifier, Person, get_kinds
+from exports.contacts.matching.rules import ENTERED, EXACT, Identifier, Person, get_kinds, select
 from exports.contacts.spreadsheets import IdSpellings
 from exports.errors import ExportError
 from exports.models import AuditEntry, Destination, PrivacyNotice, PrivacyRequest, RequestKind
@@ -84,7 +87,11 @@ def record_request(request: PrivacyRequest, subject: Subject, decisions: Decisio
         person = entered.copy()
         _link(directory, [person])
         subject.check(person, directory)
-        _apply(decisions or _decide_automatically(request, person, directory), person, directory)
+        if decisions is None:
+            adopt_rejections([person], directory)
+            _apply(_decide_automatically(request, person, directory), person, directory)
+        else:
+            _apply(decisions, person, directory)
         return person
 
     try:
@@ -122,6 +129,7 @@ def record_objections(
             except SubjectError as error:
                 errors[request.id] = error
         _link(directory, people.values())
+        adopt_rejections(people.values(), directory)
         for request_id, person in list(people.items()):
             request, subject = new[request_id]
             try:
@@ -132,6 +140,7 @@ def record_objections(
             else:
                 _apply(_decide_automatically(request, person, directory), person, directory)
         _link(directory, people.values())
+        _settle_questions(people.values(), directory)
         PrivacyRequest.objects.bulk_create(new[request_id][0] for request_id in people)
         save_people(people, stored={})
     return [errors.get(each) for each in request_ids]
@@ -151,6 +160,8 @@ def escalate_to_erasure(objection: PrivacyRequest, actor: str, decisions: Decisi
         tenant_id=objection.tenant_id,
         kind=RequestKind.ERASURE,
         reference=objection.reference,
+        import_id=objection.import_id,
+        line=objection.line,
         created_by=actor,
     )
 
@@ -214,6 +225,7 @@ def decide_match(request: PrivacyRequest, number: int, actor: str, *, is_same_pe
         else:
             person.reject(directory.records[number], directory)
         directory.link([person], is_new=lambda _: False)
+        _settle_questions([person], directory)
         save_people({request.id: person}, stored)
         action = "Confirmed match" if is_same_person else "Rejected match"
         AuditEntry.objects.record(actor, action, request, detail=f"Contact number {number}")
@@ -248,10 +260,19 @@ def _is_replay(request: PrivacyRequest, entered: Person, decisions: Decisions | 
 
 
 def _is_same_entry(stored: set[Identifier], entered: set[Identifier]) -> bool:
-    """Compare what was entered. If release 1.0 recorded the request, it has fewer hashes for a name and an address."""
-    as_written = {(kind, counterpart(value)) for kind, value in entered}
-    is_older = not stored.isdisjoint(as_written - entered) and stored <= entered | as_written
-    return stored == entered or (is_older and get_kinds(stored) == get_kinds(entered) - {IdentifierKind.NEAR})
+    """Compare what was entered. An earlier release had other near keys, so only its exact hashes count."""
+    if IdentifierKind.INITIALS in get_kinds(stored):  # Release 1.2 or later has recorded it.
+        return stored == entered
+    stored, entered = select(stored, EXACT), select(entered, EXACT)
+    return stored == entered or release_1_0.is_same_entry(stored, entered)
+
+
+def _settle_questions(people: Collection[Person], directory: StoredDirectory) -> None:
+    """After decisions, add the questions about namesakes, and answer those that have been answered before."""
+    add_namesakes(people, directory)
+    adopt_rejections(people, directory)
+    with_rejections = [person for person in people if person.get_numbers(LinkState.REJECTED)]
+    directory.link(with_rejections, is_new=lambda _: False)
 
 
 def _link(directory: StoredDirectory, people: Iterable[Person]) -> None:
@@ -300,6 +321,7 @@ def _save(request: PrivacyRequest, prepare: Callable[[StoredDirectory], Person])
     ):
         person = prepare(directory)
         _link(directory, [person])
+        _settle_questions([person], directory)
         request.save(force_insert=True)
         save_people({request.id: person}, stored={})
         AuditEntry.objects.record(request.created_by, "Recorded privacy request", request)

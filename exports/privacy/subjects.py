@@ -5,7 +5,7 @@ The search compares keyed hashes, so it also finds contacts that have been delet
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 from uuid import UUID
 
 import phonenumbers
@@ -15,11 +15,12 @@ from django.db.models.functions import Coalesce
 from exports.choices import FieldRole, FieldType, IdentifierKind, LinkState
 from exports.contacts.fields import get_fields, get_roles
 from exports.contacts.matching.identifiers import ADDRESS_PARTS, Details, Hasher, get_hasher, remove_invisible
-from exports.contacts.matching.links import StoredDirectory, load_people, make_record
+from exports.contacts.matching.links import StoredDirectory, adopt_rejections, load_people, make_record
 from exports.contacts.matching.rules import (
     DISTINCTIVE,
     ELSEWHERE,
     ENTERED,
+    MATCHING,
     MIN_SHARING_NAMES,
     SHAREABLE,
     Comparison,
@@ -56,9 +57,8 @@ class SharedValueError(SubjectError):
         super().__init__(f"{self.reason}. Leave it out, or confirm that a request should exclude everyone who has it.")
 
 
-@dataclass(frozen=True, slots=True)
-class Subject:
-    """What a user entered about the person in a privacy request. Any part may be empty."""
+class Subject(NamedTuple):
+    """What a user entered about a person, or what a row of a list or of objections says. Any part may be empty."""
 
     external_id: str = ""
     email: str = ""
@@ -70,6 +70,7 @@ class Subject:
     street: str = ""
     house_number: str = ""
     address_line_2: str = ""
+    address_line_3: str = ""
     postal_code: str = ""
     country: str = ""
     """The ISO alpha-2 code for a national phone number. Without it, a contact must have the number."""
@@ -80,7 +81,7 @@ class Subject:
 
     @property
     def details(self) -> Details:
-        address = self.street, self.house_number, self.address_line_2, self.postal_code
+        address = self.street, self.house_number, self.address_line_2, self.address_line_3, self.postal_code
         return Details(self.name, self.given_name, self.family_name, *address)
 
     def identify(self, hasher: Hasher, directory: StoredDirectory, other_ids: Iterable[str] = ()) -> Person:
@@ -96,7 +97,8 @@ class Subject:
         for each in self.elsewhere:
             hashes = hasher.identify(each.details, 0, hasher.hash_emails(each.email), hasher.hash_phones(each.phone))
             person.learn(ELSEWHERE, make_record(hashes).taught - {(IdentifierKind.ID, 0)})
-        if get_kinds(person.get_known(frozenset())) in (set(), {IdentifierKind.NAME}, {IdentifierKind.POSTAL}):
+        kinds = get_kinds(person.get_known(frozenset())) & MATCHING
+        if kinds in (set(), {IdentifierKind.NAME}, {IdentifierKind.POSTAL}):
             raise SubjectError("Enter a contact ID, an email address, a phone number, or a name with a postal address.")
         return person
 
@@ -174,9 +176,11 @@ def search_person(tenant_id: UUID, subject: Subject) -> tuple[list[Match], Query
     person = identify_entered(subject, directory)
     directory.link([person], is_new=lambda _: True)
     subject.check(person, directory)
+    adopt_rejections([person], directory)
     hashes = [value for kind, value in person.sources[ENTERED] if kind in DISTINCTIVE]
     knowing = PrivacyIdentifier.objects.filter(hash__in=hashes)
-    linking = PrivacyLink.objects.filter(contact_id__in=person.links).exclude(state=LinkState.REJECTED)
+    matching_states = [state for state in LinkState if state.is_match]
+    linking = PrivacyLink.objects.filter(contact_id__in=person.links, state__in=matching_states)
     request_ids = knowing.values_list("request_id", flat=True).union(linking.values_list("request_id", flat=True))
     earlier = PrivacyRequest.objects.filter(tenant_id=tenant_id, id__in=list(request_ids)).order_by("-created_at")
     return list_matches(person, directory), earlier
@@ -217,7 +221,8 @@ def find_similar(request: PrivacyRequest) -> list[Contact]:
     known = list(request.identifiers.values_list("kind", "hash"))
     names = [value for kind, value in known if kind == IdentifierKind.NAME]
     addresses = [value for kind, value in known if kind == IdentifierKind.POSTAL]
-    contacts = Contact.objects.filter(tenant_id=request.tenant_id).exclude(id__in=request.links.values("contact_id"))
+    rejected = request.links.filter(state=LinkState.REJECTED).values("contact_id")
+    contacts = Contact.objects.filter(tenant_id=request.tenant_id).exclude(id__in=rejected)
     # No index serves these, but few requests match nobody.
     namesakes = contacts.filter(full_name_hash__in=names)
     residents = contacts.filter(Q(address_hash__in=addresses) | Q(building_hash__in=addresses))

@@ -12,7 +12,7 @@ from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.normalization import DateOrder, fold, is_ambiguous_number
 from exports.contacts.tags import TAG_SEPARATORS
 from exports.contacts.values import ARRAY_SEPARATOR, ARRAY_SUFFIX
-from exports.imports.identifier_rows import Row, label_part, list_mappable
+from exports.imports.identifier_rows import ROW_PARTS, label_part, list_mappable
 from exports.imports.lists import PARTS
 from exports.imports.mapping import (
     list_numbers,
@@ -170,7 +170,7 @@ class IdentifierMappingForm(ColumnsForm):
     def __init__(self, record: ContactImport, **kwargs: Any) -> None:
         super().__init__(record, **kwargs)
         self.settings = ImportSettings.model_validate(record.settings)
-        parts = list_mappable(PARTS[ListKind(record.target_list.kind)] if record.target_list else Row._fields)
+        parts = list_mappable(PARTS[ListKind(record.target_list.kind)] if record.target_list else ROW_PARTS)
         self.initial = {"default_country": self.settings.default_country}
         if "phone" not in parts:
             del self.fields["default_country"]

@@ -5,21 +5,23 @@ from typing import Any, Final
 
 from django import forms
 from django.contrib import messages
-from django.core.exceptions import ValidationError
+from django.core.exceptions import BadRequest, ValidationError
 from django.db import OperationalError, transaction
 from django.db.models import Exists, OuterRef
-from django.http import HttpResponse
+from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.utils import timezone
 
 from exports.admin.base import navigation
-from exports.admin.base.access import may
+from exports.admin.base.access import audit, may, require_permission
 from exports.admin.base.lists import paginate
 from exports.admin.base.views import REFRESH_HEADER, FormPage, Page, RecordType
 from exports.admin.contacts.forms import IdentifierFileForm
 from exports.admin.contacts.imports import ImportSummary, submit_identifiers
+from exports.admin.contacts.list_matches import describe_near_matches, list_large_buildings
 from exports.choices import ListKind
 from exports.contacts.fields import ContactDataError
+from exports.contacts.list_matches import MAX_FLATS, find_near_matches, find_released, find_spared
 from exports.contacts.lists import (
     MAX_AGE_DAYS,
     check_name,
@@ -27,7 +29,9 @@ from exports.contacts.lists import (
     delete_list,
     find_contracts,
     find_schedules,
+    release_contact,
     set_max_age,
+    withdraw_release,
 )
 from exports.files.list_conditions import count_on_list
 from exports.imports.lists import import_recipients
@@ -42,6 +46,7 @@ from exports.models import (
     ImportTarget,
     StoredFile,
 )
+from exports.models.audit import format_contact_numbers
 from exports.queries.keyset import Keyset
 from exports.states import Status
 from exports.support.dates import format_day
@@ -175,6 +180,9 @@ class ListView(Page[IdentifierList]):
         page = paginate(self.request, imports, Keyset(("created_at", "id")))
         latest = imports.order_by("-created_at").first()
         completed = imports.filter(status=ImportStatus.COMPLETED).order_by("-created_at").first()
+        matched = self._count_matches()
+        if matched is not None and ListKind(self.record.kind).is_postal:
+            kwargs |= self._count_doubtful_matches()
         return super().get_context_data(
             target=self.record,
             incomplete=self._list_incomplete(),
@@ -183,7 +191,7 @@ class ListView(Page[IdentifierList]):
             page=page,
             items=[ImportSummary(record) for record in page.rows],
             latest=ImportSummary(latest) if latest else None,
-            matched=self._count_matches(),
+            matched=matched,
             # If a missing header went undetected, the column names are someone's values.
             unused_columns=completed.ignored_columns if completed and may(self.request, "view_contact") else [],
             **kwargs,
@@ -205,6 +213,65 @@ class ListView(Page[IdentifierList]):
             return count_on_list(self.record)
         except OperationalError:
             return None
+
+    def _count_doubtful_matches(self) -> dict[str, Any]:
+        return {
+            "near": find_near_matches(self.record).count(),
+            "released": find_released(self.record).count(),
+            "spared": find_spared(self.record).count(),
+            "large_buildings": list_large_buildings(self.record),
+            "max_flats": MAX_FLATS,
+        }
+
+
+class MatchForm(forms.Form):
+    contact = forms.IntegerField(min_value=1, max_value=2**63 - 1)
+
+
+class NearMatchesView(Page[IdentifierList]):
+    parent = LIST
+    permission = ("view_identifierlist", "view_contact")
+    template_name = "admin/exports/contacts/list_matches.html"
+    title = "Near matches of {record}"
+    introduction = (
+        "These contacts are left out because they resemble an entry. “Someone else” lets a contact be exported "
+        "again, also after later uploads, unless the list comes to name that contact."
+    )
+    button = "Someone else"
+    success = "The contact is no longer left out by this list."
+    find = staticmethod(find_near_matches)
+    decide = staticmethod(release_contact)
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        matches = self.find(self.record).select_related("contact")
+        page = paginate(self.request, matches, Keyset(("contact_id",), descending=False))
+        if numbers := [match.contact_id for match in page.rows]:
+            audit(self.request, "Viewed matches", self.record, format_contact_numbers(numbers))
+        return super().get_context_data(page=page, matches=describe_near_matches(self.record, page.rows), **kwargs)
+
+    def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
+        require_permission(request, "change_identifierlist")
+        form = MatchForm(request.POST)
+        if not form.is_valid():
+            raise BadRequest("Invalid contact.")
+        try:
+            self.decide(self.record, form.cleaned_data["contact"], self.actor)
+        except ContactDataError as error:
+            messages.error(request, str(error))
+        except OperationalError:
+            messages.error(request, "An import is running. Try again when it has finished.")
+        else:
+            messages.success(request, self.success)
+        return redirect(request.get_full_path())
+
+
+class ReleasedMatchesView(NearMatchesView):
+    title = "Contacts released from {record}"
+    introduction = "These contacts resemble an entry, but were found to be someone else. The list lets them pass."
+    button = "Leave out again"
+    success = "The contact is left out again."
+    find = staticmethod(find_released)
+    decide = staticmethod(withdraw_release)
 
 
 class ListFormView(FormPage[IdentifierList]):

@@ -24,6 +24,8 @@ CONTACT_ROUTES: Final = (
     ("lists/", lists.ListIndexView, "lists"),
     ("lists/new/", lists.NewListView, "list_new"),
     ("lists/<uuid:pk>/", lists.ListView, "list"),
+    ("lists/<uuid:pk>/near-matches/", lists.NearMatchesView, "list_near_matches"),
+    ("lists/<uuid:pk>/released/", lists.ReleasedMatchesView, "list_released"),
     ("lists/<uuid:pk>/upload/", lists.FillListView, "list_upload"),
     ("lists/<uuid:pk>/recipients/", lists.AddRecipientsView, "list_recipients"),
     ("lists/<uuid:pk>/settings/", lists.ListSettingsView, "list_settings"),

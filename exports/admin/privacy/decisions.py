@@ -28,7 +28,7 @@ from exports.admin.base.access import (
 )
 from exports.admin.base.lists import paginate
 from exports.admin.base.views import REFRESH_HEADER, AttentionItem, Page
-from exports.admin.privacy.matches import ask_about, describe_matches
+from exports.admin.privacy.matches import ask_about, describe_matches, describe_origin
 from exports.admin.privacy.search import BUSY
 from exports.choices import LinkState
 from exports.models import AuditEntry, PrivacyLink, PrivacyNotice, PrivacyRequest, RequestKind
@@ -79,7 +79,8 @@ def list_waiting_requests(request: HttpRequest, scope: TenantScope) -> Iterator[
 def _find_overdue(scope: TenantScope) -> list[PrivacyRequest]:
     unsent = PrivacyNotice.objects.filter(closed_at=None).values("request_id")
     unprocessed = PrivacyRequest.objects.filter(process_at__isnull=False).values("id")
-    unfinished = filter_undecided(scope).values("id").union(unsent, unprocessed)
+    unconfirmed = filter_undecided(scope).exclude(links__state=LinkState.CONFIRMED)
+    unfinished = unconfirmed.values("id").union(unsent, unprocessed)
     is_old = Q(received_on__lt=timezone.localdate() - _SHORTEST_MONTH)
     old = scope.narrow(PrivacyRequest.objects.filter(is_old, id__in=unfinished)).order_by("received_on")
     return [each for each in old.prefetch_related("links", "notices")[:MAX_ATTENTION_ITEMS] if each.is_overdue]
@@ -134,10 +135,10 @@ class DecisionsView(Page[Any]):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         waiting = filter_undecided(selected_scope(self.request)).select_related("tenant")
         page = paginate(self.request, waiting, Keyset(("created_at", "id")))
-        groups = [
-            (each, ask_about(each.tenant_id, describe_matches(each.tenant_id, view_matches(self.request, each))))
-            for each in page.rows
-        ]
+        groups = []
+        for shown in page.rows:
+            rows = describe_matches(shown.tenant_id, view_matches(self.request, shown))
+            groups.append((shown, describe_origin(shown), ask_about(shown.tenant_id, rows)))
         return super().get_context_data(page=page, groups=groups, **kwargs)
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:

@@ -6,14 +6,16 @@ from typing import Any, Final
 from uuid import UUID
 
 from django import forms
+from django.utils import timezone
 from django.utils.text import get_text_list
 
 from exports.choices import FieldRole, FieldType, IdentifierKind, LinkState
 from exports.contacts.fields import get_fields, get_summary_fields
 from exports.contacts.matching.rules import ELSEWHERE, ENTERED, PERSONAL
 from exports.imports.reading.aliases import ALIASES, simplify
-from exports.models import Contact, ContactField
+from exports.models import Contact, ContactField, ContactImport, PrivacyRequest
 from exports.privacy.subjects import Match
+from exports.support.dates import format_day
 
 KIND_LABELS: Final = {
     IdentifierKind.ID: "ID",
@@ -27,6 +29,7 @@ _ADDRESS_ROLES: Final = (
     FieldRole.STREET,
     FieldRole.HOUSE_NUMBER,
     FieldRole.ADDRESS_LINE_2,
+    FieldRole.ADDRESS_LINE_3,
     FieldRole.POSTAL_CODE,
     FieldRole.CITY,
 )
@@ -105,6 +108,20 @@ def ask_about(tenant_id: UUID, rows: Sequence[ContactRow]) -> list[Question]:
     return questions
 
 
+def describe_origin(request: PrivacyRequest) -> str:
+    """Say where a user can read what the person wrote. The request itself keeps only hashes."""
+    if request.import_id and request.line:
+        return describe_line(ContactImport.objects.only("name", "created_at").get(id=request.import_id), request.line)
+    received = f"received on {format_day(request.received_on)}"
+    if request.reference:
+        return f"the letter or message “{request.reference}”, {received}"
+    return f"the letter or message {received}"
+
+
+def describe_line(source: ContactImport, line: int) -> str:
+    return f"line {line:,} of {source.name or source}, imported on {format_day(timezone.localdate(source.created_at))}"
+
+
 def preselect(matches: list[Match]) -> list[int]:
     """Return the numbers of the contacts that are probably the person. Different birthdays leave that to the user."""
     likely = [each for each in matches if each.is_likely]
@@ -144,7 +161,9 @@ def _explain(match: Match, sources: Mapping[int, str]) -> Iterator[str]:
     Only hashes are compared, so this also works for a contact whose values a merge or an erasure has deleted.
     """
     same, different = match.comparison
-    if match.state is LinkState.FORMER:
+    if match.state is LinkState.REJECTED:
+        yield "Someone else, as was decided for an earlier request"
+    elif match.state is LinkState.FORMER:
         yield "Once had the email address that was entered"
     elif match.has_known_id and match.state is LinkState.POSSIBLE and IdentifierKind.ID not in same:
         yield "Has the person's ID"

@@ -21,7 +21,14 @@ from exports.admin.base.views import (
 )
 from exports.admin.privacy.decisions import DecisionForm, audit_viewing, filter_undecided, view_matches
 from exports.admin.privacy.disclosures import download_disclosures, get_disclosure_context
-from exports.admin.privacy.matches import ContactNumbersField, ask_about, describe_contacts, describe_matches, preselect
+from exports.admin.privacy.matches import (
+    ContactNumbersField,
+    ask_about,
+    describe_contacts,
+    describe_matches,
+    describe_origin,
+    preselect,
+)
 from exports.admin.privacy.search import BUSY
 from exports.admin.privacy.summary import summarize
 from exports.choices import LinkState
@@ -70,12 +77,15 @@ class RequestView(Page[PrivacyRequest]):
         notices = shown.notices.select_related("destination").order_by("destination__name", "created_at")
         removals = find_pending_removals(shown)
         matches = describe_matches(shown.tenant_id, view_matches(self.request, shown))
+        listed = {row.contact.id for row in matches}
         similar = find_similar(shown)
-        audit_viewing(self.request, shown, [each.id for each in similar])
+        unlisted = [contact for contact in similar if contact.id not in listed]
+        audit_viewing(self.request, shown, [contact.id for contact in unlisted])
         return super().get_context_data(
             privacy_request=shown,
             summary=summarize(shown, has_pending_removals=bool(removals), has_similar=bool(similar)),
-            similar=describe_contacts(shown.tenant_id, similar),
+            similar=describe_contacts(shown.tenant_id, unlisted),
+            origin=describe_origin(shown),
             undecided=[] if shown.lifted_at else ask_about(shown.tenant_id, matches),
             confirmed=[each for each in matches if each.state is LinkState.CONFIRMED],
             rejected=[each for each in matches if each.state is LinkState.REJECTED],
@@ -92,7 +102,7 @@ class RequestView(Page[PrivacyRequest]):
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
         shown = self.record
         if "download" in request.POST:
-            if not shown.lifted_at and any(LinkState(each.state).is_undecided for each in shown.links.all()):
+            if not shown.lifted_at and shown.has_undecided_links:
                 messages.error(request, "Decide the possible matches first. The list would lack their recipients.")
                 return redirect(request.path)
             audit(request, "Downloaded disclosure records", shown)

@@ -4,7 +4,7 @@ Every step uses POST. This keeps IDs and addresses out of URLs, access logs and 
 """
 
 import uuid
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from datetime import date
 from functools import cached_property
 from itertools import islice
@@ -58,7 +58,7 @@ class SearchForm(forms.Form):
         """Return the subject of a request, or None if the values are only enough to browse by name or postal code."""
         subject = Subject(**self.cleaned_data)
         if not (subject.street and subject.postal_code):
-            subject = replace(subject, street="", postal_code="")
+            subject = subject._replace(street="", postal_code="")
         is_enough = subject.external_id or subject.email or subject.phone or (subject.name and subject.street)
         return subject if is_enough else None
 
@@ -186,7 +186,7 @@ class SearchView(FormPage[Any]):
         """Search the home tenant first. Elsewhere its IDs mean nothing."""
         found = [_search_tenant(self.home, subject)] if self.home else []
         others = [each for each in available_tenants(self.request) if each != self.home]
-        return found + [_search_tenant(each, replace(subject, external_id="")) for each in others]
+        return found + [_search_tenant(each, subject._replace(external_id="")) for each in others]
 
     def _preselect(self, found: list[Findings]) -> list[int]:
         likely = [number for each in found for number in preselect(each.matches)]
@@ -317,7 +317,7 @@ def _follow(found: list[Findings], selected: list[int]) -> list[Findings]:
     followed = []
     for each in found:
         elsewhere = tuple(subject for tenant_id, subject in details if tenant_id != each.tenant.id)
-        followed.append(_search_tenant(each.tenant, replace(each.subject, elsewhere=elsewhere)) if elsewhere else each)
+        followed.append(_search_tenant(each.tenant, each.subject._replace(elsewhere=elsewhere)) if elsewhere else each)
     return followed
 
 

@@ -39,10 +39,10 @@ def _describe_confirmed(request: PrivacyRequest) -> Iterator[str]:
 
 
 def _describe_undecided(request: PrivacyRequest) -> Iterator[str]:
-    undecided = [each for each in request.links.all() if LinkState(each.state).is_undecided]
-    if count := sum(each.excluded_at is not None for each in undecided):
+    undecided = [link for link in request.links.all() if LinkState(link.state).is_undecided]
+    if count := len([link for link in undecided if link.excluded_at]):
         yield f"{count} {pluralize(count, 'possible match is,possible matches are')} left out until you decide."
-    if count := sum(each.excluded_at is None for each in undecided):
+    if count := len([link for link in undecided if link.state == LinkState.FORMER]):
         verb = pluralize(count, "is,are")
         yield f"{count} contact{pluralize(count)} that once had their email address {verb} still exported."
 

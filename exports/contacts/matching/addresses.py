@@ -1,6 +1,7 @@
 """Reads a postal address, whichever columns and lines it is spread over.
 
 No rule depends on the country, because a letter or a list often omits it, and must still give the same parts.
+The results are a stored format; see the package's docstring.
 """
 
 import re
@@ -34,6 +35,7 @@ _DIRECTIONS: Final = frozenset(_WORDS["directions"])
 _UNIT_WORDS: Final = frozenset(_WORDS["unit_words"])
 _UNIT_SIGNS: Final = frozenset(_WORDS["unit_signs"])
 _FLOOR_LABELS: Final = frozenset(_WORDS["floor_labels"])
+_HOUSE_WORDS: Final = frozenset(_WORDS["house_words"])
 _INITIALS: Final = index_spellings(_WORDS["initials"])
 _GENERIC: Final = _TYPES | _DIRECTIONS | frozenset(_WORDS["articles"])
 _PHRASES: Final = index_spellings(_WORDS["phrases"])
@@ -61,6 +63,7 @@ _DUTCH_ORDINAL: Final = re.compile(r"^([1-3])(?:e|de|ste)(?= [a-z]{4})")
 _ORDINAL: Final = re.compile(r"(\d+)(?:st|nd|rd|th)")
 _RANGE: Final = re.compile(r"(\d+)-(\d+)")
 _NUMBER_SEPARATOR: Final = re.compile(r"[/-]")
+_FLAT: Final = re.compile(r"[a-z]{0,2}\d+[a-z]?|[a-z]")
 _LETTERS: Final = frozenset(ascii_lowercase)
 _SEPARATORS: Final = frozenset(",;\n")
 
@@ -76,6 +79,7 @@ _POSTAL_CODE_FORMS: Final = re.compile(
     r"|(\d{5})\d{4}"  # ZIP+4
     r"|[a-z](\d{4})[a-z]{3}"  # Argentina's long form
 )
+_BRITISH_POSTCODE: Final = re.compile(r"[a-z]{1,2}\d[a-z\d]?\d[a-z]{2}")
 _ZIP_PLUS_4_LENGTH: Final = 9
 
 _Words = list[str]
@@ -92,8 +96,11 @@ class Street(NamedTuple):
         number_stem: The house number without a letter.
         name_stem: The start of the street's first distinctive word.
         all_numbers: Every number in the lines, in ascending order. They need no word list to be found.
-        is_one_house: False unless the lines have a house number, or a house's name before the street.
+        is_one_house: False unless the lines have a house number or a house's name.
         language: "en" or "fr", if the kind of street and its position suggest that language.
+        direction: The point of the compass in the street's name, such as "nw".
+        flat: The unit, if it is one label such as "4b". Only such units are certain to differ if their texts do:
+            "Flat 2, Block A" may be "2nd floor, Flat 2".
     """
 
     number: str = ""
@@ -105,6 +112,8 @@ class Street(NamedTuple):
     all_numbers: str = ""
     is_one_house: bool = False
     language: str = ""
+    direction: str = ""
+    flat: str = ""
 
 
 @lru_cache(maxsize=8_192)
@@ -118,26 +127,47 @@ def read_street(street: str, house_number: str = "", second_line: str = "") -> S
     line = lines.pop(position)
     number, name, leftovers = _split_street(line, lines)
     is_english = not _FINAL_TYPES.isdisjoint(name)
-    others = [each for each in leftovers + lines if each]
+    others = [words for words in leftovers + lines if words]
     if number and not is_english and len(others) == 1 and "".join(others[0]) in _LETTERS:  # Dutch "12", "A"
         number += others.pop()[0]
-    number, unit = _split_number(number, name, is_unit_first=is_english and not _is_number(line[-1]))
-    others = _drop_repeated_floor(others)
-    unit += [word for each in others if _is_unit(each) for word in _drop_sign(each)]
-    rest = _join([word for each in others if not _is_unit(each) for word in each])
+    number, unit_words = _split_number(number, name, is_unit_first=is_english and not _is_number(line[-1]))
     number = number.lstrip("0")
+
+    other_words = []
+    for words in _drop_repeated_floor(others):
+        if _is_unit(words):
+            unit_words += _drop_sign(words)
+        else:
+            other_words += words
+    # Sorted, so that "2nd floor" is "floor 2".
+    unit = _join(sorted((word.lstrip("0") or word for word in unit_words), key=_UNIT_WORDS.__contains__))
+    rest = _join(other_words)
+
+    if number:
+        is_one_house = _join(name) not in _WORDS["routes"]
+    else:  # Text before the street is a house's name.
+        is_one_house = bool(rest and position) or name[-1] in _HOUSE_WORDS
     return Street(
         number=number or rest,
         name=fold_digraphs(_join(name)),
-        # Sorted, so that "2nd floor" is "floor 2".
-        unit=_join(sorted((word.lstrip("0") or word for word in unit), key=_UNIT_WORDS.__contains__)),
+        unit=unit,
         rest=rest,
         number_stem=number.rstrip(ascii_lowercase) or rest,
         name_stem=_get_name_stem(name),
         all_numbers="+".join(sorted(_DIGITS.findall(text), key=int)),
-        is_one_house=_join(name) not in _WORDS["routes"] if number else bool(rest and position),
+        is_one_house=is_one_house,
         language=_guess_language(name),
+        direction="".join([word for word in name if word in _DIRECTIONS]),
+        flat=unit if _FLAT.fullmatch(unit) else "",
     )
+
+
+def may_be_house_name(street: Street, postal_code: str) -> bool:
+    """Return whether an address without a number, such as "The Willows", is probably one house.
+
+    A British postcode covers only about fifteen, so such addresses often name no street.
+    """
+    return not street.language and bool(_BRITISH_POSTCODE.fullmatch(postal_code))
 
 
 def read_postal_code(text: str, language: str = "") -> str:

@@ -21,10 +21,20 @@ import idna
 from exports.choices import FieldRole, FieldType, IdentifierKind
 from exports.conf import get_settings
 from exports.contacts.fields import get_roles
-from exports.contacts.matching.addresses import read_city, read_postal_code, read_street
-from exports.contacts.matching.names import read_name
-from exports.contacts.matching.near import SIDE_BITS, SPECIFIC, NearKey, list_address_keys, list_phone_keys
-from exports.contacts.normalization import fold
+from exports.contacts.matching import release_1_0
+from exports.contacts.matching.addresses import Street, may_be_house_name, read_city, read_postal_code, read_street
+from exports.contacts.matching.names import Name, read_name
+from exports.contacts.matching.near import (
+    ANY_UNIT,
+    SIDE_BITS,
+    NearKey,
+    counterpart,
+    list_address_keys,
+    list_near_matches,
+    list_phone_keys,
+    list_resident_keys,
+)
+from exports.contacts.matching.rules import INITIALS_BITS, NO_FLAT
 from exports.contacts.phones import find_phones, list_forms
 from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.models import ContactField, ContactStore
@@ -39,13 +49,10 @@ _PLAIN_ADDRESS: Final = re.compile(r"[a-z0-9][a-z0-9._+-]*@[a-z0-9.-]*[a-z0-9]")
 _ADDRESS_SEPARATOR: Final = re.compile(r"[\s<>\[\](){},;:/|\\]+")
 _ADDRESS: Final = re.compile(r"['.]*([^@]*[^@'])'*@([\w.-]*\w)")
 _QUOTES: Final = str.maketrans("\u2018\u2019\u201a\u2039\u203a`\u3002", "''''''.", '"\u201c\u201d\u201e\u00ab\u00bb')
-_NOT_ALPHANUMERIC: Final = re.compile(r"[\W_]+")
-_BETWEEN_DIGITS: Final = re.compile(r"(?<=\d)[\W_]+(?=\d)")
-_STROKED_LETTERS: Final = str.maketrans("øłđħ\u0131", "oldhi")
 _read_int64: Final = Struct(">q").unpack
 _PURPOSES: Final = (*IdentifierKind, "full name", "family name", "address", "mailbox")
 
-ADDRESS_PARTS: Final = ("street", "house_number", "address_line_2", "postal_code")
+ADDRESS_PARTS: Final = ("street", "house_number", "address_line_2", "address_line_3", "postal_code")
 """The parts of `Details` that a list or a privacy request can give for an address."""
 
 
@@ -58,6 +65,7 @@ class Details(NamedTuple):
     street: str = ""
     house_number: str = ""
     address_line_2: str = ""
+    address_line_3: str = ""
     postal_code: str = ""
     city: str = ""
     country: str = ""
@@ -78,6 +86,10 @@ class Identifiers(NamedTuple):
     mailbox_hash: int | None
     near_hashes: list[int]
     near_phone_hashes: list[int]
+    near_address_hashes: list[int]
+    near_building_hashes: list[int]
+    initials_hash: int | None
+    flat_hash: int | None
 
     @property
     def has_usable_address(self) -> bool:
@@ -85,23 +97,38 @@ class Identifiers(NamedTuple):
         return self.address_hash is not None or bool(self.near_hashes)
 
 
-def counterpart(value: int) -> int:
-    """Return the hash that pairs with `value`, for a match that needs two different sides. In SQL, it is `value # 1`.
+class Entry(NamedTuple):
+    """What one row puts on a list. See `ListEntry.is_variant`. The row is unusable if it has no `hashes`."""
 
-    For example, an address without a unit matches one with a unit, but two different units do not match each other.
+    hashes: Sequence[int] = ()
+    variants: Sequence[int] = ()
+
+
+class _Parts(NamedTuple):
+    """Standardized `Details`.
+
+    Attributes:
+        readings: `street`, and what the address is without its third line, which the other side may not have read.
     """
-    return value ^ 1
+
+    name: Name
+    street: Street
+    readings: list[Street]
+    postal_code: str
+    town: str
 
 
-def list_near_matches(near_hashes: Iterable[int]) -> list[int]:
-    """Return the hashes of which another person must have one to be near the person with `near_hashes`."""
-    matches = []
-    for each in near_hashes:
-        if each & SIDE_BITS != SPECIFIC:
-            matches.append(each)
-        if each & SIDE_BITS:
-            matches.append(counterpart(each))
-    return matches
+def _read_parts(details: Details) -> _Parts:
+    if len("".join(details)) > MAX_LENGTH:
+        details = Details._make(text[:MAX_LENGTH] for text in details)
+    street = read_street(details.street, details.house_number, details.address_line_2)
+    readings = [street]
+    if details.address_line_3:
+        street = read_street(details.street, details.house_number, f"{details.address_line_2},{details.address_line_3}")
+        readings.insert(0, street)
+    name = read_name(details.full_name, details.given_name, details.family_name)
+    postal_code = read_postal_code(details.postal_code, street.language)
+    return _Parts(name, street, readings, postal_code, f"{read_city(details.city)}|{details.country}")
 
 
 class Hasher:
@@ -131,55 +158,111 @@ class Hasher:
     def identify(
         self, details: Details, id_hash: int = 0, emails: Iterable[int] = (), phones: Iterable[int] = ()
     ) -> Identifiers:
-        """Return all hashes of a person. Contacts, list entries and privacy requests are all read by this method."""
-        as_written = self._hash_as_written(details) if self._has_legacy_hashes else (None, None)
-        if len("".join(details)) > MAX_LENGTH:
-            details = Details._make(each[:MAX_LENGTH] for each in details)
-        name = read_name(details.full_name, details.given_name, details.family_name)
-        street = read_street(details.street, details.house_number, details.address_line_2)
-        postal_code = read_postal_code(details.postal_code, street.language)
+        """Return all hashes of a contact, or of the person in a privacy request."""
+        parts = _read_parts(details)
+        name, street, readings, postal_code, _town = parts
         phone_hashes = sorted(set(phones))
-        address = building = mailbox = None
-        if street.name and postal_code:
-            house = f"{postal_code}|{street.name}|{street.number}"
-            address = self.hash("address", f"{house}|{street.unit}")
-            building = self.hash("address", f"{house}|") if street.unit else counterpart(address)
-            if street.is_one_house:
-                town = f"{read_city(details.city)}|{details.country}"
-                mailbox = self.hash("mailbox", f"{house}|{street.unit}|{street.rest}|{town}")
+
+        resident_keys, address_keys, building_keys = [], [], []
+        for reading in readings:
+            resident_keys += list_resident_keys(name, reading, postal_code)
+            unit = reading.unit or street.unit
+            address_keys += list_address_keys(reading, postal_code, unit)
+            if unit:
+                building_keys += list_address_keys(reading, postal_code, ANY_UNIT)
+
+        address_hash = self._hash_address(parts, street.unit)
+        building_hash = None
+        if address_hash is not None:
+            building_hash = self._hash_address(parts, unit="") if street.unit else counterpart(address_hash)
+
+        name_as_written = address_as_written = ""
+        if self._has_legacy_hashes:
+            name_as_written = release_1_0.read_name(details.full_name, details.given_name, details.family_name)
+            address_as_written = release_1_0.read_address(details.street, details.postal_code)
+
         return Identifiers(
-            id_hash,
-            sorted(set(emails)),
-            phone_hashes,
-            *as_written,
-            self.hash("full name", name.whole) if name.whole else None,
-            self.hash("family name", name.family) if name.family else None,
-            address,
-            building,
-            mailbox,
-            self._hash_near(list_address_keys(name, street, postal_code)),
-            self._hash_near(list_phone_keys(name, phone_hashes)),
+            id_hash=id_hash,
+            email_hashes=sorted(set(emails)),
+            phone_hashes=phone_hashes,
+            postal_hash=self._hash_unless_empty(IdentifierKind.POSTAL, address_as_written),
+            name_hash=self._hash_unless_empty(IdentifierKind.NAME, name_as_written),
+            full_name_hash=self._hash_unless_empty("full name", name.whole),
+            family_name_hash=self._hash_unless_empty("family name", name.family),
+            address_hash=address_hash,
+            building_hash=building_hash,
+            mailbox_hash=self._hash_mailbox(parts),
+            near_hashes=self._hash_near(resident_keys),
+            near_phone_hashes=self._hash_near(list_phone_keys(name, phone_hashes)),
+            near_address_hashes=self._hash_near(address_keys),
+            near_building_hashes=self._hash_near(building_keys),
+            initials_hash=self._hash_initials(name) if name.whole else None,
+            flat_hash=self._hash_unless_empty(IdentifierKind.FLAT, street.flat),
         )
+
+    def hash_listed_address(self, details: Details) -> Entry:
+        """Return the entry for a list of addresses. `exports.contacts.list_matches` compares it with contacts."""
+        parts = _read_parts(details)
+        address_hash = self._hash_address(parts, parts.street.unit)
+        if address_hash is None:
+            return Entry()
+        keys = []
+        for reading in parts.readings:
+            # The unit may be missing on either side, but not different.
+            keys += list_address_keys(reading, parts.postal_code, unit="")
+            keys += list_address_keys(reading, parts.postal_code, reading.unit or parts.street.unit or ANY_UNIT)
+        return Entry([address_hash], list_near_matches(self._hash_near(keys)))
+
+    def hash_listed_resident(self, details: Details) -> Entry:
+        """Return the entry for a list of names and addresses, likewise."""
+        parts = _read_parts(details)
+        keys = []
+        for reading in parts.readings:
+            keys += list_resident_keys(parts.name, reading, parts.postal_code, is_list_entry=True)
+        variants = list_near_matches(self._hash_near(keys))
+        if parts.street.flat:  # Then a contact must have the same flat, or none.
+            flats = (self.hash(IdentifierKind.FLAT, parts.street.flat), NO_FLAT)
+            variants = [variant ^ flat for variant in variants for flat in flats]
+
+        address_hash = self._hash_address(parts, parts.street.unit)
+        if address_hash is not None and parts.name.whole:
+            variants.append(self._hash_initials(parts.name) ^ address_hash)
+            return Entry([self.hash("full name", parts.name.whole) ^ address_hash], variants)
+        if variants:  # An incomplete row is nobody exactly. Its own hash only lets it count toward the list's size.
+            return Entry([self.hash(IdentifierKind.NEAR, str(variants[0]))], variants)
+        return Entry()
+
+    def _hash_unless_empty(self, kind: str, canonical: str) -> int | None:
+        return self.hash(kind, canonical) if canonical else None
+
+    def _hash_initials(self, name: Name) -> int:
+        return self.hash(IdentifierKind.INITIALS, name.whole) & ~INITIALS_BITS | min(name.initials, INITIALS_BITS)
+
+    def _hash_address(self, parts: _Parts, unit: str) -> int | None:
+        if not (parts.street.name and parts.postal_code):
+            return None
+        return self.hash("address", f"{parts.postal_code}|{parts.street.name}|{parts.street.number}|{unit}")
+
+    def _hash_mailbox(self, parts: _Parts) -> int | None:
+        name, street, _readings, postal_code, town = parts
+        if not (street.name and postal_code):
+            return None
+        mailbox = f"{postal_code}|{street.name}|{street.number}|{street.unit}|{street.rest}|{town}"
+        if street.is_one_house:
+            return self.hash("mailbox", mailbox)
+        if name.family and may_be_house_name(street, postal_code):  # It may also be a hamlet, with several families.
+            return self.hash("mailbox", f"{mailbox}|{name.family}")
+        return None
 
     def _hash_near(self, keys: list[NearKey]) -> list[int]:
         # This repeats `hash()`, because a contact has about ten keys, and the calls would slow a first import.
         hashes = []
         start = self._states[IdentifierKind.NEAR].copy
-        for key, side in keys:
+        for key, side in dict.fromkeys(keys):
             state = start()
             state.update(key.encode())
             hashes.append(_read_int64(state.digest())[0] & ~SIDE_BITS | side)
         return hashes
-
-    def _hash_as_written(self, details: Details) -> tuple[int | None, int | None]:
-        """Return `postal_hash` and `name_hash`. These rules are those of release 1.0, and must never change."""
-        postal_code = _squeeze_as_written(details.postal_code)
-        street = " ".join(map(_squeeze_as_written, _BETWEEN_DIGITS.split(details.street)))
-        name = _squeeze_as_written(details.given_name + details.family_name or details.full_name)
-        return (
-            self.hash(IdentifierKind.POSTAL, f"{postal_code} {street}") if postal_code and street else None,
-            self.hash(IdentifierKind.NAME, name) if name else None,
-        )
 
 
 _DETAIL_ROLES: Final = tuple(FieldRole(name) for name in Details._fields if name != "country")
@@ -247,15 +330,6 @@ def find_emails(text: str) -> list[str]:
     text = unicodedata.normalize("NFKC", remove_invisible(text)).lower().translate(_QUOTES)
     matches = (_ADDRESS.match(word) for word in _ADDRESS_SEPARATOR.split(text) if "@" in word)
     return [f"{match[1]}@{_encode_domain(match[2])}" for match in matches if match]
-
-
-def _squeeze_as_written(text: str) -> str:
-    if text.isascii() and (text.isalnum() or not text):
-        return text.lower()
-    text = fold(text)
-    if not text.isascii():
-        text = text.translate(_STROKED_LETTERS)
-    return text if text.isalnum() else _NOT_ALPHANUMERIC.sub("", text)
 
 
 def remove_invisible(text: str) -> str:

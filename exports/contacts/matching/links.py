@@ -11,7 +11,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from contextlib import contextmanager
-from itertools import islice
+from itertools import islice, product
 from typing import Final, TypeVar
 from uuid import UUID
 
@@ -20,10 +20,13 @@ from django.db.models import Max
 
 from exports.choices import IdentifierKind, LinkState
 from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_links, share_store, try_sharing_store, wait_for_lock
-from exports.contacts.matching.identifiers import Identifiers, counterpart, get_store, list_near_matches
+from exports.contacts.matching import release_1_0
+from exports.contacts.matching.identifiers import Identifiers, get_store
+from exports.contacts.matching.near import list_near_matches
 from exports.contacts.matching.rules import (
     ENTERED,
     MIN_SHARING_NAMES,
+    NO_FLAT,
     SHAREABLE,
     Directory,
     Identifier,
@@ -33,13 +36,15 @@ from exports.contacts.matching.rules import (
     Record,
     count_names,
 )
-from exports.models import Contact, PrivacyRequest, RequestKind
+from exports.models import Contact, PrivacyLink, PrivacyRequest, RequestKind
 from exports.sql import Row, execute
 
 ItemT = TypeVar("ItemT")
 
 BATCH_SIZE: Final = 1_000
 """The number of requests that are loaded, linked and saved together."""
+MAX_NAMESAKES: Final = 5
+"""The number of namesakes that a request asks about. A common name has more than anyone would check."""
 
 _FIND_HOLDERS: Final = """
 SELECT * FROM exports_find_holders(%(hashes)b::bigint[], %(entered)b::boolean[], %(min_names)s)
@@ -52,6 +57,12 @@ LATERAL (SELECT {_COLUMNS} FROM contacts WHERE id = number OFFSET 0) c
 UNION ALL
 SELECT c.* FROM unnest(%(ids)b::bigint[]) hash,
 LATERAL (SELECT {_COLUMNS} FROM contacts WHERE id_hash = hash AND tenant_id = %(tenant_id)s OFFSET 0) c
+"""
+# No index serves this, but a whole batch of requests needs only one scan.
+_FIND_NAMESAKES: Final = """
+SELECT full_name_hash, (array_agg(id ORDER BY id))[:%(limit)s] FROM contacts
+WHERE tenant_id = %(tenant_id)s AND external_id IS NOT NULL AND full_name_hash = ANY (%(names)b::bigint[])
+GROUP BY full_name_hash
 """
 _FIND_KNOWN: Final = """
 SELECT i.kind, given FROM unnest(%(hashes)b::bigint[]) given,
@@ -107,28 +118,29 @@ WHERE request_id = ANY (%(0)s::uuid[])
 
 
 def make_record(stored: Identifiers) -> Record:
-    """Return what a person's hashes match, and what a request learns from them."""
-    common = {(IdentifierKind.ID, stored.id_hash)}
-    common.update((IdentifierKind.EMAIL, each) for each in stored.email_hashes)
-    common.update((IdentifierKind.PHONE, each) for each in stored.phone_hashes)
+    """Turn a contact's hash columns into the `Record` that the rules work with."""
+    exact = {(IdentifierKind.ID, stored.id_hash)}
+    exact.update((IdentifierKind.EMAIL, value) for value in stored.email_hashes)
+    exact.update((IdentifierKind.PHONE, value) for value in stored.phone_hashes)
+    optional = {
+        IdentifierKind.NAME: stored.full_name_hash,
+        IdentifierKind.INITIALS: stored.initials_hash,
+        IdentifierKind.POSTAL: stored.address_hash,
+        IdentifierKind.FLAT: stored.flat_hash,
+    }
+    exact.update((kind, value) for kind, value in optional.items() if value is not None)
+
     near = stored.near_hashes + stored.near_phone_hashes
-    held = common | {(IdentifierKind.NEAR, each) for each in near}
-    taught = common | {(IdentifierKind.NEAR, each) for each in list_near_matches(near)}
-    for kind, standardized, as_written in (
-        (IdentifierKind.NAME, stored.full_name_hash, stored.name_hash),
-        (IdentifierKind.POSTAL, stored.address_hash, stored.postal_hash),
-    ):
-        # The hashes of release 1.0 can take two people for one, so they match only if one side has nothing better.
-        if standardized is not None:
-            held.add((kind, standardized))
-            taught.add((kind, standardized))
-        if as_written is not None:
-            held.add((kind, as_written))
-            if standardized is None:
-                held.add((kind, counterpart(as_written)))
-            taught.add((kind, as_written if standardized is None else counterpart(as_written)))
-    name = stored.name_hash if stored.full_name_hash is None else stored.full_name_hash
-    return Record(stored.id_hash, held, taught, name)
+    held = exact | {(IdentifierKind.NEAR, value) for value in near}
+    taught = exact | {(IdentifierKind.NEAR, value) for value in list_near_matches(near)}
+    # Someone whose address names no flat may live in any.
+    if stored.flat_hash is not None:
+        held.add((IdentifierKind.FLAT, NO_FLAT))
+    elif stored.near_hashes:
+        taught.add((IdentifierKind.FLAT, NO_FLAT))
+
+    record = Record(stored.id_hash, held, taught, stored.full_name_hash)
+    return release_1_0.extend_record(record, stored.name_hash, stored.postal_hash)
 
 
 class StoredDirectory(Directory):
@@ -173,6 +185,39 @@ class StoredDirectory(Directory):
                 )
                 self.numbers[record.id_hash] = number
                 self.records[number] = record
+
+
+def add_namesakes(people: Iterable[Person], directory: StoredDirectory) -> None:
+    """List the namesakes of the people for whom no contact was found, because they may have moved (rule 5)."""
+    unmatched = defaultdict(list)
+    for person in people:
+        if person.is_unmatched:
+            for name in person.get_hashes(IdentifierKind.NAME):
+                unmatched[name].append(person)
+    if not unmatched:
+        return
+    found = _query(_FIND_NAMESAKES, tenant_id=directory.tenant_id, names=list(unmatched), limit=MAX_NAMESAKES)
+    directory.load((), numbers=(number for _, numbers in found for number in numbers))
+    for name, numbers in found:
+        for person, number in product(unmatched[name], numbers):
+            person.links.setdefault(number, Link(LinkState.NAMESAKE, directory.records[number].first_revision))
+
+
+def adopt_rejections(people: Iterable[Person], directory: Directory) -> None:
+    """Carry over the answer "Someone else" from each person's earlier requests that are in force (rule 6)."""
+    asking = defaultdict(list)
+    for person in people:
+        for number, link in person.links.items():
+            if link.state.is_undecided:
+                asking[number].append(person)
+    rejected = PrivacyLink.objects.filter(contact_id__in=asking, state=LinkState.REJECTED, request__lifted_at=None)
+    rejections = list(rejected.values_list("request_id", "contact_id"))
+    if not rejections:
+        return
+    earlier = load_people({request_id for request_id, _ in rejections})
+    for request_id, number in rejections:
+        for person in asking[number]:
+            person.adopt_rejections(earlier[request_id], directory)
 
 
 def load_people(request_ids: Collection[UUID]) -> dict[UUID, Person]:

@@ -1,9 +1,12 @@
-"""Reads a person's name, whichever columns it is spread over."""
+"""Reads a person's name, whichever columns it is spread over.
+
+The results are a stored format; see the package's docstring.
+"""
 
 import re
 import unicodedata
 from functools import cache, lru_cache
-from itertools import dropwhile, pairwise, repeat
+from itertools import dropwhile, pairwise
 from typing import Final, NamedTuple
 
 from nicknames import NickNamer
@@ -23,6 +26,7 @@ _GENERATIONS: Final = index_spellings(_WORDS["generations"])
 _SUFFIXES: Final = frozenset(_WORDS["endings"]) | _GENERATIONS.keys()
 
 _WORD: Final = re.compile(rf"[0-9{LETTER}]+")
+_JOINED_INITIALS: Final = re.compile(r"[b-df-hj-np-tv-xz]{2,3}")  # without a vowel, as in "JP Smith"
 _DOTTED_DEGREE: Final = re.compile(r"\w [^ ]+,? (m\.d|ph\.d|d\.d\.s|r\.n)\.?\s*$", re.IGNORECASE)
 """A degree after two names. After one, as in "Smith, M.D.", the letters are initials."""
 _HONORIFIC: Final = re.compile(r"(?<=\S)\s*(様|さま|さん|殿|先生|女士|小姐|님|씨)$")
@@ -47,6 +51,8 @@ class Name(NamedTuple):
             a nickname stands for, or with another word of an undivided name as the family name.
         weak_stems: Pairs that count only if they are the other person's main ones. For example, two siblings both
             have the pair of "García López", but only "Sr. García López" has nothing better.
+        formal_stems: The stems of the names that the first given name can be short for.
+        initials: The number of single letters. It tells Paul A. Webb from Paula Webb, whose `whole` is the same.
     """
 
     whole: str = ""
@@ -55,6 +61,34 @@ class Name(NamedTuple):
     family_stem: str = ""
     other_stems: _Stems = ()
     weak_stems: _Stems = ()
+    formal_stems: frozenset[str] = frozenset()
+    initials: int = 0
+
+
+class _GivenName(NamedTuple):
+    """What the given names add to a `Name`. `text` is the start of `Name.whole`."""
+
+    text: str
+    initials: int
+    other_stems: tuple[str, ...]
+    stem: str = ""
+    weak_stems: tuple[str, ...] = ()
+    formal_stems: frozenset[str] = frozenset()
+
+
+class _FamilyName(NamedTuple):
+    """What the family name adds to a `Name`.
+
+    Attributes:
+        generation: A suffix such as "jr".
+        as_whole_name: The stems if the words are really a whole name, as they are in "Ann Adler, Director".
+    """
+
+    text: str
+    generation: str
+    stem: str
+    as_whole_name: _Stems
+    initials: int
 
 
 def read_name(full_name: str = "", given_name: str = "", family_name: str = "") -> Name:
@@ -125,54 +159,76 @@ def _list_other_readings(words: tuple[str, ...]) -> _Stems:
     return tuple((given, family) for given, family in readings if len(family) > 1)
 
 
-def _assemble(given: tuple[str, ...], family: tuple[str, ...]) -> Name:
-    while len(given) > 1 and given[-1] in _PARTICLES:  # as in "Vries, Els de"
-        given, family = given[:-1], given[-1:] + family
-    start, given_stem, other_stems, weak_stems = _read_given_name(given)
-    family_name, generation, family_stem, weak_pairs = _read_family_name(family)
-    if not family_name.isascii() and _FAMILY_FIRST.fullmatch(family_name):
+def _assemble(given_words: tuple[str, ...], family_words: tuple[str, ...]) -> Name:
+    while len(given_words) > 1 and given_words[-1] in _PARTICLES:  # as in "Vries, Els de"
+        family_words = given_words[-1:] + family_words
+        given_words = given_words[:-1]
+    given = _read_given_name(given_words)
+    family = _read_family_name(family_words)
+
+    if not family.text.isascii() and _FAMILY_FIRST.fullmatch(family.text):
         # Such a name is often written without a space, so the stems must not depend on where it is divided.
-        whole = family_name + start
-        others = (start + family_name, family_name) if start else ()
-        return Name(whole, family_name, whole, whole, weak_stems=tuple(zip(others, others, strict=True)))
-    pairs = tuple(zip(other_stems, repeat(family_stem)))
-    weak_pairs += tuple(zip(weak_stems, repeat(family_stem)))
-    return Name(start + family_name + generation, family_name, given_stem, family_stem, pairs, weak_pairs)
+        whole = family.text + given.text
+        others = (given.text + family.text, family.text) if given.text else ()
+        return Name(whole, family.text, whole, whole, weak_stems=tuple(zip(others, others, strict=True)))
+    return Name(
+        whole=given.text + family.text + family.generation,
+        family=family.text,
+        given_stem=given.stem,
+        family_stem=family.stem,
+        other_stems=tuple([(stem, family.stem) for stem in given.other_stems]),
+        weak_stems=family.as_whole_name + tuple([(stem, family.stem) for stem in given.weak_stems]),
+        formal_stems=given.formal_stems,
+        initials=given.initials + family.initials,
+    )
 
 
 @lru_cache(maxsize=8_192)
-def _read_given_name(words: tuple[str, ...]) -> tuple[str, str, tuple[str, ...], tuple[str, ...]]:
-    """Return the start of `Name.whole`, the stem, the other stems and the weak ones."""
+def _read_given_name(words: tuple[str, ...]) -> _GivenName:
     titles, given = _cut_titles(words, keep=0)
-    doubtful = [each for each in titles if each in _TITLES_OR_NAMES]
-    doubtful_stems = {get_stem(each, STEM_LENGTH) for each in doubtful}
+    doubtful_titles = [title for title in titles if title in _TITLES_OR_NAMES]
+    other_stems = {get_stem(title, STEM_LENGTH) for title in doubtful_titles}
     is_couple = any(word in _CONJUNCTIONS and following in _TITLES for word, following in pairwise(words))
     if is_couple or not given:  # "Mr and Mrs John Adler" is either of them.
-        return "".join(words), "", tuple(sorted(doubtful_stems)), ()
-    names = [each for each in given if len(each) > 1 and each not in _CONJUNCTIONS | _TITLES]
-    formal = [full for each in names for full in _list_formal_names(each)]
+        return _GivenName("".join(words), _count_initials(given), tuple(sorted(other_stems)))
+
+    stem = get_stem(given[0], STEM_LENGTH)
+    names = [word for word in given if len(word) > 1 and word not in _CONJUNCTIONS | _TITLES]
+    formal_names = [formal for name in names for formal in _list_formal_names(name)]
     # Unlike a middle initial, that in "J & A Adler" or "Executors of Mrs A Adler" starts a person's name.
     initials = [word for before, word in pairwise(given) if len(word) == 1 and before in _CONJUNCTIONS | _TITLES]
-    stem = get_stem(given[0], STEM_LENGTH)
-    others = doubtful_stems | {get_stem(each, STEM_LENGTH) for each in names + formal + initials if each[0] != stem[0]}
-    weak = {each[0] for each in formal} - {stem[0]}  # Bob may sign as "R".
+    if _JOINED_INITIALS.fullmatch(given[0]):
+        initials.append(given[0][0])
+    other_stems |= {get_stem(word, STEM_LENGTH) for word in names + formal_names + initials} - {stem}
+    weak_stems = {formal[0] for formal in formal_names} - {stem[0]}  # Bob may sign as "R".
     # With only an initial, the title is all that tells Mr A Adler from Mrs A Adler.
-    start = "".join(words if len(given[0]) == 1 else [*doubtful, *given])
-    return start, stem, tuple(sorted(others)[:MAX_OTHER_STEMS]), tuple(sorted(weak))
+    kept_titles = titles if len(given[0]) == 1 else doubtful_titles
+    return _GivenName(
+        text="".join([*kept_titles, *given]),
+        stem=stem,
+        other_stems=tuple(sorted(other_stems)[:MAX_OTHER_STEMS]),
+        weak_stems=tuple(sorted(weak_stems)),
+        formal_stems=frozenset(get_stem(formal, STEM_LENGTH) for formal in _list_formal_names(given[0])),
+        initials=_count_initials(given),
+    )
 
 
 @lru_cache(maxsize=8_192)
-def _read_family_name(words: tuple[str, ...]) -> tuple[str, str, str, _Stems]:
-    """Return the family name, a generation such as "jr", the stem, and the stems if the words are a whole name.
-
-    They are one in "Ann Adler, Director".
-    """
+def _read_family_name(words: tuple[str, ...]) -> _FamilyName:
     words, suffixes = _cut_suffixes(words)
     distinctive = tuple(dropwhile(_PARTICLES.__contains__, words)) or words
-    generation = "".join(_GENERATIONS.get(each, "") for each in suffixes)
-    stems = [get_stem(each, STEM_LENGTH) for each in distinctive]
-    as_whole_name = ((stems[0], stems[-1]),) if len(stems) > 1 else ()
-    return "".join(words), generation, get_stem("".join(distinctive), STEM_LENGTH), as_whole_name
+    stems = [get_stem(word, STEM_LENGTH) for word in distinctive]
+    return _FamilyName(
+        text="".join(words),
+        generation="".join(_GENERATIONS.get(suffix, "") for suffix in suffixes),
+        stem=get_stem("".join(distinctive), STEM_LENGTH),
+        as_whole_name=((stems[0], stems[-1]),) if len(stems) > 1 else (),
+        initials=_count_initials(words),
+    )
+
+
+def _count_initials(words: tuple[str, ...]) -> int:
+    return len([word for word in words if len(word) == 1])
 
 
 @lru_cache(maxsize=8_192)
@@ -204,8 +260,10 @@ def _list_formal_names(name: str) -> list[str]:
 
     The data set has some pairs in both directions. Robert and William would then both stand for Bill.
     """
+    if name in _WORDS["not_nicknames"]:
+        return []
     find = _get_nicknames().canonicals_of
-    return [each for each in find(name) if len(each) >= len(name) or name not in find(each)]
+    return [formal for formal in find(name) if len(formal) >= len(name) or name not in find(formal)]
 
 
 @cache

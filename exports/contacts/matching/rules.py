@@ -20,10 +20,19 @@ ENTERED: Final = 0
 """The source of the identifiers that a user entered."""
 ELSEWHERE: Final = 1
 """The source of those of the person's contacts in other tenants. Any further source is the ID hash of a record."""
+GIVEN_SOURCES: Final = frozenset({ENTERED, ELSEWHERE})
+"""The sources that came with the request, unlike those that it has learned from."""
 SHAREABLE: Final = frozenset({IdentifierKind.EMAIL, IdentifierKind.PHONE})
 DISTINCTIVE: Final = SHAREABLE | {IdentifierKind.ID}
 PERSONAL: Final = frozenset({IdentifierKind.ID, IdentifierKind.EMAIL})
 """What tells a person from a relative, who may have the same name, address and phone number."""
+EXACT: Final = DISTINCTIVE | {IdentifierKind.NAME, IdentifierKind.POSTAL}
+MATCHING: Final = EXACT | {IdentifierKind.NEAR}
+"""The kinds by which two people can match. The others only tell people apart."""
+INITIALS_BITS: Final = 0b11
+"""The bits of `Contact.initials_hash` that count the name's initials."""
+NO_FLAT: Final = -1
+"""Stands for `Contact.flat_hash` if an address names no flat."""
 
 Identifier = tuple[IdentifierKind, int]
 
@@ -92,6 +101,31 @@ def get_kinds(identifiers: Iterable[Identifier]) -> set[IdentifierKind]:
     return {kind for kind, _ in identifiers}
 
 
+def select(identifiers: Iterable[Identifier], kinds: AbstractSet[IdentifierKind]) -> set[Identifier]:
+    return {(kind, value) for kind, value in identifiers if kind in kinds}
+
+
+def find_common_kinds(known: AbstractSet[Identifier], other: AbstractSet[Identifier]) -> set[IdentifierKind]:
+    """Return the kinds by which a record with the identifiers `other` matches the person who has those in `known`."""
+    common = get_kinds(known & other)
+    if IdentifierKind.NAME in common and _has_other_initials(known, other):
+        common.remove(IdentifierKind.NAME)
+    # A large building has many similar names, so a similar name in another flat is someone else.
+    is_only_similar = common.isdisjoint({IdentifierKind.NAME, IdentifierKind.PHONE, IdentifierKind.FLAT})
+    if is_only_similar and IdentifierKind.FLAT in get_kinds(known) & get_kinds(other):
+        common.discard(IdentifierKind.NEAR)
+    return common & MATCHING
+
+
+def _has_other_initials(known: AbstractSet[Identifier], other: AbstractSet[Identifier]) -> bool:
+    """Return whether a name is known only with another number of initials. Hashes from before 1.2 do not tell."""
+    own = select(other, {IdentifierKind.INITIALS})
+    if not own.isdisjoint(known):
+        return False
+    known_names = {value & ~INITIALS_BITS for _, value in select(known, {IdentifierKind.INITIALS})}
+    return any(value & ~INITIALS_BITS in known_names for _, value in own)
+
+
 def count_names(records: Iterable[Record]) -> int:
     """Count the different names of records. Each nameless record counts as a name."""
     return len({each.id_hash if each.name is None else each.name for each in records})
@@ -102,7 +136,7 @@ def is_linked(known: AbstractSet[Identifier], other: AbstractSet[Identifier], *,
 
     `is_new` is true at the moment when the request is recorded or the record is created.
     """
-    common = get_kinds(known & other) - {IdentifierKind.NEAR}
+    common = find_common_kinds(known, other) - {IdentifierKind.NEAR}
     are_named = IdentifierKind.NAME in get_kinds(known) & get_kinds(other)
     if IdentifierKind.ID in common:
         return len(common) > 1 or not are_named
@@ -130,6 +164,13 @@ class Person:
 
     def get_hashes(self, kind: IdentifierKind) -> set[int]:
         return {value for identifiers in self.sources.values() for each, value in identifiers if each is kind}
+
+    def get_numbers(self, state: LinkState) -> set[int]:
+        return {number for number, link in self.links.items() if link.state is state}
+
+    @property
+    def is_unmatched(self) -> bool:
+        return not any(link.state.is_match for link in self.links.values())
 
     def list_lookups(self) -> Iterator[Lookup]:
         for kind in SHAREABLE:
@@ -184,20 +225,22 @@ class Person:
         for rejected in (directory.records[number] for number in self.links if self._is(number, LinkState.REJECTED)):
             if names := known & rejected.get(IdentifierKind.NAME):
                 known -= rejected.identifiers - names
-        records = self.sources.keys() - {ENTERED, ELSEWHERE}
+        records = self.sources.keys() - GIVEN_SOURCES
         unconfirmed = len(records) - sum(link.was_confirmed for link in self.links.values())
         may_link = (IdentifierKind.ID, record.id_hash) in known or unconfirmed < MAX_AUTOMATIC_LINKS
         return may_link and self._is_linked(record, known, is_new=True)
 
     def list_exact_matches(self, directory: Directory) -> list[Record]:
         """Return the listed contacts, except rejected ones and those that are merely similar."""
-        exact = {each for each in self.get_known(directory.shared) if each[0] is not IdentifierKind.NEAR}
-        listed = (directory.records[number] for number in self.links if not self._is(number, LinkState.REJECTED))
-        return [
-            each
-            for each in listed
-            if not self._is(each.number, LinkState.POSSIBLE) or self._classify_unlinked(each, exact)
-        ]
+        known = self.get_known(directory.shared)
+        exact = known - select(known, {IdentifierKind.NEAR})
+        matches = []
+        for number, link in self.links.items():
+            record = directory.records[number]
+            is_only_near = link.state is LinkState.POSSIBLE and not self._classify_unlinked(record, exact)
+            if link.state.is_match and not is_only_near:
+                matches.append(record)
+        return matches
 
     def find_only_match(self, directory: Directory) -> Record | None:
         """Return the contact that can be confirmed without asking, if there is one (rule 4)."""
@@ -208,15 +251,17 @@ class Person:
         return matches[0] if self._is(matches[0].number, LinkState.LINKED) or is_phone_alone else None
 
     def may_be_namesake(self, record: Record, directory: Directory) -> bool:
-        """Return whether a match rests on the name, while another contact is similar to what was entered (rule 4).
+        """Return whether an only match is too uncertain to be erased without asking (rule 4).
 
         An example is a son who has his father's name, while the father is stored under a nickname.
         """
         entered = self.sources[ENTERED]
+        if IdentifierKind.ID in get_kinds(entered - record.identifiers):
+            return True
         if get_kinds(entered & record.identifiers) & PERSONAL:
             return False
         others = (directory.records[number] for number in self.links if number != record.number)
-        return any(IdentifierKind.NEAR in get_kinds(entered & each.identifiers) for each in others)
+        return any(IdentifierKind.NEAR in find_common_kinds(entered, other.identifiers) for other in others)
 
     def list_likely_matches(self, directory: Directory) -> set[int]:
         """Return the contacts to suggest: those confirmed, an only match, and those linked by ID or email address.
@@ -227,28 +272,71 @@ class Person:
         if only := self.find_only_match(directory):
             likely.add(only.number)
         linked = [directory.records[number] for number in self.links if self._is(number, LinkState.LINKED)]
-        sources = {ENTERED, ELSEWHERE, *(directory.records[number].id_hash for number in likely)} & self.sources.keys()
+        likely_ids = {directory.records[number].id_hash for number in likely}
+        sources = self.sources.keys() & (GIVEN_SOURCES | likely_ids)
         while True:
             known = self.get_known(directory.shared, sources)
             found = [
-                each
-                for each in linked
-                if each.number not in likely
-                and get_kinds(known & each.identifiers) & PERSONAL
-                and (likely or not self.is_contradicted(each, directory))
+                record
+                for record in linked
+                if record.number not in likely
+                and get_kinds(known & record.identifiers) & PERSONAL
+                and (likely or not self.is_contradicted(record, directory))
             ]
             if not found:
                 return likely
-            likely.update(each.number for each in found)
-            sources.update(each.id_hash for each in found)
+            likely.update(record.number for record in found)
+            sources.update(record.id_hash for record in found)
 
     def is_contradicted(self, record: Record, directory: Directory) -> bool:
-        """Return whether an entered ID, email address or phone number points to another contact instead (rule 4)."""
-        missing = {each for each in self.sources[ENTERED] - record.identifiers if each[0] in DISTINCTIVE}
-        if IdentifierKind.ID in get_kinds(missing):
+        """Return whether an entered ID, email address or phone number points to someone else instead (rule 4)."""
+        entered = self.sources[ENTERED]
+        common = find_common_kinds(entered, record.identifiers | record.former_emails)
+        missing = select(entered - record.identifiers, DISTINCTIVE)
+
+        # Beside the right name and email address, an ID that no contact has is just another system's.
+        if IdentifierKind.ID in get_kinds(missing) and not common >= {IdentifierKind.NAME, IdentifierKind.EMAIL}:
+            return True
+        # A relative has the same name and address, but an email address or a number of their own.
+        different = (get_kinds(missing) & get_kinds(record.identifiers)) - common
+        if different and common.isdisjoint(PERSONAL):
             return True
         others = (directory.records[number] for number in self.links if not self._is(number, LinkState.REJECTED))
-        return any(missing & each.identifiers for each in others)
+        return any(missing & other.identifiers for other in others)
+
+    def adopt_rejections(self, earlier: "Person", directory: Directory) -> None:
+        """Reject the undecided contacts that an earlier request rejected, if it was the same person's (rule 6)."""
+        own = self._find_own_contacts(directory)
+        rejected = earlier.get_numbers(LinkState.REJECTED)
+        if own & rejected:
+            return
+        if own & earlier.get_numbers(LinkState.CONFIRMED):
+            undecided = {number for number, link in self.links.items() if link.state.is_undecided}
+        elif self._repeats_letter(earlier):
+            # A linked contact fits the letter exactly, and may have written this one.
+            undecided = self.get_numbers(LinkState.POSSIBLE) | self.get_numbers(LinkState.NAMESAKE)
+        else:
+            return
+        for number in undecided & rejected:
+            record = directory.records[number]
+            if record.name == earlier.links[number].rejected_name:
+                self.reject(record, directory)
+
+    def _find_own_contacts(self, directory: Directory) -> set[int]:
+        """Return the confirmed contacts, or else the linked ones that the entered details point to by themselves."""
+        if confirmed := self.get_numbers(LinkState.CONFIRMED):
+            return confirmed
+        own = set()
+        for number in self.get_numbers(LinkState.LINKED):
+            if is_linked(self.sources[ENTERED], directory.records[number].identifiers, is_new=False):
+                own.add(number)
+        return own
+
+    def _repeats_letter(self, earlier: "Person") -> bool:
+        """Return whether the same details were entered, with a name that cannot stand for several, as "J Smith" can."""
+        entered = self.sources[ENTERED]
+        is_spelled_out = any(value & INITIALS_BITS == 0 for _, value in select(entered, {IdentifierKind.INITIALS}))
+        return is_spelled_out and entered == earlier.sources[ENTERED]
 
     def confirm(self, record: Record) -> None:
         """Record that a contact is the person (rule 4)."""
@@ -275,7 +363,7 @@ class Person:
             source for source, link in links.items() if link.state is LinkState.REJECTED and link.last_revision is None
         }
         kept: set[int] = set()
-        added = {ENTERED, ELSEWHERE} & self.sources.keys()
+        added = self.sources.keys() & GIVEN_SOURCES
         while added:
             kept |= added
             known = self.get_known(directory.shared, kept)
@@ -300,17 +388,21 @@ class Person:
         """
         confirmed = {directory.records[number].id_hash for number, link in self.links.items() if link.was_confirmed}
         others = self.sources.keys() - {record.id_hash}
-        common = self.get_known(directory.shared, others) & record.identifiers
+        usable = self.get_known(directory.shared, others)
+        common = select(usable & record.identifiers, find_common_kinds(usable, record.identifiers))
         same: dict[IdentifierKind, int] = {}
-        for source in sorted(others, key=lambda each: (each != ENTERED, each not in confirmed, each)):
-            same = dict.fromkeys(get_kinds(common & self.sources[source]), source) | same
-        known = self.get_known(frozenset(), others)
-        different = (get_kinds(known) & get_kinds(record.identifiers)) - get_kinds(known & record.identifiers)
+        for source in sorted(others, key=lambda source: (source != ENTERED, source not in confirmed, source)):
+            for kind in get_kinds(common & self.sources[source]):
+                same.setdefault(kind, source)
         if IdentifierKind.NAME in same and not same.keys().isdisjoint({IdentifierKind.POSTAL, IdentifierKind.PHONE}):
             same.pop(IdentifierKind.NEAR, None)
+
+        known = self.get_known(frozenset(), others)
+        comparable = get_kinds(known) & get_kinds(record.identifiers) & EXACT
+        different = comparable - find_common_kinds(known, record.identifiers) - {IdentifierKind.ID}
         return Comparison(
             {kind: same[kind] for kind in IdentifierKind if kind in same},
-            [kind for kind in IdentifierKind if kind in different - {IdentifierKind.ID, IdentifierKind.NEAR}],
+            [kind for kind in IdentifierKind if kind in different],
         )
 
     def _reopen_rejections(self, directory: Directory, known: AbstractSet[Identifier]) -> None:
@@ -332,7 +424,7 @@ class Person:
         entered = self.sources[ENTERED]
         if (IdentifierKind.ID, record.id_hash) in entered and record.id_hash not in self.sources and len(entered) > 1:
             held = record.identifiers | record.former_emails
-            if get_kinds(known & held) <= {IdentifierKind.ID, IdentifierKind.NEAR}:
+            if find_common_kinds(known, held) <= {IdentifierKind.ID, IdentifierKind.NEAR}:
                 return False
         return is_linked(known, record.identifiers, is_new=is_new)
 
@@ -340,13 +432,19 @@ class Person:
         """Return the state of a contact that is not linked (rule 3), or None if it does not match."""
         entered = self.sources[ENTERED]
         given = entered | (self.sources.get(ELSEWHERE, set()) & known)
+        common = find_common_kinds(known, record.identifiers)
         if (
-            get_kinds(known & record.identifiers) & {IdentifierKind.ID, IdentifierKind.EMAIL, IdentifierKind.NEAR}
+            common & {IdentifierKind.ID, IdentifierKind.EMAIL, IdentifierKind.NEAR}
             or IdentifierKind.PHONE in get_kinds(given & record.identifiers)
-            or is_linked(known, record.identifiers, is_new=False)  # beyond MAX_AUTOMATIC_LINKS
+            # It would be linked, but for MAX_AUTOMATIC_LINKS or its initials.
+            or is_linked(select(known, EXACT), record.identifiers, is_new=False)
         ):
             return LinkState.POSSIBLE
-        return LinkState.FORMER if entered & record.former_emails else None
+        if entered & record.former_emails:
+            return LinkState.FORMER
+        if self._is(record.number, LinkState.NAMESAKE) and not self.get_numbers(LinkState.CONFIRMED):
+            return LinkState.NAMESAKE
+        return None
 
     def _set_state(self, record: Record, state: LinkState | None, revision: int) -> None:
         link = self.links.get(record.number)

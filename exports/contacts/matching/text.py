@@ -1,4 +1,7 @@
-"""Removes from a name or an address what is only decoration in its script."""
+"""Removes from a name or an address what is only decoration in its script.
+
+The results are a stored format; see the package's docstring.
+"""
 
 import re
 import tomllib

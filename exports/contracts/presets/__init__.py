@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any, Final
 from uuid import UUID
 
-from exports.choices import FieldRole, FieldType
+from exports.choices import FURTHER_LINES, FieldRole, FieldType
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contracts.base import ContractPart
 from exports.contracts.column_formats import ColumnFormat
@@ -19,7 +19,7 @@ from exports.models import ContactField, ContactImport, ImportStatus, ImportTarg
 MAX_SEARCHED_IMPORTS: Final = 50
 
 _MOBILE: Final = re.compile(r"mobi|cell|celular|m[oó]vil|handy|portable|gsm", re.IGNORECASE)
-_OPTIONAL_ROLES: Final = (FieldRole.FULL_NAME, FieldRole.HOUSE_NUMBER, FieldRole.ADDRESS_LINE_2)
+_OPTIONAL_ROLES: Final = (FieldRole.FULL_NAME, FieldRole.HOUSE_NUMBER, *FURTHER_LINES)
 """A preset has columns for these only if the tenant has such fields, because other fields can hold the same text."""
 
 

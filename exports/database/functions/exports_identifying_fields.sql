@@ -18,7 +18,8 @@ LANGUAGE sql STABLE AS $$
     identifying AS (
         SELECT * FROM sent
         WHERE is_direct
-           OR role IN ('given_name', 'family_name', 'full_name', 'street', 'house_number', 'address_line_2', 'postal_code', 'city')
+           OR role IN ('given_name', 'family_name', 'full_name', 'street', 'house_number', 'address_line_2', 'address_line_3',
+                       'postal_code', 'city')
               AND NOT EXISTS (SELECT FROM sent WHERE key = 'external_id'))
     SELECT s.key, s.position, NOT bool_or(i.is_direct)
     FROM sent s LEFT JOIN identifying i ON i.key = s.key

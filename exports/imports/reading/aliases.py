@@ -31,6 +31,8 @@ _ALIASES: Final[dict[str, str]] = {
     "address_line_2": "address_line_2 address_2 addr_2 street_2 street_address_2 mailing_street_2 address_1_street_2"
     " business_street_2 home_street_2 supplemental_address_1 apartment apt flat suite apt_suite adresszusatz"
     " complement_d_adresse toevoeging toev huisnummertoevoeging huisnr_toev addition",
+    "address_line_3": "address_line_3 address_3 addr_3 street_3 street_address_3 mailing_street_3 address_1_street_3"
+    " business_street_3 home_street_3 supplemental_address_2",
     "postal_code": "postal_code postcode zip zip_code mailing_postal_code mailing_zip mailing_zip_postal_code"
     " address_1_postal_code business_postal_code home_postal_code plz postleitzahl eircode"
     " eircode_postcode postcode_eircode zip_postal_code zip_postcode postcode_zip postnummer kod_pocztowy",

@@ -72,8 +72,9 @@ def test_file_of_objections_leaves_out_other_spellings_and_lists_its_doubts(crm:
     [
         "id,Name,Street,House number,Address2,Postcode\nA,Dr Ann Adler,Mill Road,12,Flat 4,AB1 2CD\n",
         "id,Vorname,Name,Straße,Hausnummer,PLZ\nA,Ann,Adler,Mill Rd,4/12,AB12CD\n",
+        "id,Name,Address 1,Address 2,Address 3,Postcode\nA,Ann Adler,Flat 4,Rose Court,12 Mill Road,AB1 2CD\n",
     ],
-    ids=["full name", "German"],
+    ids=["full name", "German", "three lines"],
 )
 def test_letter_finds_a_contact_whose_name_and_address_are_in_other_columns(crm: Crm, content: str) -> None:
     crm.upload("N,Ann,Berg,,,,14 Mill Road,AB1 2CD")
@@ -333,3 +334,121 @@ def test_relative_whose_name_differs_by_a_tone_or_a_title_is_not_erased(crm: Crm
 
     assert (list_stored(), crm.named()) == ({"S"}, [])
     assert list(PrivacyRequest.objects.values_list("links__state", flat=True)) == ["Possible"]
+
+
+@pytest.mark.representative
+@pytest.mark.parametrize(
+    "letter",
+    [
+        {"name": "Paula Webb", "email": "junior@example.org", "phone": "+491712222222"},
+        {"name": "Paula Webb", "email": "junior@example.org", "phone": "+49301234567"},
+        {"name": "Paula Webb", "phone": "+491712222222"},
+        {"name": "Paul A. Webb"},
+        {"name": "Paul A. Webb", "email": "webb@example.org"},
+    ],
+)
+def test_relative_whom_a_detail_tells_apart_is_neither_erased_nor_named(crm: Crm, letter: dict[str, Any]) -> None:
+    crm.upload("R,Paula,Webb,webb@example.org,,+49301234567,12 Mill Road,06457")
+    crm.send()
+
+    crm.post(status=409, kind="Erasure", **LETTER | letter)
+    crm.object(**LETTER | letter)
+
+    assert (list_stored(), crm.send(), crm.named()) == ({"R"}, set(), [])
+
+
+@pytest.mark.exhaustive
+def test_import_does_not_skip_paula_for_the_erased_paul_a(crm: Crm) -> None:
+    crm.post(kind="Erasure", **LETTER | {"name": "Paul A. Webb"})
+
+    crm.upload("P,Paul A,Webb,,,,12 Mill Road,06457", "R,Paula,Webb,,,,12 Mill Road,06457")
+
+    assert list_stored() == {"R"}
+
+
+@pytest.mark.exhaustive
+def test_unknown_id_beside_the_exact_name_and_email_address_needs_no_decision(crm: Crm) -> None:
+    crm.upload("A,Pat,Lee,p@example.org")
+    crm.send()
+
+    import_text(crm.recipient.tenant, "Contact ID,Email,Name\n9f3,p@example.org,Pat Lee\n", command="import_objections")
+
+    assert crm.named() == [{"external_id": "A", "email": "p@example.org"}]
+    assert PrivacyRequest.objects.get().status == "Completed"
+
+
+def test_someone_else_is_not_asked_again_for_the_same_persons_next_request(crm: Crm) -> None:
+    crm.upload("A,Ann,Adler,home@example.org,,,12 Mill Road,06457", "M,Mark,Adler,home@example.org")
+    crm.decide(crm.object(external_id="A"), "M", is_same_person=False)
+
+    import_text(crm.recipient.tenant, "name,email\nAnn Adler,home@example.org\n", command="import_objections")
+    assert list_states(crm.object(**LETTER)) == {"A": "Confirmed", "M": "Rejected"}
+    crm.post(kind="Erasure", external_id="A")
+    assert crm.send() == list_stored() == {"M"}
+
+    crm.object(email="home@example.org")  # This one may be Mark's.
+    assert crm.send() == set()
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("name", "state"), [("Anna Adler", "Rejected"), ("A Adler", "Possible")])
+def test_repeated_letter_keeps_its_decision_unless_another_could_have_signed_it(
+    crm: Crm, name: str, state: str
+) -> None:
+    crm.upload(f"A,{ANN}")
+    letter = LETTER | {"name": name}
+    crm.decide(crm.object(**letter), "A", is_same_person=False)
+
+    assert list_states(crm.object(**letter)) == {"A": state}
+    assert list_states(crm.object(**LETTER)) == {"A": "Confirmed"}
+
+
+@pytest.mark.exhaustive
+def test_possible_match_says_what_to_compare_it_with(crm: Crm) -> None:
+    crm.upload(f"A,{ANN}")
+    request = crm.object(**LETTER | {"name": "A Adler"}, reference="T-1")
+    content = "name,street,zip\nNo One,1 Void Way,11111\nMrs Adler,12 Mill Rd,06457\n"
+    import_text(crm.recipient.tenant, content, name="optouts.csv", command="import_objections")
+    officer = crm.sign_in()
+
+    assert "Compare with the letter or message “T-1”, received on" in text_of(officer.get(f"{PAGES}{request['id']}/"))
+    assert "Compare with line 3 of optouts.csv, imported on" in text_of(officer.get(f"{PAGES}matches/"))
+
+
+@pytest.mark.exhaustive
+def test_confirmed_request_is_not_overdue_because_of_a_relative(crm: Crm) -> None:
+    crm.upload(f"A,{ANN}", "R,Anna,Adler,,,,12 Mill Road,06457")
+    crm.send()
+    crm.object(**LETTER, reference="T-1", received_on=str(timezone.localdate() - timedelta(days=40)))
+    officer = crm.sign_in()
+    assert "Overdue" in text_of(officer.get("/admin/attention/"))
+
+    assert crm.named() == [{"external_id": "A"}]
+
+    assert "Same person? Objection: T-1" in text_of(officer.get("/admin/attention/"))
+    assert "Overdue" not in text_of(officer.get(PAGES))
+
+
+def test_request_that_finds_only_a_namesake_needs_attention_until_it_is_decided(crm: Crm) -> None:
+    crm.upload("N,Ann,Adler,,,,40 Sea View,99501")
+    request = crm.object(**LETTER, reference="T-1")
+    assert (request["status"], crm.send()) == ("NeedsAttention", {"N"})
+    assert "Same person? Objection: T-1" in text_of(crm.sign_in().get("/admin/attention/"))
+
+    crm.decide(request, "N", is_same_person=False)
+
+    assert (crm.named(), crm.read(request)["status"]) == ([], "Completed")
+
+
+@pytest.mark.exhaustive
+def test_contact_that_a_notice_cannot_name_needs_attention(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    crm = Crm.create(partner, local_worker, columns=["email", "given_name"])
+    crm.upload("A,Ann,Adler,ann@example.org,,,12 Mill Road,06457", f"D,{ANN}")
+    deliver(crm.recipient, crm.worker)
+
+    request = crm.object(**LETTER, contacts=[get_number("A"), get_number("D")])
+
+    assert crm.named() == [{"email": "ann@example.org", "given_name": "Ann"}]
+    assert sorted(notice["status"] for notice in crm.read(request)["notices"]) == ["NeedsAttention", "Sent"]
+    page = text_of(crm.sign_in().get(f"{PAGES}{request['id']}/"))
+    assert "Contact the partner. This concerns Ann Adler, ID D" in page

@@ -1,6 +1,8 @@
-"""Release 1.0 kept only hashes of names and addresses as written. They must go on excluding the same people."""
+"""Lists, tombstones and requests keep the hashes of the release that wrote them. They must go on matching."""
 
+import json
 from dataclasses import replace
+from pathlib import Path
 from typing import Any
 from uuid import UUID, uuid4
 
@@ -15,7 +17,8 @@ from exports.contacts.matching.identifiers import Details, Hasher
 from exports.contacts.store import save_contacts
 from exports.database.schema import find_mismatch
 from exports.files.source import ContactQuery
-from exports.models import Contact, IdentifierList, Tenant
+from exports.models import Contact, IdentifierList, PrivacyRequest, Tenant
+from exports.privacy.requests import record_request
 from exports.privacy.subjects import Subject, search_person
 from exports.support.credentials import decrypt
 from tests.support.audit import find_violations
@@ -87,8 +90,9 @@ class OldInstallation:
         self.run("INSERT INTO list_entries (list_id, hash) VALUES (%s, %s)", list_id, name ^ postal)
 
 
-def select(tenant_id: UUID) -> set[str]:
-    query = ContactQuery.load(tenant_id, make_contract(filters=[not_on("Old", "name_postal")]))
+def select(tenant_id: UUID, **list_kinds: str) -> set[str]:
+    filters = [not_on(name, kind) for name, kind in list_kinds.items()]
+    query = ContactQuery.load(tenant_id, make_contract(filters=filters))
     with connection.cursor() as cursor:
         cursor.execute(query.select(sql.SQL("contact.external_id")).as_string())
         return {external_id for (external_id,) in cursor.fetchall()} - {"ann", "bob", "cy", "dee"}
@@ -125,18 +129,62 @@ def test_nobody_who_was_left_out_is_selected_after_the_upgrade(stack: Stack, adm
                 session.execute("UPDATE contact_stores SET revision = revision + 1")
 
         assert IdentifierList.objects.get(name="Old").has_unstandardized_entries
-        assert select(old.tenant_id) == {"stranger"}
+        assert select(old.tenant_id, Old="name_postal") == {"stranger"}
         people = {"objector": objector, "new-1": erased, "erased": erased, "new-2": absent, "new-3": listed}
         saved = save_contacts(
             old.tenant_id, {key: dict(zip(KEYS, each.split(","), strict=True)) for key, each in people.items()}
         )
         assert [each.outcome for each in saved[1:3]] == [Outcome.ERASED, Outcome.ERASED]
-        assert select(old.tenant_id) == {"stranger"}
+        assert select(old.tenant_id, Old="name_postal") == {"stranger"}
         matches, _ = search_person(old.tenant_id, Subject(name="Dan Day", street="8 Bay Lane", postal_code="30301"))
         assert [(each.contact.id, each.state) for each in matches] == [(tombstone, "Linked")]
 
         again = "name,street,postal_code\nL Lang,3 Oak Ave,2134\n"
         import_text(Tenant.objects.get(), again, "--list", "Old", "--replace", command="import_list")
-        assert select(old.tenant_id) == {"stranger"}
+        assert select(old.tenant_id, Old="name_postal") == {"stranger"}
         assert Contact.objects.filter(full_name_hash=None, name_hash__isnull=False).count() == 0
+        assert find_violations() == []
+
+
+def add_matches_of_1_1_0() -> None:
+    """Add the rows that release 1.1.0 wrote on top of its dump, when it left out every contact in the file.
+
+    The list Deaths has the names and addresses of `dead`, `deceased` and `cottager`. Returns has the buildings of
+    `moved` and `porter`. The requests were letters from `objector`, "I Ito", Paul A. Webb and Abe Abel.
+    """
+    tables = json.loads(Path(__file__).with_name("matches_of_1_1_0.json").read_text(encoding="utf-8"))
+    with connection.cursor() as cursor:
+        for table, rows in tables.items():
+            insert = sql.SQL("INSERT INTO {0} SELECT * FROM json_populate_recordset(NULL::{0}, %s)")
+            cursor.execute(insert.format(sql.Identifier(table)).as_string(), [json.dumps(rows)])
+        cursor.execute("SELECT setval(pg_get_serial_sequence('contacts', 'id'), max(id)) FROM contacts")
+
+
+def test_upgrade_from_1_1_releases_only_whom_the_changelog_names(stack: Stack, admin_url: str, settings: Any) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(dumps.CREDENTIAL_KEY,))
+    lists = {"Deaths": "name_postal", "Returns": "postal"}
+    released = {"neighbour", *(f"tower-{flat}" for flat in range(1, 7))}
+    with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "1.1.0.sql") as database:
+        add_matches_of_1_1_0()
+
+        manage(database, "setup", **dumps.SETTINGS)
+
+        tenant = Tenant.objects.get()
+        assert select(tenant.id, **lists) == released
+        assert not IdentifierList.objects.filter(has_unstandardized_entries=True).exists()
+        assert find_violations() == []
+
+        objection = PrivacyRequest.objects.get(reference="objector")
+        assert objection.contact_ids == [Contact.objects.get(external_id="objector").id]
+        assert not record_request(objection, Subject(name="Ola Öst", street="12 Mill Rd", postal_code="10001"))
+
+        returning = "new-1,Paul A.,Webb,5 Bay Lane,10003\nnew-2,Abe,Abel,9 Pine Dr #2,10008\n"
+        import_text(tenant, f"id,{','.join(KEYS)}\n{returning}", "--confirm")
+        assert [str(contact) for contact in Contact.objects.filter(external_id__startswith="new")] == ["new-2"]
+        assert select(tenant.id, **lists) == released
+
+        deaths = "John Smith,1 High St,10004\nRita Rowe,Rose Cottage,AB1 2CD\nLan Thi Nguyen,80 Canal St #4B,10005\n"
+        import_text(tenant, f"name,street,zip\n{deaths}", "--list", "Deaths", "--replace", command="import_list")
+        assert select(tenant.id, **lists) == released | {"widow"}
+        assert IdentifierList.objects.get(has_broad_entries=True).name == "Returns"
         assert find_violations() == []

@@ -235,7 +235,15 @@ def _contacts(tenant: Tenant) -> Iterator[tuple[str, str]]:
         Contact: ("exports_contact_change",),
         ContactField: ("field_edit", "field_delete"),
         ContactImport: ("import", "import_mapping", "import_problem_rows"),
-        IdentifierList: ("list", "list_upload", "list_recipients", "list_settings", "list_delete"),
+        IdentifierList: (
+            "list",
+            "list_near_matches",
+            "list_released",
+            "list_upload",
+            "list_recipients",
+            "list_settings",
+            "list_delete",
+        ),
         DatabaseSync: ("sync_edit", "sync_run", "sync_delete"),
     }
     only: dict[Any, dict[str, str]] = {ContactImport: {"target": "contacts"}, DatabaseSync: {"engine": "postgresql"}}

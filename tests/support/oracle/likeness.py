@@ -5,14 +5,16 @@ two bounds, and between them the application may do as it likes.
 """
 
 from tests.support.oracle.crm import Record
-from tests.support.oracle.spelling import Name, remove_accents
+from tests.support.oracle.spelling import NICKNAMES, Name, remove_accents
+
+ENGLISH_NICKNAMES = {name: nicknames for name, nicknames in NICKNAMES.items() if name != "Jürgen"}
 
 
 def is_near(one: Record, other: Record) -> bool:
     """Return whether two records must be taken for possibly one person.
 
     At most one part of their name and address differs or is missing. Or they share a phone number and a
-    family name, and one given name is a slip for the other.
+    family name, and one given name is short for the other.
     """
     if not (one.name and other.name and _has_same_given_name(one.name, other.name)):
         return False
@@ -26,13 +28,22 @@ def is_near(one: Record, other: Record) -> bool:
     return has_other_given_name + has_other_flat + sum(a != b for a, b in zip(mine, theirs, strict=True)) <= 1
 
 
+def live_apart(one: Record, other: Record) -> bool:
+    """Return whether two records name different house numbers or different flats, which a list takes literally."""
+    if not (one.postal and other.postal):
+        return False
+    return one.postal.number != other.postal.number or len({one.postal.unit, other.postal.unit} - {""}) > 1
+
+
 def looks_alike(one: Record, other: Record) -> bool:
     """Return whether two records may be taken for possibly one person. A spouse or a neighbour does not look alike."""
     if not (one.name and other.name):
         return False
     names = [(each, each.meant) for each in (one.name, other.name)]
     given, family = ([{getattr(name, part) for name in each} for each in names] for part in ("given", "family"))
-    if not ("" in given[0] | given[1] or _start_alike(*given, letters=1)):
+    # Only a slip, such as a bare initial, lets the first letter suffice.
+    has_slip = len(given[0]) > 1 or len(given[1]) > 1
+    if not ("" in given[0] | given[1] or _start_alike(*given, letters=1 if has_slip else 3)):
         return False
     differences = (not _start_alike(*given, letters=3)) + (not _start_alike(*family, letters=3))
     if one.cells["phone"].meaning and one.cells["phone"].meaning == other.cells["phone"].meaning:  # even a switchboard
@@ -44,8 +55,18 @@ def looks_alike(one: Record, other: Record) -> bool:
 
 
 def _has_same_given_name(one: Name, other: Name) -> bool:
-    """Return whether the given names are equal, or one is a slip for the other. Two slips need not resemble."""
-    return one.given in (other.given, other.meant.given) or other.given == one.meant.given
+    """Return whether the given names are equal, or one is a slip for the other that can be recognized.
+
+    A typo in the first letters cannot: it may be another name. Two slips need not resemble either.
+    """
+    if one.given == other.given:
+        return True
+    for slip, name in ((one, other), (other, one)):
+        if slip.meant.given == name.given:
+            is_short_form = slip.given in ("", name.given[:1], *ENGLISH_NICKNAMES.get(name.given, ()))
+            # Four letters, because a typo can turn the third into half of an umlaut.
+            return is_short_form or _start_alike({slip.given}, {name.given}, letters=4)
+    return False
 
 
 def _start_alike(mine: set[str], theirs: set[str], *, letters: int) -> bool:

@@ -1,15 +1,17 @@
 """The lists of a tenant, one of each kind, according to ground truth. This module imports no application code."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 
 from tests.support.oracle.crm import Cell, Record
-from tests.support.oracle.likeness import is_near, looks_alike
+from tests.support.oracle.likeness import is_near, live_apart, looks_alike
 from tests.support.oracle.spelling import ADDRESS_KEYS, NAME_KEYS
 
 Entries = dict[object, Record]
 """Maps each entry to a record that it was taken from."""
 
+MAX_FLATS = 5
+"""An address without a flat leaves out a building with up to this many."""
 COLUMNS = {
     "id": ("external_id",),
     "email": ("email",),
@@ -34,13 +36,13 @@ class List:
     """A list at one moment.
 
     Attributes:
-        recipients: The records that were added from exports. They may also be recognized by name and phone number.
+        uploaded: The records that were added from files. Unlike the recipients of an export, they have near matches.
         lookalikes: The IDs of the records that the application also leaves out, within the bounds of `with_left_out`.
     """
 
     kind: str
     entries: Entries = field(default_factory=dict)
-    recipients: tuple[Record, ...] = ()
+    uploaded: tuple[Record, ...] = ()
     lookalikes: frozenset[str] = frozenset()
 
     def includes(self, record: Record) -> bool:
@@ -49,21 +51,37 @@ class List:
 
     def excludes(self, record: Record) -> bool:
         """Return whether the record fails "is not on list", for which a doubt is enough."""
-        if self.includes(record) or _cannot_be_checked(record, self.kind) or record.id in self.lookalikes:
-            return True
-        listed = self.entries.values()
-        if self.kind == "postal":
-            return any(record.postal and each.postal and record.postal.may_be(each.postal) for each in listed)
-        return self.kind == "name_postal" and any(is_near(record, _without_phone(each)) for each in listed)
+        return self.includes(record) or _cannot_be_checked(record, self.kind) or record.id in self.lookalikes
 
-    def with_left_out(self, records: Iterable[Record]) -> "List":
-        """Check that the records that the application leaves out at least look like an entry, and note them."""
-        lookalikes = [each for each in records if not self.excludes(each)]
-        listed = [*map(_without_phone, self.entries.values()), *self.recipients]
-        for record in lookalikes:
-            is_excused = any(looks_alike(record, each) for each in listed)
-            assert is_excused, f"I13: a list leaves out the stranger {record}"
-        return replace(self, lookalikes=frozenset(each.id for each in lookalikes))
+    def with_left_out(self, records: Collection[Record], passing: Collection[str]) -> "List":
+        """Check that a postal list leaves out the near records and no strangers, and note which it does."""
+        lookalikes = set()
+        for record in records:
+            if record.id in passing:
+                assert not self._must_leave_out(record, records), f"I11: a list lets the near match {record} pass"
+            elif not self.excludes(record):
+                assert self._may_leave_out(record), f"I13: a list leaves out the stranger {record}"
+                lookalikes.add(record.id)
+        return replace(self, lookalikes=frozenset(lookalikes))
+
+    def _must_leave_out(self, record: Record, records: Collection[Record]) -> bool:
+        listed = [_without_phone(entry) for entry in self.uploaded if not live_apart(record, entry)]
+        if self.kind == "name_postal":
+            return any(is_near(record, entry) for entry in listed)
+        if not (address := record.postal):
+            return False
+        neighbours = (other.postal for other in records if other.postal and other.postal.number == address.number)
+        if address.unit and len({other for other in neighbours if other.unit}) > MAX_FLATS:
+            return False
+        return any(entry.postal and address.may_be(entry.postal) for entry in listed)
+
+    def _may_leave_out(self, record: Record) -> bool:
+        listed = [_without_phone(entry) for entry in self.uploaded if not live_apart(record, entry)]
+        if self.kind == "name_postal":
+            # Two spellings of one name, such as with and without its accents, can differ here and yet be equal.
+            listed += [_without_phone(entry) for entry in self.entries.values() if entry.postal == record.postal]
+            return any(looks_alike(record, entry) for entry in listed)
+        return any(_is_in_same_street(record, entry) for entry in listed)
 
 
 Lists = Mapping[str, List]
@@ -72,6 +90,12 @@ Lists = Mapping[str, List]
 
 def _without_phone(record: Record) -> Record:
     return replace(record, cells={"phone": Cell()})
+
+
+def _is_in_same_street(one: Record, other: Record) -> bool:
+    if not (one.postal and other.postal):
+        return False
+    return (one.postal.meant.street, one.postal.postal_code) == (other.postal.meant.street, other.postal.postal_code)
 
 
 def list_entries(record: Record, kind: str) -> set[object]:

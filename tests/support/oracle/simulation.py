@@ -238,26 +238,25 @@ class Company:
         live = self.store.live
         is_full = self.rng.random() < 0.4
         source: list[list[str]] | UUID
-        added: list[Record] = []
         source, entries = write_file(self.rng.choices(self.store.history, k=6), kind)
+        uploaded = list(entries.values())
         for _, export in self._find_exports(_has_recipients)[-1:]:
             recipients = [live[each.id] for each in export.records if each.id in live]
             found = {entry: each for each in recipients for entry in list_entries(each, kind)}
             # What a list takes from a deleted contact, or from a reused ID, is not specified.
             is_intact = [each.person for each in recipients] == [each.person for each in export.records]
             if found and is_intact and self.rng.random() < 0.3:
-                source, entries, added = export.id, found, recipients
+                source, entries, uploaded = export.id, found, []
         self.log(f"{'replace' if is_full else 'extend'} the list {kind} with {source}")
         self.product.fill_list(kind, source, is_full=is_full)
         old = self.lists[kind] if kind in self.lists and not is_full else List(kind)
-        self.lists[kind] = List(kind, old.entries | entries, (*old.recipients, *added))
+        self.lists[kind] = List(kind, old.entries | entries, (*old.uploaded, *uploaded))
 
     def _select(self, terms: Terms, mailing: Mailing) -> Selection:
         """Return what a file must say now. Within their bounds, the application decides about lookalikes."""
         live, lists = self.store.live, dict(self.lists)
-        if (kind := "name_postal") in find_lists((*terms.groups, *mailing.groups)):
-            passing = self.product.list_not_on(kind)
-            lists[kind] = lists[kind].with_left_out(each for key, each in live.items() if key not in passing)
+        for kind in {"postal", "name_postal"}.intersection(find_lists((*terms.groups, *mailing.groups))):
+            lists[kind] = lists[kind].with_left_out(live.values(), passing=self.product.list_not_on(kind))
         return select(live.values(), self.store.find_excluded(), lists, terms, mailing)
 
     # Contracts

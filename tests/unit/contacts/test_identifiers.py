@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from exports.choices import IdentifierKind
 from exports.contacts.matching.identifiers import Details, Hasher, find_emails
 from exports.contacts.matching.links import make_record
-from exports.contacts.matching.rules import get_kinds
+from exports.contacts.matching.rules import find_common_kinds
 from exports.contacts.phones import find_phones, list_forms
 
 HASHER = Hasher(b"key")
@@ -215,11 +215,28 @@ def test_address_without_a_house_is_never_merged(street: str) -> None:
     assert HASHER.identify(Details(street=street, postal_code="12345")).mailbox_hash is None
 
 
+@pytest.mark.parametrize(
+    ("street", "other_name", "is_merged"),
+    [
+        ("Rose Cottage", "Berg", True),
+        ("Hill Farm, Little Snoring", "Berg", True),
+        ("The Willows", "Adler", True),
+        ("Little Snoring", "Berg", False),
+        ("Mill Road", "Adler", False),
+    ],
+)
+def test_named_house_is_one_mailbox(street: str, other_name: str, *, is_merged: bool) -> None:
+    people = (Details(name, street=street, postal_code="AB1 2CD") for name in ("Ann Adler", f"Mark {other_name}"))
+    one, other = (HASHER.identify(details).mailbox_hash for details in people)
+
+    assert (one is not None and one == other) == is_merged
+
+
 def are_near(first: Details, second: Details) -> bool:
     """Return whether a request by either person finds the other. The direction must not matter."""
     one, other = (make_record(HASHER.identify(each)) for each in (first, second))
-    is_near = IdentifierKind.NEAR in get_kinds(one.taught & other.identifiers)
-    assert (IdentifierKind.NEAR in get_kinds(other.taught & one.identifiers)) == is_near
+    is_near = IdentifierKind.NEAR in find_common_kinds(one.taught, other.identifiers)
+    assert (IdentifierKind.NEAR in find_common_kinds(other.taught, one.identifiers)) == is_near
     return is_near
 
 
@@ -279,14 +296,22 @@ def test_initial_m_may_be_monsieur_in_a_french_street(street: str, *, is_near: b
 @pytest.mark.parametrize(
     ("first", "second", "is_near"),
     [
-        ("John Smith|Flat 4", "Jhon Smith|Flat 4", True),
-        ("John Smith|Flat 4", "Jhon Smith|", True),
+        ("John Smith|Flat 4", "Johnn Smith|Flat 4", True),
+        ("John Smith|Flat 4", "J Smith|", True),
+        ("John Smith|", "J Smith|Flat 4", True),
+        ("John Smith|", "JP Smith|", True),
+        ("John Smith|", "Jean Smith|", False),
+        ("John Smith|", "Joan Smith|", False),
+        ("James Smith|", "Jim Smith|", True),
+        ("Liz Smith|", "Beth Smith|", True),
+        ("Lan Thi Nguyen|", "Hoa Thi Nguyen|", False),
+        ("Thanh Nguyen|Apt 4B", "Thao Nguyen|Apt 19F", False),
         ("Tom Smith|Flat 2", "Thomas Smith|2nd floor, Flat 2", True),
         ("Tom Smith|Flat 2", "Thomas Smith|Flat 2, Block A", True),
         ("Tom Smith|Flat 1", "Thomas Smith|Flat 01", True),
-        ("John Smith|Flat 4", "J Smith|Flat 9", True),
+        ("John Smith|Flat 4", "J Smith|Flat 9", False),
         ("John Smith|Flat 4", "John Smith|Flat 9", True),
-        ("John Smith|Flat 4", "Mr Smith|Flat 9", True),
+        ("John Smith|Flat 4", "Mr Smith|Flat 9", False),
         ("John Smith|Flat 4", "Jane Smith|Flat 9", False),
         ("John Smith|Flat 4", "John Berg|Flat 9", False),
         ("John Smith|", "Sue Smith|", False),
@@ -303,10 +328,10 @@ def test_neighbours_are_near_unless_a_name_and_the_apartment_differ(first: str, 
 
 
 @pytest.mark.exhaustive
-@given(st.lists(st.text("ab n12#/-,.\n&٣éराßº") | st.sampled_from(["Apt", "5 Rd", "Mr", "van", "jr"]), min_size=9))
+@given(st.lists(st.text("ab n12#/-,.\n&٣éराßº") | st.sampled_from(["Apt", "5 Rd", "Mr", "van", "jr"]), min_size=10))
 @settings(derandomize=True, max_examples=300, deadline=None)
 def test_any_text_can_be_hashed(texts: list[str]) -> None:
-    hashes = HASHER.identify(Details._make(texts[:9]))
+    hashes = HASHER.identify(Details._make(texts[:10]))
 
     assert (hashes.address_hash is None) == (hashes.building_hash is None)
 
