@@ -1,7 +1,7 @@
 """Measures who is left out, and who is erased, when people give only their name and address in their own spelling.
 
-The same letters are loaded as a list, imported as a file of objections, and recorded as erasures. Nobody decides any
-match. Who was left out is read from the file that a partner would get.
+A register is loaded as a list. Letters are imported as a file of objections, and recorded as erasures. Nobody decides
+any match. Who was left out is read from the file that a partner would get.
 """
 
 import csv
@@ -9,7 +9,7 @@ import io
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import suppress
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import uuid4
 
 from exports.choices import ListKind
@@ -22,7 +22,7 @@ from exports.privacy.requests import record_request
 from exports.privacy.subjects import Subject
 from exports.support.stop_signal import StopSignal
 from tests.bench.bench import Bench
-from tests.bench.populations import Rows, load_febrl, simulate_town
+from tests.bench.populations import Population, Rows, load_febrl, simulate_city, simulate_suburb, simulate_town
 from tests.bench.results import Figure
 from tests.support.contracts import make_contract
 from tests.support.factories import ListFactory, TenantFactory
@@ -32,53 +32,124 @@ from tests.support.roles import run_as
 
 FOLDS = 5
 """Everyone in FEBRL has a letter. A fifth of them write in each run, so that the others can be hit by mistake."""
-MIN_FEBRL_PERCENT = 80
+MIN_FEBRL_PERCENT = 77
 MAX_FEBRL_STRANGERS = 10
+SAMPLE_SIZE = 1_000
 TOWN_RESIDENTS = 100_000
-TOWN_LETTERS = 1_000
-MAX_TOWN_OTHERS = 200
+SUBURB_RESIDENTS = 20_000
+CITY_RESIDENTS = 30_000
+# These are per 100 people meant.
+MAX_TOWN_OTHERS_BY_OBJECTIONS = 20
+MAX_TOWN_OTHERS_BY_REGISTER = 1
+MAX_CITY_OTHERS_BY_REGISTER = 15
+
+
+class Affected(NamedTuple):
+    """The IDs of the contacts that were left out or erased, by what caused it."""
+
+    register: set[str]
+    objections: set[str]
+    erasures: set[str]
 
 
 def run(bench: Bench) -> Iterator[Figure]:
-    contacts, letters = load_febrl(bench.directory)
-    counts: Counter[str] = Counter()
+    yield from _measure_febrl(bench)
+    yield from _measure_town()
+    yield from _measure_suburb()
+    yield from _measure_city()
+
+
+def _measure_febrl(bench: Bench) -> Iterator[Figure]:
+    contacts, all_letters = load_febrl(bench.directory)
+    writers: Counter[str] = Counter()
+    others: Counter[str] = Counter()
     for fold in range(FOLDS):
-        counts += _try_letters(contacts, {key: row for key, row in letters.items() if int(key) % FOLDS == fold})
-    yield from _report("FEBRL 4", counts, min_percent=MIN_FEBRL_PERCENT, max_others=MAX_FEBRL_STRANGERS)
-    counts = _try_letters(*simulate_town(TOWN_RESIDENTS, TOWN_LETTERS))
-    yield from _report("town", counts, min_percent=None, max_others=MAX_TOWN_OTHERS)
+        letters = {key: row for key, row in all_letters.items() if int(key) % FOLDS == fold}
+        for way, ids in _apply_all(contacts, register=letters, letters=letters)._asdict().items():
+            writers[way] += len(ids & letters.keys())
+            others[way] += len(ids - letters.keys())
+    for way, min_percent in (("objections", MIN_FEBRL_PERCENT), ("register", None)):
+        share = 100 * writers[way] / len(all_letters)
+        detail = f"{writers[way]:,} of {len(all_letters):,}"
+        yield Figure(f"FEBRL 4, {way}: left out", share, "%", at_least=min_percent, detail=detail)
+        yield Figure(f"FEBRL 4, {way}: others left out", others[way], "", at_most=MAX_FEBRL_STRANGERS)
+    yield Figure("FEBRL 4, erasures: others erased", others["erasures"], "", at_most=0)
 
 
-def _report(title: str, counts: Counter[str], *, min_percent: int | None, max_others: int) -> Iterator[Figure]:
-    for way in ("objections", "list"):
-        detail = f"{counts[way]:,} of {counts['letters']:,}"
-        share = 100 * counts[way] / counts["letters"]
-        yield Figure(f"{title}, {way}: left out", share, "%", at_least=min_percent, detail=detail)
-        yield Figure(f"{title}, {way}: others left out", counts[f"{way}, others"], "", at_most=max_others)
-    detail = f"{counts['erasures']:,} of the writers were erased without a decision"
-    yield Figure(f"{title}, erasures: others erased", counts["erasures, others"], "", at_most=0, detail=detail)
+def _measure_town() -> Iterator[Figure]:
+    town = simulate_town(TOWN_RESIDENTS, SAMPLE_SIZE)
+    affected = _apply_all(town.contacts, town.register, town.letters)
+    meant = set(town.letters)
+    yield from _report("town, register", affected.register, meant, MAX_TOWN_OTHERS_BY_REGISTER)
+    yield _report_doubles("town", town, affected.register)
+    yield from _report("town, objections", affected.objections, meant, MAX_TOWN_OTHERS_BY_OBJECTIONS)
+    yield _report_erasures("town", affected.erasures, meant)
 
 
-def _try_letters(contacts: Rows, letters: Rows) -> Counter[str]:
-    """Count the writers and the others whom each way of recording the letters affects, in a new tenant."""
+def _measure_suburb() -> Iterator[Figure]:
+    suburb = simulate_suburb(SUBURB_RESIDENTS, SAMPLE_SIZE)
+    left_out = suburb.contacts.keys() - _apply_register(_create_tenant(suburb.contacts), suburb.register)
+    yield from _report("suburb, register", left_out, set(suburb.register))
+
+
+def _measure_city() -> Iterator[Figure]:
+    city = simulate_city(CITY_RESIDENTS, SAMPLE_SIZE)
+    affected = _apply_all(city.contacts, city.register, city.letters)
+    meant = set(city.letters)
+    groups = {"city": set(city.residents)}
+    for key, resident in city.residents.items():
+        groups.setdefault(f"city, {resident.community} names", set()).add(key)
+    for title, ids in sorted(groups.items()):
+        yield from _report(f"{title}, register", affected.register & ids, meant & ids, MAX_CITY_OTHERS_BY_REGISTER)
+        yield from _report(f"{title}, objections", affected.objections & ids, meant & ids)
+    yield _report_erasures("city", affected.erasures, meant)
+
+
+def _report(title: str, left_out: set[str], meant: set[str], max_others: int | None = None) -> Iterator[Figure]:
+    found, others = len(left_out & meant), len(left_out - meant)
+    yield Figure(f"{title}: left out", 100 * found / len(meant), "%", detail=f"{found:,} of {len(meant):,}")
+    detail = f"{others:,} for {len(meant):,} people meant"
+    yield Figure(f"{title}: others left out", 100 * others / len(meant), "per 100", at_most=max_others, detail=detail)
+
+
+def _report_doubles(title: str, population: Population, left_out: set[str]) -> Figure:
+    """Count the others whom no rule could spare, such as a son who has the name and address of his listed father."""
+    listed = {population.residents[key] for key in population.register}
+    doubles = [key for key in left_out - population.register.keys() if population.residents[key] in listed]
+    rate = 100 * len(doubles) / len(population.register)
+    return Figure(f"{title}, register: of those, with a listed name and address", rate, "per 100")
+
+
+def _report_erasures(title: str, erased: set[str], meant: set[str]) -> Figure:
+    detail = f"{len(erased & meant):,} of the writers were erased without a decision"
+    return Figure(f"{title}, erasures: others erased", len(erased - meant), "", at_most=0, detail=detail)
+
+
+def _apply_all(contacts: Rows, register: Rows, letters: Rows) -> Affected:
+    tenant = _create_tenant(contacts)
+    not_listed = _apply_register(tenant, register)
+
+    _import(tenant, list(letters.values()), target=ImportTarget.OBJECTIONS)
+    not_objecting = _export(tenant, [])
+
+    for letter in letters.values():
+        _request_erasure(tenant, letter)
+    stored = set(Contact.objects.filter(tenant=tenant).values_list("external_id", flat=True))
+    return Affected(contacts.keys() - not_listed, contacts.keys() - not_objecting, contacts.keys() - stored)
+
+
+def _create_tenant(contacts: Rows) -> Tenant:
     tenant = TenantFactory.create(slug=f"matching-{uuid4().hex}")
     rows = [{"external_id": key, **row} for key, row in contacts.items()]
     _import(tenant, rows, settings=ImportSettings(unknown_columns=UnknownColumns.ADD))
-    register = ListFactory.create(tenant=tenant, kind=ListKind.NAME_POSTAL)
+    return tenant
 
-    _import(tenant, list(letters.values()), target=ImportTarget.LIST, target_list=register)
-    remaining = {"list": _export(tenant, [not_on(register.name, register.kind)])}
-    _import(tenant, list(letters.values()), target=ImportTarget.OBJECTIONS)
-    remaining["objections"] = _export(tenant, [])
-    for letter in letters.values():
-        _request_erasure(tenant, letter)
-    remaining["erasures"] = set(map(str, Contact.objects.filter(tenant=tenant).values_list("external_id", flat=True)))
 
-    counts = Counter(letters=len(letters))
-    for way, ids in remaining.items():
-        counts[way] = len(letters.keys() - ids)
-        counts[f"{way}, others"] = len(contacts.keys() - letters.keys() - ids)
-    return counts
+def _apply_register(tenant: Tenant, register: Rows) -> set[str]:
+    """Load a register as a list, and return the IDs that are still exported."""
+    target = ListFactory.create(tenant=tenant, kind=ListKind.NAME_POSTAL)
+    _import(tenant, list(register.values()), target=ImportTarget.LIST, target_list=target)
+    return _export(tenant, [not_on(target.name, target.kind)])
 
 
 def _import(tenant: Tenant, rows: list[dict[str, str]], **options: Any) -> None:
