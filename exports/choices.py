@@ -130,6 +130,8 @@ class HoldCause(StrEnum):
     """
     GUARD = "Guard"
     """An export is on hold because its file failed a safety check. A user must approve the file."""
+    SOURCES = "Sources"
+    """The export waits for the syncs and imports that were due when it became ready to start."""
     DELAYED = "Delayed"
     """The export is waiting for its planned start time, or for its cancellation window to end."""
     UNCOLLECTED = "Uncollected"

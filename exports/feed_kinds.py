@@ -97,7 +97,7 @@ class FeedKind(StrEnum):
         "export.Waiting",
         PROBLEM,
         "Waiting longer than expected",
-        "The workers are busy or unavailable. Nothing has been sent.",
+        "The workers are busy or unavailable, or an import is taking long. Nothing has been sent.",
     )
     IMPORT_FAILED = (
         "import.Failed",

@@ -55,6 +55,22 @@ _POLICY_ANNOTATIONS = {
 }
 """The `ExportJob` annotations that the export policy needs, each mapped to its SQL expression."""
 
+# One snapshot has both, so that a source which passes from one state to the other is seen in either.
+_SOURCE_ANNOTATIONS = {
+    "due_runs": """ARRAY(
+        SELECT json_build_array(s.next_run_at, s.name, (SELECT l.name FROM lists l WHERE l.id = s.target_list_id))
+        FROM database_syncs s
+        WHERE s.tenant_id = export_jobs.tenant_id AND s.next_run_at <= clock_timestamp()
+        UNION ALL
+        SELECT json_build_array(i.due_at, (SELECT s.name FROM database_syncs s WHERE s.id = i.sync_id),
+                                (SELECT l.name FROM lists l WHERE l.id = i.target_list_id))
+        FROM contact_imports i
+        WHERE i.tenant_id = export_jobs.tenant_id AND i.status IN ('Queued', 'Running')
+          AND i.source IN ('sync', 'api', 'command'))""",
+    "holding_import_ids": """ARRAY(
+        SELECT i.id FROM contact_imports i WHERE i.tenant_id = export_jobs.tenant_id AND i.holds_exports)""",
+}
+
 
 class ExportJobManager(StatementManager[Model]):
     def create_export(
@@ -180,13 +196,20 @@ class ExportJobManager(StatementManager[Model]):
         This query runs for every export. It uses a prepared statement, because an equivalent QuerySet takes ten
         times as long.
         """
+        return self._find_annotated(job_id, _POLICY_ANNOTATIONS)
+
+    def find_with_sources(self, job_id: UUID) -> Model | None:
+        """Like `find_for_policy()`, and with the state of the tenant's syncs and imports."""
+        return self._find_annotated(job_id, _POLICY_ANNOTATIONS | _SOURCE_ANNOTATIONS)
+
+    def _find_annotated(self, job_id: UUID, annotations: dict[str, str]) -> Model | None:
         columns = [field.attname for field in self.model._meta.fields]  # noqa: SLF001 - documented by Django
-        expressions = ", ".join([*columns, *_POLICY_ANNOTATIONS.values()])
+        expressions = ", ".join([*columns, *annotations.values()])
         rows = execute(f"SELECT {expressions} FROM export_jobs WHERE id = %(id)s", {"id": job_id}, using=self.db)
         if not rows:
             return None
         job = self.model.from_db(self.db, columns, rows[0][: len(columns)])
-        for name, value in zip(_POLICY_ANNOTATIONS, rows[0][len(columns) :], strict=True):
+        for name, value in zip(annotations, rows[0][len(columns) :], strict=True):
             setattr(job, name, value)
         return job
 

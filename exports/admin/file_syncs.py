@@ -16,6 +16,7 @@ from exports.admin.base.views import FormPage, Notice
 from exports.admin.contacts.imports import PERMISSIONS
 from exports.admin.contacts.syncs import SYNC, ScheduledForm, SyncFormView
 from exports.admin.partners.forms import make_input
+from exports.admin.schedules.forms import TimesForm
 from exports.choices import TransportKind
 from exports.conf import get_settings
 from exports.contracts.connection import get_terms_class
@@ -77,7 +78,9 @@ class FileSyncForm(ScheduledForm):
         else:
             self.initial |= sync.location | {"pattern": sync.pattern, "into": str(sync.target_list_id or sync.target)}
         self.add_inputs()
-        self.order_fields(["name", "into", *self.server_inputs, *self.secret_inputs, "pattern"])
+        self.order_fields(
+            ["name", "into", *self.server_inputs, *self.secret_inputs, "pattern", "mode", *TimesForm.base_fields]
+        )
 
     @cached_property
     def is_new(self) -> bool:
@@ -98,13 +101,16 @@ class FileSyncForm(ScheduledForm):
         before = sync.location, sync.pattern
         if credential := self.read_server():
             sync.ciphertext = encrypt(credential, get_settings().credential_keys)
+            self.has_new_credential = True
         is_list = data["into"] not in ImportTarget.values
         sync.target, sync.target_list_id = (ImportTarget.LIST, data["into"]) if is_list else (data["into"], None)
         sync.pattern = data.get("pattern", "")
         if sync.target == ImportTarget.OBJECTIONS:
             data["mode"] = ImportMode.MERGE
         self.changed = self.changed_data
-        self.needs_review = bool(credential) or before != (sync.location, sync.pattern) or data["mode"] != sync.mode
+        # The query of an address is stored with the credential, but may select other data.
+        has_moved = before != (sync.location, sync.pattern) or "url" in self.changed
+        self.needs_review = has_moved or data["mode"] != sync.mode
 
 
 class FolderSyncForm(FileSyncForm):

@@ -189,6 +189,9 @@ def _describe_queued(held: ActiveHold | None) -> StatusText:
         return StatusText(waiting, "Waiting.", "Nothing has been sent.", "Waiting for a worker")
     if held.cause == HoldCause.DELAYED and held.until:
         return _describe_delay(held.until)
+    if held.cause == HoldCause.SOURCES:
+        detail = f"{held.reason} Nothing has been sent."
+        return StatusText(waiting, "Waiting for current data.", detail, "Waiting for current data")
     if held.is_full:
         detail = "The partner's limit of concurrent exports is reached. Nothing has been sent."
         return StatusText(waiting, "Waiting for its turn.", detail, "Waiting for earlier exports")
@@ -265,6 +268,8 @@ def _describe_hold_end(held: ActiveHold) -> str:
             return "It starts when earlier exports to this partner have ended."
         case HoldCause.DELAYED:
             return "It can still be cancelled."
+        case HoldCause.SOURCES:
+            return "It starts by itself when the due imports have run."
         case HoldCause.GUARD:
             return _describe_review(held)
         case HoldCause.UNREACHABLE if held.changed_identity:
@@ -389,6 +394,7 @@ HOLD_CAUSES: Mapping[HoldCause, str] = {
     HoldCause.UNCOLLECTED: "Previous file not collected",
     HoldCause.NEWER_DATA: "Upgrade needed",
     HoldCause.GUARD: "Safety check",
+    HoldCause.SOURCES: "Waiting for current data",
     HoldCause.DELAYED: "Delayed start",
 }
 END_HOLD: Mapping[HoldCause, str] = {

@@ -41,7 +41,7 @@ IMPORT_STATE = (
     "sync_id target_list_id status settings size sample needs_review added changed unchanged deleted invalid skipped"
     " unreadable problems ignored_columns preview_digest detail attempt_id lease_expires_at interruptions rows_read"
     " percent notes columns risks layout is_long queued_at started_at confirmed_by finished_at is_dismissed stalls_at"
-    " name request_digest file_name file_version files_left as_of"
+    " name request_digest file_name file_version last_file_name as_of failing_since"
 )
 HOLD_REASON = "reason has_new_host_key"
 HOLD_END = "until retry_at ended_at ended_by ended_reason released_at"
@@ -257,9 +257,9 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "contact_stores": READ,
         "contact_imports": {
             "SELECT": "id tenant_id source sync_id target target_list_id status holds_exports finished_at stalls_at"
-            " is_dismissed detail"
+            " is_dismissed detail due_at"
         },
-        "database_syncs": {"SELECT": "id name next_run_at"},
+        "database_syncs": {"SELECT": "id tenant_id name target_list_id next_run_at"},
         "lists": READ,
         "list_entries": READ,
         "list_matches": READ,

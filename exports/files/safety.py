@@ -11,7 +11,7 @@ from typing import Final, NamedTuple, Self
 
 from pydantic import BaseModel, ConfigDict
 
-from exports.contacts.conditions import DATE_WINDOWS, Entry, walk
+from exports.contacts.conditions import DATE_WINDOWS, Entry, find_list_conditions, walk
 from exports.contracts.selection import SelectionTerms, TooLong
 from exports.files.counts import BuildCounts, StepKind, UsedList
 
@@ -143,7 +143,7 @@ class MeasuredStep(NamedTuple):
     """What one step of a file's selection left out, of the contacts that reached it.
 
     Attributes:
-        rule: The step's condition or group, or else its kind and label. Steps of two files are the same if this is.
+        rule: The step's condition or group. Steps of two files are the same if this is.
         after: The rules of the earlier steps, or None if these let other people through each day.
     """
 
@@ -155,19 +155,24 @@ class MeasuredStep(NamedTuple):
 
 
 def measure_steps(counts: BuildCounts, entries: Iterable[Entry]) -> Iterator[MeasuredStep]:
-    """Yield the steps whose share should be steady. `entries` are the conditions of the contract and of the export."""
+    """Yield the conditions on fields, whose share should be steady. `entries` are the contract's and the export's.
+
+    Lists and privacy requests rightly leave out fewer people once the CRM has flagged or corrected them.
+    """
     conditions = iter(entries)
     reached = counts.waterfall[0].remaining
     after: tuple[object, ...] | None = ()
     for step in counts.exclusions:
-        is_condition = step.step in {StepKind.CONTRACT_CONDITION, StepKind.EXPORT_CONDITION}
-        entry = next(conditions, None) if is_condition else None
-        rule = entry or (step.step, step.label)
-        if step.step is StepKind.LISTED_IDS or (entry and any(each.operator in DATE_WINDOWS for each in walk([entry]))):
+        # The conditions come before all other steps.
+        entry = next(conditions, None)
+        if entry is None or step.step not in {StepKind.CONTRACT_CONDITION, StepKind.EXPORT_CONDITION}:
+            return
+        if any(condition.operator in DATE_WINDOWS for condition in walk([entry])):
             after = None
-        else:
-            yield MeasuredStep(rule, after, step.label, step.count, reached)
-            after = None if after is None else (*after, rule)
+        elif not find_list_conditions([entry]):
+            yield MeasuredStep(entry, after, step.label, step.count, reached)
+        if after is not None:
+            after = (*after, entry)
         reached -= step.count
 
 

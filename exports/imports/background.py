@@ -22,7 +22,7 @@ from exports.imports.lifecycle import start_scheduled_sync
 from exports.imports.runner import run_import
 from exports.models import ContactImport, DatabaseSync, ImportSource, ImportStatus
 from exports.models.base import ClockTimestamp
-from exports.models.imports import PAUSED_STATUSES, ContactImportQuerySet
+from exports.models.imports import ACTIVE_STATUSES, PAUSED_STATUSES, ContactImportQuerySet
 
 MAX_SHORT_SECONDS: Final = 10
 MAX_INTERRUPTIONS: Final = 2
@@ -31,7 +31,9 @@ MAX_PAUSE: Final = timedelta(days=7)
 
 QUEUED: Final = Backlog(ContactImport.objects.filter(status=ImportStatus.QUEUED), F("queued_at"))
 INTERRUPTED: Final = Backlog(ContactImport.objects.filter(status=ImportStatus.RUNNING), F("lease_expires_at"))
-SYNCS: Final = Backlog(DatabaseSync.objects.filter(tenant__is_active=True), F("next_run_at"))
+# A run in progress may have read its source too early to stand in for a due one, which therefore waits for it.
+_IS_RUNNING: Final = Exists(ContactImport.objects.filter(sync=OuterRef("id"), status__in=ACTIVE_STATUSES))
+SYNCS: Final = Backlog(DatabaseSync.objects.filter(~_IS_RUNNING, tenant__is_active=True), F("next_run_at"))
 BACKLOGS: Final = (QUEUED,)
 SCHEDULING_BACKLOGS: Final = (INTERRUPTED, SYNCS)
 
@@ -85,8 +87,9 @@ def schedule_imports() -> None:
     run_due(SYNCS, _start_sync)
 
 
-def _start_sync(sync: DatabaseSync, now: datetime) -> datetime:
-    start_scheduled_sync(sync)
+def _start_sync(sync: DatabaseSync, now: datetime) -> datetime | None:
+    if not start_scheduled_sync(sync, cast("datetime", sync.next_run_at)):
+        return None
     return now  # One run makes up for all that were missed.
 
 
@@ -107,19 +110,22 @@ def _run_next() -> bool:
 
 
 def _find_ahead(tenant_id: object, created_at: object) -> QuerySet[ContactImport]:
-    is_ahead = Q(status=ImportStatus.RUNNING) | Q(status=ImportStatus.QUEUED, created_at__lt=created_at)
+    # A run that waits for its next try lets the others pass.
+    is_ready = Q(status=ImportStatus.QUEUED, queued_at__lte=ClockTimestamp())
+    is_ahead = Q(status=ImportStatus.RUNNING) | (is_ready & Q(created_at__lt=created_at))
     return ContactImport.objects.filter(is_ahead, Q(tenant_id=tenant_id))
 
 
 def _claim(*, may_be_long: bool) -> ContactImport | None:
     ahead = _find_ahead(OuterRef("tenant_id"), OuterRef("created_at"))
-    queued = QUEUED.rows.filter(~Exists(ahead))
+    queued = QUEUED.find_due().filter(~Exists(ahead))
     record = claim_next(
         queued.order_by("created_at") if may_be_long else queued.filter(is_long=False).order_by("size", "created_at"),
         status=ImportStatus.RUNNING,
         attempt_id=uuid.uuid4(),
         lease_expires_at=lease_expiry(),
         started_at=ClockTimestamp(),
+        detail="",
     )
     if record and record.waited:
         metrics.import_wait_seconds.observe(record.waited.total_seconds())

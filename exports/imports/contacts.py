@@ -10,6 +10,7 @@ from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, lock_store, wait_for
 from exports.contacts.store import ContactWriter, changing_contacts
 from exports.files.list_conditions import find_listed
 from exports.files.temporary import open_temporary
+from exports.imports.age import compose_data_time
 from exports.imports.field_changes import changing_field, read_field
 from exports.imports.importer import Importer
 from exports.imports.lifecycle import supersede_imports
@@ -23,7 +24,7 @@ from exports.imports.mapping import (
 from exports.imports.pipeline import Pipeline
 from exports.imports.reading.tables import Table, open_table
 from exports.imports.report import Report, Risk
-from exports.models import ContactField, ContactStore, ImportMode
+from exports.models import Contact, ContactField, ContactStore, ImportMode
 
 
 class ContactImporter(Importer):
@@ -48,7 +49,9 @@ class ContactImporter(Importer):
     def on_completed(self, report: Report) -> None:
         # A merge of no rows is what a broken export job produces, and says nothing about the contacts' age.
         if report.imported or self.record.mode == ImportMode.FULL:
-            ContactStore.objects.filter(tenant_id=self.record.tenant_id).update(imported_at=self.record.data_time)
+            contacts = Contact.objects.filter(tenant_id=self.record.tenant_id)
+            imported_at = compose_data_time(self.record, report, "imported_at", contacts.count)
+            ContactStore.objects.filter(tenant_id=self.record.tenant_id).update(imported_at=imported_at)
             supersede_imports(self.record)
 
     def _add_fields(self, table: Table, report: Report) -> None:

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from datetime import UTC, datetime, timedelta
 from itertools import pairwise
-from typing import Any, Final, TypeVar
+from typing import Final, NamedTuple, TypeVar
 
 from django.db.models import Max, Q, QuerySet
 from django.db.models.functions import Now, TruncDate
@@ -16,7 +16,6 @@ from django.utils import timezone
 
 from exports.imports.report import Report, Risk
 from exports.models import ContactImport, ImportMode, ImportSource, ImportStatus
-from exports.support.dates import format_utc
 
 MAX_CLOCK_SKEW: Final = timedelta(minutes=5)
 
@@ -41,6 +40,11 @@ _HAS_CHANGES: Final = Q(added__gt=0) | Q(changed__gt=0) | Q(deleted__gt=0)
 _Value = TypeVar("_Value", float, timedelta)
 
 
+class _Deletion(NamedTuple):
+    created_at: datetime
+    share: float
+
+
 def parse_as_of(text: str) -> datetime:
     """Return the time that a sender states for its data, or raise ValueError with a message for the sender."""
     with suppress(ValueError, OverflowError):
@@ -50,44 +54,62 @@ def parse_as_of(text: str) -> datetime:
     raise ValueError("Expected a time in the past with its offset, such as 2026-01-31T02:00:00Z.")
 
 
-def check_age(record: ContactImport) -> Iterator[Risk]:
-    """Yield a risk if the import states an earlier time than its source has already brought."""
-    stated = _find_completed(record).exclude(as_of=None).order_by("-finished_at")
-    latest = record.as_of and stated.values_list("as_of", flat=True).first()
-    if record.as_of and latest and record.as_of < latest:
-        summary = f"This data is from {format_utc(record.as_of)}, older than that of the previous import."
-        yield Risk(summary, f"It could undo changes up to {format_utc(latest)}.")
-
-
 def check_deletions(record: ContactImport, report: Report) -> Iterator[Risk]:
     """Yield a risk if a full import deletes a much larger share than its source usually does in as many days."""
     deleted = report.counts["deleted"]
     if deleted < MIN_UNUSUAL_DELETIONS or report.settings.allows_deletions:
         return
-    full = _find_completed(record).filter(_HAS_CHANGES, mode=ImportMode.FULL).order_by("-finished_at")
-    earlier: list[Any] = list(full.values_list("finished_at", "deleted", "changed", "unchanged")[:MAX_HISTORY])
-    if not earlier:
-        return
-    limit = MIN_UNUSUAL_SHARE_IF_NEW
-    if len(earlier) >= MIN_HISTORY:
-        daily_share = _get_usual(
-            lost / max(lost + sum(kept), 1) / max((at - before) / _DAY, 1)
-            for (at, lost, *kept), (before, *_) in pairwise(earlier)
-        )
-        days = max((timezone.now() - earlier[0][0]) / _DAY, 1)
-        limit = max(DELETION_FACTOR * daily_share * days, MIN_UNUSUAL_SHARE)
     existing = deleted + report.counts["changed"] + report.counts["unchanged"]
-    if deleted > limit * existing:
+    if deleted / existing > _get_deletion_limit(record):
         things = "entries" if record.target_list_id else "contacts"
         summary = f"This import would delete {deleted:,} of {existing:,} {things}, which is unusual for its source."
         yield Risk(summary, "Is the file complete?")
+
+
+def _get_deletion_limit(record: ContactImport) -> float:
+    """Return the share that an import may delete without confirmation."""
+    full = _find_same_source(record).filter(_HAS_CHANGES, mode=ImportMode.FULL)
+    earlier_runs = _list_deletions(full.filter(status=ImportStatus.COMPLETED))
+    if not earlier_runs:
+        return 1
+    if len(earlier_runs) < MIN_HISTORY:
+        return MIN_UNUSUAL_SHARE_IF_NEW
+
+    daily_shares = []
+    for run, previous_run in pairwise(earlier_runs):
+        # A run after a weekend deletes several days' contacts at once.
+        days = _count_days(previous_run.created_at, run.created_at)
+        daily_shares.append(run.share / days)
+    daily_limit = DELETION_FACTOR * _get_usual(daily_shares)
+    lowest_limit = max(daily_limit, MIN_UNUSUAL_SHARE)
+    last_change = earlier_runs[0].created_at
+    limit = daily_limit * _count_days(last_change, timezone.now())
+
+    # Waiting confirms nothing: the limit stays well below a loss that was questioned, however many days pass.
+    for questioned in _list_deletions(full.filter(created_at__gt=last_change).exclude(risks=[])):
+        if questioned.share > lowest_limit:
+            limit = min(limit, questioned.share / 2)
+    return max(limit, lowest_limit)
+
+
+def _list_deletions(imports: QuerySet[ContactImport]) -> list[_Deletion]:
+    """Return what the most recent of some imports deleted, or would have. The latest comes first."""
+    deletions = []
+    for record in imports.only("created_at", "deleted", "changed", "unchanged").order_by("-created_at")[:MAX_HISTORY]:
+        existing = record.deleted + record.changed + record.unchanged
+        deletions.append(_Deletion(record.created_at, record.deleted / max(existing, 1)))
+    return deletions
+
+
+def _count_days(start: datetime, end: datetime) -> float:
+    return max((end - start) / _DAY, 1)
 
 
 def expect_next_change(record: ContactImport) -> None:
     """After `record` has completed, note on its source's latest change by when the next one should have come."""
     if record.source in {ImportSource.CONSOLE, ImportSource.FIELD}:
         return
-    completed = _find_completed(record)
+    completed = find_completed(record).filter(created_at__gt=Now() - HISTORY)
     days = completed.filter(_HAS_CHANGES).values(day=TruncDate("finished_at")).annotate(last=Max("finished_at"))
     times = list(days.order_by("-day").values_list("last", flat=True)[:MAX_HISTORY])
     if len(times) >= MIN_HISTORY:
@@ -103,8 +125,8 @@ def _get_usual(values: Iterable[_Value], min_count: int = 0) -> _Value:
     return sorted(values)[-max(2, min_count)]
 
 
-def _find_completed(record: ContactImport) -> QuerySet[ContactImport]:
-    return _find_same_source(record).filter(status=ImportStatus.COMPLETED, created_at__gt=Now() - HISTORY)
+def find_completed(record: ContactImport) -> QuerySet[ContactImport]:
+    return _find_same_source(record).filter(status=ImportStatus.COMPLETED)
 
 
 def _find_same_source(record: ContactImport) -> QuerySet[ContactImport]:

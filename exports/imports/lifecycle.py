@@ -8,13 +8,16 @@ unfinished import can become `Canceled`.
 """
 
 import io
+from datetime import datetime
 from typing import IO, Any, Final
 
 from django.db import transaction
-from django.db.models import Q, Sum
+from django.db.models import Q, Sum, Value
+from django.db.models.functions import Least
 
 from exports.conf import get_settings
 from exports.errors import NoSpaceError
+from exports.imports.file_order import is_dated
 from exports.imports.reading.import_settings import ImportSettings
 from exports.imports.uploads import store_upload
 from exports.models import (
@@ -27,7 +30,7 @@ from exports.models import (
     ImportTarget,
 )
 from exports.models.base import ClockTimestamp
-from exports.models.imports import PAUSED_STATUSES, ContactImportQuerySet
+from exports.models.imports import ACTIVE_STATUSES, PAUSED_STATUSES, ContactImportQuerySet
 from exports.queries.attention import STALLED_SOURCES
 
 _IS_UNCONFIRMED: Final = Q(status=ImportStatus.WAITING, needs_review=False)
@@ -60,38 +63,75 @@ def _require_space(author: str, size: int) -> None:
 
 
 def start_sync(sync: DatabaseSync, created_by: str, *, needs_review: bool = False) -> ContactImport:
-    """Queue an import for a `DatabaseSync`, or return the import that is already in progress.
+    """Queue a run for a user, or return the run that is already in progress.
 
-    If `needs_review` is true, an unfinished import is ended and replaced. The first import for each
-    `DatabaseSync` waits until a user maps the columns to contact fields.
+    If `needs_review` is true, an unfinished run is ended and replaced.
     """
     with transaction.atomic():
         DatabaseSync.objects.select_for_update(no_key=True).get(id=sync.id)
         unfinished = sync.imports.filter(finished_at=None)
         if needs_review:
-            # A failed run keeps holding exports, until a later one completes.
+            # A failed run keeps holding exports, until a later one makes up for it.
             detail = "Superseded by a later run."
-            unfinished.filter(holds_exports=True).finish(ImportStatus.FAILED, detail=detail)
+            unfinished.filter(created_by=sync.actor).finish(ImportStatus.FAILED, detail=detail)
             unfinished.finish(ImportStatus.CANCELED, detail=detail)
-        needs_review = needs_review or not sync.imports.filter(status=ImportStatus.COMPLETED).exists()
-        # A changed sync must not run unattended until its preview has been confirmed.
-        last_review = sync.imports.filter(needs_review=True).order_by("-created_at").first()
-        if last_review is not None and last_review.status != ImportStatus.COMPLETED:
-            needs_review = True
+
+        # The user has probably fixed the cause for which a run waits for its next try.
+        _queue(unfinished.filter(status=ImportStatus.QUEUED, queued_at__gt=ClockTimestamp()))
         # An unconfirmed run keeps holding exports until the new one has a result.
-        return unfinished.exclude(_IS_UNCONFIRMED).first() or _create_run(sync, created_by, needs_review=needs_review)
+        if in_progress := unfinished.exclude(_IS_UNCONFIRMED).first():
+            return in_progress
+        return _create_run(sync, created_by, needs_review=needs_review or _lacks_review(sync))
 
 
-def start_scheduled_sync(sync: DatabaseSync) -> None:
-    """Queue a sync's due run. It fails if an earlier run still waits for a user, so that exports are held meanwhile."""
+def start_scheduled_sync(sync: DatabaseSync, due_at: datetime, last_file_name: str = "") -> bool:
+    """Queue an unattended run of a locked sync. Return False if another run must end first.
+
+    The run fails if an earlier one still waits for a user's review, so that exports are held meanwhile.
+    """
+    unfinished = sync.imports.filter(finished_at=None).exclude(_IS_UNCONFIRMED).first()
+    if unfinished is None:
+        _create_run(sync, sync.actor, needs_review=_lacks_review(sync), due_at=due_at, last_file_name=last_file_name)
+        return True
+    if unfinished.status in ACTIVE_STATUSES:
+        return False
+    if not sync.imports.filter(holds_exports=True, created_at__gt=unfinished.created_at).exists():
+        record_missed_run(sync, due_at, f"{unfinished} of this sync must be reviewed first.")
+    return True
+
+
+def continue_sync(sync: DatabaseSync, due_at: datetime, last_file_name: str = "") -> None:
+    """Have a locked sync read its next file. Call this in the transaction that settles the previous one.
+
+    Exports that waited for that file, or were held for it, then wait for the next without a gap.
+    """
+    if not start_scheduled_sync(sync, due_at, last_file_name):
+        DatabaseSync.objects.filter(id=sync.id).update(next_run_at=Least("next_run_at", Value(due_at)))
+
+
+def lock_sync(record: ContactImport) -> DatabaseSync | None:
+    """Lock and return the sync of an import, if it has one. To avoid deadlocks, do so before changing its runs."""
+    if record.sync_id is None:
+        return None
+    return DatabaseSync.objects.select_for_update(no_key=True).filter(id=record.sync_id).first()
+
+
+def record_missed_run(sync: DatabaseSync, due_at: datetime, reason: str, file_name: str = "") -> None:
+    """Add a failed run, which holds exports."""
     with transaction.atomic():
-        record = start_sync(sync, sync.actor)
-        if record.status in PAUSED_STATUSES and not sync.imports.filter(holds_exports=True).exists():
-            missed = sync.imports.filter(id=_create_run(sync, sync.actor, needs_review=False).id)
-            missed.finish(ImportStatus.FAILED, detail=f"{record} of this sync must be reviewed first.")
+        missed = _create_run(sync, sync.actor, due_at=due_at, file_name=file_name)
+        sync.imports.filter(id=missed.id).finish(ImportStatus.FAILED, detail=reason)
 
 
-def _create_run(sync: DatabaseSync, created_by: str, *, needs_review: bool) -> ContactImport:
+def _lacks_review(sync: DatabaseSync) -> bool:
+    """Return whether a sync is new or changed, and no user has confirmed its preview yet."""
+    last_review = sync.imports.filter(needs_review=True).order_by("created_at").last()
+    if last_review is None:
+        return not sync.imports.filter(status=ImportStatus.COMPLETED).exists()
+    return last_review.status != ImportStatus.COMPLETED
+
+
+def _create_run(sync: DatabaseSync, created_by: str, **values: Any) -> ContactImport:
     return ContactImport.objects.create(
         tenant_id=sync.tenant_id,
         source=ImportSource.SYNC,
@@ -101,8 +141,8 @@ def _create_run(sync: DatabaseSync, created_by: str, *, needs_review: bool) -> C
         name=sync.name,
         mode=sync.mode,
         settings=_get_settings(sync).as_json(),
-        needs_review=needs_review,
         created_by=created_by,
+        **values,
     )
 
 
@@ -142,29 +182,47 @@ def confirm_import(record: ContactImport, preview_digest: str, confirmed_by: str
 def cancel_import(record: ContactImport, canceled_by: str) -> bool:
     """Cancel an import, or return False if it has already finished.
 
-    A cancelled import changes no contacts, even if it was running. A sync skips the file of an unattended run that is
-    cancelled while it waits for confirmation.
+    A cancelled import changes no contacts, even if it was running. A sync skips data that waits for confirmation. A
+    scheduled run in any other state fails instead, and so holds exports: nobody has decided against its data.
     """
-    imports = ContactImport.objects.filter(id=record.id)
-    is_skipped = bool(record.file_version) and record.status == ImportStatus.WAITING and not record.needs_review
     detail = f"Cancelled by {canceled_by.removeprefix('user:')}."
-    return imports.finish(ImportStatus.CANCELED, detail=detail, is_dismissed=is_skipped)
+    imports = ContactImport.objects.filter(id=record.id)
+    with transaction.atomic():
+        sync = lock_sync(record)
+        if sync and record.status == ImportStatus.WAITING and not record.needs_review:
+            unconfirmed = imports.filter(_IS_UNCONFIRMED)
+            is_canceled = unconfirmed.finish(ImportStatus.CANCELED, detail=detail, is_dismissed=sync.fetches_files)
+            if is_canceled and sync.fetches_files:
+                continue_sync(sync, record.due_at)
+            return is_canceled
+        if record.is_scheduled:
+            return imports.finish(ImportStatus.FAILED, detail=detail)
+        return imports.finish(ImportStatus.CANCELED, detail=detail)
 
 
 def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:
     """Stop a failed import or a stalled source from needing attention, and the former from holding exports.
 
-    Return False if the import already does neither.
+    That skips only the import's own file, so its sync reads on. Return False if there is nothing to dismiss.
     """
     is_problem = Q(status=ImportStatus.FAILED) | Q(id__in=STALLED_SOURCES.find_due().values("id"))
-    problem = ContactImport.objects.filter(is_problem, id=record.id, is_dismissed=False)
+    undismissed = ContactImport.objects.filter(is_dismissed=False)
+    is_same = Q(id=record.id)
+    if record.sync_id and record.file_version:  # Each run has tried the file again.
+        is_same_file = Q(sync=record.sync_id, file_name=record.file_name, file_version=record.file_version)
+        is_same |= is_same_file & Q(status=ImportStatus.FAILED)
+
     with transaction.atomic():
-        if is_dismissed := bool(problem.update(is_dismissed=True)):
-            AuditEntry.objects.record(dismissed_by, "Dismissed import", record)
-            if record.file_version:  # Each run has tried the file again.
-                same = {name: getattr(record, name) for name in ("sync_id", "file_name", "file_version")}
-                ContactImport.objects.filter(status=ImportStatus.FAILED, **same).update(is_dismissed=True)
-    return is_dismissed
+        sync = lock_sync(record)
+        first_holding = undismissed.filter(is_same, holds_exports=True).order_by("due_at").first()
+        if not undismissed.filter(is_problem, id=record.id).update(is_dismissed=True):
+            return False
+        undismissed.filter(is_same).update(is_dismissed=True)
+        AuditEntry.objects.record(dismissed_by, "Dismissed import", record)
+        # Without a schedule, a server that is gone for good does not hold exports again.
+        if first_holding and sync and sync.fetches_files and (sync.next_run_at or record.file_version):
+            continue_sync(sync, first_holding.due_at)
+    return True
 
 
 def supersede_previews(record: ContactImport) -> None:
@@ -196,13 +254,18 @@ def _find_covered(record: ContactImport) -> ContactImportQuerySet:
     if record.mode == ImportMode.MERGE and not record.sync_id:
         earlier = earlier.filter(request_digest=record.request_digest).exclude(request_digest="")
     if record.mode == ImportMode.MERGE and record.file_name:
-        is_same = Q(file_version=record.file_version)
-        if record.as_of:  # A download that broke off has noted only the file's name and time.
-            is_same |= Q(file_version="", as_of=record.as_of)
-        return earlier.filter(is_same, file_name=record.file_name, source=record.source, sync=record.sync)
+        return earlier.filter(match_same_file(record))
     if record.target_list_id:
         return earlier.filter(target_list=record.target_list_id)
     return earlier.filter(target=record.target, source=record.source, sync=record.sync)
+
+
+def match_same_file(record: ContactImport) -> Q:
+    """Return a filter for the runs whose file is the same as that of `record`, or is repaired by it."""
+    has_same_name = Q(sync=record.sync_id, file_name=record.file_name)
+    if is_dated(record.file_name):
+        return has_same_name
+    return has_same_name & Q(file_version=record.file_version)
 
 
 def _queue(imports: ContactImportQuerySet, **values: Any) -> bool:

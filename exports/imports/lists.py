@@ -19,6 +19,7 @@ from exports.contacts.matching.identifiers import (
 from exports.contacts.normalization import normalize_id
 from exports.contacts.spreadsheets import IdSpellings
 from exports.files.list_conditions import count_on_list
+from exports.imports.age import compose_data_time
 from exports.imports.identifier_rows import IdentifierImporter, describe_invalid_phone, list_phones
 from exports.imports.importer import Importer
 from exports.imports.lifecycle import supersede_imports
@@ -113,7 +114,8 @@ class ListImporter(Importer):
             target.version += 1
         target.size += added - deleted
         lists = IdentifierList.objects.filter(id=target.id)
-        lists.update(version=target.version, size=target.size, filled_at=record.data_time)
+        filled_at = compose_data_time(record, report, "filled_at", lambda: target.size)
+        lists.update(version=target.version, size=target.size, filled_at=filled_at)
         action = "Replaced list" if record.mode == ImportMode.FULL else "Added to list"
         detail = f"Version {target.version}: {added:,} added, {deleted:,} removed. {record}."
         AuditEntry.objects.record(record.created_by, action, target, detail)

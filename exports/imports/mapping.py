@@ -71,7 +71,10 @@ def suggest_settings(record: ContactImport, header: Sequence[str]) -> ImportSett
     """
     given = ImportSettings.model_validate(record.settings)
     fields = get_fields(record.tenant_id)
-    remembered = _find_earlier_settings(record, header)
+    if record.sync_id and not _get_earlier_imports(record).exists():
+        remembered = _find_upload_settings(record, header, is_query_result=given.is_query_result)
+    else:
+        remembered = _find_earlier_settings(record, header)
 
     present = set(map(simplify, header))
     wanted = {name: key for name, key in given.columns.items() if key or simplify(name) in present}
@@ -298,7 +301,8 @@ def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
         tenant_id=record.tenant_id, target=ImportTarget.CONTACTS, status=ImportStatus.COMPLETED
     )
     if record.sync_id:
-        return completed.filter(sync_id=record.sync_id).order_by("-created_at")
+        # The import of an empty file has no mapping.
+        return completed.filter(sync_id=record.sync_id, settings__has_key="id_column").order_by("-created_at")
     return completed.exclude(source__in=(ImportSource.FIELD, ImportSource.SYNC)).order_by("-created_at")
 
 
@@ -307,6 +311,17 @@ def _find_earlier_settings(record: ContactImport, header: Sequence[str]) -> Impo
     stored = [each.settings for each in _get_earlier_imports(record).only("settings")[:MAX_EARLIER_IMPORTS]]
     candidates = [each for each in map(ImportSettings.model_validate, stored) if each.id_column in header]
     return max(candidates, key=lambda each: len({*each.columns, each.id_column} & set(header)), default=AUTOMATIC)
+
+
+def _find_upload_settings(record: ContactImport, header: Sequence[str], *, is_query_result: bool) -> ImportSettings:
+    """Return what a new sync takes over from the tenant's uploads, for its user to review."""
+    upload = ContactImport(tenant_id=record.tenant_id)
+    settings = _find_earlier_settings(upload, header)
+    if settings is AUTOMATIC and (latest := _get_earlier_imports(upload).only("settings").first()):
+        return ImportSettings(default_country=latest.settings.get("default_country"))
+    if is_query_result:  # A database has its own notation for dates, numbers and empty values.
+        return ImportSettings(**settings.model_dump(include={"id_column", "columns", "default_country"}))
+    return settings
 
 
 def describe_missing_columns(record: ContactImport, settings: ImportSettings, header: Sequence[str]) -> str:

@@ -7,7 +7,7 @@ exactly what the import would do. What an import changes is up to its `Importer`
 import hashlib
 import logging
 import uuid
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from datetime import datetime
 from io import BufferedIOBase
@@ -22,18 +22,20 @@ from exports.contacts.matching.identifiers import get_hasher, get_store
 from exports.database.sessions import waiting_longer
 from exports.errors import NewerDataError, NoSpaceError, redact
 from exports.files.temporary import open_temporary
+from exports.imports.age import check_age
 from exports.imports.contacts import ContactImporter, FieldImporter
-from exports.imports.history import check_age, check_deletions, expect_next_change
+from exports.imports.history import check_deletions, expect_next_change
 from exports.imports.importer import Importer
 from exports.imports.lease import ImportLease, ImportStoppedError, Progress, lease_expiry
-from exports.imports.lifecycle import supersede_previews
+from exports.imports.lifecycle import lock_sync, supersede_previews
 from exports.imports.lists import ListFileImporter, RecipientImporter
 from exports.imports.objections import ObjectionImporter
 from exports.imports.problem_rows import write_problem_rows
 from exports.imports.reading.import_settings import AUTOMATIC, ImportSettings
-from exports.imports.reading.tables import Table
+from exports.imports.reading.tables import EmptyFileError, Table
 from exports.imports.report import MAX_LISTED_LINES, UNREADABLE, Report, Risk
 from exports.imports.sources.files import NoNewFileError, fetch, finish_without_file, follow_up
+from exports.imports.sources.retries import SourceUnavailableError, retry_or_fail
 from exports.imports.sources.sync import download
 from exports.imports.uploads import DELETED, open_upload, store_excerpt, store_upload
 from exports.models import ContactImport, IdentifierList, ImportMode, ImportSource, ImportStatus, ImportTarget
@@ -132,7 +134,9 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
                     outages = fetch(record, record.sync, file, lease)
                 else:
                     download(record.sync, file, lease.checkpoint)
-            _run(_get_importer(record, lease.checkpoint), file, lease)
+            _run(_get_importer(record, lease.checkpoint), file, lease, outages)
+        except SourceUnavailableError as error:
+            retry_or_fail(record, error, lease)
         except NoNewFileError as error:
             finish_without_file(record, error, lease)
         except ImportStoppedError:
@@ -144,8 +148,6 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
             if isinstance(error, Error):
                 close_old_connections()
             lease.owned.finish(ImportStatus.FAILED, detail=_describe_failure(record, error))
-    if record.file_version:
-        follow_up(record, outages)
 
 
 def _get_importer(record: ContactImport, checkpoint: Progress) -> Importer:
@@ -156,7 +158,19 @@ def _get_importer(record: ContactImport, checkpoint: Progress) -> Importer:
     return (FieldImporter if record.source == ImportSource.FIELD else ContactImporter)(record, checkpoint)
 
 
-def _run(importer: Importer, file: IO[bytes] | None, lease: ImportLease) -> None:
+def _run(importer: Importer, file: IO[bytes] | None, lease: ImportLease, outages: Sequence[UUID]) -> None:
+    record = importer.record
+    try:
+        _import_rows(importer, file, lease, outages)
+    except EmptyFileError:
+        # On a day without changes, many systems write a file without even a header.
+        if not record.file_name or record.mode == ImportMode.FULL or record.needs_review:
+            raise
+        with transaction.atomic():
+            _complete(record, lease, outages, notes=["The file is empty, so it has no rows."])
+
+
+def _import_rows(importer: Importer, file: IO[bytes] | None, lease: ImportLease, outages: Sequence[UUID]) -> None:
     record = importer.record
     with importer.open(file) as table:
         if importer.needs_mapping():
@@ -166,7 +180,9 @@ def _run(importer: Importer, file: IO[bytes] | None, lease: ImportLease) -> None
             with _import_transaction(importer):
                 report, values = _apply(importer, table)
                 if _may_complete(record, report, values):
-                    _complete(importer, report, lease, values)
+                    _complete(record, lease, outages, **values)
+                    importer.on_completed(report)
+                    expect_next_change(record)
                     return
                 transaction.set_rollback(True)
         except MappingError as error:
@@ -203,7 +219,7 @@ def _apply(importer: Importer, table: Table) -> tuple[Report, dict[str, Any]]:
     report = importer.apply(table)
     if not report.risks:  # Otherwise the import waits anyway, often for the same reason.
         report.risks += check_deletions(importer.record, report)
-    report.risks += check_age(importer.record)
+    report.risks += check_age(importer.record, report)
     values = report.as_fields(table, get_hasher(importer.record.tenant_id))
     if report.counts["unreadable"] and not report.imported:
         first = next(each for each in values["problems"] if each["message"].startswith(UNREADABLE))
@@ -217,11 +233,12 @@ def _may_complete(record: ContactImport, report: Report, values: dict[str, Any])
     return not (record.needs_review or report.risks)
 
 
-def _complete(importer: Importer, report: Report, lease: ImportLease, values: dict[str, Any]) -> None:
+def _complete(record: ContactImport, lease: ImportLease, outages: Sequence[UUID], **values: Any) -> None:
+    sync = lock_sync(record)
     if not lease.owned.finish(ImportStatus.COMPLETED, percent=100, **values):
         raise ImportStoppedError
-    importer.on_completed(report)
-    expect_next_change(importer.record)
+    if sync and sync.fetches_files:
+        follow_up(record, sync, outages)
 
 
 def _pause(record: ContactImport, file: IO[bytes] | None, table: Table, lease: ImportLease, **values: Any) -> None:

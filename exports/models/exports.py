@@ -7,6 +7,7 @@ Their schema is adapted from "Queued Job Cancellation and Recovery in ASP.NET Co
 code is under the MIT License. See docs/conformance.md.
 """
 
+from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, ClassVar, Self
 from uuid import UUID
@@ -65,6 +66,10 @@ class ExportJob(StatementOwned):
     contract_id: UUID | None
     hold_reason: str | None
     running_while_full: int
+
+    # `objects.find_with_sources()` also sets these.
+    due_runs: Sequence[object] = ()
+    holding_import_ids: Sequence[UUID] = ()
 
     # Summary attributes. `exports.queries.summaries.attach_summaries()` sets them, and `column_values` too.
     not_before: datetime | None

@@ -5,7 +5,6 @@ from datetime import timedelta
 from typing import Any, Final
 
 from django.db import models, transaction
-from django.db.models.functions import Least
 
 from exports.models.base import ClockTimestamp, VersionedJSONField
 from exports.models.lists import IdentifierList
@@ -50,6 +49,7 @@ class ImportStatus(models.TextChoices):
 
 PAUSED_STATUSES: Final = (ImportStatus.MAPPING, ImportStatus.WAITING)
 """The states in which an import needs a user's input."""
+ACTIVE_STATUSES: Final = (ImportStatus.QUEUED, ImportStatus.RUNNING)
 
 
 class DatabaseEngine(models.TextChoices):
@@ -162,9 +162,9 @@ class ContactImport(models.Model):
     file_name = models.TextField(default="", db_default="")
     """The name on its server of the file that a sync has chosen."""
     file_version = models.TextField(default="", db_default="")
-    """What tells that file from others of its name, once it has been fetched. Dismissing the import skips the file."""
-    files_left = models.IntegerField(default=0, db_default=0)
-    """How many newer files were waiting then."""
+    """What tells that file from others of its name. Dismissing the import skips the file."""
+    last_file_name = models.TextField(default="", db_default="")
+    """The last file that was waiting when the sync's due run began. Each file up to it gets a run of its own."""
     size = models.BigIntegerField(null=True)
     """The size of the stored file in bytes, or None if the file was never stored."""
     sample = models.JSONField(default=list)
@@ -201,7 +201,7 @@ class ContactImport(models.Model):
     If the actual changes turn out to have a different digest, the user must confirm the import again.
     """
     detail = models.TextField(default="")
-    """The reason why the import is waiting, has failed or was cancelled."""
+    """The reason why the import is waiting, will be tried again, has failed or was cancelled."""
 
     attempt_id = models.UUIDField(null=True)
     lease_expires_at = models.DateTimeField(null=True)
@@ -213,8 +213,12 @@ class ContactImport(models.Model):
 
     created_by = models.TextField()
     created_at = models.DateTimeField(db_default=ClockTimestamp())
+    due_at = models.DateTimeField(db_default=ClockTimestamp())
+    """Exports that become ready after this time wait for the import. A run that continues another one inherits it."""
+    failing_since = models.DateTimeField(null=True)
+    """When a scheduled run first tried its source in vain."""
     queued_at = models.DateTimeField(db_default=ClockTimestamp())
-    """When the import was last queued: on submission, or after a pause or an interruption."""
+    """When the import was last queued: on submission, or after a pause or an interruption. A retry's is ahead."""
     started_at = models.DateTimeField(null=True)
     """When a worker last claimed the import."""
     confirmed_by = models.TextField(default="")
@@ -260,9 +264,13 @@ class ContactImport(models.Model):
         return f"Import {self.id.hex[:8]}"
 
     @property
-    def data_time(self) -> Least:
-        """The time from which the age of the imported data counts. The sender's clock may be a little ahead."""
-        return Least(ClockTimestamp(), models.Value(self.as_of, models.DateTimeField()))
+    def has_files_behind(self) -> bool:
+        return bool(self.file_name and self.last_file_name) and self.file_name != self.last_file_name
+
+    @property
+    def is_scheduled(self) -> bool:
+        """Whether this is a run of a sync that no user has started."""
+        return self.created_by.startswith("schedule:")
 
     @property
     def waited(self) -> timedelta | None:

@@ -42,7 +42,7 @@ class Hold(models.Model):
     created_at = models.DateTimeField(db_default=ClockTimestamp())
     until = models.DateTimeField(null=True, blank=True)
     retry_at = models.DateTimeField(null=True, blank=True, editable=False)
-    """When the server of an `Unreachable` hold is polled next, or a `Guard` hold is checked again."""
+    """When the server of an `Unreachable` hold is polled next, or a `Guard` or `Sources` hold is checked again."""
     manual_reason = models.TextField(default="", db_default="", editable=False)
     """Why a `Guard` hold no longer ends by itself, or empty if it does."""
     ended_at = models.DateTimeField(null=True, blank=True)

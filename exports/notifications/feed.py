@@ -18,6 +18,7 @@ from exports.feed_kinds import FeedKind
 from exports.models import ExportJob, FeedEvent, Hold
 from exports.models.base import ClockTimestamp
 from exports.queue.holds import IS_EXPORT_HELD
+from exports.queue.sources import find_long_waits
 from exports.sql import execute
 from exports.states import Status
 from exports.support.failpoints import failpoint
@@ -97,9 +98,10 @@ def report_late_exports() -> int:
     is_overdue = Q(woken_at__lt=since) | Q(created_at__lt=since, attempt_count=0)
     waiting = ExportJob.objects.filter(is_overdue, ~was_held, status=Status.QUEUED)
     late = waiting.exclude(Q(IS_EXPORT_HELD) | Exists(reported)).order_by("woken_at")[:MAX_LATE_EXPORTS]
+    behind_sources = ExportJob.objects.filter(~Exists(reported), id__in=find_long_waits().values("job_id"))
     events = [
         FeedEvent(tenant_id=job.tenant_id, destination_id=job.destination_id, job_id=job.id, kind=FeedKind.WAITING)
-        for job in late
+        for job in [*late, *behind_sources[:MAX_LATE_EXPORTS]]
     ]
     FeedEvent.objects.bulk_create(events, ignore_conflicts=True)
     return len(events)

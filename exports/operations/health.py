@@ -55,6 +55,7 @@ from exports.queries.backups import find_overdue_backup
 from exports.queries.exports import visible_exports
 from exports.queries.rewinds import find_open_rewind
 from exports.queue.problems import find_export_problem
+from exports.queue.sources import find_long_waits
 from exports.states import TERMINAL, Status
 
 MAX_STALLS: Final = 25
@@ -90,6 +91,7 @@ class Work(Enum):
 
     EXPORTS = ("Delayed", ("worker", "exports", "dispatcher", "spool", "maintenance", BEAT))
     UPLOADS = ("Upload stuck", ())
+    SOURCE_WAITS = ("Waiting for current data", ("imports", "bulk", "maintenance"))
     COLLECTION = ("On hold", ("acknowledgments",))
     RECOVERY = ("Not recovered", ("maintenance", BEAT))
     SCHEDULES = ("Schedule late", ("bulk", BEAT))
@@ -257,6 +259,13 @@ def _find_uncollected(scope: TenantScope) -> Iterator[Stall]:
         yield Stall(Work.COLLECTION, job, job.destination.name, job.created_at, Cause.PARTNER, reason)
 
 
+def _find_source_waits(scope: TenantScope) -> Iterator[Stall]:
+    holds = {hold.job_id: hold for hold in scope.narrow(find_long_waits()).order_by("created_at")[:MAX_STALLS]}
+    for job in visible_exports(scope).filter(id__in=[str(job_id) for job_id in holds], status=Status.QUEUED):
+        hold = holds[job.id]
+        yield Stall(Work.SOURCE_WAITS, job, job.destination.name, hold.created_at, Cause.BUSY, hold.reason)
+
+
 def _find_expired_attempts(scope: TenantScope) -> Iterator[Stall]:
     for job in _list_overdue(_find_attempts(scope), F("lease_expires_at")):
         reason = "Its worker stopped, and recovery has not taken it over."
@@ -407,6 +416,7 @@ _FINDERS: Final[tuple[Callable[[TenantScope], Iterator[Stall]], ...]] = (
     _find_uploads,
     _find_exports,
     _find_uncollected,
+    _find_source_waits,
     _find_expired_attempts,
     _find_schedules,
     _find_bulk_actions,

@@ -4,7 +4,7 @@ Common causes of holds are:
 
 - A user pauses a destination or a tenant, or freezes all exports.
 - A destination is unreachable, refuses files or is at its concurrency limit.
-- A single export fails a safety check.
+- A single export fails a safety check, or waits for its sources.
 
 The database function `exports_holds_on` defines which holds apply to an export. If a worker receives a wake-up
 message while the export is on hold, the worker acknowledges the message and leaves the export unchanged. When
@@ -16,11 +16,12 @@ from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import asdict, dataclass
 from datetime import datetime, timedelta
-from typing import Any, Final
+from typing import Any, Final, cast
 from uuid import UUID
 
 from django.db.models import BooleanField, Exists, F, Func, OuterRef, Q, QuerySet, Subquery, Value
 from django.db.models.functions import Coalesce
+from django.utils import timezone
 
 from exports import metrics, sql
 from exports.background.backlogs import Backlog, get_retry_delay
@@ -30,6 +31,7 @@ from exports.contracts.versions import read_contract
 from exports.files.safety import Finding
 from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
+from exports.queue.sources import describe_source_wait
 from exports.states import Status
 from exports.support.failpoints import failpoint
 
@@ -68,7 +70,12 @@ MAX_HOLDS_PER_RUN: Final = 200
 WATCH_INTERVAL: Final = timedelta(seconds=1)
 """How often the job runs while a `Full` or `Refused` hold is open. These holds depend on running attempts."""
 _UNRELEASED: Final = Hold.objects.filter(released_at=None)
+MAX_SOURCE_CHECK_DELAY: Final = timedelta(seconds=15)
+_SOURCE_WAITS: Final = Backlog(
+    Hold.objects.filter(cause=HoldCause.SOURCES, ended_at=None), Coalesce("retry_at", "created_at")
+)
 BACKLOGS: Final = (
+    _SOURCE_WAITS,
     Backlog(_UNRELEASED, Coalesce("ended_at", "until")),
     Backlog(_UNRELEASED.filter(cause__in=(HoldCause.FULL, HoldCause.REFUSED)), ClockTimestamp() + WATCH_INTERVAL),
 )
@@ -154,6 +161,18 @@ def hold_for_review(job: ExportJob, findings: Sequence[Finding], created_by: str
     )
 
 
+def hold_for_sources(job: ExportJob, reason: str, created_by: str) -> None:
+    """Make an export wait for its sources. Two wake-ups at once may open two holds, which end alike."""
+    Hold.objects.create(
+        job_id=job.id,
+        version=job.version,
+        tenant_id=job.tenant_id,
+        cause=HoldCause.SOURCES,
+        reason=reason,
+        created_by=created_by,
+    )
+
+
 def hold_uncollected(job: ExportJob, name: str, created_by: str) -> None:
     """Put an export on hold because an earlier file with the same name is still on the partner's server.
 
@@ -231,6 +250,8 @@ def run_once() -> WakeResult:
     next run repeats the work.
     """
     _extend_refused()
+    for wait in _SOURCE_WAITS.find_due()[:MAX_HOLDS_PER_RUN]:
+        _check_source_wait(wait)
     holds = Hold.objects.all()
     due = holds.filter(ended_at=None, until__lte=ClockTimestamp())
     due.update(ended_at=F("until"), ended_by=MAINTENANCE, ended_reason="The hold expired.")
@@ -256,6 +277,21 @@ def run_once() -> WakeResult:
         woken += _wake_scope(full, full.now - IN_FLIGHT_WINDOW)
         released += _release(full)
     return WakeResult(woken, released)
+
+
+def _check_source_wait(hold: Hold) -> None:
+    unended = Hold.objects.filter(id=hold.id, ended_at=None)
+    # First, so that an exception below does not keep the next run from the other holds.
+    delay = get_retry_delay((timezone.now() - hold.created_at) / 4, WATCH_INTERVAL, MAX_SOURCE_CHECK_DELAY)
+    unended.update(retry_at=ClockTimestamp() + delay)
+
+    job = ExportJob.objects.find_with_sources(cast("UUID", hold.job_id))
+    if job is None or job.status != Status.QUEUED or job.version != hold.version or not job.tenant_is_active:
+        unended.update(ended_at=ClockTimestamp(), ended_by=MAINTENANCE, ended_reason="The export no longer waits.")
+    elif reason := describe_source_wait(job):
+        unended.exclude(reason=reason).update(reason=reason)
+    else:
+        unended.update(ended_at=ClockTimestamp(), ended_by=MAINTENANCE, ended_reason="The due imports have run.")
 
 
 def _wake_scope(hold: Hold, before: datetime) -> int:

@@ -30,11 +30,12 @@ FROM (SELECT id, attempt_id FROM export_jobs
       ORDER BY delivery_authorized_at DESC LIMIT {limit}) j,
      LATERAL (SELECT counts FROM authorized_files WHERE attempt_id = j.attempt_id AND counts ? 'selected' OFFSET 0) f
 """
+# An import that held exports when the attempt began still counts: the files behind it may not have been read yet.
 _CONTEXT = f"""
 SELECT ({PREVIOUS_FILES.format(limit=1)}),
        ARRAY(SELECT DISTINCT ARRAY[i.status, coalesce(l.name, '')]
              FROM contact_imports i LEFT JOIN lists l ON l.id = i.target_list_id
-             WHERE i.tenant_id = %(tenant_id)s::uuid AND i.holds_exports
+             WHERE i.tenant_id = %(tenant_id)s::uuid AND (i.holds_exports OR i.id = ANY (%(import_ids)s::uuid[]))
                AND (i.target <> 'list' OR l.id = ANY (%(list_ids)s::uuid[])))
 """
 _FILE: Final = TypeAdapter(tuple[BuildCounts, UUID | None, UUID | None])
@@ -47,10 +48,13 @@ def find_unaccepted_findings(
 
     If any problems are returned, the caller must put the export on hold.
     """
-    list_ids = [each.id for each in counts.lists]
-    ((last, imports),) = execute(
-        _CONTEXT, {"destination_id": job.destination_id, "tenant_id": job.tenant_id, "list_ids": list_ids}
-    )
+    parameters = {
+        "destination_id": job.destination_id,
+        "tenant_id": job.tenant_id,
+        "list_ids": [used.id for used in counts.lists],
+        "import_ids": list(job.holding_import_ids),
+    }
+    ((last, imports),) = execute(_CONTEXT, parameters)
     previous_size = _FILE.validate_json(last)[0].contract_size if last else None
     findings = list(run_checks(contract, counts, rows=counts.rows, previous_size=previous_size, now=timezone.now()))
     if last:

@@ -19,9 +19,10 @@ from exports import metrics
 from exports.database.lost_response import retry_idempotent
 from exports.files.spool import SpoolError, require_space
 from exports.models import ExportJob, Selection
-from exports.queue.holds import hold_full
+from exports.queue.holds import hold_for_sources, hold_full
 from exports.queue.policy import Allow, BuiltInReason, PolicyHold, Reject, decide
 from exports.queue.problems import record_export_problem
+from exports.queue.sources import describe_source_wait
 from exports.states import Claim, Status, WriteResult
 from exports.support.failpoints import failpoint
 from exports.worker.attempt import Attempt
@@ -43,7 +44,7 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
     """
     if worker.drain.has_begun:
         return
-    find = partial(ExportJob.objects.find_for_policy, job_id)
+    find = partial(ExportJob.objects.find_with_sources, job_id)
     job = retry_idempotent(find, deadline=time.monotonic() + CLAIM_TIMEOUT_SECONDS)
     if job is None or job.status != Status.QUEUED:
         _acknowledge(acknowledge)
@@ -54,6 +55,9 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
         try:
             selection = Selection.objects.get(id=job.selection_id) if job.selection_id else None
             decision = decide(job, selection)
+            if isinstance(decision, Allow) and (reason := describe_source_wait(job)):
+                hold_for_sources(job, reason, worker.worker_id)
+                decision = PolicyHold(reason)
         except (OperationalError, InterfaceError):
             raise
         except Exception as error:

@@ -15,9 +15,8 @@ from exports.admin.base import navigation
 from exports.admin.base.access import audit, require_permission
 from exports.admin.base.views import FormPage, RecordType
 from exports.admin.contacts.imports import PERMISSIONS
-from exports.admin.schedules.forms import find_first_run
+from exports.admin.schedules.forms import DAYS, TimesForm, find_first_run, get_initial_times
 from exports.conf import get_settings
-from exports.contracts.checks import list_time_zones
 from exports.imports.lifecycle import start_sync
 from exports.models import DatabaseEngine, DatabaseSync, ImportMode, ImportStatus, TlsMode
 from exports.support.credentials import Secret, encrypt
@@ -32,7 +31,7 @@ sent to a different server.
 """
 
 
-class ScheduledForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
+class ScheduledForm(TimesForm, forms.ModelForm):  # type: ignore[type-arg] # generic to the type checker only
     """What the forms of all syncs share.
 
     Attributes:
@@ -43,25 +42,28 @@ class ScheduledForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the
     secret_inputs: ClassVar[tuple[str, ...]] = ("password",)
     changed: list[str]
     needs_review: bool
+    has_new_credential = False
 
-    cron_line = forms.CharField(
-        label="Schedule",
-        max_length=100,
-        required=False,
-        help_text="A cron expression, such as “0 5 * * *” for daily at 05:00. Leave empty to run on demand.",
-    )
-    time_zone = forms.ChoiceField(
-        label="Time zone",
-        choices=lambda: [(name, name) for name in sorted(list_time_zones())],
-        initial=timezone.get_current_timezone_name,
-    )
+    def __init__(self, **kwargs: Any) -> None:
+        super().__init__(**kwargs)
+        self.fields["at"].help_text = "Leave empty to run only on demand."
+        if self.instance.cron_line:
+            self.initial.update(get_initial_times(self.instance.cron_line))
 
     def clean(self) -> None:
-        if not self.errors:
-            line = self.cleaned_data["cron_line"]
-            self.instance.next_run_at = find_first_run(line, self.cleaned_data["time_zone"])
-            if line and self.instance.next_run_at is None:
-                self.add_error("cron_line", "Enter minute, hour, day of the month, month and day of the week.")
+        if self.errors:
+            return
+        data = self.cleaned_data
+        sync = self.instance
+        # The first choice is preselected, and so does not show that the user wants a schedule.
+        has_chosen_days = "days" in self.changed_data and data["days"] not in {"", DAYS[0][0]}
+        if data["at"] or data["cron_line"] or has_chosen_days:
+            data["cron_line"] = self.read_cron_line()
+        next_run_at = find_first_run(data["cron_line"], data["time_zone"])
+        # A run that is due stays due, because exports may be waiting for it.
+        is_due = sync.next_run_at is not None and sync.next_run_at <= timezone.now()
+        if next_run_at is None or not is_due:
+            sync.next_run_at = next_run_at
 
 
 class SyncForm(ScheduledForm):
@@ -94,7 +96,20 @@ class SyncForm(ScheduledForm):
         }
         widgets = {"ca_certificate": forms.Textarea({"rows": 3}), "query": forms.Textarea({"rows": 6})}
 
-    field_order = ("name", "engine", "host", "port", "database", "username", "password")
+    field_order = (
+        "name",
+        "engine",
+        "host",
+        "port",
+        "database",
+        "username",
+        "password",
+        "tls_mode",
+        "ca_certificate",
+        "query",
+        "mode",
+        *TimesForm.base_fields,
+    )
 
     def __init__(self, **kwargs: Any) -> None:
         super().__init__(**kwargs)
@@ -126,11 +141,12 @@ class SyncForm(ScheduledForm):
         if data["password"]:
             sync.ciphertext = encrypt(Secret(password=data["password"]), get_settings().credential_keys)
             self.changed.append("password")
+            self.has_new_credential = True
         elif set(self.changed) & set(SERVER_FIELDS):
             self.add_error("password", "Enter the password again, because the server settings changed.")
         if data["ca_certificate"] and data["tls_mode"] != TlsMode.VERIFY:
             self.add_error("ca_certificate", "A CA certificate is used only to verify the server's certificate.")
-        self.needs_review = bool(set(self.changed) & {*SERVER_FIELDS, "password", "query", "mode"})
+        self.needs_review = bool(set(self.changed) & {*SERVER_FIELDS, "query", "mode"})
 
 
 class SyncPage(FormPage[DatabaseSync]):
@@ -153,8 +169,9 @@ class SyncFormView(SyncPage):
         with transaction.atomic():
             sync = form.save()
             audit(self.request, "Saved sync", sync, f"{sync.host}: {', '.join(form.changed)}")
-            if form.needs_review:
-                return redirect("admin:import", start_sync(sync, self.actor, needs_review=True).id)
+            # A new credential keeps the confirmed mapping. Its run shows at once whether it works.
+            if form.needs_review or form.has_new_credential:
+                return redirect("admin:import", start_sync(sync, self.actor, needs_review=form.needs_review).id)
         return redirect("admin:imports")
 
 

@@ -30,7 +30,9 @@ DAYS: Any = (
 """The choices for the days on which a schedule runs. Each value is the last three fields of a cron expression."""
 
 
-class ScheduleForm(SelectionForm):
+class TimesForm(forms.Form):
+    """The inputs that say when a schedule or a sync runs."""
+
     days = forms.ChoiceField(label="Days", choices=DAYS, required=False, initial=DAYS[0][0])
     at = forms.TimeField(label="Time", required=False, widget=forms.TimeInput({"type": "time"}, format="%H:%M"))
     time_zone = forms.ChoiceField(
@@ -44,6 +46,23 @@ class ScheduleForm(SelectionForm):
         max_length=200,
         help_text="Instead of days and time, such as */30 8-17 * * 1-5.",
     )
+
+    def read_cron_line(self) -> str:
+        """Return the entered times as a cron expression, or raise ValidationError."""
+        days = self.cleaned_data["days"]
+        at = self.cleaned_data["at"]
+        line = " ".join(self.cleaned_data["cron_line"].split())
+        if (line and at) or not (line or (days and at)):
+            raise forms.ValidationError({"at": "Enter either days and a time, or a cron expression."})
+        if not line:
+            line = f"{at.minute} {at.hour} {days}"
+        if find_first_run(line, self.cleaned_data["time_zone"]) is None:
+            problem = f"“{line}” never runs. Enter minute, hour, day of the month, month and day of the week."
+            raise forms.ValidationError({"cron_line": problem})
+        return line
+
+
+class ScheduleForm(TimesForm, SelectionForm):
     window_hours = forms.IntegerField(
         label="Maximum delay (hours)",
         min_value=1,
@@ -77,15 +96,8 @@ class ScheduleForm(SelectionForm):
             )
         elif self.unknown_ids:
             self.add_error("external_ids", self.unknown_ids_message)
-        if self.errors:
-            return
-        days, at, line = (self.cleaned_data[name] for name in ("days", "at", "cron_line"))
-        if (line and at) or not (line or (days and at)):
-            raise forms.ValidationError({"at": "Enter either days and a time, or a cron expression."})
-        line = self.cleaned_data["cron_line"] = " ".join(line.split()) or f"{at.minute} {at.hour} {days}"
-        if find_first_run(line, self.cleaned_data["time_zone"]) is None:
-            problem = "“{}” never runs. Enter minute, hour, day of the month, month and day of the week."
-            self.add_error("cron_line", problem.format(line))
+        if not self.errors:
+            self.cleaned_data["cron_line"] = self.read_cron_line()
 
     def get_values(self, current: Schedule | None) -> dict[str, Any]:
         """Return the `Schedule` field values from the validated form.
@@ -102,7 +114,6 @@ class ScheduleForm(SelectionForm):
 
 
 def get_initial_values(schedule: Schedule) -> dict[str, Any]:
-    """Return a schedule's initial form values. The cron expression is converted to days and a time if possible."""
     values = {name_value_input(header): value for header, value in schedule.column_values.items()} | {
         "name": schedule.name,
         "destination": schedule.destination_id,
@@ -111,10 +122,15 @@ def get_initial_values(schedule: Schedule) -> dict[str, Any]:
         "waits": schedule.waits,
         "is_on": schedule.next_run_at is not None,
     }
-    minute, hour, days = schedule.cron_line.split(maxsplit=2)
+    return values | get_initial_times(schedule.cron_line)
+
+
+def get_initial_times(cron_line: str) -> dict[str, Any]:
+    """Return the initial values of a `TimesForm`: days and a time if they can express the cron expression."""
+    minute, hour, days = cron_line.split(maxsplit=2)
     if minute.isdigit() and hour.isdigit() and forms.ChoiceField(choices=DAYS).valid_value(days):
-        return values | {"days": days, "at": time(int(hour), int(minute))}
-    return values | {"days": "", "cron_line": schedule.cron_line}
+        return {"days": days, "at": time(int(hour), int(minute)), "cron_line": ""}
+    return {"days": "", "cron_line": cron_line}
 
 
 def find_first_run(line: str, time_zone: str) -> datetime | None:

@@ -41,7 +41,7 @@ def unpack(file: IO[bytes]) -> Iterator[str]:
             raise ExportError(TOO_LARGE)
         yield base64.b64encode(part).decode()
     if not size:
-        raise ExportError("The file in the archive is empty.")
+        yield base64.b64encode(b"\n").decode()  # A blank line is as empty, and tells the file from a workbook.
 
 
 def _open_member(archive: zipfile.ZipFile) -> IO[bytes] | None:

@@ -56,7 +56,13 @@ _MAX_RATED_LENGTH: Final = 64 * 1024
 _DELIMITER_HINT: Final = re.compile(r"sep=([,;\t|])\s*")
 _DELIMITER_NAMES: Final = dict(zip(DELIMITERS, ("comma", "semicolon", "tab", "vertical bar"), strict=True))
 _SIGNATURE_BYTES: Final = 512
+_ENCRYPTED: Final = "This file is encrypted with {}, which imports cannot read. Decrypt it first."
 _BINARY_FORMATS: Final = {
+    rb"\s*-----BEGIN PGP MESSAGE": _ENCRYPTED.format("PGP"),
+    # RFC 9580: the header and version of a session key packet for a public key or a passphrase, or a marker packet.
+    rb"(?s)[\x84\x85\xc1]..?[\x03\x06]|[\x8c\xc3].[\x04-\x06]|[\xa8\xca]\x03PGP": _ENCRYPTED.format("PGP"),
+    rb"age-encryption\.org/|-----BEGIN AGE ENCRYPTED": _ENCRYPTED.format("age"),
+    rb"Salted__|U2FsdGVkX1": _ENCRYPTED.format("OpenSSL"),
     rb"\xd0\xcf\x11\xe0": "This workbook is in the old XLS format or has a password. Save it as XLSX or CSV.",
     rb"%PDF-": "This file is a PDF document. Export the data as XLSX or CSV.",
     rb"PAR1\x15": "This file is in the Parquet format. Export the data as CSV.",

@@ -44,6 +44,10 @@ _WORD: Final = re.compile(r"(^|\s)[^\W\d]{3,}($|\s)")
 _SENTENCE: Final = re.compile(r": |[^\W\d] \S+ \S|©")
 
 
+class EmptyFileError(ContactDataError):
+    """A file has neither a header nor rows."""
+
+
 @dataclass
 class Table:
     """Unique column headers, and rows of text that can be read once.
@@ -233,7 +237,9 @@ def open_table(
         while len(first.lines) < MAX_SAMPLE_ROWS and (batch := next(batches, None)):
             first.extend(batch)
         if not any(record.replace(SEPARATOR, "").strip() for record in first.records):
-            raise ContactDataError("All rows are hidden." if reader.hidden_lines else "The file is empty.")
+            if reader.hidden_lines:
+                raise ContactDataError("All rows are hidden.")
+            raise EmptyFileError("The file is empty.")
         if settings.is_json_lines or settings.is_query_result:
             header = _name_columns(first.records[0].split(SEPARATOR))
             _, body = first.split(1)

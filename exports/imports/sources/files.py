@@ -1,20 +1,17 @@
-"""Fetches the next file of a file sync: from a folder on a transport's server, or from an HTTPS address.
-
-Nothing on the server is changed. What has been imported is therefore known only from the sync's earlier runs.
-"""
+"""Fetches the next file of a file sync: from a folder on a transport's server, or from an HTTPS address."""
 
 import hashlib
 import re
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing
-from datetime import UTC, datetime, timedelta
+from datetime import datetime, timedelta
 from fnmatch import fnmatchcase
-from typing import IO, Any, Final, NamedTuple, cast
+from typing import IO, Any, Final, cast
 from uuid import UUID
 
 from django.db import transaction
-from django.db.models import Q
+from django.db.models import QuerySet
 from django.utils import timezone
 
 from exports.conf import get_settings
@@ -22,9 +19,12 @@ from exports.contacts.fields import ContactDataError
 from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
 from exports.contracts.connection import get_terms_class
 from exports.errors import ExportError, PartnerUnavailableError
+from exports.imports.file_order import is_dated
 from exports.imports.lease import ImportLease, ImportStoppedError
-from exports.imports.lifecycle import start_sync
+from exports.imports.lifecycle import continue_sync, lock_sync, match_same_file, record_missed_run
 from exports.imports.sources import https
+from exports.imports.sources.retries import SourceUnavailableError
+from exports.imports.sources.seen_files import SeenFiles, get_version
 from exports.models import ContactImport, DatabaseSync, ImportMode, ImportStatus
 from exports.models.imports import HTTPS
 from exports.support.credentials import decrypt_as
@@ -38,23 +38,13 @@ MAX_STEP_SECONDS: Final = 120.0
 MIN_QUIET_SECONDS: Final = 30.0
 """How long a file must have stayed the same to count as complete."""
 
+_MISSED_FILE: Final = "/"
+"""The `file_name` of a run whose file is gone. No file has this name, so no later run makes up for it."""
 _TEMPORARY: Final = re.compile(r"^[.~]|\.(part|partial|filepart|tmp|temp|uploading)$", re.IGNORECASE)
-_DEALT_WITH: Final = Q(status__in=(ImportStatus.COMPLETED, ImportStatus.UNCHANGED)) | Q(is_dismissed=True)
 
 
 class NoNewFileError(ExportError):
     """A run has nothing to import. The message says why."""
-
-
-class UnfinishedFileError(NoNewFileError):
-    """The next file is still being written."""
-
-
-class _Known(NamedTuple):
-    """What a file was like when it was last imported or skipped."""
-
-    version: str = ""
-    digest: str = ""
 
 
 def fetch(record: ContactImport, sync: DatabaseSync, file: IO[bytes], lease: ImportLease) -> list[UUID]:
@@ -63,61 +53,73 @@ def fetch(record: ContactImport, sync: DatabaseSync, file: IO[bytes], lease: Imp
     A run that a user reviews takes the newest file again if none is new, so that its mapping can be changed.
 
     Returns:
-        The failed runs that have missed nothing once this file and those behind it are imported. See `follow_up`.
+        The failed runs that have missed nothing once this file is imported. See `follow_up`.
 
     Raises:
         NoNewFileError: There is nothing to import now.
-        ContactDataError: The server is not allowed, cannot be reached, or does not give the whole file.
+        SourceUnavailableError: The server cannot be reached, or does not give the whole file.
+        ContactDataError: Another try would not help.
     """
-    runs = sync.imports.filter(_DEALT_WITH).exclude(file_version="").order_by("created_at")
-    known = {name: _Known(*rest) for name, *rest in runs.values_list("file_name", "file_version", "request_digest")}
-    run = _Run(record, sync, file, lease)
+    # An earlier try may have chosen another file.
+    _note(record, lease, name=sync.name, file_name="", file_version="", request_digest="", as_of=None)
+    seen = SeenFiles.load(sync)
+    fetcher = _Fetcher(record, sync, seen, file, lease)
     try:
         if sync.engine == HTTPS:
-            run.fetch_url(known)
+            fetcher.fetch_url()
         else:
-            run.fetch_from_folder(known)
+            fetcher.fetch_from_folder()
     except PartnerUnavailableError as error:
-        raise ContactDataError(str(error)) from None
-    last = known.get(record.file_name, _Known())
-    # Merging a file again that was only touched would undo the files after it.
-    is_touched = sync.mode == ImportMode.MERGE and last.digest == record.request_digest
-    if (is_touched or last.version == record.file_version) and not record.needs_review:
+        if error.is_credential_rejected or error.has_new_identity:
+            raise ContactDataError(str(error)) from None
+        raise SourceUnavailableError(str(error)) from None
+
+    # A CRM without changes overwrites its full file with an equal one, which shows that the data is still current.
+    is_renewed = sync.mode == ImportMode.FULL and sync.engine != HTTPS and not is_dated(record.file_name)
+    if record.request_digest == seen.get_last_digest(record.file_name) and not (is_renewed or record.needs_review):
+        _dismiss(fetcher.harmless_outages)
         raise NoNewFileError("The file is the same as when it was last fetched.")
-    return run.outages
+    return fetcher.harmless_outages
 
 
-class _Run:
-    def __init__(self, record: ContactImport, sync: DatabaseSync, file: IO[bytes], lease: ImportLease) -> None:
+class _Fetcher:
+    def __init__(
+        self, record: ContactImport, sync: DatabaseSync, seen: SeenFiles, file: IO[bytes], lease: ImportLease
+    ) -> None:
         self._record = record
         self._sync = sync
+        self._seen = seen
         self._file = file
         self._lease = lease
         self._deadline = time.monotonic() + MAX_FETCH_SECONDS
-        self.outages: list[UUID] = []
+        self.harmless_outages: list[UUID] = []
 
-    def fetch_url(self, known: Mapping[str, _Known]) -> None:
+    def fetch_url(self) -> None:
         sync = self._sync
         secret = decrypt_as(https.UrlSecret, bytes(sync.ciphertext), get_settings().credential_keys)
-        url = sync.location["url"] + (f"?{secret.query}" if secret.query else "")
+        url = sync.location["url"]
+        if secret.query:
+            url += f"?{secret.query}"
         with closing(https.stream(url, sync.location["user"], secret.password)) as blocks:
             digest = self._save(blocks)
-        self._note(file_name=sync.host, file_version=digest, request_digest=digest)
-        self._review_outages({sync.host: digest}, has_new_files=known.get(sync.host, _Known()).version != digest)
+        _note(self._record, self._lease, file_name=sync.host, file_version=digest, request_digest=digest)
+        present = {sync.host: digest}
+        self._report_missed_file(present, modified_at=None)
+        self.harmless_outages = self._find_harmless_outages(present)
 
-    def fetch_from_folder(self, known: Mapping[str, _Known]) -> None:
+    def fetch_from_folder(self) -> None:
         with closing(self._open_folder()) as folder:
-            chosen, *later = self._choose(_list_files(folder), known)
-            as_of = chosen.modified_at and min(chosen.modified_at, timezone.now())
-            self._note(file_name=chosen.name, name=f"{self._sync.name}: {chosen.name}", as_of=as_of)
-            if (chosen.size or 0) > MAX_FILE_BYTES:
+            chosen = self._choose(self._list_matching(folder))
+            if chosen.problem:
+                raise SourceUnavailableError(chosen.problem)
+            if chosen.size is not None and chosen.size > MAX_FILE_BYTES:
                 raise ContactDataError(TOO_LARGE)
             folder.set_deadline(MIN_QUIET_SECONDS + MAX_STEP_SECONDS)
             _wait_until_quiet(chosen, self._check_stop)
             digest = self._save(_stream(folder, chosen.name))
-            if chosen not in _list_files(folder) or chosen.size not in (None, self._file.tell()):
-                raise UnfinishedFileError(f"{chosen.name} is still being written, and is left for the next run.")
-        self._note(file_version=_get_version(chosen), request_digest=digest, files_left=len(later))
+            if chosen not in self._list_matching(folder) or chosen.size not in (None, self._file.tell()):
+                raise SourceUnavailableError(f"{chosen.name} is still being written.")
+        _note(self._record, self._lease, request_digest=digest)
 
     def _open_folder(self) -> RemoteSession:
         sync = self._sync
@@ -127,33 +129,75 @@ class _Run:
         folder: RemoteSession = transport.open_folder(terms, credential, sync.tenant_id)
         return folder
 
-    def _choose(self, listing: Iterable[RemoteFile], known: Mapping[str, _Known]) -> list[RemoteFile]:
-        """Return the files that are still to be imported, oldest first. There is at least one."""
-        pattern = self._sync.pattern
-        matching = (each for each in listing if fnmatchcase(each.name.lower(), pattern.lower()))
-        files = sorted((each for each in matching if not _TEMPORARY.search(each.name)), key=_get_order)
-        if not files:
-            raise NoNewFileError(f"No file in the folder matches “{pattern}”. Check the pattern and the folder.")
-        wanted = files if self._sync.mode == ImportMode.MERGE else files[-1:]
-        new = [each for each in wanted if each.name not in known or known[each.name].version != _get_version(each)]
-        self._review_outages({each.name: _get_version(each) for each in files}, has_new_files=bool(new))
-        if new:
-            return new
-        if self._record.needs_review:
-            return files[-1:]
-        raise NoNewFileError(f"The newest file is still {files[-1].name}.")
+    def _list_matching(self, folder: RemoteSession) -> list[RemoteFile]:
+        folder.set_deadline(MAX_STEP_SECONDS)
+        pattern = self._sync.pattern.lower()
+        matching = [file for file in folder.list_files() if fnmatchcase(file.name.lower(), pattern)]
+        return [file for file in matching if not _TEMPORARY.search(file.name)]
 
-    def _review_outages(self, present: Mapping[str, str], *, has_new_files: bool) -> None:
-        """Find the failed runs that saw no file and have missed none. `present` has each file's version by name."""
-        failed = self._sync.imports.filter(status=ImportStatus.FAILED, file_name="", is_dismissed=False)
-        if not (outages := list(failed.values_list("id", "created_at"))):
+    def _choose(self, listing: Sequence[RemoteFile]) -> RemoteFile:
+        """Return the file to import now, and note on the run what is queued behind it."""
+        record = self._record
+        present = {file.name: get_version(file) for file in listing}
+        self._report_missed_file(present, max(_list_times(listing), default=None))
+        if not listing:
+            pattern = self._sync.pattern
+            raise NoNewFileError(f"No file in the folder matches “{pattern}”. Check the pattern and the folder.")
+
+        files = self._seen.sort(listing)
+        pending = self._seen.choose(files)
+        if len(pending) <= 1:
+            self.harmless_outages = self._find_harmless_outages(present)
+        if record.needs_review:
+            pending = self._choose_for_review(files, pending)
+        if not pending:
+            _dismiss(self.harmless_outages)
+            raise NoNewFileError(f"The newest file is still {files[-1].name}.")
+
+        chosen = pending[0]
+        # A repaired file's data is no newer than that of the files behind it.
+        times = _list_times(pending)
+        _note(
+            record,
+            self._lease,
+            name=f"{self._sync.name}: {chosen.name}",
+            file_name=chosen.name,
+            file_version=get_version(chosen),
+            as_of=min(*times, timezone.now()) if times else None,
+            last_file_name=self._find_last_name(pending),
+        )
+        return chosen
+
+    def _choose_for_review(self, files: list[RemoteFile], pending: list[RemoteFile]) -> list[RemoteFile]:
+        """Return the pending files, or else the newest. An empty file of additions has no columns to map."""
+        if self._sync.mode == ImportMode.MERGE and any(file.size != 0 for file in files):
+            files = [file for file in files if file.size != 0]
+            pending = [file for file in pending if file.size != 0]
+        if pending:
+            return pending
+        return files[-1:]
+
+    def _find_last_name(self, pending: Sequence[RemoteFile]) -> str:
+        """Return where this series of runs ends. Files that came since it began wait, or it might never end."""
+        if any(file.name == self._record.last_file_name for file in pending):
+            return self._record.last_file_name
+        return pending[-1].name
+
+    def _find_harmless_outages(self, present: Mapping[str, str]) -> list[UUID]:
+        outages = _find_outages(self._sync).only("sync_id", "created_at")
+        if self._sync.mode == ImportMode.FULL:
+            return [outage.id for outage in outages]
+        return [outage.id for outage in outages if self._seen.has_kept_files(outage.created_at, present)]
+
+    def _report_missed_file(self, present: Mapping[str, str], modified_at: datetime | None) -> None:
+        """Hold exports if the run is so late, as after downtime, that a file of additions may have come and gone."""
+        sync = self._sync
+        due_at = self._record.due_at
+        if sync.mode == ImportMode.FULL or not _is_regular_run(self._record):
             return
-        runs = self._sync.imports.filter(_DEALT_WITH).exclude(file_version="").order_by("created_at")
-        history = list(runs.values_list("created_at", "file_name", "file_version"))
-        is_full = self._sync.mode == ImportMode.FULL
-        self.outages = [id_ for id_, failed_at in outages if is_full or _has_kept_files(failed_at, history, present)]
-        if not has_new_files:
-            _dismiss(self.outages)
+        if self._seen.is_too_late(due_at, modified_at) and not self._seen.has_kept_files(due_at, present):
+            reason = f"The run of {format_utc(due_at)} was late, and the server has replaced or removed a file since."
+            record_missed_run(sync, due_at, reason, file_name=_MISSED_FILE)
 
     def _save(self, blocks: Iterable[bytes]) -> str:
         """Write the blocks to the file, and return their SHA-256."""
@@ -171,15 +215,15 @@ class _Run:
         if time.monotonic() > self._deadline:
             raise ContactDataError("The file was not received within an hour. Ask for a compressed file.")
 
-    def _note(self, **values: Any) -> None:
-        if not self._lease.owned.update(**values):
-            raise ImportStoppedError
-        self._record.refresh_from_db(fields=list(values))
+
+def _note(record: ContactImport, lease: ImportLease, **values: Any) -> None:
+    if not lease.owned.update(**values):
+        raise ImportStoppedError
+    record.refresh_from_db(fields=list(values))
 
 
-def _list_files(folder: RemoteSession) -> list[RemoteFile]:
-    folder.set_deadline(MAX_STEP_SECONDS)
-    return folder.list_files()
+def _list_times(files: Iterable[RemoteFile]) -> list[datetime]:
+    return [file.modified_at for file in files if file.modified_at]
 
 
 def _stream(folder: RemoteSession, name: str) -> Iterator[bytes]:
@@ -189,31 +233,19 @@ def _stream(folder: RemoteSession, name: str) -> Iterator[bytes]:
         yield block
 
 
-def _has_kept_files(since: datetime, history: Sequence[tuple[datetime, str, str]], present: Mapping[str, str]) -> bool:
-    """Return whether the server has evidently neither removed nor overwritten a file since a time.
+def _is_regular_run(record: ContactImport) -> bool:
+    """Return whether the schedule has started a run, and not a user or the run before it."""
+    same_time = ContactImport.objects.filter(sync=record.sync_id, due_at=record.due_at).exclude(id=record.id)
+    return record.is_scheduled and not same_time.exists()
 
-    The last file before that time must still be there, because senders remove their oldest files first. `history` has
-    the time, name and version of each file that was dealt with, oldest first.
-    """
-    before = [(name, version) for at, name, version in history if at < since]
-    if not before or before[-1] not in present.items():
-        return False
-    seen = {*dict(before).items(), *((name, version) for at, name, version in history if at >= since), *present.items()}
-    return len(seen) == len(dict(seen))
+
+def _find_outages(sync: DatabaseSync) -> QuerySet[ContactImport]:
+    """Return the failed runs that saw no file."""
+    return sync.imports.filter(status=ImportStatus.FAILED, file_name="", is_dismissed=False)
 
 
 def _dismiss(ids: Sequence[UUID]) -> None:
     ContactImport.objects.filter(id__in=ids).update(is_dismissed=True)
-
-
-def _get_version(file: RemoteFile) -> str:
-    return f"{file.size} {file.modified_at}"
-
-
-def _get_order(file: RemoteFile) -> tuple[datetime, str]:
-    """Order by time, and files of the same second by name, with `9` before `10`."""
-    name = re.sub(r"\d+", lambda number: number[0].zfill(20), file.name)
-    return file.modified_at or datetime.min.replace(tzinfo=UTC), name
 
 
 def _wait_until_quiet(file: RemoteFile, check_stop: Callable[[], None]) -> None:
@@ -232,29 +264,43 @@ def finish_without_file(record: ContactImport, error: NoNewFileError, lease: Imp
     if record.needs_review or last is None or last.finished_at is None:
         lease.owned.finish(ImportStatus.FAILED, detail=str(error))
         return
+
     idle = sync.imports.filter(status=ImportStatus.UNCHANGED, finished_at__gt=last.finished_at)
-    is_overdue = (
-        record.created_by == sync.actor
-        and timezone.now() - last.finished_at >= timedelta(hours=sync.stale_after_hours)
-        and not record.files_left
-        and (idle.exists() or not isinstance(error, UnfinishedFileError))
-    )
-    stalls_at = timezone.now() if is_overdue and not idle.exclude(stalls_at=None).exists() else None
+    is_overdue = timezone.now() - last.finished_at >= timedelta(hours=sync.stale_after_hours)
+    is_reported = idle.exclude(stalls_at=None).exists()
+    stalls_at = None
+    if is_overdue and not is_reported and not record.has_files_behind and _is_regular_run(record):
+        stalls_at = timezone.now()
+
     detail = f"No file has been imported since {format_utc(last.finished_at)}. {error}"
     with transaction.atomic():
-        if lease.owned.finish(ImportStatus.UNCHANGED, detail=detail, stalls_at=stalls_at) and stalls_at:
+        lock_sync(record)
+        if not lease.owned.finish(ImportStatus.UNCHANGED, detail=detail, stalls_at=stalls_at):
+            return
+        if stalls_at:
             # The sync's history would report the same pause again.
             sync.imports.filter(status=ImportStatus.COMPLETED).exclude(stalls_at=None).update(stalls_at=None)
+        if record.file_name:
+            _queue_next_file(record, sync)
+            sync.imports.filter(match_same_file(record), status=ImportStatus.FAILED).update(is_dismissed=True)
 
 
-def follow_up(record: ContactImport, outages: Sequence[UUID]) -> None:
-    """After a run, end the report of an overdue file. Queue the next file, or after the last one end the `outages`."""
-    record.refresh_from_db(fields=["status", "sync"])
-    if (sync := record.sync) is None:
-        return
-    if record.status == ImportStatus.COMPLETED:
-        sync.imports.filter(status=ImportStatus.UNCHANGED).exclude(stalls_at=None).update(stalls_at=None)
-        if not record.files_left:
-            _dismiss(outages)
-    if record.files_left and record.status in {ImportStatus.COMPLETED, ImportStatus.UNCHANGED}:
-        start_sync(sync, sync.actor)
+def follow_up(record: ContactImport, sync: DatabaseSync, outages: Sequence[UUID]) -> None:
+    """In the transaction that completes a file, queue the next one, and end the problems that this one solves."""
+    _queue_next_file(record, sync)
+    _dismiss(outages)
+    earlier_tries = sync.imports.filter(file_name=record.file_name, file_version=record.file_version)
+    earlier_tries.filter(status=ImportStatus.FAILED).update(is_dismissed=True)
+    sync.imports.filter(status=ImportStatus.UNCHANGED).exclude(stalls_at=None).update(stalls_at=None)
+
+
+def _queue_next_file(record: ContactImport, sync: DatabaseSync) -> None:
+    holding = sync.imports.filter(holds_exports=True)
+    # This file may end the hold of an earlier run, whose exports must then wait for the next file.
+    due_at = min([record.due_at, *holding.values_list("due_at", flat=True)])
+    if record.confirmed_by:
+        # The run has waited for a user, so what it saw on the server is out of date.
+        if record.has_files_behind or holding.exists():
+            continue_sync(sync, due_at)
+    elif record.has_files_behind:
+        continue_sync(sync, due_at, record.last_file_name)

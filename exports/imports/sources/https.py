@@ -13,6 +13,7 @@ from urllib3.util import make_headers
 
 from exports.conf import get_settings
 from exports.contacts.fields import ContactDataError
+from exports.imports.sources.retries import SourceUnavailableError
 from exports.notifications.connections import NotificationError, find_addresses, split_url
 from exports.support.credentials import Credential
 from exports.support.network import OutboundConnection
@@ -52,13 +53,13 @@ def stream(url: str, username: str, password: str) -> Generator[bytes, None, Non
                 return
             url = urljoin(url, location)
     except NotificationError as error:
-        raise ContactDataError(str(error)) from None
+        raise SourceUnavailableError(str(error)) from None
     except OSError as error:
-        raise ContactDataError(
+        raise SourceUnavailableError(
             f"The file could not be downloaded ({error}). Check the address and its server."
         ) from None
     except (h11.ProtocolError, ValueError):  # Their messages quote the response.
-        raise ContactDataError("The server's response was cut off or malformed. Run the sync again.") from None
+        raise SourceUnavailableError("The server's response was cut off or malformed.") from None
     raise ContactDataError("The server redirects too often. Enter the address of the file itself.")
 
 
@@ -105,4 +106,7 @@ def _get_location(response: h11.Response, host: str) -> str:
     if location and HTTPStatus.MULTIPLE_CHOICES <= status < HTTPStatus.BAD_REQUEST:
         return location.decode("latin-1")
     remedy = _REMEDIES.get(status, "Ask its operator if this continues.")
-    raise ContactDataError(f"{host} returned the status {status}. {remedy}")
+    message = f"{host} returned the status {status}. {remedy}"
+    if status in {HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN}:  # More tries could lock the account.
+        raise ContactDataError(message)
+    raise SourceUnavailableError(message)

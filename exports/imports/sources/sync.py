@@ -13,6 +13,7 @@ from exports.conf import get_settings
 from exports.contacts.fields import ContactDataError
 from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
 from exports.imports.lease import Progress
+from exports.imports.sources.retries import SourceUnavailableError
 from exports.models import DatabaseEngine, DatabaseSync, TlsMode
 from exports.support.credentials import decrypt
 from exports.support.isolation import IsolatedError, run_isolated
@@ -25,7 +26,7 @@ def download(sync: DatabaseSync, file: IO[bytes], checkpoint: Progress) -> None:
     """Run the query of a `DatabaseSync`, and write all rows to `file` as UTF-8 CSV with a header.
 
     Raises:
-        ContactDataError: The server is not allowed or not reachable, or the query did not complete.
+        SourceUnavailableError: The server is not allowed or not reachable, or the query did not complete.
     """
     rows_read = 0
     failure = f"Could not read from {sync.host}: the response is malformed, or its rows are too large."
@@ -41,7 +42,7 @@ def download(sync: DatabaseSync, file: IO[bytes], checkpoint: Progress) -> None:
                     raise ContactDataError(TOO_LARGE)
                 checkpoint(rows_read, 0)
     except (AddressError, IsolatedError) as error:
-        raise ContactDataError(str(error)) from None
+        raise SourceUnavailableError(str(error)) from None
 
 
 def _build_request(sync: DatabaseSync) -> dict[str, object]:

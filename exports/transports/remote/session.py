@@ -15,6 +15,8 @@ class RemoteFile:
     name: str
     size: int | None
     modified_at: datetime | None
+    problem: str = ""
+    """Why the file cannot be read, if the listing shows that."""
 
 
 class RemoteSession(Protocol):
@@ -41,7 +43,7 @@ class RemoteSession(Protocol):
         """Return a small file's content, or None if it cannot be read or is larger than `max_bytes`."""
 
     def list_files(self, folder: str = "") -> list[RemoteFile]:
-        """Return all regular files directly in a folder, or raise PartnerUnavailableError."""
+        """Return the files directly in a folder, following symbolic links, or raise PartnerUnavailableError."""
 
     def stream(self, name: str, folder: str = "") -> Iterator[bytes]:
         """Yield a file's content in blocks. Raise PartnerUnavailableError if it cannot be read to its end."""

@@ -196,11 +196,27 @@ class SftpSession:
             raise PartnerUnavailableError(f"The folder {directory} cannot be listed (“{error.text}”).") from error
         if found is None:
             raise PartnerUnavailableError(f"The folder {directory} has too many files to be listed.")
-        return [
-            RemoteFile(name.decode(errors="replace"), each.size, _to_datetime(each.modified_at))
-            for name, each in found.items()
-            if each.is_regular is not False and name not in {b".", b".."}
-        ]
+        files = []
+        for name, attributes in found.items():
+            if name not in {b".", b".."} and (
+                file := self._describe(name.decode(errors="replace"), folder, attributes)
+            ):
+                files.append(file)
+        return files
+
+    def _describe(self, name: str, folder: str, attributes: Attributes) -> RemoteFile | None:
+        """Return the file behind an entry of a listing, or None if it is a folder or a device."""
+        if attributes.is_link:
+            try:
+                attributes = self._requests.stat(self._path(name, folder))
+            except StatusError as error:
+                problem = f"{name} is a symbolic link whose target cannot be read (“{error.text}”)."
+                return RemoteFile(name, None, _to_datetime(attributes.modified_at), problem)
+            except ConnectionLostError as error:
+                raise PartnerUnavailableError(f"The folder cannot be listed (“{error.text}”).") from error
+        if attributes.is_regular is False:
+            return None
+        return RemoteFile(name, attributes.size, _to_datetime(attributes.modified_at))
 
     def stream(self, name: str, folder: str = "") -> Iterator[bytes]:
         try:

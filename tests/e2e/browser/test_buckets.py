@@ -35,7 +35,7 @@ def fetch_contacts(tab: BrowserTab, crm: TestPartner, totp_secret: str) -> None:
     press(page, "Confirm")
     schedule = f"0 5 * * {(datetime.now(UTC) + timedelta(days=3)).isoweekday()}"  # Never due during the test.
     server = {"Host": crm.terms.host, "Port": str(crm.terms.port), "User": crm.terms.user, "Folder": str(crm.root)}
-    for label, value in (server | {"Name": "CRM", "File name": "contacts-*.csv", "Schedule": schedule}).items():
+    for label, value in (server | {"Name": "CRM", "File name": "contacts-*.csv", "Cron expression": schedule}).items():
         page.get_by_label(re.compile(rf"^\s*{label}")).fill(value)
     press(page, "Save")
 

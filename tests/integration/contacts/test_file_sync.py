@@ -5,6 +5,7 @@ import threading
 import time
 from collections.abc import Iterator
 from dataclasses import replace
+from datetime import timedelta
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote_plus
@@ -18,13 +19,15 @@ from exports.errors import PartnerUnavailableError
 from exports.models import ContactImport, DatabaseSync, PrivacyRequest, Tenant
 from tests.support.console.pages import fields_of, signed_in, submit_form, text_of
 from tests.support.constants import PASSWORD, UNUSED_HOST_KEY
-from tests.support.contacts import preview_and_confirm, read_values, run_imports
+from tests.support.contacts import import_text, preview_and_confirm, read_values, run_imports
 from tests.support.factories import ContactFactory, ListFactory, UserFactory
+from tests.support.gnupg import run_gnupg
 from tests.support.roles import RoleClient
 from tests.support.s3.gateway import Call, Gateway
 from tests.support.s3.partner import Server
 from tests.support.servers.file_server import FileServer, serve_files
 from tests.support.servers.tls import make_certificate
+from tests.support.sftp.servers import run_openssh
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
@@ -82,6 +85,10 @@ def confirm(user: RoleClient, url: str, action: str = "confirm") -> None:
 def run_on_schedule() -> ContactImport:
     DatabaseSync.objects.update(next_run_at=timezone.now())
     run_imports()
+    # A run that waits for another try gets its last one.
+    retrying = ContactImport.objects.filter(status="Queued")
+    if retrying.update(queued_at=timezone.now(), failing_since=timezone.now() - timedelta(hours=1)):
+        run_imports()
     return ContactImport.objects.latest("created_at")
 
 
@@ -158,7 +165,7 @@ def test_later_merge_does_not_make_up_for_a_failed_file(manager: RoleClient, par
 
 
 @pytest.mark.exhaustive
-def test_file_that_is_being_written_is_left_for_the_next_run(
+def test_file_that_is_being_written_is_not_imported_until_it_is_complete(
     manager: RoleClient, tenant: Tenant, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     put(partner, "crm-1.csv", notes(a="1", b="1"), hours_ago=9)
@@ -166,11 +173,13 @@ def test_file_that_is_being_written_is_left_for_the_next_run(
     put(partner, "crm-2.csv", notes(a="2"), hours_ago=0)
     put(partner, "crm-3.csv.filepart", notes(a="3"), hours_ago=-1)
 
-    def finish_writing(*_: object) -> None:
-        put(partner, "crm-2.csv", notes(a="2", b="2"), hours_ago=1)
+    rest = [notes(a="2", b=""), notes(a="2", b="2")]
+
+    def write_more(*_: object) -> None:
+        put(partner, "crm-2.csv", rest.pop(0), hours_ago=1)
 
     with monkeypatch.context() as patch:
-        patch.setattr("exports.imports.sources.files._wait_until_quiet", finish_writing)
+        patch.setattr("exports.imports.sources.files._wait_until_quiet", write_more)
         assert "crm-2.csv is still being written" in run_on_schedule().detail
     assert read_values(tenant, "notes") == {"a": "1", "b": "1"}
     assert STALLED not in read_attention(manager)
@@ -477,3 +486,51 @@ def test_sync_cannot_read_from_a_network_that_was_opened_for_partners(
     assert settings.EXPORTS.allowed_networks
     assert "EXPORT_SYNC_ALLOWED_NETWORKS" in ContactImport.objects.get(status="Failed").detail
     assert not site.received
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("header", ["Kunde,Draht", "id,phone"])
+def test_new_sync_starts_from_the_settings_of_an_upload(
+    header: str, manager: RoleClient, tenant: Tenant, partner: PartnerAccount
+) -> None:
+    mapping = ("--id-column=Kunde", "--map=Draht=phone", "--default-country=DE")
+    import_text(tenant, "Kunde,Draht\na,030 1234567\n", *mapping)
+    put(partner, "crm-1.csv", "", hours_ago=2)
+    put(partner, "crm-2.csv", f"{header}\na,030 7654321\n", hours_ago=1)
+
+    preview_and_confirm(manager, set_up(manager, "sftp", mode="merge", **describe_folder(partner)))
+
+    assert read_values(tenant, "phone", normalized=True) == {"a": "+49307654321"}
+
+
+@pytest.mark.exhaustive
+def test_symbolic_link_is_followed_or_named_as_the_cause(manager: RoleClient, tenant: Tenant, tmp_path: Path) -> None:
+    target = tmp_path / "monday.csv"
+    target.write_text(notes(a="1"))
+    os.utime(target, (0, time.time() - 3_600))
+    with run_openssh(tmp_path / "sshd") as crm:
+        (crm.root / "latest.csv").symlink_to(target)
+        (crm.root / "folder.csv").symlink_to(tmp_path)
+        server = crm.terms.model_dump(include={"host", "port", "user", "folder", "host_keys"})
+        first = set_up(manager, "sftp", pattern="*.csv", private_key=crm.secret.private_key, **server)
+        preview_and_confirm(manager, first)
+        assert read_values(tenant, "notes") == {"a": "1"}
+
+        target.unlink()
+        assert "latest.csv is a symbolic link whose target cannot be read" in run_on_schedule().detail
+    assert holds_exports()
+
+
+@pytest.mark.exhaustive
+def test_encrypted_file_is_refused_as_such(manager: RoleClient, partner: PartnerAccount) -> None:
+    with run_gnupg() as gnupg:
+        gnupg.make_key("crm")
+        ways = (["-e", "-r", "crm"], ["-e", "-r", "crm", "--armor"], ["-c", "--passphrase", "s3cret"])
+        files = [gnupg.run(*options, stdin=notes(a="1").encode()) for options in ways]
+
+    for encrypted in files:
+        path = partner.directory / "crm-1.csv"
+        path.write_bytes(encrypted)
+        os.utime(path, (0, time.time() - 3_600))
+
+        assert "encrypted with PGP" in text_of(manager.get(set_up(manager, "sftp", **describe_folder(partner))))

@@ -136,11 +136,13 @@ def test_export_never_contains_a_partially_applied_import(partner: PartnerAccoun
     recipient = RecipientFactory.create(account=partner, contacts=0, terms={"columns": ["external_id", "city"]})
     import_text(recipient.tenant, "id,city\n1,Bonn\n2,Bonn\n3,Bonn\n")
     file = io.BytesIO(b"id,city\n1,Ulm\n2,Bonn\n4,Ulm\n")
-    during_import = []
+    during_import: list[list[str]] = []
 
     def export_once_rows_are_written(_rows: int, percent: int) -> None:
         if percent == 100:
             with role("default"):  # The thread has its own connections, outside the import's transaction.
+                # A new export would wait for a command's import, but starts during an upload.
+                pool.submit(ContactImport.objects.update, source="console").result(timeout=60)
                 during_import.append(pool.submit(export, recipient, local_worker).result(timeout=60))
                 pool.submit(connections.close_all)
 

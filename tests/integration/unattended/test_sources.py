@@ -141,6 +141,19 @@ def test_unusual_deletions_wait(tenant: Tenant, history: list[int], deleted: int
     assert Contact.objects.count() == 500 - deleted
 
 
+def test_waiting_confirms_no_deletions(tenant: Tenant) -> None:
+    post(tenant, range(500))
+    add_history(tenant, range(1, 10), deleted=5)
+
+    for days in (1, 4, 300):
+        pass_days(days)
+        with pytest.raises(CommandError, match="Nothing was changed"):
+            post(tenant, range(430))
+
+    post(tenant, range(475))  # The usual deletions of five days.
+    assert Contact.objects.count() == 475
+
+
 def test_import_states_the_time_of_its_data_and_older_data_waits(tenant: Tenant) -> None:
     post(tenant, range(5), "--as-of=2025-03-02T03:00:00+01:00")
     post(tenant, range(5), "--as-of=2025-03-02T02:00:00Z")

@@ -106,7 +106,7 @@ def connect_database(page: Page, picture: str, name: str, guide: str, clause: st
     query = get_example(f"guides/{guide}", clause, "sql")
     navigate(page, "Imports", "Connect a database")
     server = {"Host": "crm.example.org", "Database": "crm", "Username": "contact_sync", "Password": PASSWORD}
-    for label, value in {"Name": name, **server, "Query": query, "Schedule": "0 5 * * *"}.items():
+    for label, value in {"Name": name, **server, "Query": query, "Time(?! zone)": "05:00"}.items():
         page.get_by_label(re.compile(rf"^\s*{label}")).fill(value)
     page.get_by_label("Query").evaluate("box => box.style.height = `${box.scrollHeight + 2}px`")
     save(page, picture, page.locator("#action-form"))

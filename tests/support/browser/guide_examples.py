@@ -292,7 +292,7 @@ def fetch_files(page: Page, demo: Demo) -> None:
     page.get_by_label("A folder on an SFTP server").check()
     submit(page, "Continue")
     fill(page, {"Name": "CRM", "Host": "sftp.riverside.example", "User": "exports", "Folder": "/nightly"})
-    fill(page, {"File name": "contacts-*.csv", "Schedule": "0 5 * * *"})
+    fill(page, {"File name": "contacts-*.csv", "Time(?! zone)": "05:00"})
     save(page, "file-sync", page.locator("#action-form"))
     fill(page, {"Host": account["host"], "Port": str(account["port"]), "User": account["user"], "Folder": "/"})
     submit(page, "Save")

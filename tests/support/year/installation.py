@@ -104,12 +104,13 @@ class Installation:
 
 def _find_busy() -> tuple[str, ...]:
     """Return the job that moves the first unfinished work, looking at causes before their effects."""
-    held = Hold.objects.filter(ended_at=None).exclude(cause="Full")
+    held = Hold.objects.filter(ended_at=None).exclude(cause__in=("Full", "Sources"))
     is_held = Exists(held.filter(job_id=OuterRef("id"))) | Exists(held.filter(destination=OuterRef("destination")))
     unfinished = ExportJob.objects.filter(status__in=UNFINISHED).exclude(is_held, status=Status.QUEUED)
     work = {
         "exports.run_imports": ContactImport.objects.filter(status__in=("Queued", "Running")),
         "exports.start_scheduled": Schedule.objects.filter(next_run_at__lte=ClockTimestamp()),
+        "exports.wake_held": Hold.objects.filter(ended_at=None, cause="Sources"),
         "reconciliation.recover": unfinished,
         "exports.notify": FeedEvent.objects.filter(number=None),
     }

@@ -20,6 +20,7 @@ class PacketType(IntEnum):
     OPENDIR = 11
     READDIR = 12
     REMOVE = 13
+    STAT = 17
     RENAME = 18
     STATUS = 101
     HANDLE = 102
@@ -57,6 +58,7 @@ _ATTR_TIMES: Final = 0x08
 _ATTR_EXTENDED: Final = 0x80000000
 _TYPE_MASK: Final = 0o170000
 _REGULAR: Final = 0o100000
+_LINK: Final = 0o120000
 _MAX_EXTENDED_ATTRIBUTES: Final = 64
 
 
@@ -72,6 +74,7 @@ class Attributes:
     is_regular: bool | None
     modified_at: int | None = None
     """In seconds since 1970."""
+    is_link: bool = False
 
 
 def string(value: str | bytes) -> bytes:
@@ -130,7 +133,8 @@ class PacketReader:
         _accessed_at, modified_at = (self.uint32(), self.uint32()) if flags & _ATTR_TIMES else (None, None)
         if flags & _ATTR_EXTENDED:
             self._skip_extended()
-        return Attributes(size, _is_regular(mode), modified_at)
+        is_link = mode is not None and mode & _TYPE_MASK == _LINK
+        return Attributes(size, _is_regular(mode), modified_at, is_link)
 
     def _skip_extended(self) -> None:
         count = self.uint32()

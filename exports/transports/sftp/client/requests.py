@@ -65,6 +65,11 @@ class Requests:
         wait = self._channel.send(PacketType.ATTRS, PacketType.LSTAT, string(path))
         return lambda: self._read(wait(), PacketReader.attributes)
 
+    def stat(self, path: str) -> Attributes:
+        """Return the attributes of the file that a path leads to, following symbolic links."""
+        wait = self._channel.send(PacketType.ATTRS, PacketType.STAT, string(path))
+        return self._read(wait(), PacketReader.attributes)
+
     def begin_create(self, path: str, flags: int) -> Callable[[], bytes]:
         """Send a request to create a file, and return a function that waits for the file's handle.
 

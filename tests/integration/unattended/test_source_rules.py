@@ -1,0 +1,293 @@
+"""The four rules for sources, each with its examples, judged by who is in the partner's file."""
+
+import gzip
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack
+from dataclasses import replace
+from datetime import timedelta
+from pathlib import Path
+
+import pytest
+from django.db.models import F
+
+from config.dev.stack import Stack
+from exports.contacts.store import save_contacts
+from exports.feed_kinds import FeedKind
+from exports.models import ContactImport, ContactStore, DatabaseSync, FeedEvent, OutboxMessage
+from exports.notifications import watch
+from tests.support.console.pages import fields_of, submit_form, text_of
+from tests.support.constants import ALIASES
+from tests.support.contacts import queue, run_imports
+from tests.support.queries import reload
+from tests.support.recovery import recover
+from tests.support.roles import run_as
+from tests.support.sources import ERROR_PAGE, NAMINGS, PEOPLE, Office, open_office
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS
+from tests.support.worker import LocalWorker, paused_at
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+MakeOffice = Callable[[str, str], Office]
+
+
+@pytest.fixture
+def make_office(stack: Stack, local_worker: LocalWorker, tmp_path: Path) -> Iterator[MakeOffice]:
+    with ExitStack() as offices:
+        yield lambda content, naming: offices.enter_context(open_office(content, naming, stack, local_worker, tmp_path))
+
+
+def fetch(office: Office, day: int, text: str | None = None) -> None:
+    office.begin_day()
+    office.source.put(day, text)
+    run_imports()
+
+
+def list_alarms() -> list[str]:
+    run_as("worker", watch.run)
+    events = FeedEvent.objects.exclude(kind__in=("export.Completed", "contract.Proposed"))
+    return list(events.values_list("kind", flat=True))
+
+
+def without(*days: int) -> list[str]:
+    return [person for day, person in enumerate(PEOPLE) if day not in days]
+
+
+# An export waits until its sources have caught up.
+
+
+def test_export_waits_for_the_due_run_and_its_files_but_for_no_later_one(make_office: MakeOffice) -> None:
+    office = make_office("objections", "dated")
+    for day in (1, 2):  # The machine is off.
+        office.begin_day()
+        office.source.put(day)
+    job = office.create_export()
+
+    for step in (office.start_due_sync, office.import_one):
+        assert office.send(job) is None
+        step()
+        office.review_holds()
+    assert office.send(job) is None
+    office.source.put(3)
+    office.make_sync_due()
+    office.import_one()
+    office.start_due_sync()
+    office.review_holds()
+
+    assert OutboxMessage.objects.filter(job_id=job.id).count() == 2
+    assert office.send(job) == without(0, 1, 2)
+    assert (reload(job).attempt_count, list_alarms()) == (1, [])
+
+
+@pytest.mark.exhaustive
+def test_wait_is_reported_only_if_it_lasts(make_office: MakeOffice) -> None:
+    office = make_office("list", "dated")
+    office.begin_day()
+    office.send(office.create_export())
+    reason = "Waiting for current data"
+    assert reason not in text_of(office.user.get("/admin/attention/"))
+
+    office.pass_time(timedelta(minutes=31))
+
+    assert list_alarms() == [FeedKind.WAITING]
+    assert reason in text_of(office.user.get("/admin/attention/"))
+
+
+@pytest.mark.exhaustive
+def test_export_waits_for_a_rest_import_but_not_for_a_list_that_it_does_not_use(make_office: MakeOffice) -> None:
+    office = make_office("list", "dated")
+    office.partner.change_contract(filters=[{"field": "consent", "values": ["yes"]}])
+    office.begin_day()
+    assert office.send(office.create_export()) == PEOPLE
+
+    queue(office.tenant, "external_id,consent\np05,no\n")
+    job = office.create_export()
+
+    assert office.send(job) is None
+    assert office.catch_up_and_send(job) == without(5)
+
+
+@pytest.mark.exhaustive
+def test_dismissal_during_a_build_does_not_skip_the_files_behind(
+    make_office: MakeOffice, local_worker: LocalWorker
+) -> None:
+    office = make_office("objections", "dated")
+    fetch(office, 1, ERROR_PAGE)
+    fetch(office, 2)
+    job = office.create_export()
+
+    with paused_at("build.after") as pause:
+        attempt = local_worker.start(job)
+        pause.wait()
+        office.skip(office.list_problems()[0])
+    attempt.result(WAIT_TIMEOUT_SECONDS)
+    recover()
+    office.review_holds()
+
+    assert office.send(job) is None
+    assert office.catch_up_and_send(job) == without(0, 2)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("event", ["half-written", "downtime", "cancelled"])
+@pytest.mark.parametrize("naming", ["overwritten", "https"])
+def test_file_that_was_overwritten_unread_holds_exports(event: str, naming: str, make_office: MakeOffice) -> None:
+    office = make_office("objections", naming)
+    office.begin_day()
+    office.source.start_writing(1)
+    if event != "downtime":
+        run_imports()
+        if event == "cancelled":
+            office.skip(ContactImport.objects.get(status="Queued"))
+        office.pass_time(timedelta(minutes=11))
+        run_imports()
+    office.source.recover()
+
+    fetch(office, 2)
+
+    assert office.catch_up_and_send() is None
+    assert FeedKind.IMPORT_FAILED in list_alarms()
+
+
+# The newest time is not the newest data.
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("naming", NAMINGS)
+@pytest.mark.parametrize("content", ["full", "changes"])
+def test_old_file_that_is_uploaded_again_undoes_nothing(content: str, naming: str, make_office: MakeOffice) -> None:
+    office = make_office(content, naming)
+    for day in (1, 2, 1):
+        fetch(office, day)
+
+    for waiting in office.list_problems():
+        assert "could undo later changes" in waiting.detail
+        office.skip(waiting)
+
+    assert office.catch_up_and_send() == without(0, 1, 2)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("naming", ["dated", "numbered"])
+def test_repaired_file_keeps_its_place(naming: str, make_office: MakeOffice) -> None:
+    office = make_office("changes", naming)
+    fetch(office, 1, ERROR_PAGE)
+    fetch(office, 2)
+
+    fetch(office, 1)
+    if naming == "numbered":  # Only a date shows that the new file is a repair.
+        office.skip(office.list_problems()[0])
+
+    assert office.catch_up_and_send() == without(0, 1, 2)
+
+
+@pytest.mark.exhaustive
+def test_names_that_go_round_are_questioned_once(make_office: MakeOffice) -> None:
+    office = make_office("full", "overwritten")
+    questioned = []
+    for day in range(1, 7):
+        office.begin_day()
+        office.source.upload(replace(office.source.make(day), name=f"crm-{'ab'[day % 2]}.csv"))
+        run_imports()
+        for waiting in office.list_problems():
+            questioned.append(day)
+            submit_form(office.user, f"/admin/imports/{waiting.id}/", action="confirm")
+            run_imports()
+
+    assert (questioned, office.catch_up_and_send()) == ([3], PEOPLE[7:])
+
+
+@pytest.mark.representative
+@pytest.mark.parametrize("content", ["full", "changes"])
+def test_merge_of_one_contact_does_not_make_old_data_current(content: str, make_office: MakeOffice) -> None:
+    office = make_office(content, "dated")
+    office.partner.change_contract(max_import_age_hours=48)
+    ContactStore.objects.update(imported_at=F("imported_at") - timedelta(days=10))
+    job = office.create_export()
+    assert office.send(job) is None
+
+    queue(office.tenant, "external_id,city\np09,Ulm\n")
+    assert office.catch_up_and_send(job) is None
+
+    fetch(office, 1)
+    assert office.catch_up_and_send(job) == without(0, 1)
+
+
+# A harmless event needs no person.
+
+
+@pytest.mark.representative("https")
+@pytest.mark.parametrize("naming", ["https", "overwritten"])
+def test_short_outage_is_tried_again_while_other_imports_pass(naming: str, make_office: MakeOffice) -> None:
+    office = make_office("objections", naming)
+    office.source.go_down()
+    fetch(office, 1)
+    queue(office.tenant, "external_id,city\np09,Ulm\n")
+    job = office.create_export()
+    assert office.catch_up_and_send(job) is None
+    retrying = ContactImport.objects.get(status="Queued")
+    assert "is tried again" in text_of(office.user.get(f"/admin/imports/{retrying.id}/"))
+
+    office.source.recover()
+    office.pass_time(timedelta(minutes=2))
+
+    assert (office.catch_up_and_send(job), list_alarms()) == (without(0, 1), [])
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("content", ["objections", "list", "changes"])
+def test_empty_file_of_additions_has_no_rows(content: str, make_office: MakeOffice) -> None:
+    office = make_office(content, "dated")
+    fetch(office, 1, "")
+    (office.source.account.directory / office.source.make(2).name).write_bytes(gzip.compress(b""))
+    fetch(office, 3)
+
+    assert (office.catch_up_and_send(), list_alarms()) == (without(0, 3), [])
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("content", ["objections", "list"])
+def test_late_file_that_only_adds_is_imported(content: str, make_office: MakeOffice) -> None:
+    office = make_office(content, "dated")
+    fetch(office, 2)
+    fetch(office, 1)
+
+    assert (office.catch_up_and_send(), list_alarms()) == (without(0, 1, 2), [])
+
+
+@pytest.mark.exhaustive
+def test_late_run_needs_nobody_if_its_file_is_still_there(make_office: MakeOffice) -> None:
+    office = make_office("objections", "overwritten")
+    office.begin_day()
+    office.source.put(1)
+    office.pass_time(timedelta(hours=20))
+
+    assert (office.catch_up_and_send(), list_alarms()) == (without(0, 1), [])
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("content", ["objections", "list"])
+def test_crm_may_flag_those_who_were_left_out_already(content: str, make_office: MakeOffice) -> None:
+    office = make_office(content, "dated")
+    consents = {"field": "consent", "operator": "is_not", "values": ["no"]}
+    office.partner.change_contract(filters=[consents, *office.partner.terms["filters"]])
+    fetch(office, 1, "\n".join(["external_id", *PEOPLE[:12], ""]))
+    assert office.catch_up_and_send() == PEOPLE[12:]
+
+    save_contacts(office.tenant.id, {person: {"consent": "no"} for person in PEOPLE[:12]})
+
+    assert office.catch_up_and_send() == PEOPLE[12:]
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("naming", ["dated", "https"])
+def test_new_password_and_time_keep_the_confirmed_mapping(naming: str, make_office: MakeOffice) -> None:
+    office = make_office("full", naming)
+    office.source.put(1)
+    url = f"/admin/imports/files/{DatabaseSync.objects.get().id}/"
+    assert "Enter either days and a time" in text_of(submit_form(office.user, url, days="L * *", at=""))
+
+    submit_form(office.user, url, password=office.source.account.password, days="L * *", at="05:30")
+
+    assert office.catch_up_and_send() == without(0, 1)
+    assert DatabaseSync.objects.get().cron_line == "30 5 L * *"
+    assert fields_of(office.user.get(url)).items() >= {("days", "L * *"), ("at", "05:30")}
