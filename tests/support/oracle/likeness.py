@@ -22,6 +22,8 @@ def is_near(one: Record, other: Record) -> bool:
         return True
     if not (one.postal and other.postal):
         return False
+    if one.name.family != other.name.family and (one.postal.unit != other.postal.unit or len(one.name.given) == 1):
+        return False
     mine, theirs = (one.name.family, *one.postal.building), (other.name.family, *other.postal.building)
     has_other_given_name = one.name.given != other.name.given or not one.name.given
     has_other_flat = len({one.postal.unit, other.postal.unit} - {""}) > 1
@@ -43,7 +45,8 @@ def looks_alike(one: Record, other: Record) -> bool:
     given, family = ([{getattr(name, part) for name in each} for each in names] for part in ("given", "family"))
     # Only a slip, such as a bare initial, lets the first letter suffice.
     has_slip = len(given[0]) > 1 or len(given[1]) > 1
-    if not ("" in given[0] | given[1] or _start_alike(*given, letters=1 if has_slip else 3)):
+    may_lack_given_name = not {"", "M"}.isdisjoint(given[0] | given[1])  # "M" may be "Monsieur".
+    if not (may_lack_given_name or _start_alike(*given, letters=1 if has_slip else 3)):
         return False
     differences = (not _start_alike(*given, letters=3)) + (not _start_alike(*family, letters=3))
     if one.cells["phone"].meaning and one.cells["phone"].meaning == other.cells["phone"].meaning:  # even a switchboard
