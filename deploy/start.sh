@@ -37,5 +37,7 @@ docker compose run --rm --build --no-deps -T app sh -c 'python manage.py show_se
 A file that a setting names must be in $PWD/files, which the application sees as /etc/contact-exports.
 The user with the ID 10001 must be able to read it."
 
+# Compose would otherwise keep the first images that it pulled, without their security updates.
+docker compose pull postgres redis || echo "Warning: PostgreSQL and Redis could not be updated." >&2
 docker compose up --build --detach --wait
 exec docker compose exec -T app python manage.py setup_link

@@ -157,6 +157,8 @@ class ExportSettings:
     # Monitoring
     heartbeat_seconds: Annotated[float, Field(gt=0, le=5)] = 5.0
     """The interval between heartbeats, which show that processes and queues are working. At most 5 seconds."""
+    server_builds: tuple[str, ...] = ()
+    """The embedded servers' versions and sources, which the Health page shows. `make run` sets this."""
     metrics_token: str = field(default="", repr=False)
     """Bearer token for the `/metrics` endpoint of the web process. If no token is set, the endpoint is off."""
     metrics_port: NonNegativeInt = 0

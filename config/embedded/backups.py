@@ -13,8 +13,9 @@ import psycopg
 
 from config.backups import database
 from config.backups.archive import ENCRYPTED_SUFFIX, Archive, BackupError, describe_plain_archives, list_daily_backups
+from config.embedded.builds import POSTGRES, read_origin
 from config.embedded.directory import LOOPBACK, StackDirectory, read_state
-from config.embedded.postgres import ADMIN, DATABASE, Postgres, find_postgres_programs, read_data_version
+from config.embedded.postgres import ADMIN, DATABASE, Postgres, read_data_version
 from config.embedded.processes import Process, write_private
 from config.env import Environment, read_environment
 from config.local_installation import (
@@ -26,7 +27,6 @@ from config.local_installation import (
     load_defaults,
     read_env_file,
 )
-from config.postgres_programs import find_programs, read_major_version
 from exports.conf import BACKUP_EVERY_SECONDS
 
 _CONNECT_TIMEOUT_SECONDS = 10
@@ -42,11 +42,13 @@ def open_database(path: Path) -> Iterator[str]:
     if version is None:
         raise BackupError(f"{path} has no database to back up. For an external database, set DATABASE_URL.")
     if url := _find_running_server(path):
+        _add_programs_to_path(path)
         yield url
         return
     with closing(StackDirectory(path)) as directory:
-        postgres = Postgres(directory, _find_older_programs(version))
+        postgres = Postgres(directory)
         postgres.start()
+        _add_programs_to_path(path)
         if ADMIN in read_state(path):
             yield postgres.url(database=DATABASE)
         else:
@@ -66,17 +68,11 @@ def _find_running_server(path: Path) -> str | None:
     return None
 
 
-def _find_older_programs(version: int) -> Path | None:
-    """Return the programs for a data directory, or None if the embedded ones can read it."""
-    if version == read_major_version(find_postgres_programs() / "postgres"):
-        return None
-    if (programs := find_programs("postgres", version)) is None:
-        raise BackupError(
-            f"Only a PostgreSQL {version} server can read this database, and none was found. Install it (the Debian "
-            f"package is postgresql-{version}), add its directory to PATH, or run `make backup` in the release that "
-            "last ran this installation."
-        )
-    return programs
+def _add_programs_to_path(path: Path) -> None:
+    """Let backups find the pg_dump and pg_restore beside the installation's server, wherever that is."""
+    origin = read_origin(path, POSTGRES)
+    if origin is not None and origin.program is not None:
+        os.environ["PATH"] = os.pathsep.join([*os.get_exec_path(), str(origin.program.parent)])
 
 
 def restore_directory(path: Path, archive: Archive) -> None:
@@ -94,8 +90,9 @@ def restore_directory(path: Path, archive: Archive) -> None:
         settings = {"MASTER_SECRET": secrets.token_hex(32)} | archive.settings
         write_private(path / SETTINGS_FILE, _SETTINGS_HEADER + format_env_file(settings))
         load_defaults(settings)
-        postgres = Postgres(directory)
+        postgres = Postgres(directory, min_version=archive.manifest.postgres_version)
         postgres.start()
+        _add_programs_to_path(path)
         os.environ["DATABASE_URL"] = postgres.url(database=DATABASE)
         database.restore(archive)
         os.sync()  # The settings and the new cluster must be on disk before the marker is gone.

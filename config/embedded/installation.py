@@ -15,6 +15,7 @@ from typing import NoReturn
 from config.backups.database import UPGRADE_TIMEOUT_SECONDS
 from config.embedded.backups import DailyBackups
 from config.embedded.broker import Broker
+from config.embedded.builds import Build, announce_builds
 from config.embedded.directory import StackDirectory, find_console_port
 from config.embedded.high_water_mark import keep_high_water_mark
 from config.embedded.integrity import check_installation, remember_disk
@@ -59,7 +60,8 @@ def run_installation(path: Path, report: Report) -> NoReturn:
         backups = DailyBackups(directory, shell_environment, report)
         host, port = _choose_address()
         load_defaults({"WEB_BIND": f"{host}:{port}", "PUBLIC_URL": f"http://localhost:{port}"})
-        _start_servers(directory, cleanup, report)
+        builds = _start_servers(directory, cleanup, report)
+        environment = os.environ | announce_builds(builds, report)
         if is_new:
             os.sync()  # The secrets and the new cluster must survive a power failure.
         settings = {name: value for name in VARIABLES if (value := read_variable(name))}
@@ -71,7 +73,7 @@ def run_installation(path: Path, report: Report) -> NoReturn:
         # Setup refuses an empty database if there are backups of another.
         setup_environment = os.environ | {"BACKUP_DIR": str(backups.path)}
         setup_output = processes.run("setup", setup, UPGRADE_TIMEOUT_SECONDS, environment=setup_environment)
-        with run_service(directory, os.environ, (host, port), export_settings.drain_seconds, report) as service:
+        with run_service(directory, environment, (host, port), export_settings.drain_seconds, report) as service:
             report(f"\nConsole   {settings['PUBLIC_URL']}")
             report(f"Settings  {directory.path / SETTINGS_FILE}")
             report(f"Log       {service.process.log}")
@@ -101,12 +103,15 @@ def _choose_address() -> tuple[str, int]:
         return host, listener.getsockname()[1]
 
 
-def _start_servers(directory: StackDirectory, cleanup: ExitStack, report: Report) -> None:
+def _start_servers(directory: StackDirectory, cleanup: ExitStack, report: Report) -> list[Build]:
+    """Start each server for which the settings name no external one, and return their builds."""
+    builds = []
     if read_variable("DATABASE_URL"):
         report("Using the PostgreSQL server in DATABASE_URL")
     else:
         postgres = Postgres(directory)
         postgres.start()
+        builds.append(postgres.build)
         os.environ["DATABASE_URL"] = postgres.url(database=DATABASE)
         report(f"Started PostgreSQL in {(directory.path / 'postgres').resolve()}")
         cleanup.enter_context(keep_high_water_mark(postgres.url(database=DATABASE), directory.path, report))
@@ -116,3 +121,5 @@ def _start_servers(directory: StackDirectory, cleanup: ExitStack, report: Report
         broker = Broker(directory)
         broker.start()
         os.environ["BROKER_URL"] = broker.url()
+        builds.append(broker.build)
+    return builds

@@ -31,6 +31,7 @@ _POLL_SECONDS = 0.02
 _GRACE_SECONDS = 20  # Allows a worker to drain and PostgreSQL to checkpoint.
 _KILL_TIMEOUT_SECONDS = 10  # SIGKILL takes effect at once, except during a slow write to disk
 _COMMAND_TIMEOUT_SECONDS = 300
+_PROBE_TIMEOUT_SECONDS = 20
 _MAX_SHOWN_LINES = 8
 
 # Delays the command until a line arrives on stdin. If the parent dies before recording the process, stdin closes and
@@ -77,6 +78,18 @@ def wait_until(condition: Callable[[], bool], seconds: float) -> bool:
 def sleep_or_stop(seconds: float) -> None:
     """Sleep for `seconds`, or raise ShutdownRequestedError as soon as a stop signal is received."""
     wait_until(lambda: False, seconds)
+
+
+def can_run(command: Sequence[str | Path], account: Mapping[str, Any]) -> bool:
+    """Return whether a command succeeds when the system user `account` runs it.
+
+    The command is actually run, because a check of file permissions would overlook ACLs and mount options.
+    """
+    try:
+        subprocess.run(command, cwd="/", timeout=_PROBE_TIMEOUT_SECONDS, check=True, capture_output=True, **account)
+    except (OSError, subprocess.SubprocessError):
+        return False
+    return True
 
 
 def write_private(file: Path, text: str) -> None:

@@ -16,7 +16,7 @@ import urllib3
 from config.dev.partner import PartnerAccount
 from config.embedded.processes import PROJECT
 from tests.support.processes import Process
-from tests.support.servers.stack_process import find_processes
+from tests.support.servers.stack_process import SAME_SERVERS, find_processes
 
 TIMEOUT_SECONDS = 180
 CONTACT_COUNT = 25
@@ -45,7 +45,7 @@ def manage(environment: Mapping[str, str], *arguments: str | Path) -> str:
 @contextmanager
 def run_service(command: list[str], environment: Mapping[str, str], log: Path) -> Iterator[Process]:
     """Start a command in the background, and stop it with SIGTERM when the context exits."""
-    process = Process(command, {"PATH": os.environ["PATH"], **environment}, log)
+    process = Process(command, {"PATH": os.environ["PATH"], **SAME_SERVERS, **environment}, log)
     try:
         yield process
     finally:

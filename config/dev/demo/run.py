@@ -15,6 +15,7 @@ from config.dev.demo.plan import BUCKET, make_plan
 from config.dev.demo.receivers import MailServer, WebhookReceiver
 from config.dev.demo.samples import DOWNLOAD_TITLE, SAMPLES, Demo, Result, run_download, run_sample
 from config.dev.stack import DRAIN_SECONDS, Stack
+from config.embedded.builds import announce_builds
 from config.embedded.directory import LOOPBACK, StackDirectory, find_console_port, is_listening
 from config.embedded.processes import DevstackError, ShutdownRequestedError, wait_until, write_private
 from config.embedded.service import run_service
@@ -64,9 +65,10 @@ def run_demo(directory: Path, report: Callable[[str], None], *, once: bool) -> b
             require_earlier_ports(stack.directory)
 
         stack.start()
+        environment = announce_builds([stack.postgres.build, stack.broker.build], report)
         mail_server = cleanup.enter_context(MailServer())
         receiver = cleanup.enter_context(WebhookReceiver(port=stack.directory.choose_port("webhook")))
-        environment = stack.prepare() | {"MAIL_URL": mail_server.url}
+        environment |= stack.prepare() | {"MAIL_URL": mail_server.url}
         bucket = start_moto(stack.directory)
         bucket.connect().create_bucket(Bucket=BUCKET)
 

@@ -14,6 +14,7 @@ from exports.admin.base.navigation import Entry
 from exports.admin.base.views import AttentionItem, Page
 from exports.admin.system.records import CANCELLATION_REQUESTS, DELIVERY_KEYS
 from exports.background.heartbeats import ComponentStatus, read_heartbeats
+from exports.conf import get_settings
 from exports.operations import health
 from exports.queries.backups import find_last_backup, find_overdue_backup
 
@@ -114,6 +115,7 @@ class HealthView(Page[Any]):
             ],
             processes=processes,
             jobs=jobs,
+            server_builds=get_settings().server_builds,
             job_obstacle=health.find_obstacle(health.Work.RECOVERY, _get_outages(self.request)),
             records=[entry for entry in RAW_RECORDS if may(self.request, entry.permission)],
             last_backup=find_last_backup(),

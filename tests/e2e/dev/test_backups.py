@@ -32,6 +32,7 @@ from exports.background import broker
 from tests.support.console.pages import text_of
 from tests.support.constants import PASSWORD
 from tests.support.dependencies import skip_or_fail
+from tests.support.docs.pages import get_example
 from tests.support.gnupg import run_gnupg
 from tests.support.installation import TIMEOUT_SECONDS, make_run, manage, run_python, seed_partner, wait_for
 from tests.support.processes import Process
@@ -221,7 +222,7 @@ def test_neither_a_restore_nor_a_copied_directory_sends_anything_twice(
 
 
 @pytest.mark.exhaustive
-def test_printed_commands_move_an_installation_from_an_older_postgres(partner: PartnerAccount, root: Path) -> None:
+def test_documented_commands_move_an_installation_to_a_newer_postgres(partner: PartnerAccount, root: Path) -> None:
     if not (OLD_PROGRAMS / "postgres").exists():
         skip_or_fail("PostgreSQL 15 is not installed")
     directory = root / "run data"
@@ -234,11 +235,12 @@ def test_printed_commands_move_an_installation_from_an_older_postgres(partner: P
         manage(settings, "setup")
         seed_partner(settings, partner, root)
 
-    refusal = run_shell('make run RUN_DIR="$ROOT/run data"', root).stderr
-    assert "has a PostgreSQL 15 database" in refusal
-    succeed(find_printed_commands(refusal), root)
+    commands = get_example("reference/installation.md", "run-data-old", "sh")
+    commands = commands.replace("run-data", '"$ROOT/run data"').replace("=conda", "=wheels")
+    succeed(f'export RUN_DIR="$ROOT/run data"\n{commands}', root)
 
-    assert (root / "run data-15/postgres/data/PG_VERSION").read_text() == "15\n"
+    assert (root / "run data-old/postgres/data/PG_VERSION").read_text() == "15\n"
+    assert (root / "run data/postgres/data/PG_VERSION").read_text() == "18\n"
     assert find_processes(root) == []
     with closing(StackDirectory(directory)) as new:
         postgres = Postgres(new)

@@ -6,10 +6,14 @@ from datetime import timedelta
 import pytest
 from pytest_django.fixtures import Settings
 
+from config.dev.stack import Stack
+from config.embedded.builds import announce_builds
+from config.env import read_environment
 from config.processes import PROCESSES
 from exports.background.heartbeats import record_heartbeats
 from exports.models import BackgroundJob, Destination, ProcessHeartbeat
 from exports.queue import dispatcher, holds, sweeper
+from exports.sql import execute
 from tests.support import transitions
 from tests.support.background import run_job
 from tests.support.console.pages import text_of
@@ -87,6 +91,17 @@ def test_processes_with_the_same_role_have_their_own_names(viewer: RoleClient) -
 
     assert "bulk host:1" in text
     assert "imports host:2" in text
+
+
+def test_health_names_the_builds_that_were_started(
+    viewer: RoleClient, stack: Stack, settings: Settings, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for name, value in announce_builds([stack.postgres.build, stack.broker.build], print).items():
+        monkeypatch.setenv(name, value)
+    settings.EXPORTS = replace(settings.EXPORTS, server_builds=read_environment()[1].server_builds)
+    ((version,),) = execute("SHOW server_version")
+
+    assert f"PostgreSQL {version.split()[0]} from " in read_health(viewer)
 
 
 def test_each_celery_worker_is_named_after_its_process() -> None:

@@ -4,10 +4,8 @@ The tests run on a dedicated PostgreSQL server.
 """
 
 import io
-import os
 from collections.abc import Iterator
 from dataclasses import replace
-from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -31,10 +29,8 @@ MANAGER = "a_manager"
 
 @pytest.fixture(scope="module")
 def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Stack]:
-    programs = os.environ.get("EXPORT_TEST_POSTGRES_BIN")
     stack = Stack(
         tmp_path_factory.mktemp("bare"),
-        programs=Path(programs) if programs else None,
         postgres_options=NON_DURABLE_OPTIONS,
     )
     try:

@@ -1,7 +1,7 @@
 """A pytest plugin that starts the embedded servers before Django reads its settings.
 
 Each pytest process has its own servers in a temporary directory. No servers are started if only
-unit tests are selected. To test another PostgreSQL version, set EXPORT_TEST_POSTGRES_BIN to that
+unit tests are selected. To test another PostgreSQL version, set EMBEDDED_SERVERS to that
 version's `bin` directory.
 """
 
@@ -60,10 +60,8 @@ def start_servers(config: pytest.Config) -> None:
     """Start the servers, with a migrated database. The servers are removed at the end of the test run."""
     signal.signal(signal.SIGTERM, _interrupt)
     remove_abandoned_stacks()
-    programs = os.environ.get("EXPORT_TEST_POSTGRES_BIN")
     stack = Stack(
         Path(tempfile.gettempdir()) / f"{_PREFIX}{secrets.token_hex(6)}",
-        programs=Path(programs) if programs else None,
         postgres_options=NON_DURABLE_OPTIONS,
     )
     config.add_cleanup(stack.remove)

@@ -21,13 +21,10 @@ from config.embedded.postgres import Postgres, find_postgres_programs, get_serve
 from tests.support.faults.relay import Relay
 from tests.support.processes import through_relay
 
-_OTHER_PROGRAMS = os.environ.get("EXPORT_TEST_POSTGRES_BIN")
-PROGRAMS = Path(_OTHER_PROGRAMS) if _OTHER_PROGRAMS else None
-
 
 def run_program(name: str, *arguments: str | Path) -> None:
     """Run a PostgreSQL client program. On error, fail the test with the program's output."""
-    command = [(PROGRAMS or find_postgres_programs()) / name, *arguments]
+    command = [find_postgres_programs() / name, *arguments]
     done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=120)
     assert done.returncode == 0, done.stderr
 
@@ -39,7 +36,7 @@ class Server:
         self.directory = StackDirectory(Path(tempfile.mkdtemp(prefix="contact-exports-drill-")))
         self.directory.path.chmod(0o711)
         self.data = self.directory.path / "postgres" / "data"
-        self.postgres = Postgres(self.directory, PROGRAMS, options=["fsync=off"])
+        self.postgres = Postgres(self.directory, options=["fsync=off"])
         self._admin_url = admin_url
 
     @property

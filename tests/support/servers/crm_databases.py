@@ -36,7 +36,7 @@ class CrmDatabase:
 def run_postgresql() -> Iterator[CrmDatabase]:
     """Run the system-installed PostgreSQL server with TLS enabled.
 
-    The project's embedded PostgreSQL server cannot be used, because it does not support TLS.
+    The test run's own build may be the wheel, which does not support TLS.
     """
     initdb = next(Path("/usr/lib/postgresql").glob("*/bin/initdb"), None) or skip_or_fail("PostgreSQL is not installed")
     with _make_directory() as (directory, certificate, key):

@@ -5,7 +5,6 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from config.dev.stack import Stack
-from config.embedded.broker import find_valkey_server
 from config.embedded.directory import LOOPBACK, StackDirectory
 
 MASTER_NAME = "main"
@@ -28,7 +27,7 @@ def run_sentinel(stack: Stack, path: Path) -> Iterator[str]:
     try:
         port = directory.start_server(
             "sentinel",
-            lambda port: [find_valkey_server(), configuration, "--port", str(port), "--sentinel"],
+            lambda port: [stack.broker.build.program, configuration, "--port", str(port), "--sentinel"],
             ready="+monitor master",
             cwd=path,
         )

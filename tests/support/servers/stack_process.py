@@ -17,12 +17,14 @@ from typing import Any
 import psutil
 
 from config.dev.stack import Stack
-from config.embedded.postgres import can_run
-from config.embedded.processes import PROJECT, DevstackError, ShutdownRequestedError, handle_stop_signals
+from config.embedded.builds import SOURCE_VARIABLE
+from config.embedded.processes import PROJECT, DevstackError, ShutdownRequestedError, can_run, handle_stop_signals
 
 SERVERS = ("-m", "tests.support.servers.stack_process")
 READY_SECONDS = 180  # a start takes seconds; the machine may be very busy
 STOP_SECONDS = 60
+SAME_SERVERS = {SOURCE_VARIABLE: os.environ.get(SOURCE_VARIABLE, "")}
+"""Makes a child process take its servers from the same source as the test run."""
 
 
 class RunningCommand:
@@ -36,7 +38,7 @@ class RunningCommand:
             cwd=project,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
-            env=environment,
+            env=environment | SAME_SERVERS,
         )
         self.output = ""
 
