@@ -7,6 +7,7 @@ import secrets
 import shutil
 import socket
 import sys
+import threading
 import time
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial
@@ -126,6 +127,7 @@ class StackDirectory:
         self.processes.stop_all()
         self._state_file = self.path / STATE_FILE
         self._state = read_state(self.path)
+        self._state_lock = threading.Lock()
         self._servers: dict[str, Callable[[], Process]] = {}
 
     @property
@@ -218,8 +220,9 @@ class StackDirectory:
         self._lock.close()
 
     def _save(self, name: str, value: str | int) -> None:
-        self._state[name] = value
-        write_private(self._state_file, json.dumps(self._state, indent=1))
+        with self._state_lock:
+            self._state[name] = value
+            write_private(self._state_file, json.dumps(self._state, indent=1))
 
 
 def main() -> None:

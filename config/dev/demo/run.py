@@ -2,19 +2,21 @@
 
 import contextlib
 import json
+import sys
 from collections.abc import Callable, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 from typing import Any, Self
 
 from pydantic import BaseModel
 
-from config.dev.bucket_server import start_moto
+from config.dev.bucket_server import BucketAccount, start_moto
 from config.dev.demo.history import add_history
 from config.dev.demo.plan import BUCKET, make_plan
 from config.dev.demo.receivers import MailServer, WebhookReceiver
 from config.dev.demo.samples import DOWNLOAD_TITLE, SAMPLES, Demo, Result, run_download, run_sample
-from config.dev.stack import DRAIN_SECONDS, Stack
+from config.dev.stack import DRAIN_SECONDS, Stack, make_environment
 from config.embedded.builds import announce_builds
 from config.embedded.directory import LOOPBACK, StackDirectory, find_console_port, is_listening
 from config.embedded.processes import DevstackError, ShutdownRequestedError, wait_until, write_private
@@ -61,16 +63,19 @@ def run_demo(directory: Path, report: Callable[[str], None], *, once: bool) -> b
         cleanup.callback(stack.stop)
         progress = Progress.load(directory)
         is_first_start = not progress.seeded
-        if not is_first_start:
+        if is_first_start:
+            start_warm_up(stack)
+        else:
             require_earlier_ports(stack.directory)
 
         stack.start()
         environment = announce_builds([stack.postgres.build, stack.broker.build], report)
         mail_server = cleanup.enter_context(MailServer())
         receiver = cleanup.enter_context(WebhookReceiver(port=stack.directory.choose_port("webhook")))
-        environment |= stack.prepare() | {"MAIL_URL": mail_server.url}
-        bucket = start_moto(stack.directory)
-        bucket.connect().create_bucket(Bucket=BUCKET)
+        with ThreadPoolExecutor() as background:
+            starting_bucket = background.submit(start_bucket, stack.directory)
+            environment |= stack.prepare() | {"MAIL_URL": mail_server.url}
+        bucket = starting_bucket.result()
 
         plan = make_plan(stack, bucket, receiver.url)
         if is_first_start:
@@ -108,6 +113,18 @@ def run_demo(directory: Path, report: Callable[[str], None], *, once: bool) -> b
                 while True:
                     service.supervise()
     return is_as_intended
+
+
+def start_warm_up(stack: Stack) -> None:
+    """Import the application on a spare core, so that its bytecode is cached before the processes need it."""
+    command = [sys.executable, "-c", "import django; django.setup(); import config.urls, config.preload"]
+    stack.processes.start("warm-up", command, make_environment("config.settings.local"))
+
+
+def start_bucket(directory: StackDirectory) -> BucketAccount:
+    account = start_moto(directory)
+    account.connect().create_bucket(Bucket=BUCKET)
+    return account
 
 
 def require_earlier_ports(directory: StackDirectory) -> None:
