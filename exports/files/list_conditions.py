@@ -47,7 +47,8 @@ def get_list(condition: Condition, fields: Mapping[str, ContactField]) -> Identi
     """Return the list that a condition tests, or raise SelectionError."""
     kind = LIST_FIELDS[condition.field]
     lists = IdentifierList.objects.filter(tenant_id=fields[EXTERNAL_ID].tenant_id, kind=kind)
-    if (found := lists.filter(name=condition.values[0]).first()) is None:
+    found = lists.filter(name=condition.values[0]).first()
+    if found is None:
         names = ", ".join(lists.order_by("name").values_list("name", flat=True))
         advice = f"Choose one of: {names}." if names else "Create one under Lists."
         raise SelectionError(f"{kind.label}: there is no list of this kind with that name.", advice)
@@ -57,15 +58,16 @@ def get_list(condition: Condition, fields: Mapping[str, ContactField]) -> Identi
 def compose_list_condition(
     condition: Condition, fields: Mapping[str, ContactField], *, or_invalid: bool = False
 ) -> sql.Composed:
-    """Return the condition's predicate. With `or_invalid`, it gives an invalid value the benefit of the doubt."""
+    """Return the predicate of a condition on a list. With `or_invalid`, an invalid value does not make it fail."""
     target = get_list(condition, fields)
     is_invalid = compose_is_invalid(condition, fields)
     if condition.operator is Operator.ON_LIST:
-        return sql.SQL("({} OR {})").format(_compose_is_listed(target), is_invalid if or_invalid else sql.SQL("false"))
+        also_passes = is_invalid if or_invalid else sql.SQL("false")
+        return sql.SQL("({} OR {})").format(_compose_is_listed(target), also_passes)
+
+    also_fails = sql.SQL("false") if or_invalid else is_invalid
     # Under OR, EXISTS stays a filter. As an anti-join, it would cost the scan its order, and the build a sort.
-    return sql.SQL("(NOT ({} OR {}))").format(
-        sql.SQL("false") if or_invalid else is_invalid, _compose_may_be_listed(target)
-    )
+    return sql.SQL("(NOT ({} OR {}))").format(also_fails, _compose_may_be_listed(target))
 
 
 def compose_is_invalid(condition: Condition, fields: Mapping[str, ContactField]) -> sql.Composable:
@@ -74,7 +76,7 @@ def compose_is_invalid(condition: Condition, fields: Mapping[str, ContactField])
     if kind is ListKind.ID:
         return sql.SQL("false")
     if kind in _FIELD_TYPES:
-        tests = [is_invalid_sql(each) for each in fields.values() if each.type == _FIELD_TYPES[kind]]
+        tests = [is_invalid_sql(field) for field in fields.values() if field.type == _FIELD_TYPES[kind]]
         return sql.SQL("(contact.has_invalid AND ({}))").format(sql.SQL(" OR ").join(tests or [sql.SQL("false")]))
     roles = get_roles(fields)
     if not roles.keys() >= set(_ADDRESS_ROLES):
@@ -89,16 +91,20 @@ def compose_is_invalid(condition: Condition, fields: Mapping[str, ContactField])
 
 def compose_versions(conditions: Iterable[Condition], fields: Mapping[str, ContactField]) -> sql.Composable:
     """Return the value of `BuildCounts.lists` for the given list conditions, as of the statement's snapshot."""
-    names = {each.id: each.name for each in (get_list(condition, fields) for condition in conditions)}
-    return _VERSIONS.format(ids=list(names), names=list(names.values())) if names else sql.NULL
+    used_lists = [get_list(condition, fields) for condition in conditions]
+    if not used_lists:
+        return sql.NULL
+    names = {used.id: used.name for used in used_lists}
+    return _VERSIONS.format(ids=list(names), names=list(names.values()))
 
 
 def find_listed(tenant_id: UUID) -> dict[str, BitMap64]:
     """Return the numbers of the contacts that each of a tenant's lists matches, by the list's name."""
     listed = {}
-    for each in IdentifierList.objects.filter(tenant_id=tenant_id).order_by("name"):
-        ((numbers,),) = execute(_FIND.format(tenant_id, _compose_may_be_listed(each)).as_string(), prepare=False)
-        listed[each.name] = BitMap64(numbers or ())
+    for target in IdentifierList.objects.filter(tenant_id=tenant_id).order_by("name"):
+        query = _FIND.format(tenant_id, _compose_may_be_listed(target))
+        ((numbers,),) = execute(query.as_string(), prepare=False)
+        listed[target.name] = BitMap64(numbers or ())
     return listed
 
 
@@ -115,8 +121,9 @@ def _compose_may_be_listed(target: IdentifierList) -> sql.Composed:
 def _compose_is_listed(target: IdentifierList) -> sql.Composed:
     kind = ListKind(target.kind)
     if target.has_unstandardized_entries:
-        tests = (_CONTAINS.format(target.id, sql.SQL(hashes[kind])) for hashes in (_HASHES, release_1_0.LIST_HASHES))
-        return sql.SQL("({} OR {})").format(*tests)
+        standardized = _CONTAINS.format(target.id, sql.SQL(_HASHES[kind]))
+        unstandardized = _CONTAINS.format(target.id, sql.SQL(release_1_0.LIST_HASHES[kind]))
+        return sql.SQL("({} OR {})").format(standardized, unstandardized)
     if kind in _HASHES:
         return _CONTAINS.format(target.id, sql.SQL(_HASHES[kind]))
     hashes = sql.Identifier("contact", _ARRAYS[kind])

@@ -51,11 +51,13 @@ def find_file_time(job: ExportJob, contract: Contract) -> datetime:
     file_time: datetime = original.delayed_until or original.created_at
     if schedule_id := Schedule.parse_actor(original.created_by):
         runs = ScheduleRun.objects.filter(schedule_id=schedule_id, job_id=original.id)
-        file_time = runs.values_list("due_at", flat=True).first() or file_time
+        if due_at := runs.values_list("due_at", flat=True).first():
+            file_time = due_at
     if contract.only_changes:
         sent = FileName.objects.filter(destination_id=job.destination_id, is_consumed=True)
         later = sent.filter(file_time__gt=file_time).annotate(now=ClockTimestamp())
-        file_time = later.values_list("now", flat=True).first() or file_time
+        if now := later.values_list("now", flat=True).first():
+            file_time = now
     return file_time.astimezone(ZoneInfo(contract.time_zone))
 
 
@@ -77,13 +79,20 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
     period = _get_period(contract, file_time.date())
     # Concurrent exports may have taken higher numbers since an earlier attempt; keeping its number avoids a gap.
     own = FileName.objects.filter(job_id=job.id, destination_id=job.destination_id, period=period)
-    kept_number = None if contract.is_sequential else own.values_list("number", flat=True).first()
+    kept_number = None
+    if not contract.is_sequential:
+        kept_number = own.values_list("number", flat=True).first()
+
+    # The insert does nothing if another worker took the name first. Then try a higher number.
     number = 0
     while owned.exists():
         _find_abandoned(job, contract).filter(Exists(owned)).delete()
         following = next_sequence_number(job.destination_id, contract, file_time.date())
-        number = kept_number or max(following, number + 1)
-        kept_number = None
+        if kept_number:
+            number = kept_number
+            kept_number = None
+        else:
+            number = max(following, number + 1)
         name = contract.final_name(job.delivery_key, file_time, number)
         reservation = {
             "job_id": job.id,

@@ -123,6 +123,7 @@ def preview_file(
 
 
 def _compose_sample(fields: Fields) -> sql.Composed:
+    """Return a SELECT of one fictitious contact, with the columns that a file's cells read."""
     originals = {}
     normalized = {}
     for field in fields.values():

@@ -82,15 +82,24 @@ def review_file(query: ContactQuery, destination_id: UUID, page: int = 1) -> Rev
 
 def _list_largest_groups(query: ContactQuery) -> list[Group]:
     groups = query.find_largest_groups(MAX_LISTED_GROUPS, MAX_LISTED_MEMBERS)
-    contacts = Contact.all_objects.in_bulk([number for numbers, _ in groups for number in numbers])
-    fields = query.fields.values()
-    return [Group({each: contacts[each].get_title(fields) for each in numbers}, size) for numbers, size in groups]
+    all_numbers: list[int] = []
+    for numbers, _size in groups:
+        all_numbers += numbers
+    contacts = Contact.all_objects.in_bulk(all_numbers)
+
+    largest = []
+    for numbers, size in groups:
+        names = {number: contacts[number].get_title(query.fields.values()) for number in numbers}
+        largest.append(Group(names, size))
+    return largest
 
 
 def count_file(query: ContactQuery, destination_id: UUID) -> BuildCounts:
     if query.contract.only_changes:
-        return _compare(query, destination_id, 0, 0)[0]
-    return BuildCounts.model_validate(read_statistics([query.statistics(count_selected=True), *query.cut_statistics()]))
+        counts, _rows = _compare(query, destination_id, offset=0, limit=0)
+        return counts
+    statements = [query.statistics(count_selected=True), *query.cut_statistics()]
+    return BuildCounts.model_validate(read_statistics(statements))
 
 
 def _compare(
@@ -129,21 +138,25 @@ def explain(query: ContactQuery, contact: Contact) -> Explanation | None:
     for index, winner in execute(select.as_string(), prepare=False):
         if index is not None:
             step = query.steps[index]
-            keys = dict.fromkeys(each.field for each in walk([step.entry] if step.entry else []))
+            keys = dict.fromkeys(condition.field for condition in walk([step.entry] if step.entry else []))
             tested = tuple(query.fields[key] for key in keys if key in query.fields)
             return Explanation(step, _find_contact(winner), tested, _is_unverifiable(query, step, contact))
     return _explain_key(query, contact) if query.contract.only_changes else None
 
 
 def _is_unverifiable(query: ContactQuery, step: Step, contact: Contact) -> bool:
-    select = sql.SQL("SELECT true FROM contacts contact WHERE id = {} AND {}")
-    return any(
-        execute(select.format(contact.id, compose_is_invalid(each, query.fields)).as_string(), prepare=False)
-        for each in find_list_conditions([step.entry] if step.entry else [])
-    )
+    if step.entry is None:
+        return False
+    template = sql.SQL("SELECT true FROM contacts contact WHERE id = {} AND {}")
+    for condition in find_list_conditions([step.entry]):
+        select = template.format(contact.id, compose_is_invalid(condition, query.fields))
+        if execute(select.as_string(), prepare=False):
+            return True
+    return False
 
 
 def _explain_key(query: ContactQuery, contact: Contact) -> Explanation | None:
+    """Return why a delta would leave out a selected contact because of its row key, or None if it would not."""
     key = deltas.compose_key(query)
     select = sql.SQL("{} AND {}").format(
         query.select(sql.SQL("min({}), min(contact.id)").format(key)), _shares(key, contact)
@@ -151,12 +164,13 @@ def _explain_key(query: ContactQuery, contact: Contact) -> Explanation | None:
     ((text, winner),) = execute(select.as_string(), prepare=False)
     if not text:
         return Explanation(Step(StepKind.EMPTY_KEY, "Empty key"))
-    return (
-        None if winner == contact.id else Explanation(Step(StepKind.DUPLICATE_KEY, "Same key"), _find_contact(winner))
-    )
+    if winner == contact.id:
+        return None
+    return Explanation(Step(StepKind.DUPLICATE_KEY, "Same key"), _find_contact(winner))
 
 
 def _shares(expression: sql.Composable, contact: Contact) -> sql.Composed:
+    """Return a predicate for the contacts for which `expression` has the same value as for `contact`."""
     return sql.SQL("{0} = (SELECT {0} FROM contacts contact WHERE contact.id = {1})").format(expression, contact.id)
 
 
