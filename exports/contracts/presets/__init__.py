@@ -44,18 +44,14 @@ class Preset(ContractPart):
         The result omits the filters, file name, time zone, compression, encryption and signing.
         """
         kept = {"file_name", "time_zone", "compression", "pgp_keys", "signed", *self.leaves_open}
-        keys = {
-            meaning: field.key
-            for field in reversed(list(fields.values()))
-            for meaning in (field.role, field.type)
-            if meaning
-        }
-        # Advertising platforms know their users by their mobile number.
-        phones = (each for each in fields.values() if each.type == FieldType.PHONE)
-        if mobile := next((each for each in phones if _MOBILE.search(f"{each.key} {each.label}")), None):
-            keys[FieldType.PHONE] = mobile.key
-        wanted = [each for each in self.columns if each.field in keys or each.field not in _OPTIONAL_ROLES]
-        columns = [each.model_dump(mode="json") | {"field": keys.get(each.field, each.field)} for each in wanted]
+        keys = _map_meanings_to_keys(fields)
+        columns = []
+        for preset_column in self.columns:
+            meaning = preset_column.field
+            if meaning in _OPTIONAL_ROLES and meaning not in keys:
+                continue
+            columns.append(preset_column.model_dump(mode="json") | {"field": keys.get(meaning, meaning)})
+
         if self.needs_country and (country := _find_default_country(fields[EXTERNAL_ID].tenant_id)):
             for column in columns:
                 if column["field"] == keys.get(FieldType.COUNTRY):
@@ -63,12 +59,32 @@ class Preset(ContractPart):
         return {"columns": columns} | self.file.model_dump(mode="json", exclude=kept)
 
 
+def _map_meanings_to_keys(fields: Mapping[str, ContactField]) -> dict[str, str]:
+    """Return the key of the tenant's first field of each role and of each type."""
+    keys: dict[str, str] = {}
+    for field in fields.values():
+        if field.role:
+            keys.setdefault(field.role, field.key)
+        keys.setdefault(field.type, field.key)
+
+    # Advertising platforms know their users by their mobile number.
+    for field in fields.values():
+        if field.type == FieldType.PHONE and _MOBILE.search(f"{field.key} {field.label}"):
+            keys[FieldType.PHONE] = field.key
+            break
+    return keys
+
+
 def _find_default_country(tenant_id: UUID) -> str | None:
     imports = ContactImport.objects.filter(
         tenant_id=tenant_id, target=ImportTarget.CONTACTS, status=ImportStatus.COMPLETED
     )
     recent = imports.order_by("-created_at").only("settings")[:MAX_SEARCHED_IMPORTS]
-    return next(filter(None, (each.settings.get("default_country") for each in recent)), None)
+    for contact_import in recent:
+        country: str | None = contact_import.settings.get("default_country")
+        if country:
+            return country
+    return None
 
 
 @cache
