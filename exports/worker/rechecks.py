@@ -46,12 +46,14 @@ _SETTINGS: Final = builder.SETTINGS | deltas.SETTINGS | {"statement_timeout": f"
 
 
 def run() -> None:
-    if not (holds := list(SAFETY_HOLDS.find_due()[:MAX_HOLDS_PER_RUN])):
+    holds = list(SAFETY_HOLDS.find_due()[:MAX_HOLDS_PER_RUN])
+    if not holds:
         return
     deadline = time.monotonic() + MAX_RUN_SECONDS
     with waiting_longer(MAX_COUNT_SECONDS):
         for hold in holds:
-            if (started_at := time.monotonic()) > deadline:
+            started_at = time.monotonic()
+            if started_at > deadline:
                 return
             _postpone(hold, RETRY_AFTER)  # If the check raises an exception, the other holds come first next time.
             _check(hold)
@@ -77,7 +79,7 @@ def _check(hold: Hold) -> None:
         SAFETY_HOLDS.rows.filter(id=hold.id).update(manual_reason=OVERTAKEN)
     elif findings == []:
         _end(hold, "The safety checks pass now.")
-    elif findings and not _is_still_true([Finding.model_validate(each) for each in hold.findings], findings):
+    elif findings and not _is_still_true(hold, findings):
         # A new hold, because a user who releases this one accepts what it said.
         with transaction.atomic():
             if _end(hold, "The safety checks have another result now."):
@@ -114,11 +116,18 @@ def _find_current_findings(job: ExportJob) -> list[Finding] | None:
     return find_unaccepted_findings(job, contract, counts, selection)
 
 
-def _is_still_true(stated: list[Finding], current: list[Finding]) -> bool:
-    return len(stated) == len(current) and all(any(old.still_describes(new) for old in stated) for new in current)
+def _is_still_true(hold: Hold, current: list[Finding]) -> bool:
+    """Return whether the findings that a hold states still describe the `current` ones."""
+    stated = [Finding.model_validate(finding) for finding in hold.findings]
+    for finding in current:
+        is_stated = any(old.still_describes(finding) for old in stated)
+        if not is_stated:
+            return False
+    return len(stated) == len(current)
 
 
 def _end(hold: Hold, reason: str) -> bool:
+    """End a hold. Return False if it has ended already, for example because a user released it."""
     # The findings of an ended hold count as accepted, and nobody has accepted these.
     ended = {"ended_at": ClockTimestamp(), "ended_by": MAINTENANCE, "ended_reason": reason, "findings": []}
     return bool(SAFETY_HOLDS.rows.filter(id=hold.id).update(**ended))
