@@ -80,7 +80,9 @@ class PrivacyRequestViewSet(ClientViewSet):
             return error_response(409, "ConfirmationRequired", str(exc), matches=matches)
         if code := CONFLICTS.get(type(exc)):
             return error_response(409, code, str(exc))
-        return super().handle_exception(exceptions.ValidationError(str(exc)) if isinstance(exc, SubjectError) else exc)
+        if isinstance(exc, SubjectError):
+            exc = exceptions.ValidationError(str(exc))
+        return super().handle_exception(exc)
 
     @schema.operation("list_privacy_requests", {200: PrivacyRequestSerializer(many=True), **schema.COMMON_ERRORS})
     def list(self, _request: Request) -> Response:
@@ -106,7 +108,7 @@ class PrivacyRequestViewSet(ClientViewSet):
         """
         tenant = self.tenant
         matches, _ = search_person(tenant.id, Subject(**self.read_body(SubjectBody)))
-        numbers = [each.contact.id for each in matches]
+        numbers = [match.contact.id for match in matches]
         detail = format_contact_numbers(numbers)
         AuditEntry.objects.record(self.actor, "Viewed disclosure records", tenant, detail=detail, tenant_id=tenant.id)
         person = {
@@ -128,7 +130,7 @@ class PrivacyRequestViewSet(ClientViewSet):
         body = self.read_body(PrivacyRequestBody)
         subject = Subject(**{part: body.pop(part) for part in Subject._fields if part in body})
         decisions = None
-        if body.keys() & {"contacts", "rejected_contacts"}:
+        if "contacts" in body or "rejected_contacts" in body:
             decisions = Decisions(body.pop("contacts", ()), body.pop("rejected_contacts", ()), confirms_id=True)
         new = PrivacyRequest(tenant=self.tenant, created_by=self.actor, **body)
         if not record_request(new, subject, decisions):
@@ -159,5 +161,5 @@ class PrivacyRequestViewSet(ClientViewSet):
         found.similar = find_similar(found)
         found.disclosures = find_confirmed_disclosures(found)
         found.disclosure_gaps = find_disclosure_gaps(found.tenant_id)
-        found.pending_removals = [each.id for each in find_pending_removals(found)]
+        found.pending_removals = [destination.id for destination in find_pending_removals(found)]
         return PrivacyRequestDetailSerializer(found).data
