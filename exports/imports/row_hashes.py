@@ -41,7 +41,7 @@ def hash_rows(records: Iterable[str], seed: int) -> list[int]:
 class RowHashes:
     """The hashes of the rows that a tenant's contacts were imported from, or only the contacts with `external_ids`.
 
-    They take about 90 bytes of memory per contact, of which `hashes` takes 8.
+    They take about 110 bytes of memory per contact, of which `hashes` takes 8.
 
     Attributes:
         numbers: The live contacts that were loaded.
