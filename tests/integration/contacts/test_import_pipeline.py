@@ -379,7 +379,7 @@ django.setup()
 from django.db import connection
 from exports.imports import background, runner
 connection.settings_dict["NAME"] = sys.argv[1]
-runner._complete = lambda *_: os.kill(os.getpid(), signal.SIGKILL)
+runner._complete = lambda *_, **__: os.kill(os.getpid(), signal.SIGKILL)
 background.run_queued_imports()
 """
 
