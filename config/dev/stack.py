@@ -91,8 +91,8 @@ class Stack:
 
     def provision(self, environment: Mapping[str, str]) -> None:
         self.report("creating roles and tables")
-        self.manage(environment, "provision_roles")
-        self.manage(environment, "migrate", "--no-input", "--skip-checks")
+        # Setup needs an address only for the first user's link, which nobody reads here.
+        self.manage({**environment, "PUBLIC_URL": "http://localhost"}, "setup")
 
     def prepare(self) -> dict[str, str]:
         environment = self.get_environment() | {"EXPORT_DRAIN_SECONDS": str(DRAIN_SECONDS)}
