@@ -9,13 +9,15 @@ from functools import partial
 from pathlib import Path
 from typing import Any, Self
 
+from botocore.exceptions import BotoCoreError, ClientError
 from pydantic import BaseModel
 
 from config.dev.bucket_server import BucketAccount, start_moto
 from config.dev.demo.history import add_history
+from config.dev.demo.partners import ANALYTICS, get_account_name
 from config.dev.demo.plan import BUCKET, make_plan
 from config.dev.demo.receivers import MailServer, WebhookReceiver
-from config.dev.demo.samples import DOWNLOAD_TITLE, SAMPLES, Demo, Result, run_download, run_sample
+from config.dev.demo.samples import DOWNLOAD_TITLE, SAMPLES, Demo, Result, copy_bucket, run_download, run_sample
 from config.dev.stack import DRAIN_SECONDS, Stack, make_environment
 from config.embedded.builds import announce_builds
 from config.embedded.directory import LOOPBACK, StackDirectory, find_console_port, is_listening
@@ -76,6 +78,7 @@ def run_demo(directory: Path, report: Callable[[str], None], *, once: bool) -> b
             starting_bucket = background.submit(start_bucket, stack.directory)
             environment |= stack.prepare() | {"MAIL_URL": mail_server.url}
         bucket = starting_bucket.result()
+        cleanup.callback(keep_bucket_files, stack.directory, bucket)
 
         plan = make_plan(stack, bucket, receiver.url)
         if is_first_start:
@@ -125,6 +128,12 @@ def start_bucket(directory: StackDirectory) -> BucketAccount:
     account = start_moto(directory)
     account.connect().create_bucket(Bucket=BUCKET)
     return account
+
+
+def keep_bucket_files(directory: StackDirectory, bucket: BucketAccount) -> None:
+    """Copy the bucket's objects, which are only in memory, to the partner's folder before the demo stops."""
+    with contextlib.suppress(BotoCoreError, ClientError):  # The server was killed, and took its objects with it.
+        copy_bucket(bucket, directory.path / "partner" / get_account_name(ANALYTICS))
 
 
 def require_earlier_ports(directory: StackDirectory) -> None:
