@@ -7,7 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-SERVERS_DIRECTORY = Path(sys.prefix) / "servers"
+SERVERS_DIRECTORY = Path(sys.prefix).resolve() / "servers"
 """Where `make run` installs servers from conda-forge."""
 SHARED_SERVERS_DIRECTORY = Path("/var/lib/contact-exports-servers")
 """Where root installs PostgreSQL instead, if the server's account cannot reach the project."""

@@ -112,6 +112,16 @@ def test_conda_comes_before_the_wheel_and_installs_once(machine: Machine) -> Non
     assert machine.list_downloads() == ["postgresql=18"]
 
 
+def test_conda_installs_again_after_the_project_has_moved(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
+    machine.add_conda()
+    choose_build(POSTGRES)
+    monkeypatch.setattr(installers, "SERVERS_DIRECTORY", (machine.root / "servers").rename(machine.root / "moved"))
+
+    choose_build(POSTGRES)
+
+    assert machine.list_downloads() == ["postgresql=18", "postgresql=18"]
+
+
 def test_unreachable_conda_is_tried_again_only_on_request(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> None:
     machine.add_conda(is_online=False)
     assert [choose_build(POSTGRES).source for _ in range(2)] == [Source.WHEELS, Source.WHEELS]
