@@ -352,8 +352,10 @@ def decode(detail: str | None) -> Evidence:
         NewerDataError: A newer release wrote the record, and may draw another conclusion from it.
     """
     text = detail or ""
+    if len(text) > MAX_DETAIL_LENGTH:
+        return Unreadable(text=text)
     try:
-        stored = _DOCUMENT.validate_json(text if len(text) <= MAX_DETAIL_LENGTH else "")
+        stored = _DOCUMENT.validate_json(text)
         return _READER.validate_python(EVIDENCE.upgrade(stored))
     except ValidationError:
         return Unreadable(text=text)

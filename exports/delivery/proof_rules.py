@@ -220,7 +220,10 @@ _INCOMPLETE: Final = replace(UNPROVEN, reason="Some evidence was deleted after t
 def apply_rules(facts: Facts, terms: ProofTerms) -> Verdict:
     """Return the verdict of the first rule that matches, among those whose proof the transport accepts."""
     proofs = terms.proofs | {Proof.REPLACEMENT, Proof.NOT_PUBLISHED}
-    return next((rule.verdict for rule in RULES if rule.verdict.proof in proofs and rule.applies(facts)), UNPROVEN)
+    for rule in RULES:
+        if rule.verdict.proof in proofs and rule.applies(facts):
+            return rule.verdict
+    return UNPROVEN
 
 
 def evaluate_file(case: Case, file: ExpectedFile) -> Verdict:
@@ -261,7 +264,12 @@ def find_missing_files(case: Case) -> list[ExpectedFile]:
     If the data file itself has no proof of delivery, return an empty list.
     """
     arrived = [evaluate_file(case, file).conclusion is Conclusion.COMPLETED for file in case.files]
-    return [file for file, has_arrived in zip(case.files, arrived, strict=True) if arrived[0] and not has_arrived]
+    data_has_arrived = arrived[0]
+    missing = []
+    for file, has_arrived in zip(case.files, arrived, strict=True):
+        if data_has_arrived and not has_arrived:
+            missing.append(file)
+    return missing
 
 
 def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
@@ -270,15 +278,17 @@ def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
     Return a new verdict if the file name is taken, or if this export replaces one that already delivered
     the file. Otherwise, return `verdict` with the last error message, if any, appended to its `reason`.
     """
-    obstacles = {each.reason for each in case.evidence if isinstance(each, NotPublished)}
+    obstacles = {record.reason for record in case.evidence if isinstance(record, NotPublished)}
     if NotPublishedReason.ORIGINAL_DELIVERED in obstacles:
         reason = "The original export had already delivered this file. Nothing was sent."
         return Verdict(Conclusion.ORIGINAL_DELIVERED, verdict.proof, reason)
     if NotPublishedReason.NAME_TAKEN in obstacles:
         reason = "The partner's folder already has a file of this name. Nothing was sent."
         return Verdict(Conclusion.FINAL_NAME_OCCUPIED, verdict.proof, reason)
-    causes = [each.text for each in case.evidence if isinstance(each, NotPublished | Interrupted) and each.text]
-    return replace(verdict, reason=f"{verdict.reason} {causes[-1]}") if causes else verdict
+    for record in reversed(case.evidence):
+        if isinstance(record, NotPublished | Interrupted) and record.text:
+            return replace(verdict, reason=f"{verdict.reason} {record.text}")
+    return verdict
 
 
 def find_obstacle(case: Case, found: Mapping[str, StatResult]) -> NotPublishedReason | None:
@@ -286,14 +296,17 @@ def find_obstacle(case: Case, found: Mapping[str, StatResult]) -> NotPublishedRe
 
     `found` maps each final file name to its stat result on the partner's server.
     """
-    if case.original_acknowledged or any(each.accepted for each in find_acknowledgments(case, Binding.ORIGINAL)):
+    responses = find_acknowledgments(case, Binding.ORIGINAL)
+    if case.original_acknowledged or any(response.accepted for response in responses):
         return NotPublishedReason.ORIGINAL_DELIVERED
     data = found.get(case.files[0].name)
     original = case.original
     if data and original and is_same_file(data, original, size_identifies=case.terms.size_identifies):
         return NotPublishedReason.ORIGINAL_DELIVERED
-    is_taken = any(each.found is Found.PRESENT for each in found.values())
-    return NotPublishedReason.NAME_TAKEN if is_taken and not case.may_overwrite else None
+    is_taken = any(check.found is Found.PRESENT for check in found.values())
+    if is_taken and not case.may_overwrite:
+        return NotPublishedReason.NAME_TAKEN
+    return None
 
 
 def _apply_partner_responses(case: Case, observed: Verdict) -> Verdict:
@@ -340,7 +353,7 @@ def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
     """
     if observed.conclusion is Conclusion.COMPLETED:
         return replace(UNPROVEN, reason=f"The partner says that it has no file, but: {observed.reason}")
-    if not case.is_incomplete and any(isinstance(each, AccessRevoked) for each in case.evidence):
+    if not case.is_incomplete and any(isinstance(record, AccessRevoked) for record in case.evidence):
         return Verdict(
             Conclusion.NOT_DELIVERED,
             Proof.STATEMENT,
@@ -358,10 +371,11 @@ def _identifies(case: Case, statement: PartnerStatement) -> bool:
     if find_differences(statement, case.files[0]):
         return False
     described = StatResult(found=Found.PRESENT, size=statement.size, sha256=statement.sha256)
-    agreed = case.terms.size_identifies
-    others = filter(None, (case.original, *case.namesakes))
-    same = any(is_same_file(described, other, size_identifies=agreed) for other in others)
-    return is_same_file(described, case.files[0], size_identifies=agreed) and not same
+    size_identifies = case.terms.size_identifies
+    others = [file for file in (case.original, *case.namesakes) if file is not None]
+    matches_ours = is_same_file(described, case.files[0], size_identifies=size_identifies)
+    matches_another = any(is_same_file(described, other, size_identifies=size_identifies) for other in others)
+    return matches_ours and not matches_another
 
 
 def _may_conclude(evaluator: Evaluator, verdict: Verdict, case: Case) -> bool:
