@@ -98,7 +98,10 @@ class Finding(BaseModel):
         return 100 * abs(other.value - self.value) <= TOLERANCE_PERCENT * self.value
 
     def still_describes(self, other: Self) -> bool:
-        """Return whether this finding's text is true of `other`, a later one. An age stays "over" what it was."""
+        """Return whether this finding's text is also true of the later finding `other`.
+
+        For example, "over 30 h old" is still true of data that is now 40 hours old.
+        """
         if self.check in {Check.STALE_IMPORT, Check.STALE_LIST} and other.value >= self.value:
             return self == other.model_copy(update={"value": self.value})
         return self.covers(other)
@@ -143,7 +146,7 @@ class MeasuredStep(NamedTuple):
     """What one step of a file's selection left out, of the contacts that reached it.
 
     Attributes:
-        rule: The step's condition or group. Steps of two files are the same if this is.
+        rule: The step's condition or group. It identifies the step across files.
         after: The rules of the earlier steps, or None if these let other people through each day.
     """
 
@@ -178,13 +181,16 @@ def measure_steps(counts: BuildCounts, entries: Iterable[Entry]) -> Iterator[Mea
 
 def check_step(now: MeasuredStep, before: MeasuredStep) -> Iterator[Finding]:
     """Yield a finding if a step leaves out less than half the share that it did in the previous file with that step."""
-    if before.excluded < MIN_EXCLUDED or 2 * now.excluded * before.reached >= before.excluded * now.reached:
+    # The two shares are cross-multiplied, because `reached` can be zero.
+    has_halved = 2 * now.excluded * before.reached < before.excluded * now.reached
+    if before.excluded < MIN_EXCLUDED or not has_halved:
         return
     if now.after is None or now.after != before.after:
         # Other people reach the step this time, so its share varies by chance: a two-proportion z-test.
         pooled = (now.excluded + before.excluded) / (now.reached + before.reached)
         error = math.sqrt(pooled * (1 - pooled) * (1 / now.reached + 1 / before.reached))
-        if before.excluded / before.reached - now.excluded / now.reached < MIN_STANDARD_ERRORS * error:
+        decrease = before.excluded / before.reached - now.excluded / now.reached
+        if decrease < MIN_STANDARD_ERRORS * error:
             return
     expected = math.ceil(before.excluded * now.reached / before.reached)
     yield Finding(check=Check.FEW_EXCLUDED, value=now.excluded, reference=expected, field=now.label)
@@ -197,7 +203,9 @@ def _exceeds(part: int, whole: int, percent: int) -> bool:
 def _check_import_age(imported_at: datetime | None, max_hours: int, now: datetime) -> Iterator[Finding]:
     if imported_at is None:
         yield Finding(check=Check.NO_IMPORT)
-    elif (hours := (now - imported_at) / timedelta(hours=1)) > max_hours:
+        return
+    hours = (now - imported_at) / timedelta(hours=1)
+    if hours > max_hours:
         yield Finding(check=Check.STALE_IMPORT, value=int(hours), reference=max_hours)
 
 
@@ -205,5 +213,7 @@ def _check_list_ages(lists: Iterable[UsedList], now: datetime) -> Iterator[Findi
     for used in lists:
         if used.filled_at is None:
             yield Finding(check=Check.UNFILLED_LIST, field=used.name)
-        elif used.max_age_days is not None and (days := (now - used.filled_at) / timedelta(days=1)) > used.max_age_days:
+            continue
+        days = (now - used.filled_at) / timedelta(days=1)
+        if used.max_age_days is not None and days > used.max_age_days:
             yield Finding(check=Check.STALE_LIST, value=int(days), reference=used.max_age_days, field=used.name)

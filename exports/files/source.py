@@ -158,30 +158,34 @@ class ContactQuery:
     @cached_property
     def steps(self) -> list[Step]:
         """The steps in order. The rows, the waterfall and the explanation for one contact all derive from them."""
-        entries = [(StepKind.CONTRACT_CONDITION, each) for each in self.contract.filters]
-        entries += [(StepKind.EXPORT_CONDITION, each) for each in self.conditions]
-        labels = label_entries([each for _, each in entries], self.fields)
-        steps = [
-            Step(kind, label, compose_entry(each, self.fields, self.contract.time_zone), each)
-            for (kind, each), label in zip(entries, labels, strict=True)
-        ]
+        entries = [*self.contract.filters, *self.conditions]
+        labels = label_entries(entries, self.fields)
+        steps = []
+        for index, entry in enumerate(entries):
+            is_from_contract = index < len(self.contract.filters)
+            kind = StepKind.CONTRACT_CONDITION if is_from_contract else StepKind.EXPORT_CONDITION
+            passes = compose_entry(entry, self.fields, self.contract.time_zone)
+            steps.append(Step(kind, labels[index], passes, entry))
+
         if self.numbers is not None:
             is_listed = sql.SQL("contact.id = ANY ({}::bigint[])").format(list(self.numbers))
             steps.append(Step(StepKind.LISTED_IDS, "Not listed by ID", is_listed))
         steps.append(Step(StepKind.PRIVACY_REQUESTS, "Privacy requests", self._is_not_suppressed()))
         if self.rule:
-            key = ADDRESS_RULES.get(self.rule.field, "").lower() or get_field(self.rule.field, self.fields).label
+            if self.rule.field in ADDRESS_RULES:
+                key = ADDRESS_RULES[self.rule.field].lower()
+            else:
+                key = get_field(self.rule.field, self.fields).label
             steps.append(Step(StepKind.ONE_ROW_PER, f"Same {key}"))
         return steps
 
     def cells(self) -> sql.Composed:
         """Return the SQL select list `cell_0, cell_1, ...`, with one expression for each column of the file."""
-        return sql.SQL(", ").join(
-            sql.SQL("{} AS {}").format(
-                compose_cell(column, self.fields, self.contract), sql.Identifier(f"cell_{index}")
-            )
-            for index, column in enumerate(self.contract.columns)
-        )
+        cells = []
+        for index, column in enumerate(self.contract.columns):
+            cell = compose_cell(column, self.fields, self.contract)
+            cells.append(sql.SQL("{} AS {}").format(cell, sql.Identifier(f"cell_{index}")))
+        return sql.SQL(", ").join(cells)
 
     def select(self, expressions: sql.Composable) -> sql.Composed:
         """Return a SELECT statement that evaluates `expressions` for each selected contact.
@@ -215,14 +219,15 @@ class ContactQuery:
         if self.rule:
             columns["merge_key"] = compose_merge_key(self.rule, self.fields)
             columns["preference"] = compose_preference(self.rule, self.fields)
+        aliased = [sql.SQL(", {} AS {}").format(value, sql.Identifier(name)) for name, value in columns.items()]
         judged = _JUDGED.format(
             failures=sql.SQL("WHEN false THEN 0") if is_eligible else sql.SQL(" ").join(failures),
-            columns=sql.Composed(
-                [sql.SQL(", {} AS {}").format(each, sql.Identifier(name)) for name, each in columns.items()]
-            ),
+            columns=sql.Composed(aliased),
             scope=sql.SQL("{} AND ({})").format(self._is_live(), scope),
         )
-        return _MERGED.format(step=len(self.steps) - 1, columns=names, judged=judged) if self.rule else judged
+        if not self.rule:
+            return judged
+        return _MERGED.format(step=len(self.steps) - 1, columns=names, judged=judged)
 
     def validate(self) -> None:
         """Raise SelectionError if a column or filter condition is invalid for the tenant's contact fields."""
@@ -236,15 +241,20 @@ class ContactQuery:
         """Return a warning if more than half of a column is empty in the first rows of a full file, or else ""."""
         first = sql.SQL("{} LIMIT {}").format(self.select_ordered(self.cells()), MAX_INSPECTED_ROWS)
         rows = execute(first.as_string(), prepare=False)
-        empty = [
-            f"{column.title} ({count:,})"
-            for index, column in enumerate(self.contract.columns)
-            if column.has_contact_data
-            and get_field(column.field, self.fields).role not in FURTHER_LINES
-            and 2 * (count := sum(not row[index] for row in rows)) > len(rows)
-        ]
+        empty = []
+        for index, column in enumerate(self.contract.columns):
+            if not column.has_contact_data:
+                continue
+            if get_field(column.field, self.fields).role in FURTHER_LINES:
+                continue  # Most addresses have no further lines.
+            count = len([row for row in rows if not row[index]])
+            if 2 * count > len(rows):
+                empty.append(f"{column.title} ({count:,})")
+        if not empty:
+            return ""
+
         scope = f"the first {len(rows):,}" if len(rows) == MAX_INSPECTED_ROWS else f"the {len(rows):,}"
-        return f"These columns are empty for most of {scope} selected contacts: {', '.join(empty)}." if empty else ""
+        return f"These columns are empty for most of {scope} selected contacts: {', '.join(empty)}."
 
     def count_empty_rows(self) -> int:
         """Return the number of selected contacts for which every column with contact data is empty."""
@@ -294,10 +304,16 @@ class ContactQuery:
         is_scan = count_selected or len(self.steps) > 1
         exceptions = _IS_EXCEPTION.format(tenant=self.tenant_id, suppressed=self._suppressed())
         columns = self.contract.columns
-        sent = {key: get_field(key, self.fields) for column in columns for key in column.field_keys}
         formatted = {column.field for column in columns if column.format is not ColumnFormat.AS_STORED}
-        invalid = {key: is_invalid_sql(field) for key, field in sent.items()}
-        blanked = {key: invalid[key] if key in formatted else is_spreadsheet_error_sql(sent[key]) for key in sent}
+        # For each field that is sent, the tests for an invalid value and for one that becomes an empty cell.
+        invalid = {}
+        blanked = {}
+        for column in columns:
+            for key in column.field_keys:
+                field = get_field(key, self.fields)
+                invalid[key] = is_invalid_sql(field)
+                blanked[key] = invalid[key] if key in formatted else is_spreadsheet_error_sql(field)
+
         in_contract = sql.SQL("count(*) FILTER (WHERE is_allowed AND (step IS NULL OR step >= {}))")
         return _STATISTICS.format(
             tenant=self.tenant_id,
@@ -307,8 +323,8 @@ class ContactQuery:
             ),
             before_narrowing=in_contract.format(len(self.contract.filters)) if self.is_narrowed else sql.NULL,
             lists=compose_versions(self.list_conditions, self.fields),
-            invalid=_count_keys(sent, "invalid"),
-            blanked=_count_keys(sent, "blanked"),
+            invalid=_count_keys(invalid, "invalid"),
+            blanked=_count_keys(blanked, "blanked"),
             judged=self.judge(
                 sql.SQL("true") if is_scan else exceptions,
                 is_allowed=self._is_not_suppressed(),
@@ -323,7 +339,9 @@ class ContactQuery:
     def cut_statistics(self) -> list[sql.Composed]:
         """Return the statement, if any is needed, that adds `cut` to the `statistics` of a full file."""
         counts = count_cut_cells(self.fields, self.contract)
-        return [self.select(sql.SQL("jsonb_build_object('cut', {}) AS statistics").format(counts))] if counts else []
+        if counts is None:
+            return []
+        return [self.select(sql.SQL("jsonb_build_object('cut', {}) AS statistics").format(counts))]
 
     def _is_live(self) -> sql.Composed:
         return sql.SQL("contact.tenant_id = {} AND contact.external_id IS NOT NULL").format(self.tenant_id)
@@ -335,35 +353,36 @@ class ContactQuery:
         return sql.SQL("contact.id NOT IN ({})").format(self._suppressed())
 
     def _has_invalid(self) -> sql.Composed:
-        unlistable = [compose_is_invalid(each, self.fields) for each in self.list_conditions]
+        unlistable = [compose_is_invalid(condition, self.fields) for condition in self.list_conditions]
         return sql.SQL(" OR ").join([sql.SQL("contact.has_invalid"), *unlistable])
 
     def _list_invalid_steps(self) -> sql.Composed:
         """Return an array that says, for each step with conditions, whether they test an invalid value of `contact`."""
-        tests = [
-            sql.SQL(" OR ").join(
-                compose_is_invalid(each, self.fields)
-                if each.field in LIST_FIELDS
-                else is_invalid_sql(self.fields[each.field])
-                for each in walk([step.entry])
-            )
-            if step.entry
-            else sql.SQL("false")
-            for step in self.steps
-        ]
+        tests = [self._tests_invalid_value(step) for step in self.steps]
         return sql.SQL("CASE WHEN {} THEN ARRAY[{}] END").format(self._has_invalid(), sql.SQL(", ").join(tests))
 
+    def _tests_invalid_value(self, step: Step) -> sql.Composable:
+        if step.entry is None:
+            return sql.SQL("false")
+        tests = []
+        for condition in walk([step.entry]):
+            if condition.field in LIST_FIELDS:
+                tests.append(compose_is_invalid(condition, self.fields))
+            else:
+                tests.append(is_invalid_sql(self.fields[condition.field]))
+        return sql.SQL(" OR ").join(tests)
+
     def _is_unmatched_invalid(self) -> sql.Composable:
+        """Return a predicate for the contacts that fail a condition, but would pass if invalid values matched."""
         strict = [step.passes for step in self.steps if step.entry and step.passes]
         if not strict:
             return sql.SQL("false")
-        lenient = [
-            compose_entry(step.entry, self.fields, self.contract.time_zone, or_invalid=True)
-            if step.entry
-            else step.passes
-            for step in self.steps
-            if step.passes
-        ]
+        lenient: list[sql.Composable] = []
+        for step in self.steps:
+            if step.entry:
+                lenient.append(compose_entry(step.entry, self.fields, self.contract.time_zone, or_invalid=True))
+            elif step.passes:
+                lenient.append(step.passes)
         return sql.SQL("(({}) AND {} AND ({}) IS NOT TRUE)").format(
             self._has_invalid(), sql.SQL(" AND ").join(lenient), sql.SQL(" AND ").join(strict)
         )
