@@ -257,8 +257,11 @@ class SftpSession:
         observed = {name: wait() for name, wait in waits.items()}
         file = created()
         observed = self._probe_hidden(observed, "")
-        shares_folder = isinstance(file, OpenFile) and not self._terms.temporary_folder
-        return (observed if shares_folder else self._check_folder(observed, "")), file
+        # A file that was created in the delivery folder shows that the folder exists.
+        folder_exists = isinstance(file, OpenFile) and not self._terms.temporary_folder
+        if not folder_exists:
+            observed = self._check_folder(observed, "")
+        return observed, file
 
     def write(
         self, file: OpenFile, source: BinaryIO, size: int, progress: Progress = lambda _: None
@@ -281,7 +284,10 @@ class SftpSession:
 
         def wait() -> ServerResponse:
             responses = [_to_response(step) for step in steps]
-            return next((each for each in responses if each.reply is not Reply.ACCEPTED), _ACCEPTED)
+            for response in responses:
+                if response.reply is not Reply.ACCEPTED:
+                    return response
+            return _ACCEPTED
 
         return wait
 
@@ -294,7 +300,10 @@ class SftpSession:
         Return `ACCEPTED` if every step succeeds. Otherwise, return the response from the first failed step.
         """
         file = self.create(name, folder, replace=replace)
-        return file if isinstance(file, ServerResponse) else self.write(file, source, size)()
+        if isinstance(file, ServerResponse):
+            return file
+        wait = self.write(file, source, size)
+        return wait()
 
     def rename(self, temporary: str, final: str) -> ServerResponse:
         """Rename a temporary file. Most servers refuse if `final` exists (draft-ietf-secsh-filexfer-02, 6.5)."""
@@ -373,7 +382,8 @@ class SftpSession:
 
     def _probe(self, path: str) -> StatResult:
         try:
-            self._requests.begin_close(self._requests.begin_open(path)())
+            wait_for_handle = self._requests.begin_open(path)
+            self._requests.begin_close(wait_for_handle())
         except StatusError as status:
             return StatResult(found=Found.ABSENT if status.code == NO_SUCH_FILE else Found.HIDDEN, text=status.text)
         except ConnectionLostError as lost:
@@ -386,14 +396,15 @@ class SftpSession:
         If the folder is missing, its files may still exist, for example on an unmounted disk. In that case,
         return a copy of `observed` with each `ABSENT` changed to `NO_RESPONSE`. Otherwise, return `observed`.
         """
-        found = {each.found for each in observed.values()}
+        found = {result.found for result in observed.values()}
         if Found.ABSENT not in found or Found.PRESENT in found:
             return observed
         directory = folder or self._terms.folder
         if self._begin_stat(directory)().found in (Found.PRESENT, Found.HIDDEN):
             return observed
         missing = StatResult(found=Found.NO_RESPONSE, text=f"the folder {directory} does not exist")
-        return {name: missing if each.found is Found.ABSENT else each for name, each in observed.items()}
+        absent = [name for name, result in observed.items() if result.found is Found.ABSENT]
+        return observed | dict.fromkeys(absent, missing)
 
     def _list(self, folder: str) -> dict[str, StatResult] | StatResult:
         """List a folder on the SFTP server, and return a dict that maps each file name to its `StatResult`.
@@ -409,7 +420,7 @@ class SftpSession:
             return StatResult(found=Found.NO_RESPONSE, text=lost.text)
         if found is None:
             return StatResult(found=Found.NO_RESPONSE, text="the folder has too many files to be listed")
-        return {name.decode(): _describe(each) for name, each in found.items() if name.isascii()}
+        return {name.decode(): _describe(attributes) for name, attributes in found.items() if name.isascii()}
 
     def _read_content(self, path: str, observed: StatResult, opened: Callable[[], bytes] | None) -> StatResult:
         """Return a `StatResult` that marks a remote file as present and includes its hash.
@@ -473,8 +484,11 @@ def _to_stat_result(call: Callable[[], Attributes]) -> StatResult:
     try:
         return _describe(call())
     except StatusError as status:
-        found = {NO_SUCH_FILE: Found.ABSENT, PERMISSION_DENIED: Found.HIDDEN}.get(status.code, Found.NO_RESPONSE)
-        return StatResult(found=found, text="" if found is Found.ABSENT else status.text)
+        if status.code == NO_SUCH_FILE:
+            return StatResult(found=Found.ABSENT)
+        if status.code == PERMISSION_DENIED:
+            return StatResult(found=Found.HIDDEN, text=status.text)
+        return StatResult(found=Found.NO_RESPONSE, text=status.text)
     except ConnectionLostError as lost:
         return StatResult(found=Found.NO_RESPONSE, text=lost.text)
 

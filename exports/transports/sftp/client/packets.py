@@ -130,7 +130,10 @@ class PacketReader:
         if flags & _ATTR_OWNER:
             self.raw(8)
         mode = self.uint32() if flags & _ATTR_PERMISSIONS else None
-        _accessed_at, modified_at = (self.uint32(), self.uint32()) if flags & _ATTR_TIMES else (None, None)
+        modified_at = None
+        if flags & _ATTR_TIMES:
+            self.uint32()  # Skip the access time.
+            modified_at = self.uint32()
         if flags & _ATTR_EXTENDED:
             self._skip_extended()
         is_link = mode is not None and mode & _TYPE_MASK == _LINK
@@ -146,5 +149,9 @@ class PacketReader:
 
 def _is_regular(mode: int | None) -> bool | None:
     """Return whether a mode denotes a regular file, or None if the server omitted the file type."""
-    kind = 0 if mode is None else mode & _TYPE_MASK
-    return None if kind == 0 else kind == _REGULAR
+    if mode is None:
+        return None
+    kind = mode & _TYPE_MASK
+    if kind == 0:
+        return None
+    return kind == _REGULAR
