@@ -1,6 +1,6 @@
 """Runs the safety checks on an export file, ignoring findings that a user has already accepted."""
 
-from typing import Final
+from typing import Final, NamedTuple
 from uuid import UUID
 
 from django.db.models import Exists, OuterRef, QuerySet
@@ -18,7 +18,7 @@ from exports.models import AuthorizedFile, ExportJob, Hold, ImportStatus, Select
 from exports.sql import execute
 
 MAX_EARLIER_FILES: Final = 30
-"""How many of a partner's files are searched for the previous one with a step."""
+"""How many of a partner's earlier files are searched for the last use of a condition."""
 
 # An authorized export that has none of these statuses is Completed. See "Planner hints" in exports.sql.
 PREVIOUS_FILES = """
@@ -38,7 +38,17 @@ SELECT ({PREVIOUS_FILES.format(limit=1)}),
              WHERE i.tenant_id = %(tenant_id)s::uuid AND (i.holds_exports OR i.id = ANY (%(import_ids)s::uuid[]))
                AND (i.target <> 'list' OR l.id = ANY (%(list_ids)s::uuid[])))
 """
-_FILE: Final = TypeAdapter(tuple[BuildCounts, UUID | None, UUID | None])
+
+
+class _PreviousFile(NamedTuple):
+    """A row of PREVIOUS_FILES."""
+
+    counts: BuildCounts
+    contract_id: UUID | None
+    selection_id: UUID | None
+
+
+_FILE: Final = TypeAdapter(_PreviousFile)
 
 
 def find_unaccepted_findings(
@@ -55,7 +65,7 @@ def find_unaccepted_findings(
         "import_ids": list(job.holding_import_ids),
     }
     ((last, imports),) = execute(_CONTEXT, parameters)
-    previous_size = _FILE.validate_json(last)[0].contract_size if last else None
+    previous_size = _FILE.validate_json(last).counts.contract_size if last else None
     findings = list(run_checks(contract, counts, rows=counts.rows, previous_size=previous_size, now=timezone.now()))
     if last:
         findings += _check_steps(_measure(counts, contract, selection), job.destination_id, last)
@@ -63,19 +73,38 @@ def find_unaccepted_findings(
         Finding(check=Check.IMPORT_FAILED if status == ImportStatus.FAILED else Check.IMPORT_WAITING, field=list_name)
         for status, list_name in imports
     )
-    released = _load_accepted_findings(job) if findings else []
-    return [finding for finding in findings if not any(earlier.covers(finding) for earlier in released)]
+    if not findings:
+        return []
+
+    accepted = _load_accepted_findings(job)
+    unaccepted = []
+    for finding in findings:
+        is_accepted = any(earlier.covers(finding) for earlier in accepted)
+        if not is_accepted:
+            unaccepted.append(finding)
+    return unaccepted
 
 
 def _check_steps(steps: dict[object, MeasuredStep], destination_id: UUID, last: str) -> list[Finding]:
-    """Compare each step with its latest earlier use. Usually the `last` file has them all, and no other is read."""
-    earlier = _measure_file(last) if steps else {}
+    """Compare how many contacts each selection step leaves out with the last file that had the same step.
+
+    `last` is the partner's latest row of PREVIOUS_FILES. Usually it has all the steps, and no other file is read.
+    """
+    if not steps:
+        return []
+    earlier = _measure_file(last)
     if steps.keys() - earlier.keys():
         for (text,) in execute(PREVIOUS_FILES.format(limit=MAX_EARLIER_FILES), {"destination_id": destination_id}):
+            # The newest file comes first, so a step that is already known keeps its figures.
             earlier = _measure_file(text) | earlier
             if steps.keys() <= earlier.keys():
                 break
-    return [finding for rule, step in steps.items() if rule in earlier for finding in check_step(step, earlier[rule])]
+
+    findings: list[Finding] = []
+    for rule, step in steps.items():
+        if rule in earlier:
+            findings += check_step(step, earlier[rule])
+    return findings
 
 
 def _measure_file(text: str) -> dict[object, MeasuredStep]:
@@ -87,12 +116,14 @@ def _measure_file(text: str) -> dict[object, MeasuredStep]:
 
 
 def _measure(counts: BuildCounts, contract: ContentTerms, selection: Selection | None) -> dict[object, MeasuredStep]:
+    """Return the selection steps of a file, keyed by the rule that each applies."""
     try:
-        entries = (*contract.filters, *(get_conditions(selection) if selection else ()))
+        conditions = get_conditions(selection) if selection else ()
     except SelectionError:  # An erasure has changed its conditions.
         return {}
+    steps = list(measure_steps(counts, (*contract.filters, *conditions)))
     # If a condition is repeated, only its first step can leave anyone out.
-    return {step.rule: step for step in reversed(list(measure_steps(counts, entries)))}
+    return {step.rule: step for step in reversed(steps)}
 
 
 def _load_accepted_findings(job: ExportJob) -> list[Finding]:

@@ -118,9 +118,8 @@ def _claim_and_run(
     if claim is Claim.CLAIMED:
         with bound_contextvars(attempt_id=str(attempt_id)):
             logger.info("export_claimed", extra={"attempt": job.attempt_count + 1})
-            run_attempt(
-                Attempt(job, allowed.contract_id, allowed.contract, writes, worker, selection=selection), sent_at
-            )
+            attempt = Attempt(job, allowed.contract_id, allowed.contract, writes, worker, selection=selection)
+            run_attempt(attempt, claimed_at=sent_at)
 
 
 def _reject(job: ExportJob, rejection: Reject) -> None:
