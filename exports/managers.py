@@ -167,7 +167,10 @@ class ExportJobManager(StatementManager[Model]):
             reason=reason,
             window_seconds=window_seconds,
         )
-        return int(rows[0][0]) if rows else None
+        if not rows:
+            return None
+        [(new_version,)] = rows
+        return int(new_version)
 
     def lock_for_cancellation(self, *, tenant_id: UUID, job_id: UUID) -> Model | None:
         """Lock and return an export, or return None if the tenant has no such export. Requires a transaction."""
@@ -208,8 +211,11 @@ class ExportJobManager(StatementManager[Model]):
         rows = execute(f"SELECT {expressions} FROM export_jobs WHERE id = %(id)s", {"id": job_id}, using=self.db)
         if not rows:
             return None
-        job = self.model.from_db(self.db, columns, rows[0][: len(columns)])
-        for name, value in zip(annotations, rows[0][len(columns) :], strict=True):
+        [row] = rows
+        field_values = row[: len(columns)]
+        annotation_values = row[len(columns) :]
+        job = self.model.from_db(self.db, columns, field_values)
+        for name, value in zip(annotations, annotation_values, strict=True):
             setattr(job, name, value)
         return job
 

@@ -86,6 +86,10 @@ _IS_FULL: Final = """
 
 
 def _is_held(*columns: Any, ignore: Iterable[HoldCause]) -> Func:
+    """Return an SQL condition: a hold applies whose cause is not in `ignore`.
+
+    `columns` are the arguments of `exports_holds_on`: an export's ID, version, destination and tenant.
+    """
     causes = ", ".join(f"'{cause}'" for cause in ignore)
     query = f"SELECT FROM exports_holds_on(%(expressions)s) AS h WHERE h.cause NOT IN ({causes})"
     return Func(*columns, template=f"EXISTS ({query})", output_field=BooleanField())
@@ -207,14 +211,17 @@ def wake_next(destination_id: UUID, *, was_late: bool = False) -> None:
     unless the destination has an active `Full` hold, or the attempt's export `was_late`: it had to be woken long
     after its creation, so others may be stranded behind it.
     """
-    if sql.execute(_IS_FULL, {"destination_id": destination_id})[0][0]:
+    [(is_full,)] = sql.execute(_IS_FULL, {"destination_id": destination_id})
+    if is_full:
         wake(destination_id, batch=1, woken_before="infinity", job_id=None)
     elif was_late:
         wake(destination_id, batch=1, woken_before=get_stranded_before(), job_id=None)
 
 
 def get_stranded_before() -> datetime:
-    now: datetime = sql.execute("SELECT clock_timestamp()")[0][0]
+    """Return the time before which an export must have had its last wake-up to count as stranded."""
+    now: datetime
+    [(now,)] = sql.execute("SELECT clock_timestamp()")
     return now - STRANDED_AFTER
 
 
@@ -255,13 +262,16 @@ def run_once() -> WakeResult:
     holds = Hold.objects.all()
     due = holds.filter(ended_at=None, until__lte=ClockTimestamp())
     due.update(ended_at=F("until"), ended_by=MAINTENANCE, ended_reason="The hold expired.")
+
     canceled = ExportJob.objects.filter(id=OuterRef("job_id"), status=Status.CANCELED)
     obsolete = holds.filter(Exists(canceled), cause=HoldCause.DELAYED, ended_at=None)
     obsolete.update(ended_at=ClockTimestamp(), ended_by=MAINTENANCE, ended_reason="The export was cancelled.")
+
     # Such a partner is not polled, and its exports must be woken to be rejected.
     is_disabled = Q(destination__is_enabled=False) | Q(tenant__is_active=False)
     unpolled = holds.filter(is_disabled, cause=HoldCause.UNREACHABLE, ended_at=None)
     unpolled.update(ended_at=ClockTimestamp(), ended_by=MAINTENANCE, ended_reason="The partner is disabled.")
+
     woken = _wake_requested()
     ended = list(_UNRELEASED.exclude(ended_at=None).order_by("ended_at")[:MAX_HOLDS_PER_RUN])
     on_exports = [hold for hold in ended if hold.job_id is not None]
@@ -273,6 +283,7 @@ def run_once() -> WakeResult:
         if hold.job_id is None and hold.ended_at is not None:
             woken += _wake_scope(hold, hold.ended_at)
             released += _release(hold)
+
     for full in _UNRELEASED.filter(cause=HoldCause.FULL, ended_at=None).annotate(now=ClockTimestamp()):
         woken += _wake_scope(full, full.now - IN_FLIGHT_WINDOW)
         released += _release(full)
@@ -295,10 +306,12 @@ def _check_source_wait(hold: Hold) -> None:
 
 
 def _wake_scope(hold: Hold, before: datetime) -> int:
-    waiting = _find_waiting(hold, before)
-    return sum(
-        len(wake(destination.id, count_free_slots(destination, before), before, None)) for destination in waiting
-    )
+    """Wake the exports under a hold that were last woken before `before`, as far as slots are free. Count them."""
+    woken = 0
+    for destination in _find_waiting(hold, before):
+        free_slots = count_free_slots(destination, before)
+        woken += len(wake(destination.id, free_slots, before, job_id=None))
+    return woken
 
 
 def _wake_exports(ended: Sequence[Hold]) -> int:
@@ -312,13 +325,16 @@ def _wake_exports(ended: Sequence[Hold]) -> int:
     by_destination: dict[UUID, dict[UUID, datetime]] = defaultdict(dict)
     for job in waiting.exclude(IS_EXPORT_HELD).order_by("woken_at"):
         by_destination[job.destination_id][job.id] = job.freed_at
+
     total = 0
     for destination in Destination.objects.filter(id__in=by_destination):
-        ends = by_destination[destination.id]
-        before = max(ends.values())
+        freed_at_by_job = by_destination[destination.id]
+        before = max(freed_at_by_job.values())
         free_slots = count_free_slots(destination, before)
-        woken = sum(len(wake(destination.id, 1, before, job_id)) for job_id in list(ends)[:free_slots])
-        if woken < len(ends):
+        woken = 0
+        for job_id in list(freed_at_by_job)[:free_slots]:
+            woken += len(wake(destination.id, batch=1, woken_before=before, job_id=job_id))
+        if woken < len(freed_at_by_job):
             hold_full(destination.id, MAINTENANCE)
         total += woken
     return total
@@ -353,7 +369,8 @@ def _wake_destination(destination: Destination, before: datetime) -> int:
     destination's concurrency limit caps the number of messages. If eligible exports remain, the
     destination gets a hold with the cause `Full`.
     """
-    woken = len(wake(destination.id, count_free_slots(destination, before), before, None))
+    free_slots = count_free_slots(destination, before)
+    woken = len(wake(destination.id, free_slots, before, job_id=None))
     if find_wakeable(Q(woken_at__lt=before)).filter(id=destination.id).exists():
         hold_full(destination.id, MAINTENANCE)
     return woken
@@ -392,8 +409,13 @@ def _find_waiting(hold: Hold, before: datetime | None) -> QuerySet[Destination]:
 
     If `before` is given, consider only exports whose last wake-up message was sent before that time.
     """
-    export_filter = Q() if before is None else Q(woken_at__lt=before)
-    destination_filter = Q() if hold.tenant_id is None else Q(tenant_id=hold.tenant_id)
+    export_filter = Q()
+    if before is not None:
+        export_filter &= Q(woken_at__lt=before)
+
+    destination_filter = Q()
+    if hold.tenant_id is not None:
+        destination_filter &= Q(tenant_id=hold.tenant_id)
     if hold.destination_id is not None:
         destination_filter &= Q(id=hold.destination_id)
     return find_wakeable(export_filter).filter(destination_filter)
