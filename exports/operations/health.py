@@ -158,7 +158,8 @@ class Outage:
 def check_components() -> list[ComponentStatus]:
     """Return the status of every component except the database and the broker."""
     components, processes = read_heartbeats()
-    problems = [f"On {each.host}: {each.problem}" for each in processes if each.is_alive and each.problem]
+    troubled = [process for process in processes if process.is_alive and process.problem]
+    problems = [f"On {process.host}: {process.problem}" for process in troubled]
     spool = ComponentStatus("spool", 0.0, MAX_PROCESS_AGE_SECONDS, " ".join(problems))
     runs = BackgroundJob.objects.filter(name="retention", succeeded_at__isnull=False)
     age = runs.values_list(Now() - F("succeeded_at"), flat=True).first()
@@ -172,50 +173,72 @@ def find_outages(components: Sequence[ComponentStatus]) -> list[Outage]:
     The heartbeats of the queues follow from beat's pings, which cross the broker, and beat's own is recorded by a
     worker. When one of these fails, the components that are observed through it are not blamed.
     """
-    down = {each.name: each for each in components if not each.is_healthy}
+    down = {component.name: component for component in components if not component.is_healthy}
     if BEAT in down and not is_broker_ready():
         down["broker"] = replace(down[BEAT], name="broker")
         unobserved = {BEAT, *QUEUES}
     elif "worker" in down:
         unobserved = {BEAT, "exports"}
+    elif BEAT in down:
+        unobserved = set(QUEUES)
     else:
-        unobserved = set(QUEUES) if BEAT in down else set()
-    return [
-        Outage(name, f"{OUTAGES[name][1]} {each.problem}".strip(), None if each.problem else each.seen_at)
-        for name, each in down.items()
-        if name not in unobserved
-    ]
+        unobserved = set()
+
+    outages = []
+    for name, component in down.items():
+        if name in unobserved:
+            continue
+        _label, consequence = OUTAGES[name]
+        # A component that reports a problem is running, so its last heartbeat does not date the outage.
+        since = None if component.problem else component.seen_at
+        outages.append(Outage(name, f"{consequence} {component.problem}".strip(), since))
+    return outages
 
 
 def find_obstacle(work: Work, outages: Sequence[Outage]) -> Outage | None:
     by_component = {outage.component: outage for outage in outages}
-    return next((by_component[name] for name in ("broker", *work.needs) if name in by_component), None)
+    for name in ("broker", *work.needs):
+        if name in by_component:
+            return by_component[name]
+    return None
 
 
 def find_stalls(scope: TenantScope, outages: Sequence[Outage]) -> list[Stall]:
     """Return the stalled work of the tenants in `scope`, and that of the installation itself."""
     stalls = []
-    for stall in (stall for find in _FINDERS for stall in find(scope)):
-        if stall.cause in {Cause.UNKNOWN, Cause.BUSY} and (outage := find_obstacle(stall.work, outages)):
-            stalls.append(replace(stall, cause=outage.component, reason=outage.reason))
-        else:
-            stalls.append(stall)
-    return [*stalls, *_find_jobs(scope, {outage.component for outage in outages})]
+    for find in _FINDERS:
+        stalls += [_blame_outage(stall, outages) for stall in find(scope)]
+    stalls += _find_jobs(scope, {outage.component for outage in outages})
+    return stalls
 
 
 def _list_overdue(rows: QuerySet[Any], due: Any, *, or_failed: Q | None = None) -> list[Any]:
     """Return the rows that have been due for `STALLED_AFTER`, oldest first. Each has its due time as `due`."""
-    is_stalled = Q(due__lt=Now() - STALLED_AFTER) | (or_failed or Q())
+    is_stalled = Q(due__lt=Now() - STALLED_AFTER)
+    if or_failed:
+        is_stalled |= or_failed
     return list(rows.annotate(due=due).filter(is_stalled).order_by("due")[:MAX_STALLS])
 
 
 def _blame(stall: Stall, problem: str) -> Stall:
-    return replace(stall, cause=Cause.FAILED, reason=problem) if problem else stall
+    """Return the stall with `problem` as its reason, or unchanged if `problem` is empty."""
+    if not problem:
+        return stall
+    return replace(stall, cause=Cause.FAILED, reason=problem)
+
+
+def _blame_outage(stall: Stall, outages: Sequence[Outage]) -> Stall:
+    outage = find_obstacle(stall.work, outages)
+    if outage and stall.cause in {Cause.UNKNOWN, Cause.BUSY}:
+        return replace(stall, cause=outage.component, reason=outage.reason)
+    return stall
 
 
 def _blame_exception(stall: Stall, exports: Q) -> Stall:
     error_type = find_export_problem(ExportJob.objects.filter(exports))
-    return _blame(stall, error_type and INTERNAL_ERROR.format(error_type))
+    if not error_type:
+        return stall
+    return _blame(stall, INTERNAL_ERROR.format(error_type))
 
 
 def _blame_rewind(stall: Stall) -> Stall:
@@ -235,8 +258,10 @@ def _find_exports(scope: TenantScope) -> Iterator[Stall]:
         elif waiting.since < timezone.now() - STALLED_AFTER:
             if is_busy is None:
                 is_busy = _find_attempts(TenantScope(None)).filter(lease_expires_at__gt=Now()).exists()
-            reason = "The partner's limit of concurrent exports is reached." if held else "The workers are busy."
-            stall = replace(stall, cause=Cause.BUSY, reason=reason) if held or is_busy else stall
+            if held:
+                stall = replace(stall, cause=Cause.BUSY, reason="The partner's limit of concurrent exports is reached.")
+            elif is_busy:
+                stall = replace(stall, cause=Cause.BUSY, reason="The workers are busy.")
             yield _blame_exception(stall, Q(destination_id=waiting.destination.id, status=Status.QUEUED))
 
 
@@ -298,8 +323,9 @@ def _find_bulk_actions(scope: TenantScope) -> Iterator[Stall]:
     visible = pending.annotate(item=Subquery(items.values("id")[:1])).filter(item__isnull=False)
     for action in _list_overdue(visible, BULK_ACTIONS.due_at):
         stall = Stall(Work.BULK_ACTIONS, action, f"{action.kind.capitalize()} exports", action.due)
-        is_busy = pending.filter(lease_expires_at__gt=Now()).exists()
-        yield replace(stall, cause=Cause.BUSY, reason="It waits for an earlier bulk action.") if is_busy else stall
+        if pending.filter(lease_expires_at__gt=Now()).exists():
+            stall = replace(stall, cause=Cause.BUSY, reason="It waits for an earlier bulk action.")
+        yield stall
 
 
 def _find_connection_tests(scope: TenantScope) -> Iterator[Stall]:
@@ -312,8 +338,9 @@ def _find_imports(scope: TenantScope) -> Iterator[Stall]:
     records = scope.narrow(ContactImport.objects.defer("sample", "problems", "settings"))
     for record in _list_overdue(records & QUEUED.rows, QUEUED.due_at):
         stall = Stall(Work.IMPORTS, record, record.name or str(record), record.due)
-        is_busy = ContactImport.objects.filter(status=ImportStatus.RUNNING, lease_expires_at__gt=Now()).exists()
-        yield replace(stall, cause=Cause.BUSY, reason=describe_wait(record)) if is_busy else stall
+        if ContactImport.objects.filter(status=ImportStatus.RUNNING, lease_expires_at__gt=Now()).exists():
+            stall = replace(stall, cause=Cause.BUSY, reason=describe_wait(record))
+        yield stall
     for record in _list_overdue(records & INTERRUPTED.rows, INTERRUPTED.due_at):
         reason = "Its process stopped, and it has not been restarted."
         yield Stall(Work.IMPORT_RESTARTS, record, record.name or str(record), record.due, reason=reason)
@@ -340,12 +367,11 @@ def _find_privacy_requests(scope: TenantScope) -> Iterator[Stall]:
 
 
 def _find_notices(scope: TenantScope) -> Iterator[Stall]:
-    unsent = NOTICES.rows.select_related("destination")
+    unsent = scope.narrow(NOTICES.rows.select_related("destination"), "destination__tenant_id")
     # Not `due_at`, which each try postpones.
-    for notice in _list_overdue(
-        scope.narrow(unsent, "destination__tenant_id"), F("created_at"), or_failed=~Q(problem="")
-    ):
-        yield _blame_rewind(_blame(Stall(Work.NOTICES, notice, notice.destination.name, notice.due), notice.problem))
+    for notice in _list_overdue(unsent, F("created_at"), or_failed=~Q(problem="")):
+        stall = Stall(Work.NOTICES, notice, notice.destination.name, notice.due)
+        yield _blame_rewind(_blame(stall, notice.problem))
 
 
 def _find_expired_files(scope: TenantScope) -> Iterator[Stall]:
@@ -360,9 +386,9 @@ def _find_notifications(scope: TenantScope) -> Iterator[Stall]:
     events = FeedEvent.objects.filter(tenant=OuterRef("tenant"), number__gt=OuterRef("cursor")).order_by("number")
     next_try = Greatest("due_at", "lease_expires_at", Subquery(events.values("recorded_at")[:1]))
     for subscription in _list_overdue(pending, Coalesce("failing_since", next_try)):
-        problem = (
-            next((each["problem"] for each in subscription.recent_attempts), "") if subscription.failing_since else ""
-        )
+        problem = ""
+        if subscription.failing_since and subscription.recent_attempts:
+            problem = subscription.recent_attempts[0]["problem"]
         yield _blame(Stall(Work.NOTIFICATIONS, subscription, subscription.host or "Email", subscription.due), problem)
     for event in _list_overdue(scope.narrow(UNNUMBERED_EVENTS.rows), UNNUMBERED_EVENTS.due_at)[:1]:
         yield Stall(Work.NOTIFICATIONS, event, "Event feed", event.due)
@@ -386,13 +412,21 @@ def _find_jobs(scope: TenantScope, down: set[str]) -> Iterator[Stall]:
     up_since = dict(ProcessHeartbeat.objects.filter(pk__in=(BEAT, *QUEUES)).values_list("pk", "started_at"))
     rows = BackgroundJob.objects.filter(Q(name__in=jobs) | ~Q(problem="")).annotate(now=Now())
     for row in rows.order_by("name"):
-        since = row.succeeded_at or (row.now - STALLED_AFTER if row.problem else row.started_at or row.now)
-        job = jobs.get(row.name)
+        job = jobs.get(row.name)  # None for a partner's poll.
         queue = job.queue if job else "acknowledgments"
-        if queue and row.succeeded_at:
-            since = max(since, up_since.get(BEAT, since), up_since.get(queue, since))
-        if row.problem and since <= row.now - STALLED_AFTER and not (queue and down & {"broker", queue}):
-            if subject := row.name if job else _find_polled_partner(scope, row):
+        if row.succeeded_at:
+            since = row.succeeded_at
+            if queue:
+                since = max(since, up_since.get(BEAT, since), up_since.get(queue, since))
+        elif row.problem:
+            since = row.now - STALLED_AFTER  # It has never succeeded, so report it at once.
+        else:
+            since = row.started_at or row.now
+
+        is_queue_down = queue is not None and ("broker" in down or queue in down)
+        if row.problem and since <= row.now - STALLED_AFTER and not is_queue_down:
+            subject = row.name if job else _find_polled_partner(scope, row)
+            if subject:
                 reason = f"Its last run ended with an internal error ({row.problem}). See the log."
                 yield Stall(Work.JOBS, row, subject, since, Cause.FAILED, reason)
         elif not down and job and job.queue and not job.may_overlap:
