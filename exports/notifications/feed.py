@@ -69,7 +69,9 @@ def number_events() -> int:
         return 0
     with transaction.atomic():
         ((is_locked,),) = execute(_TRY_LOCK, {})
-        count = int(execute(_ASSIGN_NUMBERS, {}, prepare=False)[0][0]) if is_locked else 0
+        count = 0
+        if is_locked:
+            ((count,),) = execute(_ASSIGN_NUMBERS, {}, prepare=False)
         failpoint("feed.number.before")
     failpoint("feed.number.after")
     return count
@@ -91,9 +93,8 @@ def report_late_exports() -> int:
     since = ClockTimestamp() - LATE_AFTER
     # A stranded export is woken again every minute, so its last wake-up says nothing about how long it has waited.
     ended = Hold.objects.filter(ended_at__gte=since).exclude(cause=HoldCause.FULL)
-    wider = Q(destination=OuterRef("destination")) | Q(destination=None) & (
-        Q(tenant=OuterRef("tenant")) | Q(tenant=None)
-    )
+    is_tenant_or_global = Q(destination=None) & (Q(tenant=OuterRef("tenant")) | Q(tenant=None))
+    wider = Q(destination=OuterRef("destination")) | is_tenant_or_global
     was_held = Exists(ended.filter(job_id=OuterRef("id"))) | Exists(ended.filter(wider, job_id=None))
     is_overdue = Q(woken_at__lt=since) | Q(created_at__lt=since, attempt_count=0)
     waiting = ExportJob.objects.filter(is_overdue, ~was_held, status=Status.QUEUED)
