@@ -72,7 +72,7 @@ class MatchSerializer(serializers.Serializer[Any]):
     number = serializers.IntegerField(source="contact.id")
     external_id = serializers.CharField(source="contact.external_id", allow_null=True, help_text="Null if deleted.")
     state = serializers.ChoiceField(
-        [each.value for each in LinkState],
+        [state.value for state in LinkState],
         help_text="All but Confirmed and Rejected are undecided. Former, Namesake and Rejected are still exported.",
     )
     matched_by = serializers.ListField(
