@@ -220,7 +220,10 @@ def reconcile_item(item: BulkActionItem) -> str:
     if job.status != Status.OUTCOME_UNKNOWN and is_recorded:  # An earlier run crashed before saving its result.
         event = find_event(job, EventKind.RECONCILED)
         return str(job.status) if event and event.observed_by == action.requested_by else CHANGED
-    if job.attempt_id != attempt_id or len(evidence) != proposal["evidence_count"] + is_recorded:
+    expected_count = proposal["evidence_count"]
+    if is_recorded:
+        expected_count += 1
+    if job.attempt_id != attempt_id or len(evidence) != expected_count:
         return CHANGED
     if not is_recorded and not append_record(job.id, attempt_id, record):
         return CHANGED
@@ -238,7 +241,11 @@ def reconcile_item(item: BulkActionItem) -> str:
         reason=action.reason,
     )
     result = reconcile_outcome(decision, proposal["reason"])
-    return {DecisionResult.RECORDED: str(status), DecisionResult.NO_RESPONSE: BUSY}.get(result, CHANGED)
+    if result is DecisionResult.RECORDED:
+        return str(status)
+    if result is DecisionResult.NO_RESPONSE:
+        return BUSY
+    return CHANGED
 
 
 def _make_record(group: Group, action: BulkAction, proposal: Proposal) -> PartnerStatement | Document:

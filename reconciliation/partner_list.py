@@ -8,7 +8,7 @@ import re
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from functools import partial
-from typing import Final
+from typing import Final, NamedTuple
 
 from exports.errors import ExportError
 
@@ -43,6 +43,14 @@ class ListedFile:
     sha256: str | None = None
 
 
+class _Row(NamedTuple):
+    """The unparsed text of an entry. A part that the list does not give is empty."""
+
+    name: str
+    size: str
+    sha256: str
+
+
 def read_partner_list(content: bytes, names: Collection[str]) -> dict[str, set[ListedFile]]:
     """Parse a partner's list of received files.
 
@@ -73,21 +81,25 @@ def read_partner_list(content: bytes, names: Collection[str]) -> dict[str, set[L
 
 
 def _decode(content: bytes) -> str:
-    encoding = next((name for mark, name in _BYTE_ORDER_MARKS.items() if content.startswith(mark)), "utf-8")
+    encoding = "utf-8"
+    for mark, name in _BYTE_ORDER_MARKS.items():
+        if content.startswith(mark):
+            encoding = name
     try:
         return content.decode(encoding)
     except UnicodeDecodeError:
         return content.decode("latin-1")  # accepts every byte; our own names have ASCII letters only
 
 
-def _read_columns(lines: list[str]) -> list[tuple[str, str, str]] | None:
-    """Parse CSV lines into tuples `(file name, size, hash)`.
+def _read_columns(lines: list[str]) -> list[_Row] | None:
+    """Parse the lines as CSV with a header row.
 
     Return None if the header row has no column for the file name.
     """
     lines = [line for line in lines if line.strip()]
     first = lines[0] if lines else ""
-    reader = partial(csv.reader, delimiter=max(",;\t|", key=first.count), skipinitialspace=True)
+    delimiter = max(",;\t|", key=first.count)  # The most frequent one in the header row.
+    reader = partial(csv.reader, delimiter=delimiter, skipinitialspace=True)
     headers = [re.sub(r"[\W_]", "", header.casefold()) for header in next(reader([first]))]
     positions: dict[str, int] = {}
     for column, pattern in HEADERS.items():
@@ -100,23 +112,26 @@ def _read_columns(lines: list[str]) -> list[tuple[str, str, str]] | None:
         raise PartnerListError("The size column was not recognized. Give sizes in bytes, under the header “size”.")
 
     def read(row: list[str], column: str) -> str:
-        index = positions.get(column, len(row))
-        return row[index].strip() if index < len(row) else ""
+        index = positions.get(column)
+        if index is None or index >= len(row):
+            return ""
+        return row[index].strip()
 
     # Without `strict`, an unclosed quotation mark would hide all later rows, whose files would count as not received.
     _header, *rows = reader(lines, strict=True)
-    return [(get_base_name(read(row, "name")), read(row, "size"), read(row, "sha256")) for row in rows]
+    return [_Row(get_base_name(read(row, "name")), read(row, "size"), read(row, "sha256")) for row in rows]
 
 
-def _read_free_text(lines: list[str], wanted: frozenset[str]) -> Iterator[tuple[str, str, str]]:
-    """Search unstructured text for the file names in `wanted`, and yield (name, size, hash) for each match.
+def _read_free_text(lines: list[str], wanted: frozenset[str]) -> Iterator[_Row]:
+    """Search unstructured text for the file names in `wanted`, and yield a row for each match.
 
     The size is read from lines in `ls -l` format. The hash is the line's first word of 64 hex digits.
     """
     for line in lines:
         words = [word for word in _SEPARATORS.split(line) if word]
         sha256 = next((word for word in words if _SHA256.fullmatch(word)), "")
-        size = listing["size"] if (listing := _LONG_LISTING.match(line)) else ""
+        listing = _LONG_LISTING.match(line)
+        size = listing["size"] if listing else ""
         for name in {get_base_name(word) for word in words} & wanted:
             # Ignoring a size could record a truncated file as delivered.
             if not (size or sha256) and any(word.isdecimal() and word != name for word in words):
@@ -124,7 +139,7 @@ def _read_free_text(lines: list[str], wanted: frozenset[str]) -> Iterator[tuple[
                     f"The line for {name} contains a number that may be its size. "
                     "Provide a table with a header row, such as “name,size”, or only the names."
                 )
-            yield name, size, sha256
+            yield _Row(name, size, sha256)
 
 
 def get_base_name(path: str) -> str:
