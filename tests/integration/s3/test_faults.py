@@ -118,7 +118,7 @@ def test_empty_response_does_not_show_that_a_name_is_free(make_bucket_partner: M
     assert partner.read_files() == {"c_1.csv": b"theirs"}
 
 
-@pytest.mark.exhaustive
+@pytest.mark.representative
 @BUCKET_TYPES
 @pytest.mark.parametrize("action", ["kill", "stop"])
 @pytest.mark.usefixtures("instead_of_waiting")
