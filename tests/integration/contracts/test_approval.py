@@ -15,6 +15,7 @@ from exports.actions.change_contract import ApprovalResult
 from exports.choices import Approval
 from exports.contracts.columns import derive_columns
 from exports.contracts.versions import load_versions, read_contract
+from exports.errors import NewerDataError
 from exports.models import (
     ConnectionTest,
     ContractDecision,
@@ -210,15 +211,18 @@ def test_proposed_contract_cannot_use_the_credential_of_another_destination(dest
 
 def test_contract_lookup_returns_only_valid_versions(destination: Destination) -> None:
     version = propose(destination)
-    outdated = ContractFactory.create(destination=destination)
-    DestinationContract.objects.filter(id=outdated.id).update(terms={"host": ""})
+    unknown, damaged = ContractFactory.create_batch(2, destination=destination)
+    DestinationContract.objects.filter(id=unknown.id).update(terms={"host": ""})
+    DestinationContract.objects.filter(id=damaged.id).update(terms={})
 
     found = run_as("worker", read_contract, version.id)
 
     assert found == make_contract(folder="/in/0")
     with connections["worker"].execute_wrapper(lambda *_: pytest.fail("the contract was not cached")):
         assert run_as("worker", read_contract, version.id) is found
-    assert run_as("worker", read_contract, outdated.id) is None
+    with pytest.raises(NewerDataError):
+        run_as("worker", read_contract, unknown.id)
+    assert run_as("worker", read_contract, damaged.id) is None
     assert run_as("worker", read_contract, None) is None
 
 
