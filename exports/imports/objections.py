@@ -138,7 +138,7 @@ def _serialize(subject: Subject) -> str:
     whole = "" if subject.given_name and subject.family_name else subject.name
     name = " ".join(filter(None, (subject.given_name, whole, subject.family_name)))
     first = subject.external_id, subject.email, subject.phone, name, subject.street, subject.postal_code, "", False
-    return json.dumps([*first, *filter(None, (subject.house_number, subject.address_line_2))])
+    return json.dumps([*first, *filter(None, (subject.house_number, subject.address_line_2, subject.address_line_3))])
 
 
 def _report_doubts(lines: dict[UUID, int], report: Report) -> None:

@@ -310,6 +310,13 @@ class Person:
         rejected = earlier.get_numbers(LinkState.REJECTED)
         if own & rejected:
             return
+        # A son can sign with his father's name. An address or number that only he has shows that he may be the writer.
+        unexplained = select(self.sources[ENTERED], DISTINCTIVE)
+        for number in own:
+            unexplained = unexplained - directory.records[number].identifiers
+        if own and any(unexplained & directory.records[number].identifiers for number in rejected & self.links.keys()):
+            return
+
         if own & earlier.get_numbers(LinkState.CONFIRMED):
             undecided = {number for number, link in self.links.items() if link.state.is_undecided}
         elif self._repeats_letter(earlier):

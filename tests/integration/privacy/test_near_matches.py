@@ -452,3 +452,25 @@ def test_contact_that_a_notice_cannot_name_needs_attention(partner: PartnerAccou
     assert sorted(notice["status"] for notice in crm.read(request)["notices"]) == ["NeedsAttention", "Sent"]
     page = text_of(crm.sign_in().get(f"{PAGES}{request['id']}/"))
     assert "Contact the partner. This concerns Ann Adler, ID D" in page
+
+
+def test_rejected_relative_who_objects_with_their_own_email_address_is_left_out(crm: Crm) -> None:
+    crm.upload("F,John,Smith,,,,12 Mill Road,06457", "S,Johnny,Smith,son@example.org,,,12 Mill Road,06457")
+    letter = LETTER | {"name": "John Smith"}
+    crm.decide(crm.object(external_id="F", **letter), "S", is_same_person=False)
+    assert crm.send() == {"S"}
+
+    request = crm.object(email="son@example.org", **letter)
+
+    assert list_states(request)["F"] != "Confirmed"
+    assert crm.send() == set()
+
+
+def test_objections_that_differ_only_in_the_third_address_line_are_both_recorded(crm: Crm) -> None:
+    crm.upload(f"A,{ANN}")
+    rows = [f"J Smith,12 Mill Road,Rose Court,Flat {flat},06457\n" for flat in (2, 3)]
+    content = "name,street,address_line_2,address_line_3,zip\n" + "".join(rows)
+
+    import_text(crm.recipient.tenant, content, command="import_objections")
+
+    assert PrivacyRequest.objects.count() == 2
