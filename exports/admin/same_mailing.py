@@ -116,7 +116,7 @@ def describe_other(mailing: Mailing, other: History) -> SafeString:
     difference = _describe_difference(mailing, other)
     if difference:
         headline = f"Another export to {partner} has the same selection."
-    elif job.status == Status.OUTCOME_UNKNOWN:
+    elif job.status in (Status.OUTCOME_UNKNOWN, Status.FAILED):
         headline = f"{partner} may already have this mailing."
     elif job.status not in TERMINAL:
         headline = f"This mailing to {partner} is already in progress."

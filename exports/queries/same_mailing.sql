@@ -31,6 +31,12 @@ CROSS JOIN LATERAL (
                  WHEN 'Failed' THEN EXISTS (
                      SELECT FROM export_jobs
                      WHERE replaces_job_id = sent.id AND failure_reason = 'OriginalDelivered' OFFSET 0)
+                     -- So may a file that the partner reports, in its latest answer since the last change of status.
+                     OR (SELECT exports_evidence(e.detail) @> '{{"received": true}}'
+                         FROM export_attempt_events e
+                         WHERE e.job_id = sent.id
+                           AND (e.kind <> 'DeliveryEvidence' OR exports_evidence(e.detail) ->> 'kind' = 'partner_statement')
+                         ORDER BY e.recorded_at DESC LIMIT 1)
                  END
            ORDER BY delivery_authorized_at DESC LIMIT %(depth)s::int)) j
     LEFT JOIN LATERAL (

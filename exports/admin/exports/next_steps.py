@@ -24,6 +24,7 @@ from exports.states import TERMINAL, FailureReason, Status
 
 MAX_BUTTONS = 3
 CANNOT_CORRECT = "You cannot correct the record. If no colleague can either, an operator can dismiss this export."
+ASK_FIRST = "The file may have arrived. Ask the partner before you run this export again."
 
 
 class Step(NamedTuple):
@@ -110,6 +111,14 @@ class NextSteps:
             return Advice(Step(label_other(later), export_url(later.id)))
         if situation.job.destination.archived_at:
             return Advice(self.offer("dismiss"), "The partner is archived, so nothing can be sent to it.")
+        # A new export has another delivery key, so nothing would recognize the earlier file. A delta repeats nothing.
+        could_repeat = situation.may_have_arrived and situation.job.destination.traits.has_server
+        if situation.refusal and could_repeat and not situation.mailing.is_delta:
+            return Advice(note=ASK_FIRST)
+        return self._suggest_remedy_or_resend()
+
+    def _suggest_remedy_or_resend(self) -> Advice:
+        situation = self.situation
         if remedy := situation.remedy:
             for permission in remedy.permissions:
                 if not may(self.request, permission):

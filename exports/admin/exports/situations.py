@@ -23,6 +23,7 @@ class Situation:
         replaced: For a replacement, the situation of its original.
         refusal: Why the partner or its contract allows no replacement, although the status does.
         is_unsent: Whether it can be replaced, and the records prove that no file with its delivery key was sent.
+        may_have_arrived: Whether the status allows a replacement, but nothing proves that no such file was sent.
         remedy: What must change before sending it again can succeed.
         same_mailing: Some of the other exports of its mailing. They are loaded only if this one may not have delivered.
     """
@@ -33,6 +34,7 @@ class Situation:
     replaced: "Situation | None" = None
     refusal: str = ""
     is_unsent: bool = False
+    may_have_arrived: bool = False
     remedy: Remedy | None = None
     same_mailing: list[ExportJob] = field(default_factory=list)
 
@@ -123,10 +125,11 @@ def _add_replacement_facts(situations: list[Situation]) -> None:
     if not situations:
         return
     refusals = find_refusals([situation.original.job for situation in situations])
-    unsent = find_proven_unsent([job_id for job_id, refusal in refusals.items() if not refusal])
+    unsent = find_proven_unsent(list(refusals))
     for situation in situations:
         situation.refusal = refusals[situation.job.original_id]
-        situation.is_unsent = situation.job.original_id in unsent
+        situation.may_have_arrived = situation.job.original_id not in unsent
+        situation.is_unsent = not situation.may_have_arrived and not situation.refusal
 
 
 def _add_remedies_and_mailings(situations: list[Situation]) -> None:

@@ -30,6 +30,7 @@ from tests.support.console.pages import (
 )
 from tests.support.constants import ALIASES, SHA256
 from tests.support.factories import (
+    ContractFactory,
     DestinationFactory,
     ExportFactory,
     HoldFactory,
@@ -65,6 +66,12 @@ def sent_again(partner: Destination) -> ExportJob:
 def partner_disabled(partner: Destination) -> ExportJob:
     job = histories.build_failed(partner)
     Destination.objects.filter(id=partner.id).update(is_enabled=False)
+    return job
+
+
+def unproved_and_moved(partner: Destination) -> ExportJob:
+    job = histories.reconciled(partner)
+    ContractFactory.create(destination=partner, active=True, terms={"folder": "/moved"})
     return job
 
 
@@ -110,6 +117,7 @@ FURTHER_CASES = {
     "stopping": Case(histories.stop_requested, {}),
     "never published": Case(histories.failed_by_recovery, REPLACE),
     "not replaceable": Case(name_occupied, RUN_AGAIN, runs_again=True),
+    "unproved and not replaceable": Case(unproved_and_moved, {}, runs_again=True),
     "sent again": Case(sent_again, dict.fromkeys(GROUPS, "Open omar's export")),
     "partner disabled": Case(partner_disabled, {"Export administrators": "Open partner settings"}),
     "replaced": Case(partial(being_replaced, histories.build_failed), dict.fromkeys(GROUPS, "Open its replacement")),

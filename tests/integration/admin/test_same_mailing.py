@@ -8,18 +8,21 @@ from typing import Any
 import pytest
 from django.db import connection, connections
 from django.db.models import F
+from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
 from exports.access import APPROVERS
 from exports.actions.repeats import REPEAT_CONFIRMED
 from exports.admin.exports.action_page import export_url
 from exports.contacts.conditions import Condition, OneRowPer
+from exports.delivery.evidence import PartnerStatement
 from exports.files.safety import Check, Finding
 from exports.files.selections import build_selection, save_selection
 from exports.models import AuditEntry, Destination, ExportJob, Hold, Selection, Tenant
 from exports.queries.mailings import Mailing, find_repeats
 from exports.queue.holds import hold_for_review
 from exports.states import FailureReason, Status
+from tests.support import transitions
 from tests.support import valid_histories as histories
 from tests.support.console.pages import (
     EXPORTS,
@@ -298,3 +301,21 @@ def test_new_export_previews_the_name_and_rows_that_are_sent(
     _header, *rows = (recipient.inbox / "list_002.csv").read_text().splitlines()
     assert "Preview · list_002.csv" in text_of(page)
     assert f"The file will have {len(rows)} row" in text_of(page)
+
+
+def test_failed_export_is_a_repeat_while_the_partner_reports_its_file(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
+    disputed = histories.reconciled(approved_destination)
+
+    transitions.append_evidence(
+        disputed, PartnerStatement(received=True, reference="T-1", observed_by="user:rita", observed_at=timezone.now())
+    )
+    refused = submit_form(operator, START, **CONFIRMED)
+    assert refused.status_code == 409
+    assert "may already have this mailing" in text_of(refused)
+
+    transitions.append_evidence(
+        disputed, PartnerStatement(received=False, reference="T-2", observed_by="user:rita", observed_at=timezone.now())
+    )
+    assert submit_form(operator, START, **CONFIRMED).status_code == 302
