@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 import requests
 import schemathesis
+from django.contrib.auth.models import Group
 from drf_spectacular.generators import SchemaGenerator
 from hypothesis import HealthCheck, Phase, given, seed, settings
 from hypothesis import strategies as st
@@ -77,12 +78,10 @@ def document(live_server_url: str) -> OpenApiSchema:
 
 @pytest.fixture
 def client(tenant: Tenant) -> ApiTestClient:
-    """Create an API client that has every scope and a token issued by a replacement approver."""
-    return ApiTestClientFactory.create(
-        tenants=[tenant],
-        scopes=ClientScope.values,
-        approver=UserFactory.create(tenants=[tenant], role="Export replacement approvers"),
-    )
+    """Create an API client with every scope, whose token's issuer may approve replacements and propose contracts."""
+    issuer = UserFactory.create(tenants=[tenant], role="Export replacement approvers")
+    issuer.groups.add(Group.objects.get(name="Export administrators"))
+    return ApiTestClientFactory.create(tenants=[tenant], scopes=ClientScope.values, approver=issuer)
 
 
 @pytest.fixture
@@ -181,7 +180,8 @@ def fuzz(
 
 def _use_existing_ids(case: Any, known_ids: dict[str, list[str]], data: st.DataObject) -> None:
     """Rewrite a fuzzed API request so that it usually refers to existing objects."""
-    usually = st.integers(0, 4)
+    # Hypothesis favors the first choice, so that must be the one that lets a request succeed.
+    usually = st.sampled_from([True, True, True, True, False])
     for name in case.path_parameters or {}:
         if data.draw(usually):
             resource = case.path.split("/")[3]
