@@ -15,7 +15,7 @@ from django.utils import timezone
 from faker import Faker
 
 from config.dev.partner import PartnerAccount
-from exports.choices import Operator
+from exports.choices import HoldCause, Operator
 from exports.contacts.conditions import Condition
 from exports.files.selections import build_selection, save_selection
 from exports.models import (
@@ -352,7 +352,9 @@ def test_exports_are_held_until_a_waiting_import_is_settled(recipient: Recipient
     assert [(each["field"], each["emptied"]) for each in waiting["columns"] if each["emptied"]] == [("opt_out", 3)]
     confirmation = {"preview_digest": waiting["preview_digest"]}
     RoleClient().post(f"{url}confirmation/", confirmation, "application/json", headers=api_client.headers)
-    assert export(recipient, local_worker)[1] == ["import_waiting"], "confirmed, but not applied yet"
+    early, _ = export(recipient, local_worker)
+    assert Hold.objects.get(job_id=early.id, ended_at=None).cause == HoldCause.SOURCES, "confirmed, but not applied yet"
+    assert not recipient.file_path(early).exists()
     run_imports()
     assert export(recipient, local_worker)[1] == []
 
