@@ -45,7 +45,7 @@ def test_sql_files_use_only_the_codes_that_python_defines() -> None:
     assert find(r"'((?:[A-Z][a-z]+)+)'", *SQL_FILES) - codes - ONLY_IN_SQL == set()
     assert find(r"'((?:export|contract)\.[A-Z]\w+)'") <= set(FeedKind)
     assert find(r"f\.type IN \((.*?)\)", "exports_identifying_fields") <= set(FieldType)
-    assert find(r" role IN \((.*?)\)", "exports_identifying_fields") <= set(FieldRole)
+    assert find(r" role IN \(([^)]*)\)", "exports_identifying_fields") <= set(FieldRole)
 
 
 def test_sql_reads_only_the_json_that_python_writes() -> None:
