@@ -22,7 +22,7 @@ from exports.conf import get_settings
 from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import get_term, list_problems
 from exports.imports.sources.https import UrlSecret
-from exports.models import DatabaseSync, IdentifierList, ImportMode, ImportTarget
+from exports.models import IdentifierList, ImportMode, ImportTarget, Sync
 from exports.models.imports import HTTPS
 from exports.notifications.connections import NotificationError, find_addresses, split_url
 from exports.support.credentials import Credential, SecretError, decrypt_as, encrypt
@@ -66,7 +66,7 @@ class FileSyncForm(ScheduledForm):
     )
 
     class Meta:
-        model = DatabaseSync
+        model = Sync
         fields = ("name", "mode", "cron_line", "time_zone", "stale_after_hours")
 
     def __init__(self, *, targets: dict[str, str], **kwargs: Any) -> None:
@@ -203,7 +203,7 @@ class HttpsSyncForm(FileSyncForm):
 
 
 def list_forms() -> dict[str, type[FileSyncForm]]:
-    """Return the form for each `DatabaseSync.engine` that fetches files."""
+    """Return the form for each `Sync.engine` that fetches files."""
     consoles = {kind.value: import_module(f"exports.admin.transports.{kind}") for kind in TransportKind}
     return {kind: each.SYNC_FORM for kind, each in consoles.items() if hasattr(each, "SYNC_FORM")} | {
         HTTPS: HttpsSyncForm
@@ -234,7 +234,7 @@ class FileSyncView(SyncFormView):
     title = "{record}"
 
     @cached_property
-    def sync(self) -> DatabaseSync:
+    def sync(self) -> Sync:
         return self.record
 
     def get_form_class(self) -> type[FileSyncForm]:
@@ -263,8 +263,8 @@ class AddFileSyncView(FileSyncView):
     tenant_preposition = "into"
 
     @cached_property
-    def sync(self) -> DatabaseSync:
-        return DatabaseSync(tenant=self.tenant, engine=self.request.GET.get("engine", ""), port=0)
+    def sync(self) -> Sync:
+        return Sync(tenant=self.tenant, engine=self.request.GET.get("engine", ""), port=0)
 
 
 FILE_SYNC_ROUTES: Final = (

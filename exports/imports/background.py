@@ -20,7 +20,7 @@ from exports.conf import IMPORT_THREADS
 from exports.imports.lease import ImportStoppedError, lease_expiry
 from exports.imports.lifecycle import start_scheduled_sync
 from exports.imports.runner import run_import
-from exports.models import ContactImport, DatabaseSync, ImportSource, ImportStatus
+from exports.models import ContactImport, ImportSource, ImportStatus, Sync
 from exports.models.base import ClockTimestamp
 from exports.models.imports import ACTIVE_STATUSES, PAUSED_STATUSES, ContactImportQuerySet
 
@@ -33,7 +33,7 @@ QUEUED: Final = Backlog(ContactImport.objects.filter(status=ImportStatus.QUEUED)
 INTERRUPTED: Final = Backlog(ContactImport.objects.filter(status=ImportStatus.RUNNING), F("lease_expires_at"))
 # A run in progress may have read its source too early to stand in for a due one, which therefore waits for it.
 _IS_RUNNING: Final = Exists(ContactImport.objects.filter(sync=OuterRef("id"), status__in=ACTIVE_STATUSES))
-SYNCS: Final = Backlog(DatabaseSync.objects.filter(~_IS_RUNNING, tenant__is_active=True), F("next_run_at"))
+SYNCS: Final = Backlog(Sync.objects.filter(~_IS_RUNNING, tenant__is_active=True), F("next_run_at"))
 BACKLOGS: Final = (QUEUED,)
 SCHEDULING_BACKLOGS: Final = (INTERRUPTED, SYNCS)
 
@@ -87,7 +87,7 @@ def schedule_imports() -> None:
     run_due(SYNCS, _start_sync)
 
 
-def _start_sync(sync: DatabaseSync, now: datetime) -> datetime | None:
+def _start_sync(sync: Sync, now: datetime) -> datetime | None:
     if not start_scheduled_sync(sync, cast("datetime", sync.next_run_at)):
         return None
     return now  # One run makes up for all that were missed.

@@ -23,11 +23,11 @@ from exports.imports.uploads import store_upload
 from exports.models import (
     AuditEntry,
     ContactImport,
-    DatabaseSync,
     ImportMode,
     ImportSource,
     ImportStatus,
     ImportTarget,
+    Sync,
 )
 from exports.models.base import ClockTimestamp
 from exports.models.imports import ACTIVE_STATUSES, PAUSED_STATUSES, ContactImportQuerySet
@@ -62,13 +62,13 @@ def _require_space(author: str, size: int) -> None:
         )
 
 
-def start_sync(sync: DatabaseSync, created_by: str, *, needs_review: bool = False) -> ContactImport:
+def start_sync(sync: Sync, created_by: str, *, needs_review: bool = False) -> ContactImport:
     """Queue a run for a user, or return the run that is already in progress.
 
     If `needs_review` is true, an unfinished run is ended and replaced.
     """
     with transaction.atomic():
-        DatabaseSync.objects.select_for_update(no_key=True).get(id=sync.id)
+        Sync.objects.select_for_update(no_key=True).get(id=sync.id)
         unfinished = sync.imports.filter(finished_at=None)
         if needs_review:
             # A failed run keeps holding exports, until a later one makes up for it.
@@ -84,7 +84,7 @@ def start_sync(sync: DatabaseSync, created_by: str, *, needs_review: bool = Fals
         return _create_run(sync, created_by, needs_review=needs_review or _lacks_review(sync))
 
 
-def start_scheduled_sync(sync: DatabaseSync, due_at: datetime, last_file_name: str = "") -> bool:
+def start_scheduled_sync(sync: Sync, due_at: datetime, last_file_name: str = "") -> bool:
     """Queue an unattended run of a locked sync. Return False if another run must end first.
 
     The run fails if an earlier one still waits for a user's review, so that exports are held meanwhile.
@@ -100,30 +100,30 @@ def start_scheduled_sync(sync: DatabaseSync, due_at: datetime, last_file_name: s
     return True
 
 
-def continue_sync(sync: DatabaseSync, due_at: datetime, last_file_name: str = "") -> None:
+def continue_sync(sync: Sync, due_at: datetime, last_file_name: str = "") -> None:
     """Have a locked sync read its next file. Call this in the transaction that settles the previous one.
 
     Exports that waited for that file, or were held for it, then wait for the next without a gap.
     """
     if not start_scheduled_sync(sync, due_at, last_file_name):
-        DatabaseSync.objects.filter(id=sync.id).update(next_run_at=Least("next_run_at", Value(due_at)))
+        Sync.objects.filter(id=sync.id).update(next_run_at=Least("next_run_at", Value(due_at)))
 
 
-def lock_sync(record: ContactImport) -> DatabaseSync | None:
+def lock_sync(record: ContactImport) -> Sync | None:
     """Lock and return the sync of an import, if it has one. To avoid deadlocks, do so before changing its runs."""
     if record.sync_id is None:
         return None
-    return DatabaseSync.objects.select_for_update(no_key=True).filter(id=record.sync_id).first()
+    return Sync.objects.select_for_update(no_key=True).filter(id=record.sync_id).first()
 
 
-def record_missed_run(sync: DatabaseSync, due_at: datetime, reason: str, file_name: str = "") -> None:
+def record_missed_run(sync: Sync, due_at: datetime, reason: str, file_name: str = "") -> None:
     """Add a failed run, which holds exports."""
     with transaction.atomic():
         missed = _create_run(sync, sync.actor, due_at=due_at, file_name=file_name)
         sync.imports.filter(id=missed.id).finish(ImportStatus.FAILED, detail=reason)
 
 
-def _lacks_review(sync: DatabaseSync) -> bool:
+def _lacks_review(sync: Sync) -> bool:
     """Return whether a sync is new or changed, and no user has confirmed its preview yet."""
     last_review = sync.imports.filter(needs_review=True).order_by("created_at").last()
     if last_review is None:
@@ -131,7 +131,7 @@ def _lacks_review(sync: DatabaseSync) -> bool:
     return last_review.status != ImportStatus.COMPLETED
 
 
-def _create_run(sync: DatabaseSync, created_by: str, **values: Any) -> ContactImport:
+def _create_run(sync: Sync, created_by: str, **values: Any) -> ContactImport:
     return ContactImport.objects.create(
         tenant_id=sync.tenant_id,
         source=ImportSource.SYNC,
@@ -146,7 +146,7 @@ def _create_run(sync: DatabaseSync, created_by: str, **values: Any) -> ContactIm
     )
 
 
-def _get_settings(sync: DatabaseSync) -> ImportSettings:
+def _get_settings(sync: Sync) -> ImportSettings:
     if not sync.fetches_files:
         return ImportSettings(is_query_result=True, encoding="utf-8", delimiter=",")
     reviewed = sync.imports.filter(status=ImportStatus.COMPLETED, needs_review=True).order_by("-created_at").first()

@@ -1,4 +1,4 @@
-"""Let exports wait for their sources, and let a sync try again."""
+"""Let exports wait for their sources, let a sync try again, and rename its model."""
 
 from django.db import migrations, models
 
@@ -11,6 +11,11 @@ class Migration(migrations.Migration):
     ]
 
     operations = [
+        migrations.AlterModelOptions(
+            name="databasesync",
+            options={"default_permissions": (), "permissions": (("change_databasesync", "Can change sync"),)},
+        ),
+        migrations.RenameModel(old_name="DatabaseSync", new_name="Sync"),
         migrations.AddField(
             model_name="contactimport",
             name="due_at",

@@ -23,11 +23,11 @@ from exports.models.imports import (
     ContactImport,
     ContactImportChunk,
     DatabaseEngine,
-    DatabaseSync,
     ImportMode,
     ImportSource,
     ImportStatus,
     ImportTarget,
+    Sync,
     TlsMode,
 )
 from exports.models.lists import Closeness, IdentifierList, ListEntry, ListMatch, ListRelease
@@ -74,7 +74,6 @@ __all__ = [
     "DatabaseEngine",
     "DatabaseIdentity",
     "DatabaseRewind",
-    "DatabaseSync",
     "DeletionCause",
     "Delivery",
     "DeltaFile",
@@ -124,6 +123,7 @@ __all__ = [
     "StoredFileChunk",
     "Subscription",
     "SubscriptionSecret",
+    "Sync",
     "Tenant",
     "TermsChange",
     "TlsMode",

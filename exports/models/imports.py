@@ -72,7 +72,7 @@ class TlsMode(models.TextChoices):
     OFF = "off", "Do not encrypt"
 
 
-class DatabaseSync(Recurring):
+class Sync(Recurring):
     """A source that is imported on a schedule or on demand: a query against a database, or files on a server.
 
     Attributes:
@@ -104,8 +104,10 @@ class DatabaseSync(Recurring):
     stale_after_hours = models.PositiveIntegerField(default=0, db_default=0)
 
     class Meta:
+        # The first syncs read only databases. Installations rely on both names, for example in custom roles.
         db_table = "database_syncs"
-        default_permissions = ("change",)
+        default_permissions = ()
+        permissions = (("change_databasesync", "Can change sync"),)
 
     def __str__(self) -> str:
         return self.name
@@ -149,7 +151,7 @@ class ContactImport(models.Model):
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="+", db_index=False)
     source = models.TextField()
-    sync = models.ForeignKey(DatabaseSync, on_delete=models.SET_NULL, related_name="imports", null=True)
+    sync = models.ForeignKey(Sync, on_delete=models.SET_NULL, related_name="imports", null=True)
     target = models.TextField(default=ImportTarget.CONTACTS.value)
     target_list = models.ForeignKey(IdentifierList, on_delete=models.SET_NULL, related_name="imports", null=True)
     name = models.TextField(default="")

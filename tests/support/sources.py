@@ -16,7 +16,7 @@ from django.utils import timezone
 from config.dev.stack import Stack
 from exports.contacts.store import save_contacts
 from exports.imports import background
-from exports.models import ContactImport, DatabaseSync, ExportJob, Hold
+from exports.models import ContactImport, ExportJob, Hold, Sync
 from exports.queue import holds
 from exports.states import Status
 from exports.transports.remote.session import RemoteFile
@@ -176,7 +176,7 @@ class Office:
         for model in (ContactImport, Hold):
             times = [field.name for field in model._meta.fields if isinstance(field, DateTimeField)]
             model.objects.update(**{name: F(name) - duration for name in times})
-        DatabaseSync.objects.filter(next_run_at__lte=timezone.now()).update(next_run_at=F("next_run_at") - duration)
+        Sync.objects.filter(next_run_at__lte=timezone.now()).update(next_run_at=F("next_run_at") - duration)
         runs = list(ContactImport.objects.filter(file_version__contains=" ").only("file_version"))
         for run in runs:
             size, _, written_at = run.file_version.partition(" ")
@@ -188,7 +188,7 @@ class Office:
         self.make_sync_due()
 
     def make_sync_due(self) -> None:
-        DatabaseSync.objects.filter(next_run_at__gt=timezone.now()).update(next_run_at=timezone.now())
+        Sync.objects.filter(next_run_at__gt=timezone.now()).update(next_run_at=timezone.now())
 
     def start_due_sync(self) -> None:
         run_as("api", background.schedule_imports)

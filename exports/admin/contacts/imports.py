@@ -27,7 +27,7 @@ from exports.imports.background import describe_wait
 from exports.imports.lifecycle import cancel_import, confirm_import, dismiss_import, request_preview, submit_import
 from exports.imports.reading.import_settings import ImportSettings
 from exports.imports.uploads import find_problem_rows
-from exports.models import AuditEntry, ContactImport, DatabaseSync, ImportMode, ImportSource, ImportStatus, ImportTarget
+from exports.models import AuditEntry, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget, Sync
 from exports.models.imports import PAUSED_STATUSES
 from exports.queries.attention import STALLED_SOURCES
 from exports.queries.keyset import Keyset
@@ -97,7 +97,7 @@ class ImportListView(Page[Any]):
         return super().get_context_data(
             page=page,
             items=[ImportSummary(record) for record in page.rows],
-            syncs=scope.narrow(DatabaseSync.objects.select_related("tenant").order_by("name")),
+            syncs=scope.narrow(Sync.objects.select_related("tenant").order_by("name")),
             **kwargs,
         )
 

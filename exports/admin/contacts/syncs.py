@@ -18,10 +18,10 @@ from exports.admin.contacts.imports import PERMISSIONS
 from exports.admin.schedules.forms import DAYS, TimesForm, find_first_run, get_initial_times
 from exports.conf import get_settings
 from exports.imports.lifecycle import start_sync
-from exports.models import DatabaseEngine, DatabaseSync, ImportMode, ImportStatus, TlsMode
+from exports.models import DatabaseEngine, ImportMode, ImportStatus, Sync, TlsMode
 from exports.support.credentials import Secret, encrypt
 
-SYNC: Final = RecordType(DatabaseSync.objects.all(), "tenant_id", navigation.IMPORTS)
+SYNC: Final = RecordType(Sync.objects.all(), "tenant_id", navigation.IMPORTS)
 DEFAULT_PORTS: Final = {DatabaseEngine.POSTGRESQL: 5432, DatabaseEngine.MYSQL: 3306}
 SERVER_FIELDS: Final = ("engine", "host", "port", "database", "username", "tls_mode", "ca_certificate")
 """The form fields that identify a sync's database server.
@@ -87,7 +87,7 @@ class SyncForm(ScheduledForm):
     mode = forms.ChoiceField(label="Mode", choices=ImportMode.choices, initial=ImportMode.FULL)
 
     class Meta:
-        model = DatabaseSync
+        model = Sync
         fields = ("name", *SERVER_FIELDS, "query", "mode", "cron_line", "time_zone")
         labels = {"ca_certificate": "CA certificate"}
         help_texts = {
@@ -149,7 +149,7 @@ class SyncForm(ScheduledForm):
         self.needs_review = bool(set(self.changed) & {*SERVER_FIELDS, "query", "mode"})
 
 
-class SyncPage(FormPage[DatabaseSync]):
+class SyncPage(FormPage[Sync]):
     permission = "change_databasesync"
 
     def check_access(self) -> None:
@@ -215,7 +215,7 @@ class DeleteSyncView(SyncPage):
 
     def act(self, _form: forms.Form) -> None:
         with transaction.atomic():
-            sync = get_object_or_404(DatabaseSync.objects.select_for_update(), id=self.record.id)
+            sync = get_object_or_404(Sync.objects.select_for_update(), id=self.record.id)
             sync.imports.all().finish(ImportStatus.CANCELED, detail="The sync was deleted.")
             audit(self.request, "Deleted sync", sync)
             sync.delete()

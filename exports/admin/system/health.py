@@ -29,7 +29,7 @@ PAGES: Final[dict[type, tuple[str, str, str | None]]] = {
     models.Schedule: ("view_schedule", "exports_schedule_change", "id"),
     models.DestinationContract: ("view_destinationcontract", "exports_destinationcontract_change", "id"),
     models.ContactImport: ("view_contactimport", "import", "id"),
-    models.DatabaseSync: ("view_contactimport", "imports", None),
+    models.Sync: ("view_contactimport", "imports", None),
     models.PrivacyRequest: ("view_privacyrequest", "privacy_request", "id"),
     models.PrivacyNotice: ("view_privacyrequest", "privacy_request", "request_id"),
     models.Subscription: ("change_client", "exports_subscription_changelist", None),

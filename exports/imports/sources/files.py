@@ -25,7 +25,7 @@ from exports.imports.lifecycle import continue_sync, lock_sync, match_same_file,
 from exports.imports.sources import https
 from exports.imports.sources.retries import SourceUnavailableError
 from exports.imports.sources.seen_files import SeenFiles, get_version
-from exports.models import ContactImport, DatabaseSync, ImportMode, ImportStatus
+from exports.models import ContactImport, ImportMode, ImportStatus, Sync
 from exports.models.imports import HTTPS
 from exports.support.credentials import decrypt_as
 from exports.support.dates import format_utc
@@ -47,7 +47,7 @@ class NoNewFileError(ExportError):
     """A run has nothing to import. The message says why."""
 
 
-def fetch(record: ContactImport, sync: DatabaseSync, file: IO[bytes], lease: ImportLease) -> list[UUID]:
+def fetch(record: ContactImport, sync: Sync, file: IO[bytes], lease: ImportLease) -> list[UUID]:
     """Write the sync's next file to `file`, and note on `record` which one it is.
 
     A run that a user reviews takes the newest file again if none is new, so that its mapping can be changed.
@@ -83,9 +83,7 @@ def fetch(record: ContactImport, sync: DatabaseSync, file: IO[bytes], lease: Imp
 
 
 class _Fetcher:
-    def __init__(
-        self, record: ContactImport, sync: DatabaseSync, seen: SeenFiles, file: IO[bytes], lease: ImportLease
-    ) -> None:
+    def __init__(self, record: ContactImport, sync: Sync, seen: SeenFiles, file: IO[bytes], lease: ImportLease) -> None:
         self._record = record
         self._sync = sync
         self._seen = seen
@@ -239,7 +237,7 @@ def _is_regular_run(record: ContactImport) -> bool:
     return record.is_scheduled and not same_time.exists()
 
 
-def _find_outages(sync: DatabaseSync) -> QuerySet[ContactImport]:
+def _find_outages(sync: Sync) -> QuerySet[ContactImport]:
     """Return the failed runs that saw no file."""
     return sync.imports.filter(status=ImportStatus.FAILED, file_name="", is_dismissed=False)
 
@@ -259,7 +257,7 @@ def _wait_until_quiet(file: RemoteFile, check_stop: Callable[[], None]) -> None:
 
 def finish_without_file(record: ContactImport, error: NoNewFileError, lease: ImportLease) -> None:
     """End a run that found nothing new. If a file is overdue, the run reports the sync as a stalled source."""
-    sync = cast("DatabaseSync", record.sync)
+    sync = cast("Sync", record.sync)
     last = sync.imports.filter(status=ImportStatus.COMPLETED).order_by("-finished_at").first()
     if record.needs_review or last is None or last.finished_at is None:
         lease.owned.finish(ImportStatus.FAILED, detail=str(error))
@@ -285,7 +283,7 @@ def finish_without_file(record: ContactImport, error: NoNewFileError, lease: Imp
             sync.imports.filter(match_same_file(record), status=ImportStatus.FAILED).update(is_dismissed=True)
 
 
-def follow_up(record: ContactImport, sync: DatabaseSync, outages: Sequence[UUID]) -> None:
+def follow_up(record: ContactImport, sync: Sync, outages: Sequence[UUID]) -> None:
     """In the transaction that completes a file, queue the next one, and end the problems that this one solves."""
     _queue_next_file(record, sync)
     _dismiss(outages)
@@ -294,7 +292,7 @@ def follow_up(record: ContactImport, sync: DatabaseSync, outages: Sequence[UUID]
     sync.imports.filter(status=ImportStatus.UNCHANGED).exclude(stalls_at=None).update(stalls_at=None)
 
 
-def _queue_next_file(record: ContactImport, sync: DatabaseSync) -> None:
+def _queue_next_file(record: ContactImport, sync: Sync) -> None:
     holding = sync.imports.filter(holds_exports=True)
     # This file may end the hold of an earlier run, whose exports must then wait for the next file.
     due_at = min([record.due_at, *holding.values_list("due_at", flat=True)])

@@ -10,7 +10,7 @@ from typing import Final, NamedTuple, Self
 from django.utils import timezone
 
 from exports.imports.file_order import Position, get_position, has_lower_number, is_dated, pad_numbers
-from exports.models import DatabaseSync, ImportMode, ImportStatus
+from exports.models import ImportMode, ImportStatus, Sync
 from exports.transports.remote.session import RemoteFile
 
 MAX_DELAY: Final = timedelta(minutes=30)
@@ -45,12 +45,12 @@ def get_version(file: RemoteFile) -> str:
 class SeenFiles:
     """The files of a sync's earlier `runs`, which are given oldest first."""
 
-    def __init__(self, sync: DatabaseSync, runs: Sequence[Run]) -> None:
+    def __init__(self, sync: Sync, runs: Sequence[Run]) -> None:
         self._sync = sync
         self._runs = runs
 
     @classmethod
-    def load(cls, sync: DatabaseSync) -> Self:
+    def load(cls, sync: Sync) -> Self:
         runs = sync.imports.exclude(file_version="").order_by("created_at")
         return cls(sync, [Run(*row) for row in runs.values_list(*Run._fields)])
 

@@ -14,7 +14,7 @@ from exports.contacts.fields import ContactDataError
 from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
 from exports.imports.lease import Progress
 from exports.imports.sources.retries import SourceUnavailableError
-from exports.models import DatabaseEngine, DatabaseSync, TlsMode
+from exports.models import DatabaseEngine, Sync, TlsMode
 from exports.support.credentials import decrypt
 from exports.support.isolation import IsolatedError, run_isolated
 from exports.support.network import AddressError, resolve
@@ -22,8 +22,8 @@ from exports.support.network import AddressError, resolve
 RESOLVE_TIMEOUT_SECONDS: Final = 10
 
 
-def download(sync: DatabaseSync, file: IO[bytes], checkpoint: Progress) -> None:
-    """Run the query of a `DatabaseSync`, and write all rows to `file` as UTF-8 CSV with a header.
+def download(sync: Sync, file: IO[bytes], checkpoint: Progress) -> None:
+    """Run the query of a `Sync`, and write all rows to `file` as UTF-8 CSV with a header.
 
     Raises:
         SourceUnavailableError: The server is not allowed or not reachable, or the query did not complete.
@@ -45,7 +45,7 @@ def download(sync: DatabaseSync, file: IO[bytes], checkpoint: Progress) -> None:
         raise SourceUnavailableError(str(error)) from None
 
 
-def _build_request(sync: DatabaseSync) -> dict[str, object]:
+def _build_request(sync: Sync) -> dict[str, object]:
     """Return the `SyncRequest` arguments for importing contacts from an external database.
 
     The arguments include the IP addresses of the external server. To prevent SSRF, these addresses are

@@ -8,7 +8,7 @@ from django.db import connection
 from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
 from exports.database.schema import find_mismatch
-from exports.models import ContactStore, DatabaseSync, DestinationSecret, StoredFile, SubscriptionSecret
+from exports.models import ContactStore, DestinationSecret, StoredFile, SubscriptionSecret, Sync
 from exports.support.credentials import SecretError, rotate
 
 
@@ -30,7 +30,7 @@ class Command(BaseCommand):
             *DestinationSecret.objects.all(),
             *SubscriptionSecret.objects.all(),
             *ContactStore.objects.all(),
-            *DatabaseSync.objects.all(),
+            *Sync.objects.all(),
             *StoredFile.objects.with_content(),
         ]
         for row in rows:

@@ -14,7 +14,7 @@ from django.db import connections
 from django.utils import timezone
 
 from exports.imports.lifecycle import start_sync
-from exports.models import Contact, ContactImport, DatabaseSync, ImportStatus, Tenant
+from exports.models import Contact, ContactImport, ImportStatus, Sync, Tenant
 from exports.support.credentials import decrypt
 from exports.support.network import LOOPBACK_NETWORKS
 from tests.support.console.pages import fields_of, submit_form, text_of
@@ -64,7 +64,7 @@ def set_up(manager: RoleClient, crm: CrmDatabase, **changes: str) -> str:
 
 
 def run_now(manager: RoleClient) -> ContactImport:
-    manager.post(f"/admin/imports/syncs/{DatabaseSync.objects.get().id}/run/")
+    manager.post(f"/admin/imports/syncs/{Sync.objects.get().id}/run/")
     run_imports()
     return ContactImport.objects.latest("created_at")
 
@@ -76,17 +76,17 @@ def test_scheduled_database_sync_reuses_the_saved_column_mapping(
     preview_and_confirm(manager, set_up(manager, crm, cron_line="0 5 1 1 *"))
     assert read_values(tenant, "notes")["1"] == '🚀 "a",\nb'
     assert read_values(tenant, "birthday", normalized=True)["1"] == "1984-02-29"
-    assert crm.password not in str(DatabaseSync.objects.values().get())
+    assert crm.password not in str(Sync.objects.values().get())
 
     crm.execute("UPDATE people SET consent = false WHERE id = 1")
     crm.execute("DELETE FROM people WHERE id = 5")
-    DatabaseSync.objects.update(next_run_at=timezone.now())
+    Sync.objects.update(next_run_at=timezone.now())
     run_imports()
     run_imports()
 
     assert read_values(tenant, "consent", normalized=True) == {"1": "false", "2": None, "3": None, "4": None}
     assert ContactImport.objects.count() == 2
-    DatabaseSync.objects.update(query="SELECT id, email, notes, birthday FROM people")
+    Sync.objects.update(query="SELECT id, email, notes, birthday FROM people")
     assert "are missing: consent" in run_now(manager).detail
 
 
@@ -293,7 +293,7 @@ def test_password_is_required_to_change_sync_connection_settings(manager: RoleCl
     assert submit_form(manager, url, cron_line="0 5 * * *").url == "/admin/imports/"
     assert submit_form(manager, url, host="other.example", password="again").status_code == 302
     submit_form(manager, f"{url}delete/")
-    assert (DatabaseSync.objects.count(), ContactImport.objects.get().status) == (0, "Canceled")
+    assert (Sync.objects.count(), ContactImport.objects.get().status) == (0, "Canceled")
 
 
 @pytest.mark.exhaustive
@@ -309,12 +309,12 @@ def test_reauthentication_keeps_the_crm_password_out_of_the_session(
     assert "the-crm-password" not in str([session.get_decoded() for session in Session.objects.all()])
     settings.ACCOUNT_REAUTHENTICATION_TIMEOUT = 300
     manager.post(interrupted["Location"], {"password": PASSWORD})
-    saved = DatabaseSync.objects.get(name="Renamed")
+    saved = Sync.objects.get(name="Renamed")
     assert decrypt(bytes(saved.ciphertext), settings.EXPORTS.credential_keys).password == "the-crm-password"
 
 
 def run_on_schedule() -> ContactImport:
-    DatabaseSync.objects.update(next_run_at=timezone.now())
+    Sync.objects.update(next_run_at=timezone.now())
     run_imports()
     return ContactImport.objects.latest("created_at")
 
@@ -324,7 +324,7 @@ def test_exports_are_held_until_a_changed_sync_has_caught_up(manager: RoleClient
     holding = ContactImport.objects.filter(holds_exports=True)
     crm.execute("UPDATE people SET consent = true")
     preview_and_confirm(manager, set_up(manager, crm, cron_line="0 5 1 1 *"))
-    edit_url = f"/admin/imports/syncs/{DatabaseSync.objects.get().id}/"
+    edit_url = f"/admin/imports/syncs/{Sync.objects.get().id}/"
     crm.execute("UPDATE people SET consent = NULL")
     assert run_on_schedule().status == "Waiting"
 
@@ -351,7 +351,7 @@ def test_scheduled_database_sync_does_not_apply_unconfirmed_changes(
     preview_and_confirm(manager, set_up(manager, crm, cron_line="0 5 1 1 *"))
     before = read_values(tenant, "notes")
     crm.execute("UPDATE people SET notes = 'unreviewed'")
-    start_sync(DatabaseSync.objects.get(), "user:ann", needs_review=True)
+    start_sync(Sync.objects.get(), "user:ann", needs_review=True)
     run_imports()
     ContactImport.objects.filter(tenant=tenant).fail_open("The preview was wrong.")
 

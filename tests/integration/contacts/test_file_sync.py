@@ -16,7 +16,7 @@ from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
 from exports.errors import PartnerUnavailableError
-from exports.models import ContactImport, DatabaseSync, PrivacyRequest, Tenant
+from exports.models import ContactImport, PrivacyRequest, Sync, Tenant
 from tests.support.console.pages import fields_of, signed_in, submit_form, text_of
 from tests.support.constants import PASSWORD, UNUSED_HOST_KEY
 from tests.support.contacts import import_text, preview_and_confirm, read_values, run_imports
@@ -83,7 +83,7 @@ def confirm(user: RoleClient, url: str, action: str = "confirm") -> None:
 
 
 def run_on_schedule() -> ContactImport:
-    DatabaseSync.objects.update(next_run_at=timezone.now())
+    Sync.objects.update(next_run_at=timezone.now())
     run_imports()
     # A run that waits for another try gets its last one.
     retrying = ContactImport.objects.filter(status="Queued")
@@ -108,7 +108,7 @@ def test_full_sync_imports_the_newest_file_once_and_reports_a_missing_one(
     put(partner, "other.csv", notes(a="other"), hours_ago=1)
     preview_and_confirm(manager, set_up(manager, "sftp", **describe_folder(partner)))
     assert read_values(tenant, "notes") == {"a": "first"}
-    assert partner.password not in str(DatabaseSync.objects.values().get())
+    assert partner.password not in str(Sync.objects.values().get())
 
     assert [run_on_schedule().status for _ in range(2)] == ["Unchanged"] * 2
     assert read_attention(manager).count(STALLED) == 1
@@ -120,7 +120,7 @@ def test_full_sync_imports_the_newest_file_once_and_reports_a_missing_one(
     assert STALLED not in read_attention(manager)
     assert len(list(partner.directory.glob("*.csv"))) == 4
 
-    DatabaseSync.objects.update(stale_after_hours=24)
+    Sync.objects.update(stale_after_hours=24)
     assert run_on_schedule().status == "Unchanged"
     assert STALLED not in read_attention(manager)
 
@@ -215,28 +215,28 @@ def test_host_key_is_verified_before_the_credential_is_asked_for(manager: RoleCl
     assert "Verify the server's host key." in text_of(shown)
     assert partner.host_key in shown.content.decode().replace("&#x2B;", "+")
     assert "host_keys" not in fields_of(shown), "The key must not be preselected."
-    assert not DatabaseSync.objects.exists()
+    assert not Sync.objects.exists()
 
 
 @pytest.mark.exhaustive
 def test_unreachable_server_holds_exports_until_it_answers(manager: RoleClient, partner: PartnerAccount) -> None:
     put(partner, "crm-1.csv", notes(a="1"), hours_ago=9)
     preview_and_confirm(manager, set_up(manager, "sftp", **describe_folder(partner)))
-    location = DatabaseSync.objects.get().location
+    location = Sync.objects.get().location
 
-    DatabaseSync.objects.update(location=location | {"host_keys": [UNUSED_HOST_KEY]})
+    Sync.objects.update(location=location | {"host_keys": [UNUSED_HOST_KEY]})
     assert "host key" in run_on_schedule().detail
     assert holds_exports()
 
-    DatabaseSync.objects.update(location=location)
+    Sync.objects.update(location=location)
     assert (run_on_schedule().status, holds_exports()) == ("Unchanged", False)
 
 
 def run_during_outage() -> None:
-    location = DatabaseSync.objects.get().location
-    DatabaseSync.objects.update(location=location | {"host_keys": [UNUSED_HOST_KEY]})
+    location = Sync.objects.get().location
+    Sync.objects.update(location=location | {"host_keys": [UNUSED_HOST_KEY]})
     assert run_on_schedule().status == "Failed"
-    DatabaseSync.objects.update(location=location)
+    Sync.objects.update(location=location)
 
 
 @pytest.mark.exhaustive
@@ -333,8 +333,8 @@ def test_stalled_server_does_not_keep_the_import_thread(
 def test_query_of_an_address_is_stored_like_a_credential(manager: RoleClient, site: FileServer) -> None:
     site.publish("/all.csv?key=s3cret", notes(a="1"))
     preview_and_confirm(manager, set_up(manager, "https", url=f"{site.url}/all.csv?key=s3cret"))
-    page = f"/admin/imports/files/{DatabaseSync.objects.get().id}/"
-    assert "s3cret" not in str(DatabaseSync.objects.values().get()) + manager.get(page).content.decode()
+    page = f"/admin/imports/files/{Sync.objects.get().id}/"
+    assert "s3cret" not in str(Sync.objects.values().get()) + manager.get(page).content.decode()
 
     assert submit_form(manager, page, name="Nightly").url == "/admin/imports/"
     submit_form(manager, page, password="t0ken")
@@ -357,7 +357,7 @@ def test_query_of_an_address_is_stored_like_a_credential(manager: RoleClient, si
 def test_stored_credential_is_not_sent_to_another_server(manager: RoleClient, partner: PartnerAccount) -> None:
     first = set_up(manager, "sftp", **describe_folder(partner))
     assert "No file in the folder matches “crm-*.csv”" in text_of(manager.get(first))
-    url = f"/admin/imports/files/{DatabaseSync.objects.get().id}/"
+    url = f"/admin/imports/files/{Sync.objects.get().id}/"
 
     assert partner.password not in manager.get(url).content.decode()
     assert "Enter the credential again" in text_of(submit_form(manager, url, host="localhost"))
@@ -395,7 +395,7 @@ def test_only_a_privacy_officer_sets_up_or_changes_a_sync_of_objections(
     confirm(owner, set_up(owner, "sftp", **values))
 
     assert PrivacyRequest.objects.count() == 2
-    sync = DatabaseSync.objects.get()
+    sync = Sync.objects.get()
     for path in (f"files/{sync.id}/", f"syncs/{sync.id}/run/", f"syncs/{sync.id}/delete/"):
         assert manager.post(f"/admin/imports/{path}").status_code == 403
 

@@ -15,7 +15,7 @@ from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
 from config.embedded.postgres import find_postgres_programs
-from exports.models import ClientScope, ContactImport, DatabaseSync, Hold, Tenant
+from exports.models import ClientScope, ContactImport, Hold, Sync, Tenant
 from exports.support.network import LOOPBACK_NETWORKS
 from tests.support.console.pages import submit_form
 from tests.support.constants import ALIASES
@@ -52,7 +52,7 @@ class Organization:
 
     def sync(self) -> str:
         """Run the sync as its schedule does, and return the status of the import."""
-        DatabaseSync.objects.update(cron_line="0 5 1 1 *", next_run_at=timezone.now())
+        Sync.objects.update(cron_line="0 5 1 1 *", next_run_at=timezone.now())
         run_imports()
         return ContactImport.objects.latest("created_at").status
 

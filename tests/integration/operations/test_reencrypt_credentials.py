@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from django.core.management import CommandError, call_command
 
-from exports.models import DatabaseSync
+from exports.models import Sync
 from exports.support.credentials import Secret, decrypt, encrypt, new_key, rotate
 from tests.support.factories import (
     DestinationFactory,
@@ -54,7 +54,7 @@ def test_reencryption_does_not_overwrite_a_concurrently_changed_password(
     changed = Secret(password="battery staple")
 
     def change_password_and_rotate(ciphertext: bytes, keys: Sequence[str]) -> bytes:
-        DatabaseSync.objects.filter(id=sync.id).update(ciphertext=encrypt(changed, keys))
+        Sync.objects.filter(id=sync.id).update(ciphertext=encrypt(changed, keys))
         return rotate(ciphertext, keys)
 
     monkeypatch.setattr("exports.management.commands.reencrypt_credentials.rotate", change_password_and_rotate)

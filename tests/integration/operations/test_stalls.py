@@ -16,11 +16,11 @@ from exports.choices import HoldCause
 from exports.models import (
     BackgroundJob,
     ContactImport,
-    DatabaseSync,
     Destination,
     Hold,
     PrivacyNotice,
     Subscription,
+    Sync,
     Tenant,
 )
 from exports.notifications import sending
@@ -266,7 +266,7 @@ def test_exception_of_a_sync_is_recorded_on_it_and_stops_no_other(caplog: pytest
     assert "An internal error occurred" in read_overview(broken.tenant)
     assert is_all_clear(other.tenant)
     assert "get_next_run" in read_tracebacks(caplog)
-    DatabaseSync.objects.update(time_zone="UTC")
+    Sync.objects.update(time_zone="UTC")
     run_job("exports.schedule_imports")
     assert read_stalls() == set()
 

@@ -15,7 +15,7 @@ import pytest
 from django.utils import timezone
 
 from config.dev.stack import Stack
-from exports.models import ContactImport, DatabaseSync, ExportJob
+from exports.models import ContactImport, ExportJob, Sync
 from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
 from tests.support.scale import SCALE, SEED
@@ -104,7 +104,7 @@ class History:
         for _ in range(MAX_ROUNDS):
             for step in self.random.sample(steps, len(steps)):
                 step()
-            is_due = DatabaseSync.objects.filter(next_run_at__lte=timezone.now()).exists()
+            is_due = Sync.objects.filter(next_run_at__lte=timezone.now()).exists()
             is_queued = ContactImport.objects.filter(status="Queued").exists()
             if not (is_due or is_queued or (is_attended and office.list_problems())):
                 break

@@ -13,7 +13,7 @@ from django.db.models import F
 from config.dev.stack import Stack
 from exports.contacts.store import save_contacts
 from exports.feed_kinds import FeedKind
-from exports.models import ContactImport, ContactStore, DatabaseSync, FeedEvent, OutboxMessage
+from exports.models import ContactImport, ContactStore, FeedEvent, OutboxMessage, Sync
 from exports.notifications import watch
 from tests.support.console.pages import fields_of, submit_form, text_of
 from tests.support.constants import ALIASES
@@ -283,11 +283,11 @@ def test_crm_may_flag_those_who_were_left_out_already(content: str, make_office:
 def test_new_password_and_time_keep_the_confirmed_mapping(naming: str, make_office: MakeOffice) -> None:
     office = make_office("full", naming)
     office.source.put(1)
-    url = f"/admin/imports/files/{DatabaseSync.objects.get().id}/"
+    url = f"/admin/imports/files/{Sync.objects.get().id}/"
     assert "Enter either days and a time" in text_of(submit_form(office.user, url, days="L * *", at=""))
 
     submit_form(office.user, url, password=office.source.account.password, days="L * *", at="05:30")
 
     assert office.catch_up_and_send() == without(0, 1)
-    assert DatabaseSync.objects.get().cron_line == "30 5 L * *"
+    assert Sync.objects.get().cron_line == "30 5 L * *"
     assert fields_of(office.user.get(url)).items() >= {("days", "L * *"), ("at", "05:30")}

@@ -19,7 +19,6 @@ from exports.models import (
     Contact,
     ContactField,
     ContactImport,
-    DatabaseSync,
     Destination,
     DestinationContract,
     ExportAttemptEvent,
@@ -32,6 +31,7 @@ from exports.models import (
     PrivacyRequest,
     Schedule,
     Subscription,
+    Sync,
     Tenant,
 )
 from exports.states import EventKind, Status
@@ -229,7 +229,7 @@ def _contacts(tenant: Tenant) -> Iterator[tuple[str, str]]:
     yield from ((name, reverse(f"admin:{name}")) for name in ("lists", "list_new", "import_objections"))
     yield "file_sync_choice", reverse("admin:file_sync_choice")
     yield "file_sync_new", reverse("admin:file_sync_new", query={"engine": "sftp"})
-    if sync := DatabaseSync.objects.filter(tenant=tenant, engine="https").first():
+    if sync := Sync.objects.filter(tenant=tenant, engine="https").first():
         yield "file_sync_edit", reverse("admin:file_sync_edit", args=[sync.pk])
     pages: dict[Any, tuple[str, ...]] = {
         Contact: ("exports_contact_change",),
@@ -244,9 +244,9 @@ def _contacts(tenant: Tenant) -> Iterator[tuple[str, str]]:
             "list_settings",
             "list_delete",
         ),
-        DatabaseSync: ("sync_edit", "sync_run", "sync_delete"),
+        Sync: ("sync_edit", "sync_run", "sync_delete"),
     }
-    only: dict[Any, dict[str, str]] = {ContactImport: {"target": "contacts"}, DatabaseSync: {"engine": "postgresql"}}
+    only: dict[Any, dict[str, str]] = {ContactImport: {"target": "contacts"}, Sync: {"engine": "postgresql"}}
     for model, names in pages.items():
         if record := model.objects.filter(tenant=tenant, **only.get(model, {})).first():
             yield from ((name, reverse(f"admin:{name}", args=[record.pk])) for name in names)

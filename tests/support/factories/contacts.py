@@ -15,10 +15,10 @@ from exports.models import (
     Contact,
     ContactField,
     ContactImport,
-    DatabaseSync,
     IdentifierList,
     ImportTarget,
     PrivacyNotice,
+    Sync,
 )
 from tests.support.factories.accounts import TenantFactory
 
@@ -92,14 +92,14 @@ class ListFactory(DjangoModelFactory[IdentifierList]):
         return target
 
 
-class SyncFactory(DjangoModelFactory[DatabaseSync]):
+class SyncFactory(DjangoModelFactory[Sync]):
     """Creates the configuration for syncing contacts from an external database.
 
     The configuration points to a server that does not exist.
     """
 
     class Meta:
-        model = DatabaseSync
+        model = Sync
 
     tenant = factory.SubFactory(TenantFactory)
     name = factory.Sequence(lambda number: f"CRM {number}")
