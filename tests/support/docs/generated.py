@@ -17,7 +17,6 @@ from config.env import VARIABLES, Environment
 from config.processes import PROCESSES
 from exports import metrics
 from exports.conf import ExportSettings
-from exports.database.roles import DEFAULTS
 from exports.delivery.proof_rules import RULES, UNPROVEN
 from exports.feed_kinds import FeedKind
 from exports.states import TRANSITIONS
@@ -65,13 +64,6 @@ def render_transitions() -> str:
     """Return the documentation table of status transitions and the database roles that may perform them."""
     rows = ((str(before or "(new)"), str(after), _join_sorted(roles)) for (before, after), roles in TRANSITIONS.items())
     return _format_table(("From", "To", "Database roles"), rows)
-
-
-def render_role_defaults() -> str:
-    """Return the documentation table of session defaults for each database role."""
-    names = sorted({name for defaults in DEFAULTS.values() for name in defaults})
-    rows = ((f"`{role}`", *(defaults.get(name, "") for name in names)) for role, defaults in DEFAULTS.items())
-    return _format_table(("Role", *(f"`{name}`" for name in names)), rows)
 
 
 def _read_field_docstrings(cls: type) -> dict[str, str]:
@@ -152,7 +144,6 @@ TABLES: dict[str, Callable[[], str]] = {
     "statements": render_statements,
     "verdicts": render_verdicts,
     "transitions": render_transitions,
-    "role defaults": render_role_defaults,
 }
 """Maps the name of each generated documentation table to the function that renders it."""
 
