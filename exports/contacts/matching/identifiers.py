@@ -194,7 +194,7 @@ class Hasher:
             mailbox_hash=self._hash_mailbox(parts),
             near_hashes=self._hash_near(resident_keys),
             near_phone_hashes=self._hash_near(list_phone_keys(name, phone_hashes)),
-            near_address_hashes=self._hash_near(address_keys),
+            near_address_hashes=self._hash_near(address_keys) + self._hash_first_two_lines(parts),
             near_building_hashes=self._hash_near(building_keys),
             initials_hash=self._hash_initials(name) if name.whole else None,
             flat_hash=self._hash_unless_empty(IdentifierKind.FLAT, street.flat),
@@ -229,7 +229,7 @@ class Hasher:
             variants.append(self._hash_initials(parts.name) ^ address_hash)
             return Entry([self.hash("full name", parts.name.whole) ^ address_hash], variants)
         if variants:  # An incomplete row is nobody exactly. Its own hash only lets it count toward the list's size.
-            return Entry([self.hash(IdentifierKind.NEAR, str(variants[0]))], variants)
+            return Entry([self.hash(IdentifierKind.NEAR, f"{variants[0]}|{parts.name.whole}")], variants)
         return Entry()
 
     def _hash_unless_empty(self, kind: str, canonical: str) -> int | None:
@@ -242,6 +242,18 @@ class Hasher:
         if not (parts.street.name and parts.postal_code):
             return None
         return self.hash("address", f"{parts.postal_code}|{parts.street.name}|{parts.street.number}|{unit}")
+
+    def _hash_first_two_lines(self, parts: _Parts) -> list[int]:
+        """Return the hash by which a list knows the address if it was filled before the third line got its role."""
+        shorter = parts.readings[-1]
+        if shorter is parts.street:
+            return []
+        if parts.street.unit and not shorter.unit:  # That hash stands for the whole building.
+            return []
+        address_hash = self._hash_address(parts._replace(street=shorter), shorter.unit)
+        if address_hash is None:
+            return []
+        return [address_hash]
 
     def _hash_mailbox(self, parts: _Parts) -> int | None:
         name, street, _readings, postal_code, town = parts

@@ -53,6 +53,7 @@ class Name(NamedTuple):
             have the pair of "García López", but only "Sr. García López" has nothing better.
         formal_stems: The stems of the names that the first given name can be short for.
         initials: The number of single letters. It tells Paul A. Webb from Paula Webb, whose `whole` is the same.
+            A missing given name counts as one, so 0 means that the name is spelled out.
     """
 
     whole: str = ""
@@ -148,10 +149,10 @@ def _list_other_readings(words: tuple[str, ...]) -> _Stems:
     """Return the stems if the family name is not last, as in "M García López" and "Petrov Sergei Ivanovich"."""
     stems = [get_stem(each, STEM_LENGTH) for each in words if each not in _PARTICLES and each not in _CONJUNCTIONS]
     match stems:
-        case [first, second, third, *_, _] if len(first) == 1 and len(second) > 1:  # The Spanish "D." is a title.
-            readings = [(first, stems[-2]), (second, third)]
-        case [first, second, *_, _]:
-            readings = [(first, stems[-2]), (second, first)]
+        case [first, second, *_, last_but_one, _]:  # The first word may be a title, such as "Doña" or "D.".
+            readings = [(first, last_but_one), (second, last_but_one), (second, first)]
+        case [first, second, _]:
+            readings = [(first, second), (second, first)]
         case [first, second] if len(second) == 1:
             readings = [(second, first)]
         case _:
@@ -190,7 +191,7 @@ def _read_given_name(words: tuple[str, ...]) -> _GivenName:
     other_stems = {get_stem(title, STEM_LENGTH) for title in doubtful_titles}
     is_couple = any(word in _CONJUNCTIONS and following in _TITLES for word, following in pairwise(words))
     if is_couple or not given:  # "Mr and Mrs John Adler" is either of them.
-        return _GivenName("".join(words), _count_initials(given), tuple(sorted(other_stems)))
+        return _GivenName("".join(words), max(_count_initials(given), 1), tuple(sorted(other_stems)))
 
     stem = get_stem(given[0], STEM_LENGTH)
     names = [word for word in given if len(word) > 1 and word not in _CONJUNCTIONS | _TITLES]

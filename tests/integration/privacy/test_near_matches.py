@@ -391,7 +391,9 @@ def test_someone_else_is_not_asked_again_for_the_same_persons_next_request(crm: 
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize(("name", "state"), [("Anna Adler", "Rejected"), ("A Adler", "Possible")])
+@pytest.mark.parametrize(
+    ("name", "state"), [("Anna Adler", "Rejected"), ("A Adler", "Possible"), ("Ms Adler", "Possible")]
+)
 def test_repeated_letter_keeps_its_decision_unless_another_could_have_signed_it(
     crm: Crm, name: str, state: str
 ) -> None:

@@ -210,6 +210,14 @@ def test_apartment_is_in_its_building(building: str, apartment: str) -> None:
     assert hashes.building_hash == hash_address(building) != hashes.address_hash
 
 
+def test_listed_address_still_matches_when_the_third_line_gets_its_role() -> None:
+    """A list of recipients, or one that release 1.1 filled, has only the exact hash of the first two lines."""
+    before = Details(street="Flat 2", address_line_2="Rose Court", postal_code="AB1 2CD")
+    after = before._replace(address_line_3="12 Mill Road")
+
+    assert HASHER.identify(before).address_hash in HASHER.identify(after).near_address_hashes
+
+
 @pytest.mark.parametrize("street", ["Main Street, Ballina", "Via Roma, snc", "Waldweg 0", "RR 2", "Address unknown"])
 def test_address_without_a_house_is_never_merged(street: str) -> None:
     assert HASHER.identify(Details(street=street, postal_code="12345")).mailbox_hash is None
@@ -256,6 +264,8 @@ def are_near(first: Details, second: Details) -> bool:
         ("De heer J. de Vries", "Jan|de Vries"),
         ("Sr. García López", "Juan|García López"),
         ("D. Juan García López", "Juan|García López"),
+        ("Don Juan García López", "Juan|García López"),
+        ("Doña María José García López", "María José|García López"),
         ("Peter Meier", "Hans-Peter|Meier"),
         ("Mr R Stone", "Bob|Stone"),
         ("Maj John Smith", "John|Smith"),
