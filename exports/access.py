@@ -178,7 +178,12 @@ def get_grantable_scopes(user: User) -> list[ClientScope]:
     Some scopes give access to personal data. A user may grant such a scope only if they have the same access in the
     console. Otherwise, users could read contacts by issuing themselves a token.
     """
-    return [scope for scope in ClientScope if user.has_perm(SCOPE_PERMISSIONS.get(scope, "exports.change_client"))]
+    grantable = []
+    for scope in ClientScope:
+        permission = SCOPE_PERMISSIONS.get(scope, "exports.change_client")
+        if user.has_perm(permission):
+            grantable.append(scope)
+    return grantable
 
 
 def create_groups(app_config: AppConfig, using: str, **_: Any) -> None:
@@ -196,6 +201,7 @@ def create_groups(app_config: AppConfig, using: str, **_: Any) -> None:
 
 
 def can_approve(user: User, tenant_ids: Iterable[UUID]) -> bool:
+    """Return whether a user is a replacement approver in all the given tenants. Being an owner is not enough."""
     scope = find_tenant_scope(user)
     return all(map(scope.covers, tenant_ids)) and user.groups.filter(name=APPROVERS).exists()
 

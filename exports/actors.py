@@ -68,9 +68,14 @@ class Actor:
         """Read a user's access. Call this before checking permissions, so that no change can fall in between."""
 
         def read_access() -> frozenset[str]:
-            return _read_labels(USER_ACCESS, id=user_id, session_key=None if session is None else session.session_key)
+            session_key = None if session is None else session.session_key
+            return _read_labels(USER_ACCESS, id=user_id, session_key=session_key)
 
-        return cls(read_access() | (set() if session is None else {"session"}), read_access)
+        access = read_access()
+        if session is not None:
+            # The session authenticated this request, so it is required even if it has been deleted since.
+            access |= {"session"}
+        return cls(access, read_access)
 
     @classmethod
     def of_client(cls, token: ClientToken, scope: TenantScope) -> Self:
@@ -96,9 +101,12 @@ def guard_writes(actor: Actor) -> Iterator[None]:
     """Check `actor` before each write on any of this thread's connections. Nested blocks check all their actors."""
     outer = _actors.get()
     with ExitStack() as stack:
-        stack.callback(_actors.reset, _actors.set((*outer, actor)))
-        for connection in () if outer else set(connections.all()):
-            stack.enter_context(connection.execute_wrapper(_check_before_write))
+        token = _actors.set((*outer, actor))
+        stack.callback(_actors.reset, token)
+        # The wrappers of the outermost block also check the actors of the inner ones.
+        if not outer:
+            for connection in set(connections.all()):
+                stack.enter_context(connection.execute_wrapper(_check_before_write))
         yield
 
 

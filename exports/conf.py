@@ -175,10 +175,11 @@ class ExportSettings:
 
     @property
     def sync_networks(self) -> AllowedNetworks:
-        """Apart from `partner_networks`, because a sync shows its user what the server answers."""
+        """The networks for syncs. They are separate, because a sync shows its user what the server answers."""
         return AllowedNetworks(self.sync_allowed_networks, "EXPORT_SYNC_ALLOWED_NETWORKS")
 
     def find_conflicts(self) -> Iterator[str]:
+        """Yield an error message for each combination of settings that cannot work."""
         if self.renew_seconds * MIN_RENEWALS_PER_LEASE > self.lease_seconds:
             yield "EXPORT_RENEW_SECONDS must be at most a third of EXPORT_LEASE_SECONDS, so that two renewals may fail."
         if self.stop_poll_seconds >= self.lease_seconds:

@@ -1,7 +1,5 @@
 """The application's base exception and the errors shared between packages."""
 
-from __future__ import annotations
-
 INTERNAL_ERROR = "An internal error occurred ({}). It is retried; see the log."
 
 

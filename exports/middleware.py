@@ -104,8 +104,14 @@ class ExplainNoSpace(MiddlewareMixin):
     def process_exception(self, request: HttpRequest, exception: Exception | None) -> HttpResponse | None:
         if not isinstance(exception, NoSpaceError):
             return None
-        status, code = (413, "TooLarge") if exception.is_permanent else (429, "Throttled")
-        headers = {} if exception.is_permanent else {"Retry-After": "60"}
+
+        if exception.is_permanent:
+            status, code = 413, "TooLarge"
+            headers = {}
+        else:
+            status, code = 429, "Throttled"
+            headers = {"Retry-After": "60"}
+
         if request.path_info.startswith("/api/"):
             return JsonResponse({"code": code, "detail": str(exception)}, status=status, headers=headers)
         return HttpResponse(str(exception), "text/plain; charset=utf-8", status=status, headers=headers)

@@ -67,4 +67,4 @@ IMPORT_SETTINGS: Final = Format("import")
 
 def has_unknown_option(error: ValidationError) -> bool:
     """Return whether a stored document failed validation because of a key or a choice that this release lacks."""
-    return any(each["type"] in {"extra_forbidden", "enum"} for each in error.errors())
+    return any(problem["type"] in {"extra_forbidden", "enum"} for problem in error.errors())

@@ -84,8 +84,12 @@ def describe_stalled_source(record: Any) -> tuple[str, str]:
 
 def find_expiring_keys(scope: TenantScope) -> Iterator[tuple[Destination, datetime]]:
     """Yield each enabled partner whose last PGP key expires soon or has expired, with the time of expiry."""
-    for partner in scope.narrow(Destination.objects.filter(is_enabled=True, active_contract__is_encrypted=True)):
-        if (contract := read_contract(partner.active_contract_id)) and (expiry := find_expiry(contract.pgp_keys)):
+    partners = Destination.objects.filter(is_enabled=True, active_contract__is_encrypted=True)
+    for partner in scope.narrow(partners):
+        contract = read_contract(partner.active_contract_id)
+        if contract is None:
+            continue
+        if expiry := find_expiry(contract.pgp_keys):
             yield partner, expiry
 
 
@@ -98,14 +102,22 @@ def find_undecided_exports(scope: TenantScope, limit: int = MAX_EXPORTS) -> list
     2. Exports that are on hold because of a safety check.
     3. Exports whose recorded outcome is contradicted by later delivery evidence.
     """
-    guards = Hold.objects.filter(
-        cause=HoldCause.GUARD, ended_at=None, job_id=OuterRef("id"), version=OuterRef("version")
+    failed = find_open_failures(scope).order_by("created_at", "id")
+
+    guards = Hold.objects.filter(cause=HoldCause.GUARD, ended_at=None)
+    guarded = ExportJob.objects.filter(
+        Exists(guards.filter(job_id=OuterRef("id"), version=OuterRef("version"))),
+        # This lets PostgreSQL start from the few holds, and not from every queued export.
+        id__in=guards.values("job_id"),
+        status=Status.QUEUED,
     )
-    guarded = Hold.objects.filter(cause=HoldCause.GUARD, ended_at=None).values("job_id")
-    queued = scope.narrow(ExportJob.objects.filter(Exists(guards), id__in=guarded, status=Status.QUEUED))
-    failed = find_open_failures(scope).order_by("created_at", "id").values_list("id", flat=True)[:limit]
-    found = dict.fromkeys([*failed, *queued.values_list("id", flat=True)[:limit], *_find_contradictions(scope)])
-    return list(found)[:limit]
+
+    ids = list(failed.values_list("id", flat=True)[:limit])
+    ids.extend(scope.narrow(guarded).values_list("id", flat=True)[:limit])
+    ids.extend(_find_contradictions(scope))
+    # A failed export can be contradicted too.
+    unique_ids = list(dict.fromkeys(ids))
+    return unique_ids[:limit]
 
 
 def find_open_failures(scope: TenantScope) -> QuerySet[ExportJob]:
@@ -117,11 +129,13 @@ def find_open_failures(scope: TenantScope) -> QuerySet[ExportJob]:
     later = ExportJob.objects.filter(replaces_job_id=original, created_at__gt=OuterRef("created_at"))
     replacements = later.exclude(status__in=(Status.CANCELED, Status.STOPPED, Status.REJECTED))
     delivered_original = ExportJob.objects.filter(id=OuterRef("replaces_job_id"), status=Status.COMPLETED)
+
     failed = scope.narrow(ExportJob.objects.filter(status__in=(Status.FAILED, Status.OUTCOME_UNKNOWN)))
     return failed.exclude(Exists(replacements)).exclude(Exists(delivered_original)).filter(_is_not_dismissed())
 
 
 def _is_not_dismissed() -> Coalesce:
+    """Return a condition for the exports that were never dismissed, or whose last dismissal was undone."""
     latest = Dismissal.objects.filter(job_id=OuterRef("id")).order_by("-id").values("is_undone")[:1]
     return Coalesce(Subquery(latest), Value(True))  # noqa: FBT003 - an SQL literal
 
@@ -184,6 +198,7 @@ def find_waiting(scope: TenantScope) -> list[Waiting]:
     whole destination.
     """
     own_hold = Hold.objects.filter(job_id=OuterRef("id"), version=OuterRef("version"), ended_at=None)
+    # An export that was delayed on purpose only starts to wait when its delay ends.
     delay = Hold.objects.filter(job_id=OuterRef("id"), cause=HoldCause.DELAYED)
     start = Coalesce(delay.values(end=Coalesce("ended_at", "until")).order_by("-end")[:1], "created_at")
     queued = ExportJob.objects.annotate(start=start).filter(
@@ -191,16 +206,28 @@ def find_waiting(scope: TenantScope) -> list[Waiting]:
     )
     start_times = ArraySubquery(queued.order_by("woken_at").values("start")[:MAX_WAITING])
     annotated = scope.narrow(Destination.objects.annotate(start_times=start_times))
-    destinations = [each for each in annotated if each.start_times]
+    destinations = [destination for destination in annotated if destination.start_times]
+
     # An unsaved export stands in for all those that wait at its destination.
     holds = find_holds(
-        ExportJob(id=each.id, tenant_id=each.tenant_id, destination=each, status=Status.QUEUED) for each in destinations
+        ExportJob(id=destination.id, tenant_id=destination.tenant_id, destination=destination, status=Status.QUEUED)
+        for destination in destinations
     )
-    waiting = [Waiting(each, len(each.start_times), min(each.start_times), holds.get(each.id)) for each in destinations]
-    return sorted(waiting, key=lambda each: each.since)
+
+    summaries = []
+    for destination in destinations:
+        summary = Waiting(
+            destination,
+            count=len(destination.start_times),
+            since=min(destination.start_times),
+            held=holds.get(destination.id),
+        )
+        summaries.append(summary)
+    return sorted(summaries, key=lambda summary: summary.since)
 
 
 def find_proposals(scope: TenantScope) -> QuerySet[DestinationContract]:
+    """Return the contract versions that await approval, oldest first."""
     versions = DestinationContract.objects.all()
     newer = versions.filter(destination_id=OuterRef("destination_id"), version__gt=OuterRef("version"))
     active = Destination.objects.filter(active_contract_id=OuterRef("id"))

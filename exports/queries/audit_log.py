@@ -7,8 +7,6 @@ performs the action, so the action always appears in the log.
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime
-from functools import reduce
-from operator import itemgetter, or_
 from typing import Any
 from uuid import UUID
 
@@ -52,7 +50,11 @@ class Category(TextChoices):
 
 
 def _about(*kinds: str) -> Q:
-    return reduce(or_, (Q(target_key__startswith=f"{kind}:") for kind in kinds))
+    """Return a condition for the entries whose target is of one of `kinds`, such as "auth.user"."""
+    condition = Q()
+    for kind in kinds:
+        condition |= Q(target_key__startswith=f"{kind}:")
+    return condition
 
 
 _ENTRY_CATEGORIES = {
@@ -98,20 +100,33 @@ def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: st
         category: A `Category` value, or empty for all.
         limit: The maximum number of entries to return. It also limits the rows read from each table.
     """
+    columns = ("at", "who", "what", "subject", "note", "export_id", "owner", "event_id")
     found: list[Any] = []
     for source_category, source in _list_sources(category):
-        if category not in ("", source_category):
+        if category and category != source_category:
             continue
         rows = scope.narrow(source, "owner").filter(condition).order_by("-at")
-        if actor:
-            is_export = source_category is Category.STARTS
-            rows = rows.filter(who__in=match_creators(actor) if is_export else expand_actor_name(actor))
-        found += rows.values_list("at", "who", "what", "subject", "note", "export_id", "owner", "event_id")[:limit]
-    newest = sorted(found, key=itemgetter(0), reverse=True)[:limit]
-    decisions = models.ExportAttemptEvent.objects.in_bulk([row[-1] for row in newest if row[-1] is not None])
+        if actor and source_category is Category.STARTS:
+            rows = rows.filter(who__in=match_creators(actor))
+        elif actor:
+            rows = rows.filter(who__in=expand_actor_name(actor))
+        found += rows.values_list(*columns, named=True)[:limit]
+    newest = sorted(found, key=lambda row: row.at, reverse=True)[:limit]
+
+    event_ids = [row.event_id for row in newest if row.event_id is not None]
+    decisions = models.ExportAttemptEvent.objects.in_bulk(event_ids)
     return [
-        LogLine(at, who, what, subject, note, export_id, decisions.get(event_id), owner)
-        for at, who, what, subject, note, export_id, owner, event_id in newest
+        LogLine(
+            at=row.at,
+            who=row.who,
+            what=row.what,
+            subject=row.subject,
+            note=row.note,
+            export_id=row.export_id,
+            decision=decisions.get(row.event_id),
+            tenant_id=row.owner,
+        )
+        for row in newest
     ]
 
 
@@ -127,13 +142,18 @@ def _select(rows: QuerySet[Any], **columns: Any) -> QuerySet[Any]:
         "export_id": Value(None, UUIDField()),
         "event_id": Value(None, BigIntegerField()),
     }
-    expressions = {name: F(each) if isinstance(each, str) else each for name, each in (defaults | columns).items()}
+    expressions = defaults | columns
+    for name, value in expressions.items():
+        if isinstance(value, str):
+            expressions[name] = F(value)
     annotated: QuerySet[Any] = rows.annotate(**expressions)
     return annotated
 
 
 def _label(column: str, labels: dict[Any, str], default: str) -> Case:
-    return Case(*(When(Q((column, key)), then=Value(label)) for key, label in labels.items()), default=Value(default))
+    """Return an SQL expression that looks up the value of `column` in `labels`."""
+    cases = [When(Q((column, value)), then=Value(label)) for value, label in labels.items()]
+    return Case(*cases, default=Value(default))
 
 
 def _join(*parts: Any) -> Concat:
@@ -144,14 +164,16 @@ def _filter_entries(category: str) -> QuerySet[models.AuditEntry]:
     entries = models.AuditEntry.objects.all()
     if not category:
         return entries
-    for each, condition in _ENTRY_CATEGORIES.items():
-        if each == category:
+    for candidate, condition in _ENTRY_CATEGORIES.items():
+        if candidate == category:
             return entries.filter(condition)
         entries = entries.exclude(condition)
     return entries.none()
 
 
 def _list_sources(category: str) -> Iterator[tuple[str, QuerySet[Any]]]:
+    """Yield each queryset that contributes to the audit log, with the category of its rows."""
+    # This table has rows of several categories, so it is narrowed to the one that was asked for.
     entries = _select(
         _filter_entries(category),
         who="actor",
@@ -162,10 +184,14 @@ def _list_sources(category: str) -> Iterator[tuple[str, QuerySet[Any]]]:
     )
     yield category, entries
     yield Category.STARTS, _select_started_exports()
-    yield from ((Category.EXPORTS, rows) for rows in _list_export_sources())
-    yield from ((Category.RECONCILIATION, rows) for rows in _list_reconciliation_sources())
-    yield from ((Category.CONTRACTS, rows) for rows in _list_contract_sources())
-    yield from ((Category.HOLDS, rows) for rows in _list_hold_sources())
+    for rows in _list_export_sources():
+        yield Category.EXPORTS, rows
+    for rows in _list_reconciliation_sources():
+        yield Category.RECONCILIATION, rows
+    for rows in _list_contract_sources():
+        yield Category.CONTRACTS, rows
+    for rows in _list_hold_sources():
+        yield Category.HOLDS, rows
 
 
 _EXPORT_COLUMNS = {"subject": "job__destination__name", "export_id": "job_id", "owner": "job__tenant_id"}

@@ -22,6 +22,13 @@ def find_overdue_backup() -> datetime | None:
     """Return since when a daily backup has been overdue, or None if none is."""
     if not get_settings().daily_backups:
         return None
-    # The first backup is due from the installation or its last upgrade.
-    last: datetime = find_last_backup() or execute("SELECT max(applied) FROM django_migrations", prepare=False)[0][0]
-    return last + MAX_BACKUP_AGE if last + MAX_BACKUP_AGE < timezone.now() else None
+
+    counted_from = find_last_backup()
+    if counted_from is None:
+        # The first backup is due from the installation or its last upgrade.
+        [(counted_from,)] = execute("SELECT max(applied) FROM django_migrations", prepare=False)
+
+    deadline = counted_from + MAX_BACKUP_AGE
+    if deadline < timezone.now():
+        return deadline
+    return None

@@ -16,12 +16,10 @@ _LIVE = sql.SQL("FROM contacts contact WHERE contact.tenant_id = {} AND contact.
 
 def count_empty_values(fields: Sequence[ContactField]) -> Sequence[int]:
     """Return the number of contacts without a value in each field. The fields must belong to one tenant."""
-    counts = sql.SQL(", ").join(
-        sql.SQL("count(*) FILTER (WHERE {} IS NULL)").format(original_sql(each)) for each in fields
-    )
-    (row,) = execute(
-        sql.SQL("SELECT {} {}").format(counts, _LIVE.format(fields[0].tenant_id)).as_string(), prepare=False
-    )
+    count_empty = sql.SQL("count(*) FILTER (WHERE {} IS NULL)")
+    counts = sql.SQL(", ").join(count_empty.format(original_sql(field)) for field in fields)
+    query = sql.SQL("SELECT {} {}").format(counts, _LIVE.format(fields[0].tenant_id))
+    [row] = execute(query.as_string(), prepare=False)
     return list(row)
 
 
@@ -33,12 +31,19 @@ def filter_contacts(
     If `among` is given, only the contacts with those numbers are tested. Raises SelectionError for an invalid entry.
     """
     fields = get_fields(tenant_id)
-    predicates = [compose_entry(each, fields, time_zone) for each in entries]
+    predicates = [compose_entry(entry, fields, time_zone) for entry in entries]
     if among is not None:
         predicates.append(sql.SQL("contact.id = ANY ({}::bigint[])").format(list(among)))
+
     query = sql.SQL("""
-        WITH matching AS MATERIALIZED (SELECT contact.id, contact.external_id {} AND {})
-        SELECT (SELECT count(*) FROM matching), ARRAY(SELECT id FROM matching ORDER BY external_id OFFSET {} LIMIT {})
-    """).format(_LIVE.format(tenant_id), sql.SQL(" AND ").join(predicates), rows.start, rows.stop - rows.start)
-    ((count, numbers),) = execute(query.as_string(), prepare=False)
+        WITH matching AS MATERIALIZED (SELECT contact.id, contact.external_id {live} AND {conditions})
+        SELECT (SELECT count(*) FROM matching),
+               ARRAY(SELECT id FROM matching ORDER BY external_id OFFSET {offset} LIMIT {limit})
+    """).format(
+        live=_LIVE.format(tenant_id),
+        conditions=sql.SQL(" AND ").join(predicates),
+        offset=rows.start,
+        limit=rows.stop - rows.start,
+    )
+    [(count, numbers)] = execute(query.as_string(), prepare=False)
     return count, list(Contact.objects.filter(id__in=numbers).order_by("external_id"))

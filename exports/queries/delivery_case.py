@@ -1,7 +1,7 @@
 """Loads the contract, files and evidence needed to determine whether an export was delivered."""
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from uuid import UUID
 
@@ -49,21 +49,25 @@ def load_cases(jobs: Sequence[ExportJob]) -> dict[UUID, Case | None]:
             contract_ids[job_id, attempt_id] = contract_id
         else:
             details[job_id, attempt_id].append(detail)
+
     replacements = _load_replacement_files(jobs)
     cases: dict[UUID, Case | None] = {}
     for job in jobs:
-        evidence = details[job.id, job.attempt_id]
         file = read_expected_file(job)
         contract = read_contract(contract_ids.get((job.id, job.attempt_id)))
-        cases[job.id] = None
-        if file is not None and contract is not None:
-            case = build_case(job, contract.proof, file, tuple(map(decode, evidence)))
-            if case.terms.has_reusable_name:
-                others = find_same_name_exports(job, contract.connection.location).distinct("expected_file_sha256")
-                case = replace(case, namesakes=tuple(filter(None, map(read_expected_file, others))))
-            elif job.id in replacements:
-                case = replace(case, namesakes=(replacements[job.id],))
-            cases[job.id] = case
+        if file is None or contract is None:
+            cases[job.id] = None
+            continue
+
+        evidence = tuple(map(decode, details[job.id, job.attempt_id]))
+        case = build_case(job, contract.proof, file, evidence)
+        # A file of this name on the server may belong to another export.
+        if case.terms.has_reusable_name:
+            others = find_same_name_exports(job, contract.connection.location)
+            case = replace(case, namesakes=_read_expected_files(others.distinct("expected_file_sha256")))
+        elif job.id in replacements:
+            case = replace(case, namesakes=(replacements[job.id],))
+        cases[job.id] = case
     return cases
 
 
@@ -74,7 +78,11 @@ def _load_replacement_files(jobs: Sequence[ExportJob]) -> dict[UUID | None, Expe
     """
     replaceable = [job.id for job in jobs if job.status != Status.DELIVERING]
     replacements = ExportJob.objects.filter(replaces_job_id__in=replaceable).exclude(status=Status.FAILED)
-    return {each.replaces_job_id: file for each in replacements if (file := read_expected_file(each))}
+    files = {}
+    for replacement in replacements:
+        if file := read_expected_file(replacement):
+            files[replacement.replaces_job_id] = file
+    return files
 
 
 def find_same_name_exports(job: ExportJob, location: str) -> QuerySet[ExportJob]:
@@ -88,17 +96,24 @@ def find_same_name_exports(job: ExportJob, location: str) -> QuerySet[ExportJob]
 
 
 def build_case(job: ExportJob, terms: ProofTerms, file: ExpectedFile, evidence: tuple[Evidence, ...] = ()) -> Case:
-    if file.rows is None and any(control.content is ControlContent.ROW_COUNT for control in terms.control_files):
+    """Return what the proof rules need to judge the delivery of `file`, including the original of a replacement."""
+    needs_row_count = any(control.content is ControlContent.ROW_COUNT for control in terms.control_files)
+    if needs_row_count and file.rows is None:
         file = replace(file, rows=AuthorizedFile.objects.get(pk=str(job.attempt_id)).rows)
-    original = None
+
+    original_file = None
+    original_acknowledged = False
     if job.replaces_job_id is not None:
         original = ExportJob.objects.get(id=job.replaces_job_id, tenant_id=job.tenant_id)
+        original_file = read_expected_file(original)
+        original_acknowledged = any(map(_is_acknowledgment, load_evidence(original)))
+
     return Case(
         terms=terms,
         files=list_files(terms, file),
         evidence=evidence,
-        original=read_expected_file(original) if original else None,
-        original_acknowledged=original is not None and any(map(_is_acknowledgment, load_evidence(original))),
+        original=original_file,
+        original_acknowledged=original_acknowledged,
         may_overwrite=job.overwrite_agreement_ref is not None or terms.overwrites,
     )
 
@@ -107,13 +122,27 @@ def add_earlier_files(job: ExportJob, case: Case) -> Case:
     """Add what a replacement needs to recognize an acknowledgment of the deliveries that it would repeat."""
     if job.replaces_job_id is None:
         return case
-    earlier = ExportJob.objects.authorized_for_key(job.original_id).order_by("delivery_authorized_at")
-    evidence = [record for each in earlier for record in load_evidence(each)]
-    if not any(isinstance(record, AboutToPublish | HistoryLost | Unreadable) for record in evidence):
+
+    earlier_jobs = ExportJob.objects.authorized_for_key(job.original_id).order_by("delivery_authorized_at")
+    evidence: list[Evidence] = []
+    for earlier_job in earlier_jobs:
+        evidence.extend(load_evidence(earlier_job))
+    may_have_published = any(isinstance(record, AboutToPublish | HistoryLost | Unreadable) for record in evidence)
+    if not may_have_published:
         return case
-    stale = next((record.existing_responses for record in evidence if isinstance(record, AboutToPublish)), {})
-    files = tuple(filter(None, map(read_expected_file, earlier)))
-    return replace(case, earlier_files=files, stale_responses=frozenset(stale))
+
+    # A response that was there before the first file was published answers none of these files.
+    stale_responses: frozenset[str] = frozenset()
+    for record in evidence:
+        if isinstance(record, AboutToPublish):
+            stale_responses = frozenset(record.existing_responses)
+            break
+    return replace(case, earlier_files=_read_expected_files(earlier_jobs), stale_responses=stale_responses)
+
+
+def _read_expected_files(jobs: Iterable[ExportJob]) -> tuple[ExpectedFile, ...]:
+    files = map(read_expected_file, jobs)
+    return tuple(file for file in files if file is not None)
 
 
 def read_expected_file(job: ExportJob) -> ExpectedFile | None:
@@ -138,12 +167,14 @@ def load_contract(job: ExportJob) -> Contract | None:
 
 
 def load_contracts(jobs: Sequence[ExportJob]) -> dict[UUID, Contract | None]:
+    """Map each claimed export's ID to the result of `load_contract()`, in one query."""
     claims = ExportAttemptEvent.objects.filter(job_id__in=[job.id for job in jobs], kind=EventKind.CLAIMED)
     versions = dict(claims.values_list("attempt_id", "contract_id"))
     return {job.id: read_contract(versions.get(job.get_attempt_id())) for job in jobs}
 
 
 def load_evidence(job: ExportJob) -> tuple[Evidence, ...]:
+    """Return the delivery evidence of the export's current attempt, oldest first."""
     if job.attempt_id is None:
         return ()
     events = ExportAttemptEvent.objects.filter(

@@ -52,7 +52,9 @@ def describe_evidence(record: evidence.Evidence, sent: ExpectedFile | None = Non
             return f"Uploaded all of {file.final}, and began to publish it."
         case evidence.AboutToPublish(files=files, directly=directly):
             names = ", ".join(file.final for file in files)
-            return f"Started writing {names}." if directly else f"Uploaded {names} under a temporary name."
+            if directly:
+                return f"Started writing {names}."
+            return f"Uploaded {names} under a temporary name."
         case evidence.Published(files=files):
             return " ".join(map(_describe_published, files))
         case evidence.NotPublished(text=text):
@@ -69,16 +71,20 @@ def describe_evidence(record: evidence.Evidence, sent: ExpectedFile | None = Non
             return "A replacement found that this file had arrived, and sent nothing."
         case evidence.Fenced():
             return "A later export started. It prevents this attempt from publishing out of order."
-        case evidence.Acknowledged(accepted=accepted, text=text):
-            return f"The partner {'acknowledged' if accepted else 'rejected'} the file{_quote(text)}."
+        case evidence.Acknowledged(accepted=True, text=text):
+            return f"The partner acknowledged the file{_quote(text)}."
+        case evidence.Acknowledged(text=text):
+            return f"The partner rejected the file{_quote(text)}."
         case evidence.PartnerStatement():
             return _describe_statement(record, sent)
         case evidence.AccessRevoked(reference=reference):
             return f"This attempt can no longer write to the partner ({reference})."
         case evidence.Document(reference=reference, note=note):
             return f"Noted {reference}{_quote(note)}."
-        case evidence.Unreadable(text=text):
-            return "This record is unreadable." if text else "Deleted after the retention period."
+        case evidence.Unreadable(text=text) if text:
+            return "This record is unreadable."
+        case evidence.Unreadable():
+            return "Deleted after the retention period."
         case _:
             assert_never(record)
 
@@ -108,9 +114,9 @@ def _describe_published(file: evidence.PublishedFile) -> str:
         evidence.Reply.NOT_SENT: f"{file.final} was not sent",
     }
     response = f"{replies[file.response.reply]}{_quote(file.response.text)}."
-    return (
-        response if file.after.found is evidence.Found.NO_RESPONSE else f"{response} It {_describe_stat(file.after)}."
-    )
+    if file.after.found is evidence.Found.NO_RESPONSE:
+        return response
+    return f"{response} It {_describe_stat(file.after)}."
 
 
 def _describe_check(stats: Mapping[str, evidence.StatResult]) -> str:
@@ -126,8 +132,10 @@ def _describe_stat(stat: evidence.StatResult) -> str:
             return "is not there"
         case evidence.Found.PRESENT if not stat.is_file:
             return "exists, but is not a file"
+        case evidence.Found.PRESENT if stat.size is None:
+            return "is there"
         case evidence.Found.PRESENT:
-            return "is there" if stat.size is None else f"is there ({format_size(stat.size)})"
+            return f"is there ({format_size(stat.size)})"
         case evidence.Found.HIDDEN:
             return "cannot be seen with this account"
         case evidence.Found.NO_RESPONSE:
@@ -145,22 +153,20 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
     """
     if job.status not in {Status.FAILED, Status.OUTCOME_UNKNOWN}:
         return ""
+
     history = history or load_history(job)
     cause = find_cause(history)
     if job.status == Status.OUTCOME_UNKNOWN:
         return f"{cause} Ask the partner whether {history.name_at_partner} arrived."
+
     transition = history.last_transition
     if transition is not None and is_user_decision(transition):
         actor = format_actor(transition.observed_by)
         return f"{actor} recorded that it did not arrive: {get_decision_reference(transition)}."
+
     match FailureReason(str(job.failure_reason)):
         case FailureReason.BUILD_FAILED:
-            cause_text = (
-                make_printable(transition.detail or "")
-                if transition is not None and transition.kind == EventKind.FAILED
-                else ""
-            )
-            return f"The file could not be built{_quote(cause_text)}. Nothing was sent."
+            return _describe_build_failure(transition)
         case FailureReason.ATTEMPTS_EXHAUSTED:
             return _describe_exhaustion(job, history)
         case FailureReason.NOT_DELIVERED:
@@ -171,6 +177,13 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
             return "The original export had arrived after all, so nothing was sent again."
         case reason:
             assert_never(reason)
+
+
+def _describe_build_failure(transition: ExportAttemptEvent | None) -> str:
+    cause = ""
+    if transition is not None and transition.kind == EventKind.FAILED:
+        cause = make_printable(transition.detail or "")
+    return f"The file could not be built{_quote(cause)}. Nothing was sent."
 
 
 def _describe_exhaustion(job: ExportJob, history: History) -> str:
@@ -186,6 +199,7 @@ def _describe_exhaustion(job: ExportJob, history: History) -> str:
 
 
 def summarize_failure(history: History) -> str:
+    """Return a shorter form of `failure_detail()`, for lists of exports."""
     job = history.job
     transition = history.last_transition
     if job.status == Status.OUTCOME_UNKNOWN:
@@ -209,9 +223,11 @@ def describe_contradiction(history: History) -> str:
 def find_cause(history: History) -> str:
     """Say why a delivery failed, or why its outcome is unknown."""
     records = [history.evidence[event.id] for event in history.attempt_events if event.id in history.evidence]
-    was_recovered = any(event.kind == EventKind.RESOLVED_BY_RECOVERY for event in history.attempt_events)
-    if was_recovered and not any(isinstance(record, evidence.Published | evidence.NotPublished) for record in records):
+    was_recovered = history.find_event(EventKind.RESOLVED_BY_RECOVERY) is not None
+    has_result = any(isinstance(record, evidence.Published | evidence.NotPublished) for record in records)
+    if was_recovered and not has_result:
         return "Our worker was lost during the delivery."
+
     for record in reversed(records):
         match record:
             case evidence.NotPublished(text=text) | evidence.Interrupted(text=text) if text:
@@ -230,6 +246,7 @@ def find_cause(history: History) -> str:
 
 
 def describe_proof(history: History) -> str:
+    """Say how we know that a completed export arrived."""
     transition = history.last_transition
     if transition is None:
         return ""
@@ -237,11 +254,14 @@ def describe_proof(history: History) -> str:
         return f"{format_actor(transition.observed_by)} confirmed it: {get_decision_reference(transition)}."
     if transition.kind == EventKind.RECONCILED:
         return "The partner acknowledged it."
-    return make_printable(transition.explanation) if transition.explanation else ""
+    return make_printable(transition.explanation or "")
 
 
 def is_user_decision(event: ExportAttemptEvent) -> bool:
-    return event.kind in {EventKind.RECONCILED, EventKind.CORRECTED} and (event.observed_by or "").startswith("user:")
+    """Return whether a person reconciled or corrected an export. An acknowledgment can reconcile one too."""
+    if event.kind not in {EventKind.RECONCILED, EventKind.CORRECTED}:
+        return False
+    return event.observed_by is not None and event.observed_by.startswith("user:")
 
 
 def get_decision_reference(event: ExportAttemptEvent) -> str:
@@ -250,6 +270,7 @@ def get_decision_reference(event: ExportAttemptEvent) -> str:
 
 
 def format_detail(event: ExportAttemptEvent) -> str:
+    """Return an event's detail. For a user's decision, add what the evidence proved and the user's justification."""
     detail = event.detail or ""
     remarks = " ".join(filter(None, (_describe_basis(event), event.justification)))
     return f"{detail} ({remarks})" if remarks else detail
@@ -259,8 +280,10 @@ def _describe_basis(event: ExportAttemptEvent) -> str:
     if event.is_self_approved:
         return "Self-approved by the person who reconciled it."
     match event.evidence_conclusion:
+        case None if event.justification:
+            return "The evidence cannot be evaluated."
         case None:
-            return "The evidence cannot be evaluated." if event.justification else ""
+            return ""
         case Conclusion.OUTCOME_UNKNOWN:
             return "The evidence proves neither outcome."
         case conclusion:
@@ -283,11 +306,9 @@ def classify_evidence(
         case evidence.Published(files=(data, *_others)):
             if data.response.reply is evidence.Reply.ACCEPTED:
                 return EvidenceSide.FOR
-            return (
-                EvidenceSide.AGAINST
-                if data.response.reply is evidence.Reply.REFUSED
-                else _classify_stat(data.after, expected, terms)
-            )
+            if data.response.reply is evidence.Reply.REFUSED:
+                return EvidenceSide.AGAINST
+            return _classify_stat(data.after, expected, terms)
         case evidence.LaterCheck(files=stats) if expected is not None and expected.name in stats:
             return _classify_stat(stats[expected.name], expected, terms)
         case evidence.PartnerStatement() if expected is not None and find_differences(record, expected):
@@ -308,10 +329,15 @@ def classify_evidence(
 def _classify_stat(stat: evidence.StatResult, expected: ExpectedFile | None, terms: ProofTerms | None) -> EvidenceSide:
     if stat.found is evidence.Found.ABSENT:
         return EvidenceSide.AGAINST
-    has_size = stat.size is not None and (terms is None or Proof.SIZE in terms.proofs)
-    if stat.found is not evidence.Found.PRESENT or not (has_size or stat.sha256):
+    if stat.found is not evidence.Found.PRESENT:
         return EvidenceSide.INCONCLUSIVE
-    return EvidenceSide.FOR if expected and is_same_file(stat, expected, size_identifies=True) else EvidenceSide.AGAINST
+
+    can_compare_size = stat.size is not None and (terms is None or Proof.SIZE in terms.proofs)
+    if not can_compare_size and not stat.sha256:
+        return EvidenceSide.INCONCLUSIVE
+    if expected and is_same_file(stat, expected, size_identifies=True):
+        return EvidenceSide.FOR
+    return EvidenceSide.AGAINST
 
 
 def find_contradiction(job: ExportJob, late_events: Sequence[ExportAttemptEvent]) -> evidence.Evidence | None:

@@ -39,14 +39,19 @@ def explain_for_partners(contact: Contact) -> Iterator[Answer]:
 
     If the contract selects the contact, a second answer covers the partner's latest one-off selection.
     """
-    for destination in Destination.objects.filter(tenant_id=contact.tenant_id, is_enabled=True).order_by("name"):
-        if (contract := read_contract(destination.active_contract_id)) is None:
+    destinations = Destination.objects.filter(tenant_id=contact.tenant_id, is_enabled=True)
+    for destination in destinations.order_by("name"):
+        contract = read_contract(destination.active_contract_id)
+        if contract is None:
             continue
         answer = _answer(contact, destination, contract, None)
         yield answer
+
         # A narrower selection can leave out the contact that is preferred to this one.
         may_differ = answer.explanation is None or answer.explanation.sent_instead is not None
-        if may_differ and not contract.is_sequential and (request := _find_latest_selection(destination)):
+        if not may_differ or contract.is_sequential:
+            continue
+        if request := _find_latest_selection(destination):
             yield _answer(contact, destination, contract, request)
 
 

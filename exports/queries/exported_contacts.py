@@ -1,5 +1,6 @@
 """Reads the bitmap of the contacts included in an export file (invariant I14)."""
 
+from collections.abc import Iterable, Iterator
 from itertools import islice
 
 from django.db.models import Max
@@ -16,18 +17,25 @@ def list_contact_numbers(job: ExportJob, *, start: int, limit: int) -> list[int]
     """
     if job.delivery_authorized_at is None or job.attempt_id is None:
         return []
+
     # The primary key starts with the part, so the index is only usable if the parts are listed.
     last_part = ExportedContacts.objects.aggregate(last=Max("part", default=0))["last"]
     bitmaps = ExportedContacts.objects.filter(
         attempt_id=job.attempt_id, part__in=range(start // PART_SIZE, last_part + 1)
     )
-    numbers = (
-        bitmap.part * PART_SIZE + offset * 8 + bit
-        for bitmap in bitmaps.order_by("part")[: limit + 1]
-        for offset, byte in enumerate(bytes(bitmap.members))
-        if byte
-        for bit in range(8)
-        if byte >> bit & 1
-    )
-    # Contact numbers start at 1.
-    return list(islice((number for number in numbers if number >= max(start, 1)), limit))
+    # The first part may only have contacts before `start`, so one more part is read.
+    numbers = _read_numbers(bitmaps.order_by("part")[: limit + 1])
+    first = max(start, 1)  # Contact numbers start at 1.
+    wanted = (number for number in numbers if number >= first)
+    return list(islice(wanted, limit))
+
+
+def _read_numbers(bitmaps: Iterable[ExportedContacts]) -> Iterator[int]:
+    """Yield the contact number that each set bit stands for."""
+    for bitmap in bitmaps:
+        for offset, byte in enumerate(bytes(bitmap.members)):
+            if not byte:
+                continue
+            for bit in range(8):
+                if byte & (1 << bit):
+                    yield bitmap.part * PART_SIZE + offset * 8 + bit

@@ -2,7 +2,6 @@
 
 import logging
 import re
-import uuid
 from collections.abc import Iterable
 from uuid import UUID
 
@@ -31,13 +30,19 @@ _FINAL_NAME = re.compile(r"(?:.*/)?(?:contacts-)?(?P<key>[A-Za-z0-9-]{1,200})(?:
 
 def as_uuid(text: str) -> UUID | None:
     """Parse a UUID, or return None so that a malformed ID is treated like an unknown ID."""
-    return uuid.UUID(text) if _UUID.fullmatch(text) else None
+    return UUID(text) if _UUID.fullmatch(text) else None
 
 
 def any_of(column: str, ids: Iterable[UUID] | Iterable[int]) -> Func:
     """Return the condition `column = ANY(ids)`, which Django compiles much faster than `__in` for long lists."""
-    condition = "%(expressions)s)"
-    return Func(F(column), Value(list(ids)), template=condition, arg_joiner=" = ANY(", output_field=BooleanField())
+    # The joiner opens the parenthesis, and the template closes it.
+    return Func(
+        F(column),
+        Value(list(ids)),
+        arg_joiner=" = ANY(",
+        template="%(expressions)s)",
+        output_field=BooleanField(),
+    )
 
 
 def visible_exports(scope: TenantScope) -> QuerySet[ExportJob]:
@@ -67,20 +72,27 @@ def search_exports(rows: QuerySet[ExportJob], text: str, scope: TenantScope) -> 
     Return the exports whose ID, delivery key or file name matches, along with their replacements. If
     there are none, search by the names of exports and partners, and by the start of file names, instead.
     """
-    name = text.strip().rpartition("/")[2].lower()
+    text = text.strip()
+    # People paste whole paths from the partner's server.
+    file_name = text.split("/")[-1].lower()
     files = scope.narrow(ExportJob.objects.alias(file=Lower("expected_file_name"))).values_list("id", flat=True)
-    ids = _find_originals(_extract_keys(text), scope) | set(files.filter(file=name)[:MAX_MATCHES])
-    found = _UUID.search(text)
-    if found:
-        ids |= _find_by_id(uuid.UUID(found.group()), scope)
-    if not ids:
-        partners = scope.narrow(Destination.objects.filter(name__icontains=text.strip()))
-        ids = find_by_name(text.strip(), scope)
-        if len(name) >= MIN_PREFIX_LENGTH:
-            ids.update(files.filter(file__startswith=name).order_by("-created_at")[:MAX_NAME_MATCHES])
-        named = any_of("id", ids) if ids else Q()
-        return rows.filter(Q(destination_id__in=list(partners.values_list("id", flat=True))) | Q(named))
-    return rows.filter(id__in=ids | _find_replacements(ids))
+
+    ids = _find_originals(_extract_keys(text), scope)
+    ids.update(files.filter(file=file_name)[:MAX_MATCHES])
+    if searched_id := _UUID.search(text):
+        ids |= _find_by_id(UUID(searched_id.group()), scope)
+    if ids:
+        return rows.filter(id__in=ids | _find_replacements(ids))
+
+    ids = find_by_name(text, scope)
+    if len(file_name) >= MIN_PREFIX_LENGTH:
+        ids.update(files.filter(file__startswith=file_name).order_by("-created_at")[:MAX_NAME_MATCHES])
+
+    partners = scope.narrow(Destination.objects.filter(name__icontains=text))
+    condition = Q(destination_id__in=list(partners.values_list("id", flat=True)))
+    if ids:
+        condition |= Q(any_of("id", ids))
+    return rows.filter(condition)
 
 
 def filter_by_delivery_key(rows: QuerySet[ExportJob], key: str, scope: TenantScope) -> QuerySet[ExportJob]:
@@ -99,11 +111,12 @@ def sort_by_urgency(rows: QuerySet[ExportJob], limit: int) -> list[UUID]:
         rows.filter(status=Status.QUEUED).order_by("created_at", "id"),
         rows.exclude(status__in=(Status.RUNNING, Status.QUEUED)).order_by(*NEWEST_FIRST.ordering()),
     )
-    ranked = [
+    running, queued, others = (
         part.annotate(rank=Value(rank, IntegerField())).values_list("rank", "created_at", "id")[:limit]
         for rank, part in enumerate(parts)
-    ]
-    return [job_id for _, _, job_id in sorted(ranked[0].union(*ranked[1:], all=True))[:limit]]
+    )
+    ranked = sorted(running.union(queued, others, all=True))
+    return [job_id for _rank, _created_at, job_id in ranked[:limit]]
 
 
 def expand_actor_name(name: str) -> list[str]:
@@ -120,12 +133,8 @@ def match_creators(name: str) -> list[str]:
     For example, "ann" matches `user:ann`. Values that appear on no export are omitted, so the list usually
     contains a single value. Filtering on a single value lets PostgreSQL read the exports in index order.
     """
-    first, *others = (
-        ExportJob.objects.filter(created_by=each)
-        .order_by("-created_at", "-id")
-        .values_list("created_by", flat=True)[:1]
-        for each in expand_actor_name(name)
-    )
+    creators = ExportJob.objects.order_by("-created_at", "-id").values_list("created_by", flat=True)
+    first, *others = (creators.filter(created_by=actor)[:1] for actor in expand_actor_name(name))
     return list(first.union(*others, all=True))
 
 
@@ -134,9 +143,11 @@ def _extract_keys(text: str) -> set[str]:
 
     Each part is returned both as typed and in lowercase.
     """
-    file_name = _FINAL_NAME.fullmatch(text.strip())
-    searched_id = _UUID.search(text)
-    keys = {match.group(group) for match, group in ((file_name, "key"), (searched_id, 0)) if match}
+    keys = set()
+    if file_name := _FINAL_NAME.fullmatch(text):
+        keys.add(file_name["key"])
+    if searched_id := _UUID.search(text):
+        keys.add(searched_id.group())
     return keys | {key.lower() for key in keys}
 
 
@@ -159,12 +170,15 @@ def _find_by_id(searched_id: UUID, scope: TenantScope) -> set[UUID]:
 
     `searched_id` may be the ID of an export, a cancellation request, an outbox message or an HTTP request.
     """
-    rows: tuple[QuerySet[CreationRequest | CancellationRequest | OutboxMessage], ...] = (
+    sources: tuple[QuerySet[CreationRequest | CancellationRequest | OutboxMessage], ...] = (
         CreationRequest.objects.filter(web_request_id=str(searched_id)),
         _filter_by_tenant(CancellationRequest.objects.filter(id=searched_id), scope),
         OutboxMessage.objects.filter(message_id=searched_id),
     )
-    return {searched_id, *(job_id for each in rows for job_id in each.values_list("job_id", flat=True)[:MAX_MATCHES])}
+    ids = {searched_id}
+    for rows in sources:
+        ids.update(rows.values_list("job_id", flat=True)[:MAX_MATCHES])
+    return ids
 
 
 def _filter_by_tenant(rows: Rows, scope: TenantScope) -> Rows:

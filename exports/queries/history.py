@@ -59,7 +59,8 @@ class History:
 
     @cached_property
     def evidence(self) -> dict[int, Evidence]:
-        return {each.id: decode(each.detail) for each in self.events if each.kind == EventKind.DELIVERY_EVIDENCE}
+        """The decoded delivery evidence of all attempts, by event ID."""
+        return {event.id: decode(event.detail) for event in self.events if event.kind == EventKind.DELIVERY_EVIDENCE}
 
     @property
     def attempt_events(self) -> list[ExportAttemptEvent]:
@@ -68,14 +69,18 @@ class History:
     @property
     def last_transition(self) -> ExportAttemptEvent | None:
         """The latest `ExportAttemptEvent` that changed the export's status, or None if there is none."""
-        transitions = [event for event in self.events if event.kind != EventKind.DELIVERY_EVIDENCE]
-        return transitions[-1] if transitions else None
+        for event in reversed(self.events):
+            if event.kind != EventKind.DELIVERY_EVIDENCE:
+                return event
+        return None
 
     @property
     def late_events(self) -> list[ExportAttemptEvent]:
         """The evidence that was recorded after the last change of status."""
         transition = self.last_transition
-        return [event for event in self.events if transition and event.id > transition.id]
+        if transition is None:
+            return []
+        return [event for event in self.events if event.id > transition.id]
 
     def find_event(self, kind: EventKind) -> ExportAttemptEvent | None:
         """Return the current attempt's first event of a kind."""
@@ -92,22 +97,28 @@ class History:
 
     @property
     def since(self) -> datetime:
+        """When the export reached its current status."""
         if self.job.status == Status.REJECTED and self.rejections:
             return self.rejections[-1].recorded_at
         if self.job.status == Status.CANCELED and self.cancellation is not None:
             return self.cancellation.recorded_at
-        return self.job.created_at if self.last_transition is None else self.last_transition.recorded_at
+        if transition := self.last_transition:
+            return transition.recorded_at
+        return self.job.created_at
 
     @property
     def waited_until(self) -> datetime | None:
         """The time at which the export left the queue, or None if it is still queued."""
         if self.job.status == Status.QUEUED:
             return None
-        claims = [event.recorded_at for event in self.events if event.kind == EventKind.CLAIMED]
-        return claims[-1] if claims else self.since
+        for event in reversed(self.events):
+            if event.kind == EventKind.CLAIMED:
+                return event.recorded_at
+        # It was cancelled or rejected in the queue.
+        return self.since
 
     def _cancellation(self, request_id: UUID | None) -> CancellationRequest | None:
-        return next((each for each in self.cancellations if each.id == request_id), None)
+        return next((request for request in self.cancellations if request.id == request_id), None)
 
     @cached_property
     def terms(self) -> list[TermsChange]:
@@ -129,8 +140,10 @@ class History:
         This is normally the final file name. If the partner picked up the file before it was renamed, this is the
         temporary name.
         """
-        collected = [record.collected_as for record in self.evidence.values() if isinstance(record, Published)]
-        return next(filter(None, collected), self.job.expected_file_name)
+        for record in self.evidence.values():
+            if isinstance(record, Published) and record.collected_as:
+                return record.collected_as
+        return self.job.expected_file_name
 
     @property
     def dismissal(self) -> Dismissal | None:
@@ -138,7 +151,9 @@ class History:
 
         This is None if no user has dismissed the export, or if the latest dismissal was undone.
         """
-        return self.dismissals[-1] if self.dismissals and not self.dismissals[-1].is_undone else None
+        if not self.dismissals or self.dismissals[-1].is_undone:
+            return None
+        return self.dismissals[-1]
 
     @property
     def replacement(self) -> ExportJob | None:
@@ -175,7 +190,9 @@ class History:
 
     @cached_property
     def file(self) -> AuthorizedFile | None:
-        return AuthorizedFile.objects.filter(attempt_id=self.job.attempt_id).first() if self.job.attempt_id else None
+        if self.job.attempt_id is None:
+            return None
+        return AuthorizedFile.objects.filter(attempt_id=self.job.attempt_id).first()
 
     @cached_property
     def stored_file(self) -> StoredFile | None:
@@ -190,7 +207,9 @@ class History:
 
     @cached_property
     def progress(self) -> AttemptProgress | None:
-        return AttemptProgress.objects.filter(attempt_id=self.job.attempt_id).first() if self.job.attempt_id else None
+        if self.job.attempt_id is None:
+            return None
+        return AttemptProgress.objects.filter(attempt_id=self.job.attempt_id).first()
 
     @cached_property
     def holds(self) -> list[Hold]:
@@ -198,9 +217,12 @@ class History:
 
         This includes holds on the export's partner, on its tenant, and on all exports.
         """
-        until = Q(created_at__lt=self.waited_until) if self.waited_until else Q()
-        waited = Q(ended_at=None) | Q(ended_at__gt=self.job.created_at)
-        held = Hold.objects.select_related("tenant", "destination").filter(until, waited)
+        held = Hold.objects.select_related("tenant", "destination")
+        held = held.filter(Q(ended_at=None) | Q(ended_at__gt=self.job.created_at))
+        if self.waited_until:
+            held = held.filter(created_at__lt=self.waited_until)
+
+        # The export may have waited for other partners before it was moved.
         destination_ids = {self.job.destination_id, *(change.from_destination_id for change in self.terms)}
         wider = held.filter(destination=None, job_id=None)
         # A UNION can use each scope's index, but an OR cannot.

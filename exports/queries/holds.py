@@ -4,6 +4,7 @@ The cause is either a hold that is stored in the database, or a decision of the 
 """
 
 import logging
+from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime
@@ -77,7 +78,7 @@ def find_holds(jobs: Iterable[ExportJob]) -> dict[UUID, ActiveHold]:
     waiting = {job.id: job for job in jobs if job.status in (Status.QUEUED, Status.DELIVERING)}
     if not waiting:
         return {}
-    found: dict[UUID, list[Hold]] = {}
+
     params = {
         "ids": list(waiting),
         "versions": [job.version for job in waiting.values()],
@@ -85,46 +86,55 @@ def find_holds(jobs: Iterable[ExportJob]) -> dict[UUID, ActiveHold]:
         "tenants": [job.tenant_id for job in waiting.values()],
     }
     holds: Any = Hold.objects.raw(_HOLDS, params)
+    holds_by_job = defaultdict(list)
     for hold in holds:
         if waiting[hold.held_job_id].status == Status.QUEUED or hold.cause in _PARTNER_ERRORS:
-            found.setdefault(hold.held_job_id, []).append(hold)
-    held = {job_id: _to_active_hold(min(job_holds, key=_narrowest)) for job_id, job_holds in found.items()}
-    return held | _find_missing_contracts(
-        [job for job in waiting.values() if job.status == Status.QUEUED and job.id not in held]
-    )
+            holds_by_job[hold.held_job_id].append(hold)
+
+    held = {}
+    for job in waiting.values():
+        if job.id in holds_by_job:
+            held[job.id] = _to_active_hold(min(holds_by_job[job.id], key=_rank_hold))
+        elif job.status == Status.QUEUED:
+            # No hold is stored for a partner without a usable contract.
+            decision = policy.evaluate_contract(job.destination.active_contract_id)
+            if isinstance(decision, policy.PolicyHold):
+                held[job.id] = _from_policy(Scope.DESTINATION, decision)
+    return held
 
 
-def _narrowest(hold: Hold) -> tuple[int, float, datetime]:
+def _rank_hold(hold: Hold) -> tuple[int, float, datetime]:
+    """Return a sort key that puts first the hold to show: the narrowest, and among those the oldest."""
+    width = list(Scope).index(scope_of(hold))
     # A terms edit can add a second delay. The one that ends last decides when the export starts.
-    ends_at = hold.until.timestamp() if hold.cause == HoldCause.DELAYED and hold.until else 0
-    return list(Scope).index(scope_of(hold)), -ends_at, hold.created_at
+    ends_at = 0.0
+    if hold.cause == HoldCause.DELAYED and hold.until:
+        ends_at = hold.until.timestamp()
+    return width, -ends_at, hold.created_at
 
 
 def _to_active_hold(hold: Hold) -> ActiveHold:
     return ActiveHold(
-        hold.id,
-        scope_of(hold),
-        hold.reason,
-        hold.created_by,
-        hold.created_at,
-        hold.until,
-        hold.cause,
-        hold.changed_identity,
+        id=hold.id,
+        scope=scope_of(hold),
+        reason=hold.reason,
+        created_by=hold.created_by,
+        since=hold.created_at,
+        until=hold.until,
+        cause=hold.cause,
+        changed_identity=hold.changed_identity,
     )
 
 
-def _find_missing_contracts(jobs: list[ExportJob]) -> dict[UUID, ActiveHold]:
-    """Return `{export ID: ActiveHold}` for the exports whose destination has no usable contract."""
-    decisions = ((job.id, policy.evaluate_contract(job.destination.active_contract_id)) for job in jobs)
-    return {
-        job_id: _from_policy(Scope.DESTINATION, each)
-        for job_id, each in decisions
-        if isinstance(each, policy.PolicyHold)
-    }
-
-
 def _from_policy(scope: Scope, decision: policy.PolicyHold) -> ActiveHold:
-    return ActiveHold(None, scope, decision.reason, "policy", None, decision.until)
+    return ActiveHold(
+        id=None,
+        scope=scope,
+        reason=decision.reason,
+        created_by="policy",
+        since=None,
+        until=decision.until,
+    )
 
 
 def find_hold(job: ExportJob) -> tuple[ActiveHold | None, tuple[str, ...]]:
@@ -161,6 +171,7 @@ def _evaluate_policy(job: ExportJob) -> policy.Decision | None:
             if decision == policy.PolicyHold(policy.NO_SIGNING_KEY):
                 return None
             return decision
+
         tenant = job.tenant
         destination = job.destination
         reasons = tuple(policy.find_rejection_reasons(is_active=tenant.is_active, is_enabled=destination.is_enabled))
@@ -184,4 +195,6 @@ def scope_of(hold: Hold) -> Scope:
         return Scope.EXPORT
     if hold.destination_id is not None:
         return Scope.DESTINATION
-    return Scope.TENANT if hold.tenant_id is not None else Scope.EVERYTHING
+    if hold.tenant_id is not None:
+        return Scope.TENANT
+    return Scope.EVERYTHING

@@ -54,48 +54,71 @@ class Keyset:
     partitions: tuple[Q, ...] = ()
 
     def ordering(self, *, backwards: bool = False) -> tuple[str, ...]:
-        return tuple(f"-{name}" if self.descending != backwards else name for name in self.columns)
+        """Return the arguments for `order_by()`. The previous page is read `backwards`."""
+        if self._descends(backwards=backwards):
+            return tuple(f"-{name}" for name in self.columns)
+        return self.columns
+
+    def _descends(self, *, backwards: bool) -> bool:
+        if backwards:
+            return not self.descending
+        return self.descending
 
     def page(self, rows: QuerySet[ModelT], size: int, cursor: str | None = None) -> Page[ModelT]:
         """Return a `Page` of up to `size` rows, starting from `cursor`.
 
         Raise InvalidCursorError if the cursor is invalid.
         """
-        position = _parse_cursor(rows.model, self.columns, cursor) if cursor else None
-        if position is None:
-            found = self._fetch(rows, size + 1, backwards=False)
-            return self._page(found[:size], after=len(found) > size, before=False)
-        found = self._fetch(rows.filter(self._build_condition(position)), size + 1, backwards=position.backwards)
+        # One extra row shows whether there is another page.
+        limit = size + 1
+        if not cursor:
+            found = self._fetch(rows, limit, backwards=False)
+            return self._page(found[:size], has_next=len(found) > size, has_previous=False)
+
+        position = _parse_cursor(rows.model, self.columns, cursor)
+        remaining = rows.filter(self._build_condition(position))
+        found = self._fetch(remaining, limit, backwards=position.backwards)
         has_more = len(found) > size
         kept = found[:size]
         if position.backwards:
-            return self._page(kept[::-1], after=True, before=has_more)
-        return self._page(kept, after=has_more, before=True)
+            return self._page(kept[::-1], has_next=True, has_previous=has_more)
+        return self._page(kept, has_next=has_more, has_previous=True)
 
     def _fetch(self, rows: QuerySet[ModelT], limit: int, *, backwards: bool) -> list[ModelT]:
         ordered = rows.order_by(*self.ordering(backwards=backwards))
         if not self.partitions:
             return list(ordered[:limit])
-        found = [row for partition in self.partitions for row in ordered.filter(partition)[:limit]]
-        return sorted(found, key=attrgetter(*self.columns), reverse=self.descending != backwards)[:limit]
 
-    def _page(self, rows: list[ModelT], *, after: bool, before: bool) -> Page[ModelT]:
-        return Page(
-            rows=rows,
-            next_cursor=self._cursor(rows[-1], backwards=False) if rows and after else None,
-            previous_cursor=self._cursor(rows[0], backwards=True) if rows and before else None,
-        )
+        found: list[ModelT] = []
+        for partition in self.partitions:
+            found.extend(ordered.filter(partition)[:limit])
+        found.sort(key=attrgetter(*self.columns), reverse=self._descends(backwards=backwards))
+        return found[:limit]
+
+    def _page(self, rows: list[ModelT], *, has_next: bool, has_previous: bool) -> Page[ModelT]:
+        next_cursor = None
+        if rows and has_next:
+            next_cursor = self._cursor(rows[-1], backwards=False)
+        previous_cursor = None
+        if rows and has_previous:
+            previous_cursor = self._cursor(rows[0], backwards=True)
+        return Page(rows, next_cursor, previous_cursor)
 
     def _build_condition(self, position: _Position) -> Q:
         """Return a filter condition that matches the rows after a cursor position.
 
         It includes a range on the first column, so that PostgreSQL can use an index scan.
         """
-        comparison = "lt" if self.descending != position.backwards else "gt"
+        if self._descends(backwards=position.backwards):
+            past, at_or_past = "lt", "lte"
+        else:
+            past, at_or_past = "gt", "gte"
+
+        # For two columns, `(a, b) > (x, y)` is the same as `a >= x AND (a > x OR b > y)`.
         is_past = Q()
         for column, value in zip(self.columns, position.values, strict=True):
-            is_past |= Q((f"{column}__{comparison}", value))
-        return Q((f"{self.columns[0]}__{comparison}e", position.values[0])) & is_past
+            is_past |= Q((f"{column}__{past}", value))
+        return Q((f"{self.columns[0]}__{at_or_past}", position.values[0])) & is_past
 
     def _cursor(self, row: Model, *, backwards: bool) -> str:
         values = [_field(type(row), name).value_to_string(row) for name in self.columns]

@@ -6,7 +6,8 @@ values that a user entered in a filter condition.
 """
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any, Final
+from datetime import datetime
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from django.utils import timezone
 from rest_framework import serializers
@@ -36,6 +37,13 @@ else:
 EventFormatter = Callable[[ExportAttemptEvent], str]
 
 NO_RECEIPT: Final = "There is no receipt, because no delivery was authorized for this export."
+
+
+class _ReceiptRecord(NamedTuple):
+    at: datetime | None
+    by: str | None
+    kind: str
+    description: str | None
 
 
 class ReceiptFileSerializer(_Serializer):
@@ -149,16 +157,13 @@ def build_receipt(history: History, format_outcome: EventFormatter = format_deta
     job = history.job
     if job.delivery_authorized_at is None:
         return None
-    evidence = [
-        {
-            "at": event.recorded_at,
-            "by": event.observed_by,
-            "kind": record.kind,
-            "description": describe_evidence(record, read_expected_file(job)),
-        }
-        for event in history.attempt_events
-        if (record := history.evidence.get(event.id))
-    ]
+
+    evidence = []
+    for event in history.attempt_events:
+        if record := history.evidence.get(event.id):
+            description = describe_evidence(record, read_expected_file(job))
+            evidence.append(_ReceiptRecord(event.recorded_at, event.observed_by, record.kind, description))
+
     source = {
         "job": job,
         "file": history.file,
@@ -181,26 +186,28 @@ def build_receipt(history: History, format_outcome: EventFormatter = format_deta
 
 
 def _describe_server(history: History) -> ServerFacts | None:
-    contract = read_contract(history.contract_version.id) if history.contract_version else None
-    return contract.connection.describe_server(list(history.evidence.values())) if contract else None
+    if history.contract_version is None:
+        return None
+    contract = read_contract(history.contract_version.id)
+    if contract is None:
+        return None
+    return contract.connection.describe_server(list(history.evidence.values()))
 
 
-def _list_decisions(history: History, format_outcome: EventFormatter) -> list[dict[str, Any]]:
+def _list_decisions(history: History, format_outcome: EventFormatter) -> list[_ReceiptRecord]:
     job = history.job
-    replaced = {"at": job.created_at, "by": job.created_by, "kind": "Replaced", "description": job.replacement_reason}
-    releases = [
-        {
-            "at": hold.ended_at,
-            "by": hold.ended_by,
-            "kind": "Released",
-            "description": f"{hold.reason} {hold.ended_reason}",
-        }
-        for hold in history.holds
-        if hold.cause == HoldCause.GUARD and hold.ended_by not in {None, MAINTENANCE}
-    ]
-    outcomes = [
-        {"at": event.recorded_at, "by": event.observed_by, "kind": event.kind, "description": format_outcome(event)}
-        for event in history.attempt_events
-        if event.kind in {EventKind.RECONCILED, EventKind.CORRECTED}
-    ]
-    return [*([replaced] if job.replaces_job_id else []), *releases, *outcomes]
+    decisions = []
+    if job.replaces_job_id:
+        decisions.append(_ReceiptRecord(job.created_at, job.created_by, "Replaced", job.replacement_reason))
+
+    for hold in history.holds:
+        # A hold that ended by itself was nobody's decision.
+        if hold.cause == HoldCause.GUARD and hold.ended_by not in {None, MAINTENANCE}:
+            description = f"{hold.reason} {hold.ended_reason}"
+            decisions.append(_ReceiptRecord(hold.ended_at, hold.ended_by, "Released", description))
+
+    for event in history.attempt_events:
+        if event.kind in {EventKind.RECONCILED, EventKind.CORRECTED}:
+            description = format_outcome(event)
+            decisions.append(_ReceiptRecord(event.recorded_at, event.observed_by, event.kind, description))
+    return decisions

@@ -24,11 +24,13 @@ def find_awaiting_response(destination_id: UUID, since: datetime) -> QuerySet[Ex
     The `since` argument is the time of the last successful poll. Deadlines are compared with that time rather
     than the current time, so that a rejection is not missed after a pause or an outage.
     """
+    # Each export has the deadline of its own contract version. Versions with equal terms share one condition.
     version_ids: dict[tuple[int, bool], list[UUID]] = defaultdict(list)
     versions = DestinationContract.objects.filter(destination_id=destination_id)
     for version_id, hours, may_reject in versions.values_list("id", "response_hours", "may_reject"):
         if hours is not None:
             version_ids[hours, may_reject].append(version_id)
+
     claims = ExportAttemptEvent.objects.filter(
         job_id=OuterRef("id"), attempt_id=OuterRef("attempt_id"), kind=EventKind.CLAIMED
     )

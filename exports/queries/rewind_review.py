@@ -60,6 +60,7 @@ def list_possible_versions(destination: Destination, rewind: DatabaseRewind) -> 
         decision = get_decision(version)
         if decision is not None and decision.decided_at <= rewind.lost_from:
             break
+
     claims = ExportAttemptEvent.objects.filter(
         job__destination=destination, job__status__in=UNFINISHED, kind=EventKind.CLAIMED
     )
@@ -110,9 +111,14 @@ class PartnerState:
         if self.scan is None or not self.scan.files:
             return {}
         files = dict.fromkeys(self.scan.files, ParsedName(key=None, day=None, number=None))
-        for version in reversed(list_possible_versions(self.destination, self.scan.rewind)):
-            if contract := read_contract(version.id):
-                files |= {name: parsed for name in files if (parsed := parse_name(contract.file_name, name))}
+        oldest_first = reversed(list_possible_versions(self.destination, self.scan.rewind))
+        for version in oldest_first:
+            contract = read_contract(version.id)
+            if contract is None:
+                continue
+            for name in self.scan.files:
+                if parsed := parse_name(contract.file_name, name):
+                    files[name] = parsed
         return files
 
     @property
@@ -142,8 +148,12 @@ class ReviewItem:
 
         This also works for a scheduled run that has no export row in the database.
         """
-        key = self.job.delivery_key if self.job else derive_delivery_key(self.export_id)
-        return self.partner.scan.find_file(key) if self.partner.scan else None
+        scan = self.partner.scan
+        if scan is None:
+            return None
+        if self.job:
+            return scan.find_file(self.job.delivery_key)
+        return scan.find_file(derive_delivery_key(self.export_id))
 
     @property
     def is_absent(self) -> bool:
@@ -193,10 +203,16 @@ class Review:
         scans = {scan.destination_id: scan for scan in RewindScan.objects.filter(rewind=self.rewind)}
         scanned = set(find_scanned_destinations().values_list("id", flat=True))
         destinations = Destination.objects.select_related("tenant").order_by("tenant__name", "name")
-        return {
-            each.id: PartnerState(each, read_contract(each.active_contract_id), scans.get(each.id), each.id in scanned)
-            for each in destinations
-        }
+
+        partners = {}
+        for destination in destinations:
+            partners[destination.id] = PartnerState(
+                destination,
+                contract=read_contract(destination.active_contract_id),
+                scan=scans.get(destination.id),
+                is_scanned=destination.id in scanned,
+            )
+        return partners
 
     @cached_property
     def unfinished(self) -> list[ReviewItem]:
@@ -220,7 +236,10 @@ class Review:
 
         A sequence is omitted if new files can no longer use it.
         """
-        return [sequence for partner in self.partners.values() for sequence in self._find_sequences(partner)]
+        sequences: list[NumberSequence] = []
+        for partner in self.partners.values():
+            sequences.extend(self._find_sequences(partner))
+        return sequences
 
     @property
     def delta_destinations(self) -> list[Destination]:
@@ -228,7 +247,11 @@ class Review:
 
         Their delta baselines are reset when a user finishes reviewing the database rewind.
         """
-        return [each.destination for each in self.partners.values() if each.contract and each.contract.only_changes]
+        return [
+            partner.destination
+            for partner in self.partners.values()
+            if partner.contract and partner.contract.only_changes
+        ]
 
     def _find_undecided_exports(self) -> Iterator[ReviewItem]:
         released = set(self.rewind.releases.values_list("job_id", flat=True))
@@ -252,14 +275,20 @@ class Review:
         contract = partner.contract
         if contract is None or partner.destination.archived_at or not is_numbered(contract.file_name):
             return
+
         is_daily = has_full_date(contract.file_name)
         days = {timezone.localdate(timezone=ZoneInfo(contract.time_zone))}
         if is_daily:
             days |= self._find_past_days(partner, contract)
+
         for day in sorted(days):
-            recorded = next_sequence_number(partner.destination.id, contract, day) - 1
-            found = [each.number or 0 for each in partner.files.values() if not is_daily or each.day in (day, None)]
-            yield NumberSequence(partner.destination, contract, day, is_daily, recorded, max(found, default=0))
+            highest_recorded = next_sequence_number(partner.destination.id, contract, day) - 1
+            highest_found = 0
+            for name in partner.files.values():
+                is_of_another_day = is_daily and name.day not in (day, None)
+                if name.number and not is_of_another_day:
+                    highest_found = max(highest_found, name.number)
+            yield NumberSequence(partner.destination, contract, day, is_daily, highest_recorded, highest_found)
 
     def _find_past_days(self, partner: PartnerState, contract: Contract) -> set[date]:
         """Return the past dates whose daily sequence numbers might be reused in this partner's file names.
@@ -270,7 +299,13 @@ class Review:
         zone = ZoneInfo(contract.time_zone)
         first = timezone.localdate(self.rewind.lost_from, zone)
         last = timezone.localdate(self.rewind.detected_at, zone)
-        days = {first, *(last - timedelta(days=age) for age in range(MAX_LOST_DAYS))}
-        days |= {each.day for each in partner.files.values() if each.day}
-        waiting = [item.job for item in self.unfinished if item.job and item.partner is partner]
-        return {day for day in days if day >= first} | {find_file_time(job, contract).date() for job in waiting}
+
+        recent_days = {last - timedelta(days=age) for age in range(MAX_LOST_DAYS)}
+        days_on_server = {name.day for name in partner.files.values() if name.day}
+        days = {day for day in recent_days | days_on_server if day > first}
+        days.add(first)
+
+        for item in self.unfinished:
+            if item.job and item.partner is partner:
+                days.add(find_file_time(item.job, contract).date())
+        return days

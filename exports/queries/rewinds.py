@@ -36,7 +36,9 @@ def find_disclosure_gaps(tenant_id: UUID) -> list[DisclosureGap]:
     """
     with_files = RewindScan.objects.filter(destination__tenant_id=tenant_id).exclude(files=[])
     scans = with_files.select_related("destination").order_by("destination__name")
-    return [
-        DisclosureGap(rewind.lost_from, rewind.detected_at, [scan for scan in scans if scan.rewind_id == rewind.pk])
-        for rewind in DatabaseRewind.objects.order_by("-detected_at")
-    ]
+
+    gaps = []
+    for rewind in DatabaseRewind.objects.order_by("-detected_at"):
+        own_scans = [scan for scan in scans if scan.rewind_id == rewind.pk]
+        gaps.append(DisclosureGap(rewind.lost_from, rewind.detected_at, own_scans))
+    return gaps

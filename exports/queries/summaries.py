@@ -1,7 +1,9 @@
 """Loads export details that are stored outside the `ExportJob` table."""
 
 from collections.abc import Mapping, Sequence
-from typing import Any, Final
+from datetime import datetime
+from typing import Any, Final, NamedTuple
+from uuid import UUID
 
 from rest_framework import serializers
 
@@ -26,20 +28,35 @@ _SUMMARIES: Final = """
     WHERE j.id = ANY (%(ids)s::uuid[])"""
 
 
+class _Summary(NamedTuple):
+    job_id: UUID
+    not_before: datetime | None
+    selection_id: UUID | None
+    name: str | None
+    column_values: dict[str, str] | None
+    contact_count: int | None
+    counts: dict[str, Any] | None
+    last_transition_at: datetime | None
+
+
 def attach_summaries(jobs: Sequence[ExportJob]) -> None:
+    """Set the attributes that come from other tables, such as `name` and `ended_at`, on many exports at once."""
     by_id = {job.id: job for job in jobs}
     rows = execute(_SUMMARIES, {"ids": list(by_id)}, prepare=False)
-    selections = Selection.objects.in_bulk({selection_id for _, _, selection_id, *_ in rows} - {None})
-    for job_id, not_before, selection_id, name, column_values, contact_count, counts, last_transition_at in rows:
-        job = by_id[job_id]
-        job.not_before = not_before
-        job.name = name or ""
-        job.column_values = column_values or {}
-        job.selection = selections.get(selection_id)
+    summaries = [_Summary(*row) for row in rows]
+    selection_ids = {summary.selection_id for summary in summaries if summary.selection_id}
+    selections = Selection.objects.in_bulk(selection_ids)
+
+    for summary in summaries:
+        job = by_id[summary.job_id]
+        job.not_before = summary.not_before
+        job.name = summary.name or ""
+        job.column_values = summary.column_values or {}
+        job.selection = selections.get(summary.selection_id)
         # The export may have advanced since its row was read. Stay consistent with that row.
-        job.contact_count = contact_count if job.delivery_authorized_at else None
-        job.counts = counts if job.delivery_authorized_at else None
-        job.ended_at = last_transition_at if job.status in TERMINAL else None
+        job.contact_count = summary.contact_count if job.delivery_authorized_at else None
+        job.counts = summary.counts if job.delivery_authorized_at else None
+        job.ended_at = summary.last_transition_at if job.status in TERMINAL else None
 
 
 def list_waterfall(counts: Mapping[str, Any] | None) -> list[WaterfallLine] | None:

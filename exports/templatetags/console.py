@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator
 from datetime import datetime
-from typing import Any
+from typing import Any, NamedTuple
 
 from django import forms, template
 from django.forms.formsets import BaseFormSet
@@ -56,14 +56,18 @@ def cancellation_outcome(outcome: str) -> str:
 @register.filter
 def number(value: float | str | None) -> str:
     """Format a number with thousands separators. Return a dash if the value is missing."""
-    return f"{value:,}" if isinstance(value, int | float) else value or NO_VALUE
+    if isinstance(value, int | float):
+        return f"{value:,}"
+    return value or NO_VALUE
 
 
 @register.filter
 def signed(value: int | None) -> str:
     """Format a change in a number with its sign. Return an empty string if the value is missing."""
-    if not value:
-        return "" if value is None else "0"
+    if value is None:
+        return ""
+    if value == 0:
+        return "0"
     return f"{value:+,}".replace("-", "\N{MINUS SIGN}")
 
 
@@ -90,8 +94,10 @@ def badge(label: str, tone: str = "grey", mark: str = "") -> dict[str, Any]:
 
 @register.inclusion_tag("components/badge.html")
 def status_badge(status: Badge | str) -> dict[str, Any]:
-    found = status if isinstance(status, Badge) else BADGES[status]
-    return badge(found.label, found.tone, found.mark)
+    """Render a `Badge`, or the badge of a `Status`."""
+    if not isinstance(status, Badge):
+        status = BADGES[status]
+    return badge(status.label, status.tone, status.mark)
 
 
 @register.inclusion_tag("components/status_bars.html")
@@ -100,8 +106,12 @@ def status_bars(statuses: list[str], *, are_downloads: bool) -> dict[str, Any]:
 
     `statuses` contains the status of each export, newest first.
     """
-    badges = {**BADGES, Status.COMPLETED: STORED} if are_downloads else BADGES
-    summary = ", ".join(f"{badges[status].label}: {count}" for status, count in Counter(statuses).most_common())
+    badges = dict(BADGES)
+    if are_downloads:
+        badges[Status.COMPLETED] = STORED
+
+    counts = Counter(statuses).most_common()
+    summary = ", ".join(f"{badges[status].label}: {count}" for status, count in counts)
     return {"badges": [badges[status] for status in reversed(statuses)], "summary": summary}
 
 
@@ -132,27 +142,49 @@ def empty_values(context: template.RequestContext, formset: GroupingFormSet) -> 
     return {"prefix": formset.prefix, "warnings": warnings}
 
 
+class _FormError(NamedTuple):
+    anchor: str
+    """The ID of the input to link to, or empty if there is none."""
+    message: object
+
+
 @register.inclusion_tag("components/error_summary.html")
 def error_summary(*sources: object, is_draft_saved: bool = False) -> dict[str, Any]:
     """Render a list of the errors in the given forms and formsets. Field errors link to their fields."""
-    return {
-        "errors": [error for source in sources for error in _collect_errors(source)],
-        "is_draft_saved": is_draft_saved,
-    }
+    errors: list[_FormError] = []
+    for source in sources:
+        errors.extend(_collect_errors(source))
+    return {"errors": errors, "is_draft_saved": is_draft_saved}
 
 
-def _collect_errors(source: object) -> Iterator[tuple[str, object]]:
+def _collect_errors(source: object) -> Iterator[_FormError]:
+    """Yield the errors of a form or formset. Anything else, such as a variable that the page lacks, has none."""
     if isinstance(source, BaseFormSet):
-        yield from (("", message) for message in source.non_form_errors())
+        for message in source.non_form_errors():
+            yield _FormError("", message)
         for form in source:
             yield from _collect_errors(form)
     elif isinstance(source, forms.BaseForm):
-        for each in source:
-            anchor = f"{each.auto_id}_0" if each.use_fieldset else each.auto_id
-            for message in each.errors:
-                is_generic = message == DEFAULT_REQUIRED_MESSAGE
-                yield "" if each.is_hidden else anchor, f"{each.label}: {message}" if is_generic else message
-        yield from (("", message) for message in source.non_field_errors())
+        for bound_field in source:
+            yield from _collect_field_errors(bound_field)
+        for message in source.non_field_errors():
+            yield _FormError("", message)
+
+
+def _collect_field_errors(bound_field: forms.BoundField) -> Iterator[_FormError]:
+    if bound_field.is_hidden:
+        anchor = ""
+    elif bound_field.use_fieldset:
+        anchor = f"{bound_field.auto_id}_0"  # the first input of the group
+    else:
+        anchor = bound_field.auto_id
+
+    for message in bound_field.errors:
+        if message == DEFAULT_REQUIRED_MESSAGE:
+            # Away from its field, this message does not say what is missing.
+            yield _FormError(anchor, f"{bound_field.label}: {message}")
+        else:
+            yield _FormError(anchor, message)
 
 
 @register.inclusion_tag("components/pagination.html", takes_context=True)
@@ -163,7 +195,9 @@ def pagination(context: template.RequestContext, page: Page[Any]) -> dict[str, A
 @register.simple_tag(takes_context=True)
 def tenant_name(context: template.RequestContext, tenant: object) -> str:
     """Render a tenant's name beside one of its records, unless the user has only one tenant."""
-    return format_html('<span class="tenant">{}</span>', tenant) if has_many_tenants(context.request) else ""
+    if not has_many_tenants(context.request):
+        return ""
+    return format_html('<span class="tenant">{}</span>', tenant)
 
 
 @register.inclusion_tag("components/tenant_input.html", takes_context=True)
