@@ -49,16 +49,21 @@ def _list_blocked_partners(request: HttpRequest, scope: TenantScope) -> Iterator
     """
     if not may(request, "view_exportjob", "view_destinationcontract"):
         return
-    queues = {each.item.destination.id: each for each in get_stalls(request) if each.work is Work.EXPORTS}
+
+    queues = {stall.item.destination.id: stall for stall in get_stalls(request) if stall.work is Work.EXPORTS}
     action = "Review" if may(request, "confirm_destinationcontract") else "Open"
+
     for version in find_proposals(scope):
         partner = version.destination
         summary = f"Contract version {version.version} needs approval."
         if partner.active_contract_id is None and partner.id in queues:
+            # Its exports wait for this approval, so one item covers both.
             summary += f" {_count_waiting(queues.pop(partner.id).item)}"
         url = reverse("admin:exports_destinationcontract_change", args=[version.id])
         yield AttentionItem("blue", "Approval", partner.name, summary, version.created_at, action, url)
-    yield from (_describe_waiting(request, stall) for stall in queues.values())
+
+    for stall in queues.values():
+        yield _describe_waiting(request, stall)
 
 
 def _count_waiting(waiting: Waiting) -> str:
@@ -68,15 +73,21 @@ def _count_waiting(waiting: Waiting) -> str:
 
 def _describe_waiting(request: HttpRequest, stall: Stall) -> AttentionItem:
     waiting: Waiting = stall.item
-    held = None if stall.cause in OUTAGES else waiting.held
-    label = label_hold(held) if held and not held.is_full else stall.work.label
+    held = waiting.held
+    if stall.cause in OUTAGES:
+        # During an outage, ending the hold would not start the exports.
+        held = None
+
+    label = stall.work.label
+    if held and not held.is_full:
+        label = label_hold(held)
+    summary = f"{_count_waiting(waiting)} {stall.reason}"
     action, url = _choose_waiting_action(request, waiting.destination, held)
-    return AttentionItem(
-        "amber", label, stall.subject, f"{_count_waiting(waiting)} {stall.reason}", stall.since, action, url
-    )
+    return AttentionItem("amber", label, stall.subject, summary, stall.since, action, url)
 
 
 def _choose_waiting_action(request: HttpRequest, partner: Destination, held: ActiveHold | None) -> tuple[str, str]:
+    """Return the label and URL of the button beside a partner's waiting exports."""
     if held is None:
         return "Check health", reverse("admin:health")
     if held.is_full:
@@ -118,7 +129,11 @@ so their queries must use an index and a row limit.
 
 @per_request
 def _run_providers(request: HttpRequest) -> list[AttentionItem]:
-    return [item for provider in PROVIDERS for item in provider(request, selected_scope(request))]
+    scope = selected_scope(request)
+    items: list[AttentionItem] = []
+    for provider in PROVIDERS:
+        items.extend(provider(request, scope))
+    return items
 
 
 def count_items(request: HttpRequest) -> int:
@@ -187,14 +202,14 @@ def list_items(request: HttpRequest, max_exports: int) -> list[AttentionItem]:
     3. All other entries from `PROVIDERS`.
     """
     jobs = ExportJob.objects.select_related("tenant", "destination").filter(any_of("id", find_undecided(request)))
+
     oldest = list(jobs.order_by("created_at", "id")[:max_exports])
     exports = [_describe_export(steps) for steps in list_next_steps(request, oldest)]
-    others = _run_providers(request)
-    return [
-        *(item for item in others if item.tone == "red"),
-        *exports,
-        *(item for item in others if item.tone != "red"),
-    ]
+
+    provided = _run_providers(request)
+    errors = [item for item in provided if item.tone == "red"]
+    others = [item for item in provided if item.tone != "red"]
+    return errors + exports + others
 
 
 def _describe_export(steps: NextSteps) -> AttentionItem:

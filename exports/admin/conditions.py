@@ -5,7 +5,7 @@ import json
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from itertools import groupby
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from django import forms
 from django.db import OperationalError
@@ -39,7 +39,7 @@ from exports.models import ContactField, IdentifierList
 from exports.queries.contacts import count_empty_values
 
 _HINTS: Final = (
-    {name: each.example for name, each in TYPES.items()}
+    {name: traits.example for name, traits in TYPES.items()}
     | dict.fromkeys(WITH_SEVERAL_VALUES, "Separate with commas")
     | dict.fromkeys(WITH_DAYS, "Number of days")
     | dict.fromkeys(WITHOUT_VALUE, "")
@@ -59,7 +59,7 @@ class ConditionForm(RowForm):
         choices=OPERATOR_LABELS,
         required=False,
         widget=TypedSelect.for_options(
-            {name: each.operators for name, each in TYPES.items()} | dict.fromkeys(LIST_FIELDS, WITH_LIST)
+            {name: traits.operators for name, traits in TYPES.items()} | dict.fromkeys(LIST_FIELDS, WITH_LIST)
         ),
     )
     value = forms.CharField(required=False, widget=forms.TextInput({"data-hints": json.dumps(_HINTS)}))
@@ -75,7 +75,9 @@ class ConditionForm(RowForm):
 
     def from_row(self, row: Row) -> dict[str, Any]:
         values = row.get("values", ())
-        return row | {"value": join_values(values) if row.get("operator") in WITH_SEVERAL_VALUES else "".join(values)}
+        if row.get("operator") in WITH_SEVERAL_VALUES:
+            return row | {"value": join_values(values)}
+        return row | {"value": "".join(values)}
 
     def to_row(self) -> Row:
         row = super().to_row()
@@ -93,10 +95,15 @@ class ConditionForm(RowForm):
         if field is None or self["include_empty"].value():
             return False
         operator = self["operator"].value() or Operator.IS
-        if field.type == FieldType.BOOLEAN:
-            is_yes = normalize(FieldType.BOOLEAN, self["value"].value() or "") == normalize(FieldType.BOOLEAN, "Yes")
-            return bool(operator == (Operator.IS_NOT if is_yes else Operator.IS) and self["value"].value())
-        return operator in {Operator.IS_NOT, Operator.NONE_OF}
+        if field.type != FieldType.BOOLEAN:
+            return operator in {Operator.IS_NOT, Operator.NONE_OF}
+
+        value = self["value"].value()
+        if not value:
+            return False
+        if normalize(FieldType.BOOLEAN, value) == normalize(FieldType.BOOLEAN, "Yes"):
+            return operator == Operator.IS_NOT
+        return operator == Operator.IS
 
     def check_record(self, record: Condition) -> None:
         compose_entry(record, self.contact_fields)
@@ -112,6 +119,34 @@ class ContractConditionForm(ConditionForm):
         self.fields["operator"].choices = offered  # type: ignore[attr-defined]
 
 
+class NumberedRow(NamedTuple):
+    number: int
+    form: RowForm
+
+
+class Section(NamedTuple):
+    """Adjacent rows that either form one group, or are in no group."""
+
+    is_group: bool
+    rows: list[NumberedRow]
+
+
+class EmptyWarning(NamedTuple):
+    """A row that leaves out the contacts without a value in `field`, although it may not read that way."""
+
+    number: int
+    form: RowForm
+    field: ContactField
+    contact_count: int | None
+    """None if the user may not know it, or if counting takes too long."""
+
+
+class _FlatRow(NamedTuple):
+    group: str
+    """Empty if the condition is in no group."""
+    condition: Row
+
+
 class GroupingFormSet(RowFormSet):
     """Edits conditions and groups as one flat list of rows.
 
@@ -120,54 +155,70 @@ class GroupingFormSet(RowFormSet):
     """
 
     def __init__(self, data: QueryDict | None = None, *, contact_fields: Fields, rows: Sequence[Row] = ()) -> None:
-        flat = [
-            condition.model_dump(warnings=False) | {"group": str(index) if isinstance(entry, Group) else ""}
-            for index, entry in enumerate(read_stored(list(rows)))
-            for condition in walk([entry])
-        ]
+        flat = []
+        for index, entry in enumerate(read_stored(list(rows))):
+            group = str(index) if isinstance(entry, Group) else ""
+            flat += [condition.model_dump(warnings=False) | {"group": group} for condition in walk([entry])]
         super().__init__(data, contact_fields=contact_fields, rows=flat)
         self.form_kwargs["list_names"] = _find_list_names(contact_fields)
 
     @property
-    def sections(self) -> list[tuple[bool, list[tuple[int, RowForm]]]]:
-        """Runs of adjacent rows, as (whether they form a group, [(row number, form)])."""
-        runs = groupby(enumerate(self, start=1), key=lambda row: _get_group(row[1]))
-        return [(bool(group), list(rows)) for group, rows in runs]
+    def sections(self) -> list[Section]:
+        numbered = [NumberedRow(number, form) for number, form in enumerate(self, start=1)]
+        runs = groupby(numbered, key=lambda row: _get_group(row.form))
+        return [Section(is_group=bool(group), rows=list(rows)) for group, rows in runs]
 
-    def list_empty_warnings(self, *, may_count: bool) -> list[tuple[int, RowForm, ContactField, int | None]]:
-        """Return (row number, form, field, contacts without a value) for each row that leaves those out unexpectedly.
+    def list_empty_warnings(self, *, may_count: bool) -> list[EmptyWarning]:
+        """Return the warnings about empty values, except for fields that every contact is known to have filled in."""
+        warnings = []
+        for number, form in enumerate(self, start=1):
+            if form.excludes_empty:
+                field = form.contact_fields[form["field"].value()]
+                warnings.append(EmptyWarning(number, form, field, contact_count=None))
+        if not warnings or not may_count:
+            return warnings
 
-        The number of contacts is None if the user may not know it, or if counting takes too long.
-        """
-        rows = [(number, form) for number, form in enumerate(self, start=1) if form.excludes_empty]
-        fields = [form.contact_fields[form["field"].value()] for _, form in rows]
-        counts: Sequence[int | None] = [None] * len(rows)
-        if rows and may_count:
-            with suppress(OperationalError):
-                counts = count_empty_values(fields)
-        return [(*row, field, count) for row, field, count in zip(rows, fields, counts, strict=True) if count != 0]
+        try:
+            counts = count_empty_values([warning.field for warning in warnings])
+        except OperationalError:
+            return warnings
+
+        counted = []
+        for warning, count in zip(warnings, counts, strict=True):
+            if count > 0:
+                counted.append(warning._replace(contact_count=count))
+        return counted
 
     @property
     def rows(self) -> list[Row]:
-        groups = [_get_group(form) for form in self if not form.is_blank]
-        return _nest(zip(groups, super().rows, strict=True))
+        self.check_complete()
+        return _nest(_read_row(form) for form in self if not form.is_blank)
 
     @property
     def items(self) -> list[Entry]:
-        return [(Group if is_group(row) else Condition).model_validate(row) for row in self.rows]
+        entries: list[Entry] = []
+        for row in self.rows:
+            if is_group(row):
+                entries.append(Group.model_validate(row))
+            else:
+                entries.append(Condition.model_validate(row))
+        return entries
 
     def edit(self, command: str) -> list[Row]:
-        rows = [(_get_group(form), form.to_row()) for form in self]
+        rows = [_read_row(form) for form in self]
         with suppress(IndexError, ValueError):
             match command.split("-"):
                 case [self.prefix, "add"]:
-                    rows.append(("", {}))
+                    rows.append(_FlatRow(group="", condition={}))
                 case [self.prefix, "group"]:
-                    rows += [("new", {}), ("new", {})]
+                    # Existing groups are numbered, so this name cannot join one of them.
+                    rows.append(_FlatRow(group="new", condition={}))
+                    rows.append(_FlatRow(group="new", condition={}))
                 case [self.prefix, index, "or"]:
-                    rows.insert(int(index) + 1, (rows[int(index)][0], {}))
+                    group = rows[int(index)].group
+                    rows.insert(int(index) + 1, _FlatRow(group, condition={}))
                 case [self.prefix, index, "empty"]:
-                    rows[int(index)][1]["include_empty"] = True
+                    rows[int(index)].condition["include_empty"] = True
                 case [self.prefix, index, "remove"]:
                     del rows[int(index)]
         return _nest(rows)
@@ -175,21 +226,34 @@ class GroupingFormSet(RowFormSet):
 
 def _find_list_names(fields: Fields) -> dict[str, list[str]]:
     """Return the names of the tenant's lists, by the key that a condition has for their kind."""
-    lists = IdentifierList.objects.filter(tenant_id__in={each.tenant_id for each in fields.values()}).order_by("name")
-    names = {key: [each.name for each in lists if each.kind == kind] for key, kind in LIST_FIELDS.items()}
-    return {key: each for key, each in names.items() if each}
+    tenant_ids = {field.tenant_id for field in fields.values()}
+    lists = IdentifierList.objects.filter(tenant_id__in=tenant_ids).order_by("name")
+
+    names_by_key = {}
+    for key, kind in LIST_FIELDS.items():
+        names = [stored.name for stored in lists if stored.kind == kind]
+        if names:
+            names_by_key[key] = names
+    return names_by_key
 
 
 def _get_group(form: RowForm) -> str:
     return form["group"].value() or ""
 
 
-def _nest(rows: Iterable[tuple[str, Row]]) -> list[Row]:
-    """Turn (group, condition) pairs into stored entries."""
+def _read_row(form: RowForm) -> _FlatRow:
+    return _FlatRow(_get_group(form), form.to_row())
+
+
+def _nest(rows: Iterable[_FlatRow]) -> list[Row]:
+    """Return the conditions as they are stored, where each group is one `any_of` entry."""
     entries: list[Row] = []
-    for group, run in groupby(rows, key=lambda row: row[0]):
-        conditions = [condition for _, condition in run]
-        entries += [{"any_of": conditions}] if group else conditions
+    for group, run in groupby(rows, key=lambda row: row.group):
+        conditions = [row.condition for row in run]
+        if group:
+            entries.append({"any_of": conditions})
+        else:
+            entries.extend(conditions)
     return entries
 
 
@@ -198,17 +262,21 @@ ContractConditionFormSet = make_formset(ContractConditionForm, MAX_CONDITIONS, G
 
 
 def make_rule_inputs(fields: Fields, stored: Row | None) -> dict[str, forms.Field]:
+    """Return the two inputs of a "one row per" rule, which `read_rule()` reads."""
     rule = {"field": "", "prefer": ""} | (stored or {})
     keys = {
         "": "Contact",
         HOUSEHOLD: "Household: same address and family name (suggested for letters)",
         POSTAL_ADDRESS: "Postal address, which can be a whole building",
     }
-    keys |= {
-        key: each.label for key, each in sort_fields(fields) if key != EXTERNAL_ID and not TYPES[each.type].is_category
-    }
-    ranked = ["", *(key for key, each in sort_fields(fields) if TYPES[each.type].superlative)]
-    preferences = {key: describe_preference(key, fields) for key in ranked}
+    preferences = {"": describe_preference("", fields)}
+    for key, field in sort_fields(fields):
+        traits = TYPES[field.type]
+        if key != EXTERNAL_ID and not traits.is_category:
+            keys[key] = field.label
+        if traits.superlative:
+            preferences[key] = describe_preference(key, fields)
+
     # A rule whose field was deleted must fail validation, not disappear.
     keys.setdefault(rule["field"], f"{rule['field']} (missing)")
     preferences.setdefault(rule["prefer"], f"{rule['prefer']} (missing)")
@@ -220,4 +288,6 @@ def make_rule_inputs(fields: Fields, stored: Row | None) -> dict[str, forms.Fiel
 
 def read_rule(form: forms.Form) -> Row | None:
     key = form.cleaned_data.get("merge_by")
-    return {"field": key, "prefer": form.cleaned_data.get("prefer", "")} if key else None
+    if not key:
+        return None
+    return {"field": key, "prefer": form.cleaned_data.get("prefer", "")}

@@ -3,10 +3,9 @@
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from enum import StrEnum
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
-from django.template.defaultfilters import pluralize
-
+from exports.admin.base.formats import counted
 from exports.choices import FieldType
 from exports.contacts.conditions import (
     ADDRESS_RULES,
@@ -63,12 +62,23 @@ def get_field_label(key: str, fields: Fields) -> str:
 
 
 def describe_choice(choice: StrEnum) -> str:
-    return _CHOICE_LABELS.get(choice) or getattr(choice, "label", "") or choice.name.replace("_", " ").capitalize()
+    if choice in _CHOICE_LABELS:
+        return _CHOICE_LABELS[choice]
+    if own_label := getattr(choice, "label", ""):
+        return own_label
+    return choice.name.replace("_", " ").capitalize()
 
 
 def join_values(values: Sequence[str]) -> str:
     """Return a comma-separated list in which ambiguous values are quoted as in CSV."""
-    return ", ".join('"' + value.replace('"', '""') + '"' if {",", '"'} & set(value) else value for value in values)
+    return ", ".join(map(_quote_if_needed, values))
+
+
+def _quote_if_needed(value: str) -> str:
+    if "," not in value and '"' not in value:
+        return value
+    escaped = value.replace('"', '""')
+    return f'"{escaped}"'
 
 
 def describe_condition(entry: Entry, fields: Fields) -> str:
@@ -80,11 +90,20 @@ def _describe_comparison(condition: Condition, fields: Fields) -> str:
     label = OPERATOR_LABELS[condition.operator]
     if kind := LIST_FIELDS.get(condition.field):
         return f"{kind.label} {label} {''.join(condition.values)}"
-    is_date = condition.field in fields and fields[condition.field].type == FieldType.DATE
-    values = join_values([_format_date(each) for each in condition.values] if is_date else condition.values)
-    comparison = label.replace("…", values) if condition.operator in WITH_DAYS else f"{label} {values}".rstrip()
-    or_empty = ", or is empty" if condition.include_empty else ""
-    return f"{get_field_label(condition.field, fields)} {comparison}{or_empty}"
+
+    values = list(condition.values)
+    field = fields.get(condition.field)
+    if field and field.type == FieldType.DATE:
+        values = [_format_date(value) for value in values]
+
+    if condition.operator in WITH_DAYS:
+        # These labels have a gap for the number of days.
+        comparison = label.replace("…", join_values(values))
+    else:
+        comparison = f"{label} {join_values(values)}".rstrip()
+    if condition.include_empty:
+        comparison += ", or is empty"
+    return f"{get_field_label(condition.field, fields)} {comparison}"
 
 
 def _format_date(text: str) -> str:
@@ -102,6 +121,7 @@ def describe_rule(rule: OneRowPer, fields: Fields) -> str:
 
 
 def describe_preference(key: str, fields: Fields) -> str:
+    """Say which contact a "one row per" rule keeps, given the key of the field by which it ranks them."""
     if key not in fields:
         return key or "the contact added first"
     return f"the {TYPES[fields[key].type].superlative} {fields[key].label}"
@@ -112,13 +132,19 @@ def describe_explanation(explanation: Explanation, contact: Contact) -> str:
     step = explanation.step
     if step.entry is None:
         return _STEP_REASONS.get(step.kind, f"{step.label}.")
+
     values = []
     for field in explanation.tested:
         original = contact.get_original(field)
-        invalid = " (invalid)" if original and not contact.get_normalized(field) else ""
-        values.append(f"{field.label} is “{original}”{invalid}." if original else f"{field.label} is empty.")
+        if not original:
+            values.append(f"{field.label} is empty.")
+        elif contact.get_normalized(field):
+            values.append(f"{field.label} is “{original}”.")
+        else:
+            values.append(f"{field.label} is “{original}” (invalid).")
     if explanation.is_unverifiable:
         values.append("The contact has an invalid or incomplete value, which cannot be compared with the list.")
+
     source = "contract" if step.kind is StepKind.CONTRACT_CONDITION else "export"
     condition = describe_condition(step.entry, get_fields(contact.tenant_id))
     return " ".join([f"The {source} requires “{condition}”.", *values])
@@ -138,27 +164,41 @@ def describe_column(column: Column, fields: Fields) -> str:
 def describe_content(column: Column, fields: Fields) -> str:
     if not column.has_contact_data:
         return describe_format(column)
+
+    notes = []
+    if column.format is not ColumnFormat.AS_STORED:
+        notes.append(describe_format(column))
+    if column.joined_with and column.separator != " ":
+        notes.append(f"separated by “{column.separator}”")
+    if column.line:
+        notes.append(f"line {column.line}")
+    if column.max_length:
+        notes.append(f"at most {column.max_length} characters")
+
     text = " + ".join(get_field_label(key, fields) for key in column.field_keys)
-    notes = {
-        describe_format(column): column.format is not ColumnFormat.AS_STORED,
-        f"separated by “{column.separator}”": column.joined_with and column.separator != " ",
-        f"line {column.line}": column.line,
-        f"at most {column.max_length} characters": column.max_length,
-    }
-    if applicable := [note for note, applies in notes.items() if applies]:
-        text += f" ({', '.join(applicable)})"
+    if notes:
+        text += f" ({', '.join(notes)})"
     return text
 
 
 def describe_term(name: str, value: Any, fields: Fields) -> list[str]:
+    """Return the value of a contract's term as text, with one line for each item of a list."""
     if value in (None, "", ()):
-        return ["None: all contacts are sent" if name == "filters" else "None"]
+        if name == "filters":
+            return ["None: all contacts are sent"]
+        return ["None"]
     if isinstance(value, tuple):
-        return [line for item in value for line in describe_term(name, item, fields)]
+        lines = []
+        for item in value:
+            lines += describe_term(name, item, fields)
+        return lines
     if name == "pgp_keys":
         return list(describe_keys(value))
-    shown_as = [each.describe(value) for each in get_term(name).metadata if isinstance(each, ShownAs)]
-    return shown_as or [_describe_value(value, fields)]
+
+    for annotation in get_term(name).metadata:
+        if isinstance(annotation, ShownAs):
+            return [annotation.describe(value)]
+    return [_describe_value(value, fields)]
 
 
 def _describe_value(value: object, fields: Fields) -> str:
@@ -178,36 +218,49 @@ def _describe_value(value: object, fields: Fields) -> str:
     return str(value)
 
 
-def list_changes(
-    before: Contract | None, after: Mapping[str, Any], fields: Fields
-) -> list[tuple[str, list[str], list[str]]]:
-    """Return (label, old lines, new lines) for each contract term that changed.
+class ChangedTerm(NamedTuple):
+    label: str
+    old_lines: list[str]
+    new_lines: list[str]
+
+
+def list_changes(before: Contract | None, after: Mapping[str, Any], fields: Fields) -> list[ChangedTerm]:
+    """Describe each term of `after` that differs from the contract `before`.
 
     If `before` is None, the terms in `after` are compared with their defaults.
     """
     changes = []
     for name, new in after.items():
-        info = get_term(name)
-        default = None if info.is_required() else info.default
-        old = before.flat_terms[name] if before else default
+        term = get_term(name)
+        if before:
+            old = before.flat_terms[name]
+        elif term.is_required():
+            old = None
+        else:
+            old = term.default
+
         # A first version always lists its conditions, so that sending everyone is a visible decision.
         if old != new or (before is None and name == "filters"):
-            changes.append((get_label(name), describe_term(name, old, fields), describe_term(name, new, fields)))
+            old_lines = describe_term(name, old, fields)
+            new_lines = describe_term(name, new, fields)
+            changes.append(ChangedTerm(get_label(name), old_lines, new_lines))
     return changes
 
 
 def describe_counts(counts: BuildCounts, fields: Fields) -> Iterator[str]:
     """Yield what the waterfall does not show: invalid and cut values, and omitted removals (invariant I13)."""
     if count := counts.untold:
-        yield f"The partner is not told about {count:,} contact{pluralize(count)} that left the selection"
+        yield f"The partner is not told about {counted(count, 'contact')} that left the selection"
     for header, count in counts.cut.items():
         yield f"{header}: {count:,} cut to the maximum length"
     for key, count in counts.invalid.items():
-        treatment = "sent as imported"
-        if blanked := counts.blanked.get(key):
-            treatment = (
-                "written as empty" if blanked == count else f"{blanked:,} written as empty, the rest {treatment}"
-            )
+        blanked = counts.blanked.get(key)
+        if not blanked:
+            treatment = "sent as imported"
+        elif blanked == count:
+            treatment = "written as empty"
+        else:
+            treatment = f"{blanked:,} written as empty, the rest sent as imported"
         yield f"{get_field_label(key, fields)}: {count:,} invalid, {treatment}"
     if count := counts.unmatched_invalid:
         yield f"{count:,} left out: a condition tests an invalid value"

@@ -17,4 +17,6 @@ WITHHELD: Final = "Counting needs the permission to view contacts"
 
 def may_count(request: HttpRequest, contract: SelectionTerms, approved: SelectionTerms | None) -> bool:
     """Return whether the user may view contacts, or the contract has the same conditions as the approved one."""
-    return may(request, "view_contact") or (approved is not None and contract.filters == approved.filters)
+    if may(request, "view_contact"):
+        return True
+    return approved is not None and contract.filters == approved.filters

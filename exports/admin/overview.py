@@ -61,7 +61,9 @@ class SwitchTenantView(Page[Any]):
         tenant = selected_tenant(request)
         request.session[TENANT_FIELD] = str(tenant.id) if tenant else ""
         url = request.GET.get("next", "")
-        return HttpResponseRedirect(url if is_local_url(url) else self.get_back_url())
+        if not is_local_url(url):
+            url = self.get_back_url()
+        return HttpResponseRedirect(url)
 
 
 def _summarize(request: HttpRequest) -> dict[str, Any]:
@@ -72,10 +74,13 @@ def _summarize(request: HttpRequest) -> dict[str, Any]:
     contacts = sum(count_contacts(store) for store in stores)
     partners = _load_partners(scope)
     is_set_up = any(partner.last_delivered_at for partner in partners) or delivered.exists()
+
+    # The tenants to warn about if nobody would be notified of their problems.
     tenants = scope.narrow(Tenant.objects.order_by("name"), "id")
     if is_set_up:  # Someone who starts every export by hand sees its problems.
         scheduled = Schedule.objects.filter(next_run_at__isnull=False, destination__is_enabled=True)
         tenants = tenants.filter(id__in=scheduled.values("destination__tenant_id"))
+
     return {
         "checklist": [] if is_set_up else _build_checklist(request, partners, contacts),
         "unreachable": list(find_unreachable(tenants)[:MAX_ITEMS]),
@@ -93,11 +98,13 @@ def _summarize(request: HttpRequest) -> dict[str, Any]:
 
 
 def _load_partners(scope: TenantScope) -> list[Any]:
+    """Return the enabled partners with their recent activity. One more than is shown tells that there are others."""
     exports = ExportJob.objects.filter(destination_id=OuterRef("id")).order_by("-created_at", "-id")
     file_rows = Subquery(AuthorizedFile.objects.filter(attempt_id=OuterRef("attempt_id")).values("rows"))
     delivered = exports.filter(status=Status.COMPLETED, delivery_authorized_at__isnull=False)
     latest = delivered.order_by("-delivery_authorized_at")
     schedules = Schedule.objects.filter(destination_id=OuterRef("id")).order_by("next_run_at")
+
     partners = scope.narrow(Destination.objects.filter(is_enabled=True)).annotate(
         recent_statuses=ArraySubquery(exports.values("status")[:MAX_RECENT_EXPORTS]),
         last_delivered_at=Subquery(latest.values("delivery_authorized_at")[:1]),
@@ -112,6 +119,13 @@ def _build_checklist(request: HttpRequest, partners: list[Destination], contacts
         return reverse(f"admin:{url_name}", args=args) if may(request, permission) else ""
 
     is_approved = any(partner.active_contract_id for partner in partners)
+    approval_url = ""
+    if partners:
+        approval_url = link("confirm_destinationcontract", "exports_destination_change", partners[0].id)
+    export_url = ""
+    if is_approved:
+        export_url = link("add_exportjob", "exports_exportjob_start")
+
     return [
         SetupStep(
             "Import contacts",
@@ -128,13 +142,13 @@ def _build_checklist(request: HttpRequest, partners: list[Destination], contacts
         SetupStep(
             "Approve the contract",
             "Nothing is sent to a partner until its contract is approved.",
-            link("confirm_destinationcontract", "exports_destination_change", partners[0].id) if partners else "",
+            approval_url,
             is_done=is_approved,
         ),
         SetupStep(
             "Send the first export",
             "Start it now. Afterwards, add a schedule to repeat it.",
-            link("add_exportjob", "exports_exportjob_start") if is_approved else "",
+            export_url,
             is_done=False,
         ),
     ]

@@ -9,13 +9,13 @@ from typing import Any, Final
 from urllib.parse import quote
 
 from django import forms
-from django.core.exceptions import NON_FIELD_ERRORS, BadRequest, ValidationError
+from django.core.exceptions import NON_FIELD_ERRORS, ValidationError
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
-from django.template.defaultfilters import pluralize
 
 from exports.actions.create_export import MAX_NAME_LENGTH
 from exports.admin.base.access import may, tenant_scope
+from exports.admin.base.formats import counted
 from exports.admin.base.forms import ActionForm, DestinationField
 from exports.admin.base.views import FormPage
 from exports.admin.conditions import ConditionFormSet, make_rule_inputs, read_rule
@@ -35,6 +35,7 @@ _SELECTION_INPUTS: Final = ("destination", "external_ids", "merge_by", "prefer",
 
 
 def name_value_input(header: str) -> str:
+    """Return the name of the input in which a user enters the value of a per-export column."""
     return f"value-{quote(header, safe='')}"
 
 
@@ -47,12 +48,11 @@ def describe_selection(selection: Selection) -> list[str]:
     if rule := get_rule(selection):
         lines.append(f"One row per {describe_rule(rule, fields)}")
     if selection.numbers is not None:
-        count = len(selection.numbers)
-        lines.append(f"{count:,} contact{pluralize(count)} listed by ID")
-    if count := selection.unknown_count:
-        lines.append(f"{count:,} unknown ID{pluralize(count)} left out")
-    if count := selection.erased_count:
-        lines.append(f"{count:,} value{pluralize(count)} erased")
+        lines.append(f"{counted(len(selection.numbers), 'contact')} listed by ID")
+    if selection.unknown_count:
+        lines.append(f"{counted(selection.unknown_count, 'unknown ID')} left out")
+    if selection.erased_count:
+        lines.append(f"{counted(selection.erased_count, 'value')} erased")
     return lines
 
 
@@ -68,11 +68,16 @@ class PartnerField(DestinationField):
         self.error_messages["invalid_choice"] = "This partner is not available. Choose another."
 
     def label_from_instance(self, obj: Destination) -> str:
-        return f"{obj.name} ({obj.tenant.name})" if self._has_several_tenants else obj.name
+        if self._has_several_tenants:
+            return f"{obj.name} ({obj.tenant.name})"
+        return obj.name
 
     @cached_property
     def _has_several_tenants(self) -> bool:
-        return self.queryset is not None and len(self.queryset.order_by().values("tenant_id").distinct()[:2]) > 1
+        if self.queryset is None:
+            return False
+        tenants = self.queryset.order_by().values("tenant_id").distinct()
+        return len(tenants[:2]) > 1
 
 
 class SelectionForm(ActionForm):
@@ -109,16 +114,22 @@ class SelectionForm(ActionForm):
         self.may_view_contacts = may_view_contacts
         self.selection: Selection | None = None
         self.unknown_ids: list[str] = []
+
+        # The other inputs depend on the partner, so it is read before validation.
         self.fields["destination"] = PartnerField(queryset=partners, label="Partner")
-        self.partner = partners.filter(id__in=[as_uuid(str(self["destination"].value()))]).first()
-        self.contract = read_contract(self.partner.active_contract_id) if self.partner else None
-        self.contact_fields = get_fields(self.partner.tenant_id) if self.partner else {}
-        self.value_names = {
-            header: name_value_input(header) for header in (self.contract.per_export_headers if self.contract else ())
-        }
-        for header, name in self.value_names.items():
-            messages = {"invalid": f"{header}: {COLUMN_VALUE_RULE}", "required": f"Fill in “{header}”."}
-            self.fields[name] = forms.RegexField(COLUMN_VALUE, label=header, strip=True, error_messages=messages)
+        partner_id = as_uuid(str(self["destination"].value()))
+        self.partner = partners.filter(id=partner_id).first() if partner_id else None
+        self.contract = None
+        self.contact_fields = {}
+        if self.partner:
+            self.contract = read_contract(self.partner.active_contract_id)
+            self.contact_fields = get_fields(self.partner.tenant_id)
+
+        self.value_names: dict[str, str] = {}
+        if self.contract:
+            for header in self.contract.per_export_headers:
+                self._add_value_input(header)
+
         if not (self.contract and self.contract.one_row_per):
             self.fields.update(make_rule_inputs(self.contact_fields, previous.one_row_per if previous else None))
         self.conditions = ConditionFormSet(
@@ -131,6 +142,12 @@ class SelectionForm(ActionForm):
             label = f"Keep the contacts already listed ({len(previous.numbers):,})"
             self.fields["keep_list"] = forms.BooleanField(label=label, required=False, initial=True)
 
+    def _add_value_input(self, header: str) -> None:
+        name = name_value_input(header)
+        messages = {"invalid": f"{header}: {COLUMN_VALUE_RULE}", "required": f"Fill in “{header}”."}
+        self.fields[name] = forms.RegexField(COLUMN_VALUE, label=header, strip=True, error_messages=messages)
+        self.value_names[header] = name
+
     @property
     def value_inputs(self) -> list[forms.BoundField]:
         return [self[name] for name in self.value_names.values()]
@@ -138,15 +155,20 @@ class SelectionForm(ActionForm):
     @property
     def column_values(self) -> dict[str, str]:
         """After validation, the valid values of the contract's per-export columns, by header."""
-        return {
-            header: self.cleaned_data[name] for header, name in self.value_names.items() if name in self.cleaned_data
-        }
+        values = {}
+        for header, name in self.value_names.items():
+            if name in self.cleaned_data:
+                values[header] = self.cleaned_data[name]
+        return values
 
     @property
     def contract_terms(self) -> list[str]:
+        """The lines that describe which contacts the partner's contract selects."""
         if self.contract is None:
             return []
-        lines = [describe_condition(each, self.contact_fields) for each in self.contract.filters] or ["All contacts"]
+        lines = [describe_condition(entry, self.contact_fields) for entry in self.contract.filters]
+        if not lines:
+            lines.append("All contacts")
         if self.contract.one_row_per:
             lines.append(f"One row per {describe_rule(self.contract.one_row_per, self.contact_fields)}")
         return lines
@@ -154,15 +176,23 @@ class SelectionForm(ActionForm):
     @property
     def selection_errors(self) -> list[str]:
         """After validation, the errors that leave it unknown which contacts are selected."""
-        own = [str(error) for name in _SELECTION_INPUTS for error in self.errors.get(name, ())]
-        rows = enumerate(self.conditions, start=1)
-        return [
-            f"Condition {number}: {text}" for number, row in rows for each in row.errors.values() for text in each
-        ] or own
+        errors: list[str] = []
+        for number, row in enumerate(self.conditions, start=1):
+            for messages in row.errors.values():
+                errors.extend(f"Condition {number}: {message}" for message in messages)
+        if errors:
+            # They say more than the form's own "Correct the conditions."
+            return errors
+
+        for name in _SELECTION_INPUTS:
+            errors.extend(map(str, self.errors.get(name, ())))
+        return errors
 
     @property
     def unknown_ids_message(self) -> str:
-        shown = ", ".join(self.unknown_ids[:MAX_SHOWN_IDS]) + (", …" if len(self.unknown_ids) > MAX_SHOWN_IDS else "")
+        shown = ", ".join(self.unknown_ids[:MAX_SHOWN_IDS])
+        if len(self.unknown_ids) > MAX_SHOWN_IDS:
+            shown += ", …"
         return f"Unknown IDs ({len(self.unknown_ids):,}): {shown}"
 
     def clean(self) -> None:
@@ -171,15 +201,20 @@ class SelectionForm(ActionForm):
             return
         if not self.conditions.is_valid():
             raise ValidationError(["Correct the conditions.", *self.conditions.non_form_errors()])
+
         external_ids = self._get_external_ids(self.partner)
-        rule = OneRowPer.model_validate(stored) if (stored := read_rule(self)) else None
+        rule = None
+        if entered_rule := read_rule(self):
+            rule = OneRowPer.model_validate(entered_rule)
         if external_ids is None and not self.conditions.items and rule is None:
             return
+
         request_id = self.cleaned_data.get("request_id") or uuid.uuid4()
         self.selection, unknown_ids = build_selection(
             self.partner.tenant_id, request_id, self.conditions.items, external_ids, rule
         )
-        self.unknown_ids = unknown_ids if self.may_view_contacts else []
+        if self.may_view_contacts:
+            self.unknown_ids = unknown_ids
         try:
             check_selection(self.selection, self.contract)
         except SelectionError as error:
@@ -213,7 +248,8 @@ class SelectionFormView(FormPage[Any]):
 
     def get_initial(self) -> dict[str, Any]:
         ids = list(self.get_partners().values_list("id", flat=True)[:2])
-        return {"destination": self.request.GET.get("destination", ids[0] if len(ids) == 1 else None)}
+        only_partner_id = ids[0] if len(ids) == 1 else None
+        return {"destination": self.request.GET.get("destination", only_partner_id)}
 
     def get_form_kwargs(self) -> dict[str, Any]:
         return super().get_form_kwargs() | {
@@ -225,13 +261,16 @@ class SelectionFormView(FormPage[Any]):
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
         if not self.is_editing():
             return super().post(request, *args, **kwargs)
-        form = self.get_form()
-        if not form.conditions.management_form.is_valid():
-            raise BadRequest("The form is incomplete.")  # A truncated request would read as "no conditions".
-        initial = {field.name: field.data for field in form}
-        initial["conditions"] = form.conditions.edit(request.POST.get("edit", ""))
-        edited = type(form)(**self.get_form_kwargs() | {"data": None, "files": None, "initial": initial})
-        return self.render(form=edited)
+
+        posted = self.get_form()
+        posted.conditions.check_complete()
+        initial = {field.name: field.data for field in posted}
+        initial["conditions"] = posted.conditions.edit(request.POST.get("edit", ""))
+
+        # An unbound form shows the input again without errors.
+        form_kwargs = self.get_form_kwargs() | {"data": None, "files": None, "initial": initial}
+        form_class = type(posted)
+        return self.render(form=form_class(**form_kwargs))
 
     def is_editing(self) -> bool:
         """Return whether the POST request only asks for the form again, with the user's input."""

@@ -123,32 +123,41 @@ class ConsoleSite(AdminSite):
     def __init__(self, name: str = "admin") -> None:
         super().__init__(name)
         audit_account_events()
-        of_transports = (each for kind in TransportKind for each in get_connection_form(kind).export_actions)
-        for action in (*EXPORT_ACTIONS, *of_transports):
+        for action in EXPORT_ACTIONS:
             register_action(action)
+        for kind in TransportKind:
+            for action in get_connection_form(kind).export_actions:
+                register_action(action)
         for model, model_admin in MODEL_ADMINS.items():
             self.register(model, model_admin)
 
     def register(self, model_or_iterable: type[Model] | Iterable[type[Model]], *args: Any, **kwargs: Any) -> None:
-        models = [model_or_iterable] if isinstance(model_or_iterable, type) else list(model_or_iterable)
-        super().register([each for each in models if each._meta.app_label not in HIDDEN_APPS], *args, **kwargs)  # noqa: SLF001 - documented by Django
+        if isinstance(model_or_iterable, type):
+            model_or_iterable = [model_or_iterable]
+        for model in model_or_iterable:
+            if model._meta.app_label not in HIDDEN_APPS:  # noqa: SLF001 - documented by Django
+                super().register(model, *args, **kwargs)
 
     def each_context(self, request: HttpRequest) -> dict[str, Any]:
         context = {**super().each_context(request), "time_zone": timezone.get_current_timezone_name()}
         if not self.has_permission(request):
             return context
+
         context |= {
             "sidebar": build_sidebar(request),
             "attention_count": get_cached_item_count(request),
             "app_version": __version__,
         }
+
         freezes = Hold.objects.filter(cause__in=(HoldCause.FROZEN, HoldCause.REWOUND), ended_at=None)
-        frozen = freezes.order_by("-created_at").first()
-        if frozen is None:
-            return context
-        banner = {"frozen_by": format_actor(frozen.created_by), "may_end_freeze": may_end(request, frozen)}
-        banner["may_review_rewind"] = frozen.cause == HoldCause.REWOUND and may_review(request)
-        return {**context, "frozen": frozen, **banner}
+        if frozen := freezes.order_by("-created_at").first():
+            context |= {
+                "frozen": frozen,
+                "frozen_by": format_actor(frozen.created_by),
+                "may_end_freeze": may_end(request, frozen),
+                "may_review_rewind": frozen.cause == HoldCause.REWOUND and may_review(request),
+            }
+        return context
 
     def get_app_list(self, request: HttpRequest, app_label: str | None = None) -> list[Any]:  # noqa: ARG002 - the framework's signature
         """Return an empty list: the sidebar replaces the admin's model index."""
@@ -182,10 +191,13 @@ class ConsoleSite(AdminSite):
                     response: HttpResponseBase = protected_view(request, *args, **kwargs)
                     if request.method == "POST":
                         invalidate_item_count(request)
-                    return response.render() if isinstance(response, TemplateResponse) else response
+                    if isinstance(response, TemplateResponse):
+                        # Django would render it later, when the user's time zone no longer applies.
+                        response = response.render()
                 except TenantRequiredError:
                     context = self.each_context(request) | {"title": "Choose an organization"}
                     return TemplateResponse(request, "admin/exports/choose_tenant.html", context).render()
+            return response
 
         return wrapper
 
@@ -199,12 +211,14 @@ class ConsoleSite(AdminSite):
             return redirect_to_login(next_url, reverse("account_login"))
         if not super().has_permission(request):
             raise PermissionDenied
-        return redirect("mfa_index" if not self.has_permission(request) else f"{self.name}:index")
+        if not has_second_factor(request.user):
+            return redirect("mfa_index")
+        return redirect(f"{self.name}:index")
 
 
 def _get_time_zone(request: HttpRequest) -> tzinfo:
     """Return the time zone from the cookie set by console.js, or UTC if the cookie is missing or invalid."""
     try:
         return ZoneInfo(request.COOKIES["timezone"])
-    except (KeyError, ValueError, OSError):  # the cookie is missing or invalid
+    except (KeyError, ValueError, OSError):
         return UTC

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
-from typing import assert_never
+from typing import NamedTuple, assert_never
 
 from django.utils import timezone
 from django.utils.html import format_html
@@ -101,12 +101,7 @@ def describe_status(history: History, held: ActiveHold | None = None) -> StatusT
         case Status.RUNNING:
             return _describe_running(history)
         case Status.DELIVERING:
-            detail = "It can no longer be stopped."
-            if held is not None:
-                # Another export may have encountered the problem, so this upload is not necessarily affected.
-                headline = "Sending, but the partner's server has a problem."
-                return StatusText(SERVER_PROBLEM, headline, f"{held.reason} {detail}", held.reason)
-            return StatusText(badge, "Sending.", detail, _describe_progress(history.progress))
+            return _describe_delivering(history, held)
         case Status.COMPLETED:
             return _describe_completed(history)
         case Status.CANCELED:
@@ -132,9 +127,12 @@ def describe_page_status(history: History, held: ActiveHold | None) -> StatusTex
     backup) may have erased the record of a delivery.
     """
     status = describe_status(history, held)
-    if warning := _describe_lost_delivery(history):
-        return replace(status, detail=f"{held.reason} {warning}" if held else warning)
-    return status
+    warning = _describe_lost_delivery(history)
+    if not warning:
+        return status
+    if held:
+        warning = f"{held.reason} {warning}"
+    return replace(status, detail=warning)
 
 
 def _describe_lost_delivery(history: History) -> str:
@@ -153,18 +151,33 @@ def _describe_lost_delivery(history: History) -> str:
     return ""
 
 
+def _describe_delivering(history: History, held: ActiveHold | None) -> StatusText:
+    detail = "It can no longer be stopped."
+    if held is None:
+        return StatusText(BADGES[Status.DELIVERING], "Sending.", detail, _describe_progress(history.progress))
+    # Another export may have encountered the problem, so this upload is not necessarily affected.
+    headline = "Sending, but the partner's server has a problem."
+    return StatusText(SERVER_PROBLEM, headline, f"{held.reason} {detail}", held.reason)
+
+
 def _describe_completed(history: History) -> StatusText:
-    if not history.job.destination.traits.stores_files:
-        return _add_contradiction(StatusText(BADGES[Status.COMPLETED], "Delivered.", describe_proof(history)), history)
-    if (file := history.stored_file) is None:  # It was reconciled after a rewind.
+    if history.job.destination.traits.stores_files:
+        return _describe_stored_file(history)
+    text = StatusText(BADGES[Status.COMPLETED], "Delivered.", describe_proof(history))
+    return _add_contradiction(text, history)
+
+
+def _describe_stored_file(history: History) -> StatusText:
+    file = history.stored_file
+    if file is None:  # It was reconciled after a rewind.
         return StatusText(DOWNLOADED, "Downloaded.", describe_proof(history))
+
     recipient = format_actor(history.job.created_by)
     is_archived = history.job.destination.archived_at is not None
-    offer = (
-        ""
-        if file.ended_by or is_archived
-        else format_html("The file is kept for {} until {}.", recipient, moment_tag(file.expires_at))
-    )
+    offer = ""
+    if not file.ended_by and not is_archived:
+        offer = format_html("The file is kept for {} until {}.", recipient, moment_tag(file.expires_at))
+
     match list(file.downloads.all()):
         case [] if file.ended_by:
             headline = f"{file.ended_by.label}, never downloaded"
@@ -195,15 +208,19 @@ def _describe_queued(held: ActiveHold | None) -> StatusText:
     if held.is_full:
         detail = "The partner's limit of concurrent exports is reached. Nothing has been sent."
         return StatusText(waiting, "Waiting for its turn.", detail, "Waiting for earlier exports")
-    headline = format_html("On hold since {}:", moment_tag(held.since)) if held.since else "On hold:"
+
+    headline = "On hold:"
+    if held.since:
+        headline = format_html("On hold since {}:", moment_tag(held.since))
     return StatusText(ON_HOLD, headline, f"{held.reason.rstrip('.')}. Nothing has been sent.", held.reason)
 
 
 def _describe_delay(start: datetime) -> StatusText:
     summary = format_html("Starts at {}", moment_tag(start))
     headline = format_html("{}.", summary)
-    if (seconds := max(0, round((start - timezone.now()).total_seconds()))) <= MAX_COUNTDOWN_SECONDS:
-        timer = render_component("timer", seconds=seconds)
+    seconds_left = round((start - timezone.now()).total_seconds())
+    if seconds_left <= MAX_COUNTDOWN_SECONDS:
+        timer = render_component("timer", seconds=max(0, seconds_left))
         headline = format_html("Starts in {} s.", timer)
     return StatusText(BADGES[Status.QUEUED], headline, "Nothing has been sent.", summary)
 
@@ -218,10 +235,14 @@ def _describe_running(history: History) -> StatusText:
 
 
 def _describe_progress(progress: AttemptProgress | None) -> str:
-    if progress is not None and progress.bytes_total:
+    if progress is None:
+        return ""
+    if progress.bytes_total:
         share = (progress.bytes_done or 0) / progress.bytes_total
         return f"{share:.0%} of {format_size(progress.bytes_total)}"
-    return f"{progress.rows_done:,} rows so far" if progress and progress.rows_done else ""
+    if progress.rows_done:
+        return f"{progress.rows_done:,} rows so far"
+    return ""
 
 
 def _summarize_request(request: CancellationRequest | None) -> str:
@@ -245,8 +266,10 @@ def describe_next(job: ExportJob, held: ActiveHold | None, rejections: tuple[str
     match Status(job.status):
         case Status.QUEUED if rejections:
             return f"It will be rejected: {' '.join(rejections)}"
+        case Status.QUEUED if held:
+            return _describe_hold_end(held)
         case Status.QUEUED:
-            return _describe_hold_end(held) if held else _describe_start()
+            return _describe_start()
         case Status.RUNNING if job.stop_request_id is None:
             return "It can be cancelled until the file is ready."
         case Status.DELIVERING:
@@ -258,8 +281,10 @@ def describe_next(job: ExportJob, held: ActiveHold | None, rejections: tuple[str
 
 
 def _describe_start() -> str:
-    outage = health.find_obstacle(health.Work.EXPORTS, health.find_outages(health.check_components()))
-    return outage.reason if outage else "It starts as soon as a worker is free."
+    outages = health.find_outages(health.check_components())
+    if obstacle := health.find_obstacle(health.Work.EXPORTS, outages):
+        return obstacle.reason
+    return "It starts as soon as a worker is free."
 
 
 def _describe_hold_end(held: ActiveHold) -> str:
@@ -289,32 +314,26 @@ def _describe_review(held: ActiveHold) -> str:
     return "It starts by itself once the check passes. An operator can also release or cancel it."
 
 
-CANCEL_PROMPTS: Mapping[CancellationOutcome, tuple[str, str]] = {
-    CancellationOutcome.CANCELED_WHILE_QUEUED: (
+class CancelPrompt(NamedTuple):
+    effect: str
+    button: str = "Record my request"
+
+
+CANCEL_PROMPTS: Mapping[CancellationOutcome, CancelPrompt] = {
+    CancellationOutcome.CANCELED_WHILE_QUEUED: CancelPrompt(
         "If you cancel it now, it is never sent.",
-        "Cancel this export",
+        button="Cancel this export",
     ),
-    CancellationOutcome.STOP_REQUESTED: (
+    CancellationOutcome.STOP_REQUESTED: CancelPrompt(
         "If your request is recorded before the file is ready, it is never sent.",
-        "Stop this export",
+        button="Stop this export",
     ),
-    CancellationOutcome.STOP_ALREADY_REQUESTED: (
-        "Only your request is recorded.",
-        "Record my request",
-    ),
-    CancellationOutcome.ALREADY_CANCELED: (
-        "Only your request is recorded.",
-        "Record my request",
-    ),
-    CancellationOutcome.ALREADY_ENDED: (
-        "It has already ended. Only your request is recorded.",
-        "Record my request",
-    ),
-    CancellationOutcome.TOO_LATE: (
-        "It is too late to stop it. Only your request is recorded.",
-        "Record my request",
-    ),
+    CancellationOutcome.STOP_ALREADY_REQUESTED: CancelPrompt("Only your request is recorded."),
+    CancellationOutcome.ALREADY_CANCELED: CancelPrompt("Only your request is recorded."),
+    CancellationOutcome.ALREADY_ENDED: CancelPrompt("It has already ended. Only your request is recorded."),
+    CancellationOutcome.TOO_LATE: CancelPrompt("It is too late to stop it. Only your request is recorded."),
 }
+"""What the cancel page says, by the outcome that a request would have now."""
 
 OUTCOMES: Mapping[str, str] = {
     CancellationOutcome.CANCELED_WHILE_QUEUED: "Cancelled while waiting",
@@ -353,9 +372,10 @@ def describe_cancellation(request: CancellationRequest, history: History) -> Not
         case CancellationOutcome.ALREADY_ENDED:
             return Notice("grey", "It had already ended.")
         case CancellationOutcome.TOO_LATE:
-            at = request.found_delivery_authorized_at
-            when = format_html(": it was released for sending at {}", moment_tag(at)) if at else ""
-            return Notice("red", format_html("Too late to stop{}.", when), (describe_recall(history),))
+            sentence = "Too late to stop."
+            if at := request.found_delivery_authorized_at:
+                sentence = format_html("Too late to stop: it was released for sending at {}.", moment_tag(at))
+            return Notice("red", sentence, (describe_recall(history),))
         case outcome:
             assert_never(outcome)
 
@@ -377,11 +397,10 @@ def describe_recall(history: History) -> str:
 
 
 def _format_requester(template: str, cancellation: CancellationRequest | None, fallback: str) -> str | SafeString:
-    return (
-        format_html(template, format_actor(cancellation.requested_by), moment_tag(cancellation.recorded_at))
-        if cancellation
-        else fallback
-    )
+    """Fill `template` with who asked for a cancellation, and when."""
+    if cancellation is None:
+        return fallback
+    return format_html(template, format_actor(cancellation.requested_by), moment_tag(cancellation.recorded_at))
 
 
 HOLD_CAUSES: Mapping[HoldCause, str] = {
@@ -412,7 +431,9 @@ If a cause is not listed, users cannot end the hold directly.
 def label_hold(hold: Hold | ActiveHold) -> str:
     if hold.changed_identity:
         return f"{capfirst(hold.changed_identity)} changed"
-    return HOLD_CAUSES[HoldCause(hold.cause)] if hold.cause else "On hold"
+    if not hold.cause:  # The export policy imposed it.
+        return "On hold"
+    return HOLD_CAUSES[HoldCause(hold.cause)]
 
 
 def format_hold_target(hold: Hold) -> str:
@@ -430,11 +451,18 @@ def format_hold_target(hold: Hold) -> str:
 def describe_decision(event: ExportAttemptEvent, by: str = "") -> str:
     """Describe a reconciliation or correction in one sentence. `by` follows the verb, as in " by rosa"."""
     verb = "Corrected to" if event.kind == EventKind.CORRECTED else "Marked as"
-    reason = f": “{event.explanation.rstrip('.')}”" if event.explanation else ""
-    remarks = [f"reference: {event.evidence_ref}"] if event.evidence_ref else []
+    outcome = BADGES[str(event.outcome)].label.lower()
+    text = f"{verb} {outcome}{by}"
+    if event.explanation:
+        text += f": “{event.explanation.rstrip('.')}”"
+
+    remarks = []
+    if event.evidence_ref:
+        remarks.append(f"reference: {event.evidence_ref}")
     if event.is_self_approved:
         remarks.append("self-approved")
     elif event.justification:  # It is required only where the evidence does not prove the decision.
         remarks.append("not proven by the records")
-    text = f"{verb} {BADGES[str(event.outcome)].label.lower()}{by}{reason}"
-    return make_printable(f"{text} ({', '.join(remarks)})" if remarks else text, MAX_DECISION_LENGTH)
+    if remarks:
+        text += f" ({', '.join(remarks)})"
+    return make_printable(text, MAX_DECISION_LENGTH)

@@ -32,6 +32,8 @@ class TenantRequiredError(Exception):
 
 
 def per_request(function: Callable[[HttpRequest], Result]) -> Callable[[HttpRequest], Result]:
+    """Cache the result of `function` on the request, so that it runs at most once for each."""
+
     @wraps(function)
     def cached(request: HttpRequest) -> Result:
         results: dict[object, Result] = vars(request).setdefault("console_cache", {})
@@ -54,7 +56,8 @@ def public_url(request: HttpRequest, path: str) -> str:
 
     The host comes from PUBLIC_URL if that is set, and from the Host header otherwise.
     """
-    return (get_settings().public_url or request.build_absolute_uri("/")).rstrip("/") + path
+    origin = get_settings().public_url or request.build_absolute_uri("/")
+    return origin.rstrip("/") + path
 
 
 @per_request
@@ -86,9 +89,12 @@ def selected_tenant(request: HttpRequest) -> Tenant | None:
     """
     tenants = {str(tenant.id): tenant for tenant in available_tenants(request)}
     posted = request.POST.get(TENANT_FIELD)
+    if posted is None:
+        return tenants.get(request.session.get(TENANT_FIELD, ""))
+    # An empty value selects all tenants.
     if posted and posted not in tenants:
         raise Http404
-    return tenants.get(request.session.get(TENANT_FIELD, "") if posted is None else posted)
+    return tenants.get(posted)
 
 
 def selected_scope(request: HttpRequest) -> TenantScope:
@@ -96,8 +102,9 @@ def selected_scope(request: HttpRequest) -> TenantScope:
 
     This is the selected tenant or, if no tenant is selected, all tenants that the user may access.
     """
-    tenant = selected_tenant(request)
-    return TenantScope(frozenset({tenant.id})) if tenant else tenant_scope(request)
+    if tenant := selected_tenant(request):
+        return TenantScope(frozenset({tenant.id}))
+    return tenant_scope(request)
 
 
 def current_tenant(request: HttpRequest) -> Tenant:
@@ -117,12 +124,20 @@ def current_tenant(request: HttpRequest) -> Tenant:
 def covers_all_tenants(request: HttpRequest) -> bool:
     """Return whether the user may access every active tenant."""
     tenant_ids = tenant_scope(request).tenant_ids
-    return tenant_ids is None or not Tenant.objects.filter(is_active=True).exclude(id__in=tenant_ids).exists()
+    if tenant_ids is None:
+        return True
+    return not Tenant.objects.filter(is_active=True).exclude(id__in=tenant_ids).exists()
 
 
 def may(request: HttpRequest, *permissions: str) -> bool:
     """Return whether the user has all `permissions`. The app label "exports." is optional."""
-    return request.user.has_perms([each if "." in each else f"exports.{each}" for each in permissions])
+    return request.user.has_perms([_add_app_label(permission) for permission in permissions])
+
+
+def _add_app_label(permission: str) -> str:
+    if "." in permission:
+        return permission
+    return f"exports.{permission}"
 
 
 def require_permission(request: HttpRequest, *permissions: str) -> None:

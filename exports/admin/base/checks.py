@@ -19,33 +19,51 @@ def check_urls(patterns: Iterable[URLPattern | URLResolver]) -> None:
     permissions = set(_list_permissions())
     for pattern in flatten_urls(patterns):
         view_class: Any = getattr(pattern.callback, "view_class", object)
-        owner = getattr(inspect.unwrap(pattern.callback, stop=inspect.ismethod), "__self__", None)
         if issubclass(view_class, Page):
             problem = _find_problem(view_class, pattern.pattern.regex.groupindex, permissions)
+        elif view_class is RedirectView or _is_admin_method(pattern):
+            continue
         else:
-            problem = "" if view_class is RedirectView or isinstance(owner, AdminSite | ConsoleAdmin) else "be a Page"
+            problem = "be a Page"
         if problem:
             raise ImproperlyConfigured(f"The view of the console URL “{pattern.pattern}” must {problem}.")
 
 
 def flatten_urls(patterns: Iterable[URLPattern | URLResolver]) -> Iterator[URLPattern]:
-    for each in patterns:
-        yield from flatten_urls(each.url_patterns) if isinstance(each, URLResolver) else [each]
+    for pattern in patterns:
+        if isinstance(pattern, URLResolver):
+            yield from flatten_urls(pattern.url_patterns)
+        else:
+            yield pattern
+
+
+def _is_admin_method(pattern: URLPattern) -> bool:
+    """Return whether the view, under its decorators, is a method of the site or of a `ConsoleAdmin`."""
+    view = inspect.unwrap(pattern.callback, stop=inspect.ismethod)
+    return inspect.ismethod(view) and isinstance(view.__self__, AdminSite | ConsoleAdmin)
 
 
 def _find_problem(page: type[Page[Any]], parameters: Collection[str], permissions: set[str]) -> str:
+    """Return what is wrong with a page as the end of "The view must …", or an empty string."""
     if not (hasattr(page, "parent") and hasattr(page, "permission")):
         return "declare `parent` and `permission`"
     if unknown := set(page.list_permissions()) - permissions:
         return f"not require the unknown permission {min(unknown)}"
-    if not isinstance(page.parent, RecordType):
-        return "have a RecordType as its parent, whose tenant path is checked" if parameters else ""
-    return "" if "pk" in parameters else "get its record's ID as `pk`"
+
+    is_about_a_record = isinstance(page.parent, RecordType)
+    if parameters and not is_about_a_record:
+        return "have a RecordType as its parent, whose tenant path is checked"
+    if is_about_a_record and "pk" not in parameters:
+        return "get its record's ID as `pk`"
+    return ""
 
 
 def _list_permissions() -> Iterator[str]:
+    """Yield every permission as pages spell it. They come from the models, because the database may not exist yet."""
     for model in apps.get_models():
         options = model._meta  # noqa: SLF001 - documented by Django
         prefix = "" if options.app_label == "exports" else f"{options.app_label}."
-        yield from (f"{prefix}{action}_{options.model_name}" for action in options.default_permissions)
-        yield from (prefix + codename for codename, _label in options.permissions)
+        for action in options.default_permissions:
+            yield f"{prefix}{action}_{options.model_name}"
+        for codename, _label in options.permissions:
+            yield prefix + codename

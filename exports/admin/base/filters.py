@@ -20,8 +20,10 @@ def export_list_links(request: HttpRequest, **filters: object) -> list[tuple[str
 
     Return `[]` if the user does not have permission to view exports.
     """
+    if not may(request, "view_exportjob"):
+        return []
     url = f"{reverse('admin:exports_exportjob_changelist')}?{urlencode(filters)}"
-    return [("View exports", url)] if may(request, "view_exportjob") else []
+    return [("View exports", url)]
 
 
 class ChoiceFilter(SimpleListFilter):
@@ -40,7 +42,9 @@ class ChoiceFilter(SimpleListFilter):
 
     def queryset(self, _request: HttpRequest, queryset: Rows) -> Rows:
         value = (self.value() or "").strip()
-        return self.filter_by(queryset, value) if value else queryset
+        if not value:
+            return queryset
+        return self.filter_by(queryset, value)
 
     def filter_by(self, rows: Rows, value: str) -> Rows:
         """Return the rows that match `value`. An unknown value matches no rows."""
@@ -63,6 +67,8 @@ class OpenHoldFilter(ChoiceFilter):
         return [("open", "Active"), ("ended", "Ended")]
 
     def filter_by(self, rows: Rows, value: str) -> Rows:
-        if value not in {"open", "ended"}:
-            return rows.none()
-        return rows.filter(ended_at__isnull=value == "open")
+        if value == "open":
+            return rows.filter(ended_at__isnull=True)
+        if value == "ended":
+            return rows.filter(ended_at__isnull=False)
+        return rows.none()

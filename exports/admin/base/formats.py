@@ -38,14 +38,21 @@ def time_tag(at: datetime) -> SafeString:
     When the page is printed, the exact time is also shown.
     """
     age = timezone.now() - at
-    text = f"{format_duration(age)} ago" if age > timedelta() else f"in {format_duration(-age)}"
-    return _wrap_time(at, "now" if abs(age) < MINUTE else text, is_relative=True)
+    if abs(age) < MINUTE:
+        text = "now"
+    elif age > timedelta():
+        text = f"{format_duration(age)} ago"
+    else:
+        text = f"in {format_duration(-age)}"
+    return _wrap_time(at, text, is_relative=True)
 
 
 def moment_tag(at: datetime) -> SafeString:
     """Format a time in the user's time zone, to the minute. Omit the date if it is today."""
     local = timezone.localtime(at)
-    return _wrap_time(at, f"{local:%H:%M}" if local.date() == timezone.localdate() else format_time(local))
+    if local.date() == timezone.localdate():
+        return _wrap_time(at, f"{local:%H:%M}")
+    return _wrap_time(at, format_time(local))
 
 
 def clock_tag(at: datetime, same_day_as: datetime | None = None) -> SafeString:
@@ -54,8 +61,9 @@ def clock_tag(at: datetime, same_day_as: datetime | None = None) -> SafeString:
     The date is omitted if `at` and `same_day_as` fall on the same day.
     """
     local = timezone.localtime(at)
-    is_same_day = same_day_as is not None and timezone.localdate(same_day_as) == local.date()
-    return _wrap_time(at, f"{local:%H:%M:%S}" if is_same_day else f"{format_time(local)}:{local:%S}")
+    if same_day_as is not None and timezone.localdate(same_day_as) == local.date():
+        return _wrap_time(at, f"{local:%H:%M:%S}")
+    return _wrap_time(at, f"{format_time(local)}:{local:%S}")
 
 
 def _wrap_time(at: datetime, text: str, *, is_relative: bool = False) -> SafeString:
@@ -68,8 +76,9 @@ def render_component(name: str, **context: object) -> SafeString:
 
 
 def render_active_badge(*, is_active: bool) -> SafeString:
-    label, tone = ("Active", "green") if is_active else ("Inactive", "grey")
-    return render_component("badge", label=label, tone=tone)
+    if is_active:
+        return render_component("badge", label="Active", tone="green")
+    return render_component("badge", label="Inactive", tone="grey")
 
 
 def counted(count: int, noun: str) -> str:
@@ -91,5 +100,7 @@ def render_csv(name: str, rows: Iterable[Iterable[object]]) -> HttpResponse:
     """Return a download of `rows`, the first of which is the header."""
     headers = {"Content-Disposition": f'attachment; filename="{name}"'}
     response = HttpResponse(content_type="text/csv; charset=utf-8", headers=headers)
-    csv.writer(response).writerows(map(escape_formula, row) for row in rows)
+    writer = csv.writer(response)
+    for row in rows:
+        writer.writerow(map(escape_formula, row))
     return response

@@ -80,10 +80,16 @@ class DestinationField(forms.ModelChoiceField):  # type: ignore[type-arg] # gene
 
 
 def hide_only_tenant(field: Any) -> None:
-    if len(tenants := list(field.queryset)) == 1:
-        is_multiple = isinstance(field, forms.ModelMultipleChoiceField)
-        field.widget = forms.MultipleHiddenInput() if is_multiple else forms.HiddenInput()
-        field.initial = tenants if is_multiple else tenants[0]
+    """Fill in and hide a field for choosing tenants, if there is only one to choose."""
+    tenants = list(field.queryset)
+    if len(tenants) != 1:
+        return
+    if isinstance(field, forms.ModelMultipleChoiceField):
+        field.widget = forms.MultipleHiddenInput()
+        field.initial = tenants
+    else:
+        field.widget = forms.HiddenInput()
+        field.initial = tenants[0]
 
 
 def posted_data(request: HttpRequest) -> QueryDict | None:
@@ -91,9 +97,12 @@ def posted_data(request: HttpRequest) -> QueryDict | None:
 
 
 def current_step(request: HttpRequest, form: ActionForm) -> FormStep:
+    """Return how far a user has come in a form whose answers they review before it takes effect."""
     if request.method != "POST" or CHANGE in request.POST or not form.is_valid():
         return FormStep.FILL_IN
-    return FormStep.EXECUTE if CONFIRMED in request.POST else FormStep.REVIEW
+    if CONFIRMED in request.POST:
+        return FormStep.EXECUTE
+    return FormStep.REVIEW
 
 
 def long_text(
@@ -159,7 +168,9 @@ def _format_value(field: BoundField, value: Any) -> str:
         return str(dict(field.field.choices).get(value, value))  # type: ignore[arg-type] # the choices have no option groups
     if value in (None, ""):
         return "—"
-    return format_time(timezone.localtime(value)) if isinstance(value, datetime) else str(value)
+    if isinstance(value, datetime):
+        return format_time(timezone.localtime(value))
+    return str(value)
 
 
 class DateRangeForm(forms.Form):
@@ -169,8 +180,9 @@ class DateRangeForm(forms.Form):
     end = forms.DateField(label="To", required=False, widget=forms.DateInput({"type": "date"}))
 
     def clean_end(self) -> date | None:
+        start: date | None = self.cleaned_data.get("start")
         end: date | None = self.cleaned_data["end"]
-        if end and end < (self.cleaned_data.get("start") or end):
+        if start and end and end < start:
             raise forms.ValidationError("The end date is before the start date.")
         return end
 

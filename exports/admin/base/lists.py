@@ -38,8 +38,9 @@ def paginate(request: HttpRequest, rows: QuerySet[ModelT], keyset: Keyset, size:
 
 
 def _omit_only_tenant(request: HttpRequest, columns: Iterable[Any]) -> list[Any]:
-    omitted = () if has_many_tenants(request) else ("tenant_name",)
-    return [column for column in columns if column not in omitted]
+    if has_many_tenants(request):
+        return list(columns)
+    return [column for column in columns if column != "tenant_name"]
 
 
 class KeysetChangeList(CursorChangeList):
@@ -79,7 +80,7 @@ class ConsoleAdmin(RecordAdmin):
     empty_text: ClassVar[str] = ""
 
     actions = None
-    list_per_page = 50
+    list_per_page = PAGE_SIZE
     show_full_result_count = False
     show_facets = ShowFacets.NEVER
     sortable_by = ()
@@ -103,9 +104,11 @@ class ConsoleAdmin(RecordAdmin):
         return scope.narrow(rows, self.tenant_path)
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:  # noqa: ARG002 - used by subclasses
+        """Return the label and URL of each button above the list."""
         return []
 
     def links(self, request: HttpRequest, obj: Any) -> list[tuple[str, str]]:  # noqa: ARG002 - used by subclasses
+        """Return the label and URL of each button on a record's page."""
         return []
 
     @admin.display(description="organization")
@@ -114,9 +117,8 @@ class ConsoleAdmin(RecordAdmin):
 
     @admin.display(description="history")
     def history(self, obj: Model) -> SafeString:
-        return render_to_string(
-            "components/history.html", {"entries": AuditEntry.objects.about(obj)[:MAX_SHOWN_CHANGES]}
-        )
+        entries = AuditEntry.objects.about(obj)[:MAX_SHOWN_CHANGES]
+        return render_to_string("components/history.html", {"entries": entries})
 
     def history_view(self, request: HttpRequest, object_id: str, extra_context: object = None) -> HttpResponse:  # noqa: ARG002 - the framework's signature
         """Raise Http404: the audit log replaces the admin's history page."""

@@ -24,7 +24,9 @@ class Entry:
         return reverse(f"admin:{self.url_name}")
 
     def get_label(self, request: HttpRequest) -> str:
-        return self.label if has_many_tenants(request) else self.single_tenant_label or self.label
+        if self.single_tenant_label and not has_many_tenants(request):
+            return self.single_tenant_label
+        return self.label
 
 
 OVERVIEW: Final = Entry("Overview", "index", "view_exportjob")
@@ -53,19 +55,15 @@ SECTIONS: Final = {
 
 
 def build_sidebar(request: HttpRequest) -> dict[str, Any]:
-    sections = [
-        (heading, allowed)
-        for heading, entries in SECTIONS.items()
-        if (allowed := [entry for entry in entries if may(request, entry.permission)])
-    ]
-    path = ATTENTION.url if request.path.startswith(HOLDS.url) else request.path  # Holds are listed there.
-    matching = [
-        entry
-        for _heading, entries in sections
-        for entry in entries
-        if path == entry.url or (entry is not OVERVIEW and path.startswith(entry.url))
-    ]
-    current = max(matching, key=lambda entry: len(entry.url), default=None)
+    sections = []
+    visible = []
+    for heading, entries in SECTIONS.items():
+        allowed = [entry for entry in entries if may(request, entry.permission)]
+        if allowed:
+            sections.append((heading, allowed))
+            visible += allowed
+
+    current = _find_current_entry(request.path, visible)
     return {
         "sections": sections,
         "current": current,
@@ -76,3 +74,16 @@ def build_sidebar(request: HttpRequest) -> dict[str, Any]:
         "has_many_tenants": has_many_tenants(request),
         "shows_many_tenants": selected_tenant(request) is None and has_many_tenants(request),
     }
+
+
+def _find_current_entry(path: str, entries: list[Entry]) -> Entry | None:
+    """Return the entry to highlight: the one whose URL is the longest prefix of `path`."""
+    if path.startswith(HOLDS.url):
+        path = ATTENTION.url  # Holds are listed there.
+
+    matching = [entry for entry in entries if path.startswith(entry.url)]
+    current = max(matching, key=lambda entry: len(entry.url), default=None)
+    # Every page's URL starts with that of the overview.
+    if current is OVERVIEW and path != OVERVIEW.url:
+        return None
+    return current

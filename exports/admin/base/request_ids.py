@@ -1,6 +1,5 @@
 """Idempotency keys for console forms (invariant I9)."""
 
-import uuid
 from uuid import UUID
 
 from django.http import HttpRequest
@@ -24,9 +23,9 @@ def request_id_for(request: HttpRequest, action: str, subject: object) -> UUID:
     Args:
         subject: The object that the action applies to. Its string form is part of the key.
     """
-    key = ":".join((str(request.session.session_key), action, str(subject), str(_request_number(request))))
+    key = f"{request.session.session_key}:{action}:{subject}:{_request_number(request)}"
     digest = make_keyed_hash(__name__, key)
-    return uuid.UUID(bytes=digest[:16], version=4)
+    return UUID(bytes=digest[:16], version=4)
 
 
 def next_request_query(request: HttpRequest) -> str:
@@ -36,4 +35,6 @@ def next_request_query(request: HttpRequest) -> str:
 
 def _request_number(request: HttpRequest) -> int:
     number = request.GET.get(REQUEST_NUMBER, "")
-    return int(number) if number.isascii() and number.isdigit() and len(number) <= MAX_REQUEST_NUMBER_DIGITS else 1
+    if number.isascii() and number.isdigit() and len(number) <= MAX_REQUEST_NUMBER_DIGITS:
+        return int(number)
+    return 1

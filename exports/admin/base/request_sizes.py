@@ -25,7 +25,9 @@ MAX_FORM_BYTES: Final = 32 * 1024 * 1024
 
 def get_max_bytes(*, may_import: bool) -> int:
     """Return the size limit for a sender's request, which also applies to all their unfinished requests together."""
-    return MAX_FORM_BYTES + (MAX_FILE_BYTES if may_import else 0)
+    if may_import:
+        return MAX_FORM_BYTES + MAX_FILE_BYTES
+    return MAX_FORM_BYTES
 
 
 def limit_request_size(get_response: Callable[[HttpRequest], HttpResponse]) -> Callable[[HttpRequest], HttpResponse]:

@@ -24,7 +24,8 @@ Row = dict[str, Any]
 
 def sort_fields(fields: Fields) -> list[tuple[str, ContactField]]:
     """Return each field with its key, in the alphabetical order of the labels."""
-    return sorted(fields.items(), key=lambda item: fold(item[1].label))
+    keys = sorted(fields, key=lambda key: fold(fields[key].label))
+    return [(key, fields[key]) for key in keys]
 
 
 class TypedSelect(forms.Select):
@@ -45,6 +46,7 @@ class TypedSelect(forms.Select):
 
     @classmethod
     def for_options(cls, options_by_type: Mapping[str, Sequence[str]]) -> "TypedSelect":
+        """Build the widget from the options that each field type allows."""
         types: dict[str, list[str]] = {}
         for field_type, options in options_by_type.items():
             for option in options:
@@ -87,11 +89,18 @@ class RowForm(forms.Form):
         self.fields[name] = forms.ChoiceField(label=label, choices=choices, required=False, widget=widget)
 
     def from_row(self, row: Row) -> dict[str, Any]:
+        """Return the initial values of the inputs for a stored row. This is the inverse of `to_row()`."""
         return row
 
     def to_row(self) -> Row:
         """Return the form's values as JSON data for a pydantic model. Invalid values are kept as submitted."""
-        return {name: self[name].data if name in self.errors else self.cleaned_data[name] for name in self.fields}
+        row = {}
+        for name in self.fields:
+            if name in self.errors:
+                row[name] = self[name].data
+            else:
+                row[name] = self.cleaned_data[name]
+        return row
 
     def check_record(self, record: Any) -> None:
         """Check a parsed row against the tenant's contact fields.
@@ -128,12 +137,15 @@ class RowFormSet(forms.BaseFormSet):  # type: ignore[type-arg] # generic to the 
         form_kwargs = {"contact_fields": contact_fields}
         super().__init__(data, prefix=self.form.prefix_name, initial=rows, form_kwargs=form_kwargs)
 
+    def check_complete(self) -> None:
+        """Raise BadRequest for a truncated request, which would otherwise read as "no conditions"."""
+        if not self.management_form.is_valid():
+            raise BadRequest("The form is incomplete.")
+
     @property
     def rows(self) -> list[Row]:
         """The data of all submitted rows that are not blank, including invalid rows."""
-        # Without this check, a truncated request would read as "no conditions".
-        if not self.management_form.is_valid():
-            raise BadRequest("The form is incomplete.")
+        self.check_complete()
         return [form.to_row() for form in self if not form.is_blank]
 
     @property
@@ -144,8 +156,10 @@ class RowFormSet(forms.BaseFormSet):  # type: ignore[type-arg] # generic to the 
     def get_displayed_data(self) -> QueryDict:
         """Return the data that the formset would submit as it is displayed."""
         data = QueryDict(mutable=True)
-        inputs = [*self.management_form, *(each for row in self for each in row)]
-        data.update({each.html_name: each.value() for each in inputs if each.value() is not None})
+        for form in (self.management_form, *self):
+            for field in form:
+                if field.value() is not None:
+                    data[field.html_name] = field.value()
         return data
 
     def edit(self, command: str) -> list[Row]:
@@ -161,9 +175,11 @@ class RowFormSet(forms.BaseFormSet):  # type: ignore[type-arg] # generic to the 
                 case [self.prefix, index, "remove"]:
                     del rows[int(index)]
                 case [self.prefix, index, "up"]:
-                    rows.insert(max(int(index) - 1, 0), rows.pop(int(index)))
+                    row = rows.pop(int(index))
+                    rows.insert(max(int(index) - 1, 0), row)
                 case [self.prefix, index, "down"]:
-                    rows.insert(int(index) + 1, rows.pop(int(index)))
+                    row = rows.pop(int(index))
+                    rows.insert(int(index) + 1, row)
         return rows
 
 

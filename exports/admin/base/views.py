@@ -76,8 +76,9 @@ class AttentionItem:
 
 def reject_null_characters(fields: QueryDict) -> None:
     """Raise BadRequest if a value contains a null character, which PostgreSQL rejects in text."""
-    if any("\0" in value for _, values in fields.lists() for value in values):
-        raise BadRequest("Null characters are not allowed.")
+    for _name, values in fields.lists():
+        if any("\0" in value for value in values):
+            raise BadRequest("Null characters are not allowed.")
 
 
 @dataclass(frozen=True, eq=False, repr=False)
@@ -104,7 +105,9 @@ class RecordType(Generic[Record]):
     def filter_selected(self, request: HttpRequest) -> QuerySet[Record]:
         """Return the records for a list page, which follows the tenant switcher."""
         rows = self.filter_visible(request)
-        return selected_scope(request).narrow(rows, self.tenant_path) if selected_tenant(request) else rows
+        if selected_tenant(request):
+            return selected_scope(request).narrow(rows, self.tenant_path)
+        return rows
 
     def find(self, request: HttpRequest, pk: Any) -> Record:
         """Return a record. Raise the same Http404 whether it is missing or belongs to another tenant."""
@@ -131,7 +134,9 @@ class Page(TemplateView, Generic[Record]):
 
     @classmethod
     def list_permissions(cls) -> tuple[str, ...]:
-        return (cls.permission,) if isinstance(cls.permission, str) else cls.permission
+        if isinstance(cls.permission, str):
+            return (cls.permission,)
+        return cls.permission
 
     @classmethod
     def is_allowed(cls, request: HttpRequest) -> bool:
@@ -158,13 +163,15 @@ class Page(TemplateView, Generic[Record]):
         self.check_access()
         if self.requires_reauthentication and request.method == "POST":
             require_reauthentication(request)
-        return self.intercept() or super().dispatch(request, *args, **kwargs)
+        if response := self.intercept():
+            return response
+        return super().dispatch(request, *args, **kwargs)
 
     def check_access(self) -> None:
         """Raise PermissionDenied or Http404. Extend it with rules that depend on the record or the method."""
         require_permission(self.request, *self.list_permissions())
         if isinstance(self.parent, RecordType):
-            _ = self.record
+            _ = self.record  # Loading it checks its tenant.
 
     def intercept(self) -> HttpResponseBase | None:
         """Return the response that replaces this page, if the page does not apply to the record's state."""
@@ -173,23 +180,31 @@ class Page(TemplateView, Generic[Record]):
     def trail(self) -> Breadcrumbs:
         """The section, and then the record's page. The last one may be this page."""
         parent = self.parent
-        section = parent.section if isinstance(parent, RecordType) else parent
-        trail = [(section.get_label(self.request), section.url)]
-        if isinstance(parent, RecordType) and parent.url_name:
-            trail.append((parent.get_title(self.record), reverse(f"admin:{parent.url_name}", args=[self.record.pk])))
+        if isinstance(parent, Entry):
+            return [(parent.get_label(self.request), parent.url)]
+
+        trail = [(parent.section.get_label(self.request), parent.section.url)]
+        if parent.url_name:
+            url = reverse(f"admin:{parent.url_name}", args=[self.record.pk])
+            trail.append((parent.get_title(self.record), url))
         return trail
 
     def get_breadcrumbs(self) -> Breadcrumbs:
         return [(label, url) for label, url in self.trail if url != self.request.path]
 
     def get_back_url(self) -> str:
-        return self.get_breadcrumbs()[-1][1]
+        _label, url = self.get_breadcrumbs()[-1]
+        return url
 
     def format(self, text: str) -> str:
-        return text.format(page=self, record=self.record if isinstance(self.parent, RecordType) else None)
+        """Fill in the fields `{page}` and `{record}` of a title or a message."""
+        record = self.record if isinstance(self.parent, RecordType) else None
+        return text.format(page=self, record=record)
 
     def get_title(self) -> str:
-        title = self.format(self.title) or self.trail[-1][0]
+        title = self.format(self.title)
+        if not title:
+            title, _url = self.trail[-1]
         if self.tenant_preposition and self.tenant and has_many_tenants(self.request):
             return f"{title} {self.tenant_preposition} {self.tenant}"
         return title
@@ -214,7 +229,8 @@ class Page(TemplateView, Generic[Record]):
 
     def render_notice(self, notice: Notice, *, status: int | None = None) -> HttpResponse:
         """Show a notice instead of the page. The default status is 409 if that refuses a POST request."""
-        status = status or (409 if self.request.method == "POST" else 200)
+        if status is None:
+            status = 409 if self.request.method == "POST" else 200
         return self.render_template("admin/exports/notice.html", status=status, notice=notice)
 
 
@@ -245,8 +261,13 @@ class FormPage(Page[Record], FormView):  # type: ignore[type-arg] # generic to t
         raise NotImplementedError
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        buttons = {"button": self.submit_label, "is_dangerous": self.is_dangerous, "back": self.get_back_url()}
-        return buttons | {"effects": self.effects} | super().get_context_data(**kwargs)
+        defaults = {
+            "button": self.submit_label,
+            "is_dangerous": self.is_dangerous,
+            "back": self.get_back_url(),
+            "effects": self.effects,
+        }
+        return defaults | super().get_context_data(**kwargs)
 
     def form_valid(self, form: BaseForm) -> HttpResponse:
         try:
@@ -260,9 +281,11 @@ class FormPage(Page[Record], FormView):  # type: ignore[type-arg] # generic to t
                 raise
             form.add_error(None, self.busy_message)
         else:
-            if response is None and self.success_message:
+            if response is not None:
+                return response
+            if self.success_message:
                 messages.success(self.request, self.format(self.success_message))
-            return response or redirect(self.get_back_url())
+            return redirect(self.get_back_url())
         return self.form_invalid(form)
 
     def form_invalid(self, form: BaseForm) -> HttpResponse:
@@ -276,4 +299,8 @@ class FormPage(Page[Record], FormView):  # type: ignore[type-arg] # generic to t
 
 def build_urls(routes: Iterable[Route], *, name_prefix: str = "") -> list[URLPattern]:
     """Return the URL patterns of pages. They admit only users who are signed in to the console."""
-    return [path(route, admin.site.admin_view(page.as_view()), name=name_prefix + name) for route, page, name in routes]
+    patterns = []
+    for route, page, name in routes:
+        view = admin.site.admin_view(page.as_view())
+        patterns.append(path(route, view, name=name_prefix + name))
+    return patterns
