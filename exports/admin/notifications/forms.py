@@ -9,7 +9,7 @@ from exports.admin.base.access import current_user, tenant_scope
 from exports.admin.base.forms import conditional, hide_only_tenant
 from exports.admin.selections import PartnerField
 from exports.conf import get_settings
-from exports.feed_kinds import FeedKind
+from exports.feed_kinds import PROBLEM_KINDS, FeedKind
 from exports.models import Channel, Destination, Interval, Subscription, Tenant
 from exports.notifications.connections import INVALID_URL, NotificationError, find_addresses
 
@@ -21,7 +21,7 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
     kinds = forms.MultipleChoiceField(
         label="Notify about",
         choices=[(kind.value, kind.label) for kind in FeedKind],
-        initial=[kind.value for kind in FeedKind if kind.is_problem],
+        initial=PROBLEM_KINDS,
         widget=forms.CheckboxSelectMultiple,
     )
     url = conditional(
@@ -52,7 +52,7 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
         self.user = current_user(request)
         scope = tenant_scope(request)
         exists = self.instance.pk is not None
-        channels = list(Channel) if self.user.has_perm(MANAGE_WEBHOOKS) else [Channel.MAIL]
+
         self.fields["tenant"] = forms.ModelChoiceField(
             scope.narrow(Tenant.objects.all(), "id"), label="Organization", empty_label=None, disabled=exists
         )
@@ -63,9 +63,12 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
             empty_label="All partners",
             required=False,
         )
-        self.fields["channel"] = forms.ChoiceField(
-            label="Channel", choices=[(each.value, each.label) for each in channels], disabled=exists
-        )
+
+        channels = [Channel.MAIL]
+        if self.user.has_perm(MANAGE_WEBHOOKS):
+            channels = list(Channel)
+        choices = [(channel.value, channel.label) for channel in channels]
+        self.fields["channel"] = forms.ChoiceField(label="Channel", choices=choices, disabled=exists)
         if channels == [Channel.MAIL] or (exists and self.instance.channel == Channel.MAIL):
             del self.fields["url"]
 

@@ -31,8 +31,11 @@ from exports.queries.keyset import Keyset
 
 
 def _find_manageable(request: HttpRequest) -> QuerySet[Subscription]:
-    own = Q(user=request.user.pk)
-    return Subscription.objects.filter(own | Q(user=None) if may(request, MANAGE_WEBHOOKS) else own)
+    manageable = Q(user=request.user.pk)
+    if may(request, MANAGE_WEBHOOKS):
+        # Webhooks and chat channels belong to no user.
+        manageable |= Q(user=None)
+    return Subscription.objects.filter(manageable)
 
 
 SUBSCRIPTION = RecordType(_find_manageable, "tenant_id", navigation.NOTIFICATIONS, "exports_subscription_change")
@@ -57,8 +60,9 @@ class AddSubscriptionView(FormPage[Any]):
     def act(self, form: SubscriptionForm) -> HttpResponse | None:
         subscribe(form.instance)
         audit(self.request, "Created notification", form.instance)
-        is_webhook = form.instance.channel == Channel.WEBHOOK
-        return redirect("admin:exports_subscription_secret", form.instance.pk) if is_webhook else None
+        if form.instance.channel == Channel.WEBHOOK:
+            return redirect("admin:exports_subscription_secret", form.instance.pk)
+        return None
 
 
 class SubscriptionView(FormPage[Subscription]):
@@ -81,7 +85,7 @@ class SubscriptionView(FormPage[Subscription]):
                 attempt | {"at": datetime.fromisoformat(attempt["at"]), "title": _get_title(attempt["kind"])}
                 for attempt in subscription.recent_attempts
             ],
-            undelivered=[(_get_title(each.event.kind), each) for each in refused],
+            undelivered=[(_get_title(refusal.event.kind), refusal) for refusal in refused],
             history=AuditEntry.objects.about(subscription),
             **kwargs,
         )
@@ -129,7 +133,8 @@ class RedeliverView(FormPage[Subscription]):
         webhook has processed or attempted.
         """
         # Sending an event ahead of its turn would move the cursor past the unsent events before it.
-        last_tried = max([self.record.cursor, *(attempt["number"] for attempt in self.record.recent_attempts)])
+        attempted = [attempt["number"] for attempt in self.record.recent_attempts]
+        last_tried = max([self.record.cursor, *attempted])
         events = FeedEvent.objects.filter(tenant=self.record.tenant_id, number__lte=last_tried)
         return get_object_or_404(events, number=self.kwargs["number"])
 

@@ -6,6 +6,7 @@ It shows what the version changes, and the result of its connection test.
 from collections.abc import Sequence
 from datetime import timedelta
 from functools import cached_property
+from itertools import chain
 from typing import Any, Final
 
 from django import forms
@@ -42,7 +43,7 @@ from exports.choices import Approval, BaselineChoice
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract, list_problems
 from exports.contracts.versions import get_decision, load_versions, read_contract
-from exports.models import ConnectionTest, Destination, DestinationContract
+from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, Schedule
 from exports.queries.evidence_text import format_actor
 from exports.transports.base import get_transport, get_transport_class
 
@@ -90,10 +91,11 @@ class DecisionForm(ActionForm):
         self, *args: Any, choices: Sequence[BaselineChoice] = (), has_risk: bool = False, **kwargs: Any
     ) -> None:
         super().__init__(*args, **kwargs)
+        is_approving = self.data.get("do") != "decline"
         if has_risk:
             self.fields["accepts_overwrite_risk"] = forms.BooleanField(
                 label="I accept that the server can overwrite a file",
-                required=self.data.get("do") != "decline",
+                required=is_approving,
                 error_messages={"required": "Accept the risk, or decline this version."},
             )
             self.order_fields(["accepts_overwrite_risk"])
@@ -102,7 +104,7 @@ class DecisionForm(ActionForm):
                 "The partner's list",
                 [(choice, _BASELINE_LABELS[choice]) for choice in choices],
                 help_text="The partner gets only changes. Check with it before you approve this version.",
-                required=self.data.get("do") != "decline",
+                required=is_approving,
                 error_messages={"required": "Confirm what happens to the partner's list."},
             )
             self.order_fields(["baseline"])
@@ -133,7 +135,9 @@ class VersionView(PartnerFormPage):
     @cached_property
     def report(self) -> ConnectionReport:
         report_class = get_transport_class(self.destination.kind).report_class
-        return report_class.model_validate(self.test.report if self.test and self.test.report else {})
+        if self.test and self.test.report:
+            return report_class.model_validate(self.test.report)
+        return report_class()
 
     @property
     def is_proposed(self) -> bool:
@@ -167,12 +171,15 @@ class VersionView(PartnerFormPage):
 
         The baseline records which contacts were already sent. The next delta is computed from it.
         """
-        return list_baseline_choices(self.versions) if self.is_proposed and not self.needs_other_approver else ()
+        if not self.is_proposed or self.needs_other_approver:
+            return ()
+        return list_baseline_choices(self.versions)
 
     def get_form_kwargs(self) -> dict[str, Any]:
         return super().get_form_kwargs() | self._get_questions()
 
     def _get_questions(self) -> dict[str, Any]:
+        """Return the arguments that tell `DecisionForm` what to ask besides the reason."""
         may_approve = self.is_proposed and not self.needs_other_approver
         return {"choices": self.baseline_choices, "has_risk": may_approve and has_overwrite_risk(self.record)}
 
@@ -182,15 +189,17 @@ class VersionView(PartnerFormPage):
         contract = read_contract(self.record.id)
         if contract is None or not (self.is_proposed and self.is_ready):
             return ""
-        found = get_transport(contract, self.destination).find_overlap(has_access=is_tested(self.record))
-        return found.describe(self.destination.tenant_id) if found else ""
+        transport = get_transport(contract, self.destination)
+        if overlap := transport.find_overlap(has_access=is_tested(self.record)):
+            return overlap.describe(self.destination.tenant_id)
+        return ""
 
     def get_breadcrumbs(self) -> Breadcrumbs:
         return [*self.trail, (self.destination.name, destination_url(self.destination))]
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         version = self.record
-        earlier = next((each for each in self.versions.approved if each.version < version.version), None)
+        earlier = self._find_previous_approved()
         context = super().get_context_data(
             version=version,
             earlier=earlier,
@@ -200,32 +209,51 @@ class VersionView(PartnerFormPage):
             redirects_credential=self.is_proposed and self.versions.redirects_credential(version.terms),
             **kwargs,
         )
-        if (contract := read_contract(version.id)) is None:
+        contract = read_contract(version.id)
+        if contract is None:
             return context
-        fields = self.contact_fields
+
         before = read_contract(earlier.id) if earlier else None
+        changes = list_changes(before, contract.shown_terms, self.contact_fields)
+        schedules = read_proposed(version)
+        if self.is_proposed and schedules is not None:
+            changes += list_schedule_changes(list_changed(list_portable(self.destination), schedules))
+
+        context["changes"] = changes
         context["name_for_selections"] = contract.name_for_selections
         context["may_arrive_out_of_order"] = contract.is_sequential and not contract.proof.can_fence
-        context["changes"] = list_changes(before, contract.shown_terms, fields)
-        if (schedules := read_proposed(version)) is not None and self.is_proposed:
-            context["changes"] += list_schedule_changes(list_changed(list_portable(self.destination), schedules))
+        # The page keeps reloading during a test, and should not count the contacts each time.
         if self.is_proposed and not self.is_testing:
-            context["has_overwrite_risk"] = has_overwrite_risk(version)
-            is_unverified = self.report.refuses_taken_names is None and not contract.proof.overwrites
-            context["may_have_overwrite_risk"] = self.is_ready and is_unverified and self.destination.traits.has_server
-            context["effect"] = describe_effect(
-                self.destination,
-                before,
-                contract,
-                fields,
-                show_counts=may_count(self.request, contract, before),
-                schedules=schedules,
-            )
-            context["idle_exclusions"] = list_idle_exclusions(self.request, contract, fields)
-            context["handouts"] = get_connection_form(self.destination.kind).list_handouts(contract, self.destination)
-            context["suggestions"] = list_changes(contract, self.report.suggest_changes(contract.connection), fields)
-            if before is None or before.connection.credential != contract.connection.credential:
-                context["public_key"] = find_public_key(contract.connection.credential)
+            context |= self._describe_proposal(before, contract, schedules)
+        return context
+
+    def _find_previous_approved(self) -> DestinationContract | None:
+        for approved in self.versions.approved:  # newest first
+            if approved.version < self.record.version:
+                return approved
+        return None
+
+    def _describe_proposal(
+        self, before: Contract | None, contract: Contract, schedules: Sequence[Schedule] | None
+    ) -> dict[str, Any]:
+        """Return the context that an approver needs: the effect, the risks and what the partner must set up."""
+        destination = self.destination
+        fields = self.contact_fields
+        show_counts = may_count(self.request, contract, before)
+        effect = describe_effect(destination, before, contract, fields, show_counts=show_counts, schedules=schedules)
+        is_unverified = self.report.refuses_taken_names is None and not contract.proof.overwrites
+        suggested_terms = self.report.suggest_changes(contract.connection)
+
+        context: dict[str, Any] = {
+            "effect": effect,
+            "has_overwrite_risk": has_overwrite_risk(self.record),
+            "may_have_overwrite_risk": self.is_ready and is_unverified and destination.traits.has_server,
+            "idle_exclusions": list_idle_exclusions(self.request, contract, fields),
+            "handouts": get_connection_form(destination.kind).list_handouts(contract, destination),
+            "suggestions": list_changes(contract, suggested_terms, fields),
+        }
+        if before is None or before.connection.credential != contract.connection.credential:
+            context["public_key"] = find_public_key(contract.connection.credential)
         return context
 
     def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
@@ -273,13 +301,15 @@ class VersionView(PartnerFormPage):
         return self.render(form=form, notice=notice, status=409)
 
     def _adapt_to_server(self) -> HttpResponse:
+        """Propose a version with the settings that the connection test suggests, and open the latest version."""
         version = self.record
         contract = read_contract(version.id)
         if contract is not None and self.is_proposed:
+            suggested_terms = self.report.suggest_changes(contract.connection)
             try:
-                adapted = Contract.from_flat(contract.model_dump() | self.report.suggest_changes(contract.connection))
+                adapted = Contract.from_flat(contract.model_dump() | suggested_terms)
             except ValidationError as error:
-                notes = tuple(note for notes in list_problems(error).values() for note in notes)
+                notes = tuple(chain.from_iterable(list_problems(error).values()))
                 link = ("Edit contract", destination_url(self.destination, "contract_file"))
                 return self._refuse(Notice("amber", "These settings require further changes.", notes, (link,)))
             propose_contract(
@@ -289,27 +319,21 @@ class VersionView(PartnerFormPage):
                 reason=f"{version.reason}\nAdapted to the connection test of version {version.version}.",
                 proposed_by=self.actor,
             )
-        return redirect(version_url(load_versions(self.destination).all[0]))
+
+        latest = load_versions(self.destination).all[0]
+        return redirect(version_url(latest))
 
     def _describe_state(self) -> Notice:
         if decision := get_decision(self.record):
-            tone, verb = ("green", "approved") if decision.decision == Approval.CONFIRMED else ("grey", "declined")
-            baseline = (_BASELINE_LABELS[BaselineChoice(decision.baseline)],) if decision.baseline else ()
-            self_approval = ("They count as one of its authors.",) if decision.is_self_approved else ()
-            return Notice(
-                tone,
-                f"{format_actor(decision.decided_by)} {verb} this version.",
-                (decision.reason, *baseline, *self_approval),
-            )
+            return _describe_decision(decision)
         if not self.is_proposed:
             return Notice("grey", "A later version replaced this one before a decision was made.")
         if self.test and self.is_testing:
-            is_late = self.test.started_at is None and timezone.now() - self.test.requested_at > MAX_TEST_START_DELAY
-            notes = ("The test has not started. Check the Health page for a stopped process.",) if is_late else ()
-            return Notice("blue", "The connection is being tested.", notes)
-        if not self.is_ready and (contract := read_contract(self.record.id)) and contract.connection.lacks_credential:
-            return Notice("amber", NEEDS_CREDENTIAL)
+            return _describe_running_test(self.test)
         if not self.is_ready:
+            contract = read_contract(self.record.id)
+            if contract and contract.connection.lacks_credential:
+                return Notice("amber", NEEDS_CREDENTIAL)
             return Notice("amber", "The connection test must pass before this version can be approved.")
         if self.overlap:
             return Notice("amber", "This version cannot be approved.", (self.overlap,))
@@ -318,3 +342,23 @@ class VersionView(PartnerFormPage):
             note = "It is on their overview." if is_author else UNCONFIRMED_ALIAS
             return Notice("blue", "Ask a second person to approve this version.", (note,))
         return Notice("blue", "This version is waiting for approval.")
+
+
+def _describe_decision(decision: ContractDecision) -> Notice:
+    notes = [decision.reason]
+    if decision.baseline:
+        notes.append(_BASELINE_LABELS[BaselineChoice(decision.baseline)])
+    if decision.is_self_approved:
+        notes.append("They count as one of its authors.")
+
+    actor = format_actor(decision.decided_by)
+    if decision.decision == Approval.CONFIRMED:
+        return Notice("green", f"{actor} approved this version.", tuple(notes))
+    return Notice("grey", f"{actor} declined this version.", tuple(notes))
+
+
+def _describe_running_test(test: ConnectionTest) -> Notice:
+    notes = []
+    if test.started_at is None and timezone.now() - test.requested_at > MAX_TEST_START_DELAY:
+        notes.append("The test has not started. Check the Health page for a stopped process.")
+    return Notice("blue", "The connection is being tested.", tuple(notes))

@@ -29,7 +29,7 @@ from exports.states import Status
 logger = logging.getLogger(__name__)
 
 SUBJECT: Final = "Please delete the personal data that you received from us"
-UNFINISHED: Final = Notice(
+NOT_ARCHIVED_YET: Final = Notice(
     "amber",
     "The partner is disabled, but not archived yet.",
     ("An export is being delivered, or could not be cancelled just now. Archive the partner when it has ended.",),
@@ -69,6 +69,7 @@ class ArchiveView(PartnerFormPage):
             yield f"Cancels {counted(count, 'export')}."
         if count := find_delivering(destination).count():
             yield f"Cannot cancel {counted(count, 'export')} in delivery. Until then, the partner is only disabled."
+
         stored = StoredFile.objects.with_content().filter(job__destination=destination, expires_at__gt=timezone.now())
         if count := stored.count():
             yield f"{counted(count, 'stored file')} can no longer be downloaded."
@@ -76,11 +77,13 @@ class ArchiveView(PartnerFormPage):
             yield "Discards contract changes that are not approved."
         if destination.secrets.exists():
             yield "Deletes the stored passwords and keys."
+
         awaited = find_awaiting_response(destination.id, timezone.now())
         if count := awaited.filter(status=Status.OUTCOME_UNKNOWN).count():
             yield f"Stops checking {counted(count, 'export')} with an unknown outcome. You can still reconcile by hand."
         if count := awaited.filter(status=Status.COMPLETED).count():
             yield f"Stops waiting for the partner to acknowledge or reject {counted(count, 'file')}."
+
         contract = read_contract(destination.active_contract_id)
         if contract and contract.notices_to.startswith("/"):
             yield "Privacy notices can no longer be uploaded, so each one becomes a task."
@@ -90,7 +93,7 @@ class ArchiveView(PartnerFormPage):
         destination = self.destination
         reason = form.cleaned_data["reason"]
         if not archive_destination(destination, archived_by=self.actor, reason=reason):
-            return self.render(form=form, notice=UNFINISHED, status=409)
+            return self.render(form=form, notice=NOT_ARCHIVED_YET, status=409)
         return self.respond_if_archived()
 
     def respond_if_archived(self) -> HttpResponse:
@@ -113,8 +116,9 @@ class DeletionRequestView(PartnerFormPage):
     allows_archived = True
 
     def intercept(self) -> HttpResponse | None:
-        applies = self.destination.archived_at and may_hold_data(self.destination)
-        return None if applies else redirect(self.get_back_url())
+        if self.destination.archived_at and may_hold_data(self.destination):
+            return None
+        return redirect(self.get_back_url())
 
     @cached_property
     def letter(self) -> str:
@@ -126,8 +130,10 @@ class DeletionRequestView(PartnerFormPage):
 
     def get_initial(self) -> dict[str, Any]:
         contract = read_contract(self.destination.active_contract_id)
-        address = contract.notices_to if contract else ""
-        return {"to": "" if "/" in address else address}
+        # Privacy notices can also go to a folder, which is no address for this email.
+        if contract is None or "/" in contract.notices_to:
+            return {"to": ""}
+        return {"to": contract.notices_to}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         return super().get_context_data(subject=SUBJECT, can_send=settings.HAS_MAIL_SERVER, **kwargs)

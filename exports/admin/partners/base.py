@@ -50,7 +50,9 @@ class PartnerPage(Page[Any]):
             return self.respond_if_archived()
 
     def intercept(self) -> HttpResponse | None:
-        return self.respond_if_archived() if self.destination.archived_at and not self.allows_archived else None
+        if self.destination.archived_at and not self.allows_archived:
+            return self.respond_if_archived()
+        return None
 
     def respond_if_archived(self) -> HttpResponse:
         return self.render_notice(Notice("grey", str(ArchivedError())), status=409)

@@ -2,7 +2,7 @@
 
 from contextlib import suppress
 from functools import cached_property
-from typing import Any, ClassVar, Final
+from typing import Any, ClassVar, Final, NamedTuple
 
 from django import forms
 from django.contrib import messages
@@ -48,6 +48,14 @@ STEPS: Final = {
     "contract_review": "Test and approve",
 }
 """Maps URL name suffixes to the titles of the editor's steps."""
+_GOTO_TARGETS: Final = (*STEPS, "change")
+"""The pages that a `goto` button may open. The last is the partner's own page."""
+_ADDING_COMMANDS: Final = ("-add", "-group", "-or", "-join")
+
+
+class DraftProblem(NamedTuple):
+    step: str
+    message: str
 
 
 class EditorPage(PartnerPage):
@@ -67,19 +75,28 @@ class EditorPage(PartnerPage):
         return {"contract": connection, "contract_selection": SelectionStepForm, "contract_file": FileForm}
 
     @cached_property
-    def problems(self) -> list[tuple[str, str]]:
-        steps = {
-            name: step for step, form in self.step_forms.items() for name in form.list_terms(self.destination.kind)
-        }
+    def problems(self) -> list[DraftProblem]:
+        """What keeps the draft from being proposed, and in which step the user can correct it."""
+        step_by_term: dict[str, str] = {}
+        for step, form in self.step_forms.items():
+            step_by_term |= dict.fromkeys(form.list_terms(self.destination.kind), step)
+
         terms = self.draft.terms
-        problems = [(steps[name], f"{get_label(name)}: {message}") for name, message in find_problems(terms)]
+        problems = []
+        for name, message in find_problems(terms):
+            problems.append(DraftProblem(step_by_term[name], f"{get_label(name)}: {message}"))
+
+        # Only a valid contract can be checked against the contact fields.
         if not problems:
             try:
                 self.get_query(Contract.from_flat(terms)).validate()
             except SelectionError as error:
-                problems.append((steps["columns"], str(error)))
-        if "credential_id" in steps and (missing := get_connection_form(terms["kind"]).find_missing_credential(terms)):
-            problems.append((steps["credential_id"], missing))
+                problems.append(DraftProblem(step_by_term["columns"], str(error)))
+
+        if "credential_id" in step_by_term:
+            missing = get_connection_form(terms["kind"]).find_missing_credential(terms)
+            if missing:
+                problems.append(DraftProblem(step_by_term["credential_id"], missing))
         return problems
 
     def get_query(self, contract: ContentTerms) -> ContactQuery:
@@ -95,7 +112,7 @@ class EditorPage(PartnerPage):
             draft=self.draft,
             steps=STEPS | get_connection_form(self.destination.kind).step_titles,
             previous_step=earlier[-1] if earlier else None,
-            completed_steps=set(earlier) - {step for step, _ in self.problems},
+            completed_steps=set(earlier) - {problem.step for problem in self.problems},
             **kwargs,
         )
 
@@ -123,22 +140,31 @@ class StepView(EditorPage):
         if "preview" in request.POST:
             return self.render_form(form, form.terms)
         if command := request.POST.get("edit"):
-            edited = {name: formset.edit(command) for name, formset in form.formsets.items()}
-            terms = form.terms | edited
-            # A row that was just added is blank and would fail validation, so the preview leaves it out.
-            return self.render_form(
-                self.get_form(terms), form.terms if command.endswith(("-add", "-group", "-or", "-join")) else terms
-            )
+            return self._edit_rows(form, command)
 
         if self.save(form):
             return redirect(request.path)
-        if (target := request.POST.get("goto", "")) in (*STEPS, "change"):
+        target = request.POST.get("goto", "")
+        if target in _GOTO_TARGETS:
             return redirect(destination_url(self.destination, target))
         if not is_valid:
             self.extra_context = {"is_draft_saved": True}
             return self.render_form(self.get_form(self.draft.terms, request.POST), form.terms, status=400)
-        names = list(STEPS)
-        return redirect(destination_url(self.destination, names[names.index(self.step) + 1]))
+
+        steps = list(STEPS)
+        next_step = steps[steps.index(self.step) + 1]
+        return redirect(destination_url(self.destination, next_step))
+
+    def _edit_rows(self, form: StepForm, command: str) -> HttpResponse:
+        edited_terms = dict(form.terms)
+        for name, formset in form.formsets.items():
+            edited_terms[name] = formset.edit(command)
+
+        edited_form = self.get_form(edited_terms)
+        if command.endswith(_ADDING_COMMANDS):
+            # A row that was just added is blank and would fail validation, so the preview leaves it out.
+            return self.render_form(edited_form, form.terms)
+        return self.render_form(edited_form, edited_terms)
 
     def save(self, form: Any) -> bool:
         """Save the form's values in the draft contract.
@@ -162,22 +188,27 @@ class StepView(EditorPage):
             context["withheld"] = "" if self.may_count(query.contract) else WITHHELD
             preview = preview_file(query, show_contacts=show_contacts, show_count=not context["withheld"])
         except ValidationError as error:
-            path, (message, *_) = next(iter(list_problems(error).items()))
-            context["problem"] = f"{get_label(path.partition('.')[0])}: {message}"
+            path, errors = next(iter(list_problems(error).items()))
+            term = path.split(".")[0]
+            context["problem"] = f"{get_label(term)}: {errors[0]}"
         except SelectionError as error:
             context["problem"] = str(error)
         except OperationalError:
             return {"problem": "The contacts could not be read in time. You can continue without a preview."}
         else:
             return context | {"preview": preview, "count": preview.count}
+
+        # The problem may be in the columns, which does not keep the contacts from being counted.
         with suppress(ValidationError, SelectionError, OperationalError):
             conditions_only = {"filters": terms["filters"], "columns": [EXTERNAL_ID]}
             query = self.get_query(make_preview_contract(conditions_only))
-            context["withheld"] = "" if self.may_count(query.contract) else WITHHELD
-            context["count"] = None if context["withheld"] else query.count()
+            if not self.may_count(query.contract):
+                return context | {"withheld": WITHHELD, "count": None}
+            context |= {"withheld": "", "count": query.count()}
         return context
 
     def render_form(self, form: StepForm, terms: dict[str, Any], status: int = 200) -> HttpResponse:
+        """Render a step, with a preview of `terms` that is computed only if the template shows it."""
         live = SimpleLazyObject(lambda: self.get_preview(terms))
         name = ""
         with suppress(ValidationError):  # The last step then says it.
@@ -257,9 +288,9 @@ class ReviewStep(EditorPage, PartnerFormPage):
         """
         context = super().get_context_data(**kwargs)
         if self.problems:
-            return context | {
-                "problems": [(destination_url(self.destination, step), text) for step, text in self.problems]
-            }
+            context["problems"] = [(destination_url(self.destination, step), text) for step, text in self.problems]
+            return context
+
         active = read_contract(self.destination.active_contract_id)
         contract = Contract.from_flat(self.draft.terms)
         show_counts = self.may_count(contract)
@@ -274,7 +305,8 @@ class ReviewStep(EditorPage, PartnerFormPage):
         }
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        if (target := request.POST.get("goto", "")) in (*STEPS, "change"):
+        target = request.POST.get("goto", "")
+        if target in _GOTO_TARGETS:
             return redirect(destination_url(self.destination, target))
         if self.versions.base and not self.draft.record.changes:  # for example, after a double click
             return redirect(version_url(self.versions.base))
@@ -283,6 +315,8 @@ class ReviewStep(EditorPage, PartnerFormPage):
     def act(self, form: ProposalForm) -> HttpResponse:
         if self.problems:
             return self.form_invalid(form)
+
+        # The draft may have been edited in another tab since the user reviewed it.
         if form.cleaned_data["fingerprint"] == self.draft.fingerprint:
             version = propose_contract(
                 self.destination,
@@ -294,6 +328,7 @@ class ReviewStep(EditorPage, PartnerFormPage):
             if version is not None:
                 self.draft.discard()
                 return redirect(version_url(version))
+
         messages.warning(self.request, "Nothing was submitted, because the contract has changed. Review it again.")
         form = ProposalForm(initial=self.get_initial() | {"reason": form.cleaned_data["reason"]})
         return self.render(form=form, status=409)

@@ -57,8 +57,12 @@ class ApplyForm(ActionForm):
 
     def clean_file(self) -> str:
         upload = self.cleaned_data["file"]
+        if not upload:
+            return ""
+        # The extra byte lets the parser see that the file is too large.
+        content: bytes = upload.read(MAX_FILE_BYTES + 1)
         try:
-            return str(upload.read(MAX_FILE_BYTES + 1).decode()) if upload else ""
+            return content.decode()
         except UnicodeDecodeError:
             raise ValidationError("This is not a partner file, which is text in UTF-8.") from None
 
@@ -73,7 +77,8 @@ class ApplyFileView(FormPage[Any]):
 
     def act(self, form: ApplyForm) -> HttpResponse:
         data = form.cleaned_data
-        text = data.get("text") or data["file"]
+        is_confirmed = "text" in data
+        text = data["text"] if is_confirmed else data["file"]
         try:
             proposal = apply_partner_file(
                 self.tenant,
@@ -81,12 +86,13 @@ class ApplyFileView(FormPage[Any]):
                 author=self.actor,
                 reason=data["reason"],
                 expected_version=data.get("based_on"),
-                is_check="text" not in data,
+                is_check=not is_confirmed,
             )
         except PartnerFileError as error:
             raise ValidationError(error.problems) from None
         if proposal.version:
             return redirect(_find_next_page(proposal))
+
         fields = get_fields(self.tenant.id)
         changes = list_changes(proposal.before, proposal.after.shown_terms, fields)
         return self.render_template(
@@ -114,9 +120,11 @@ class CopyPartnerView(PartnerFormPage):
     )
 
     def act(self, form: CopyForm) -> HttpResponse:
-        tenant, name = self.destination.tenant, form.cleaned_data["name"]
+        tenant = self.destination.tenant
+        name = form.cleaned_data["name"]
         if tenant.destinations.filter(name=name).exists():
             raise ValidationError({"name": NAME_TAKEN})
+
         try:
             text = export_partner(self.destination)
             reason = f"Copied from {self.destination}."
@@ -124,12 +132,14 @@ class CopyPartnerView(PartnerFormPage):
             proposal = apply_partner_file(tenant, file, author=self.actor, reason=reason, expected_version=0)
         except PartnerFileError as error:
             raise ValidationError(error.problems) from None
+
         if SCHEDULES_OMITTED in text:
             messages.warning(self.request, "Schedules that list contacts by ID or name erased people were not copied.")
         return redirect(_find_next_page(proposal))
 
 
 def _find_next_page(proposal: Proposal) -> str:
+    """Return the URL of the proposed version, or of the editor if a credential must be entered first."""
     if proposal.version and not proposal.after.connection.lacks_credential:
         return version_url(proposal.version)
     return destination_url(proposal.destination, "contract")

@@ -47,19 +47,24 @@ def make_input(name: str) -> forms.Field:
 
     Text and number fields accept any text, so that a user can save a draft contract with an invalid value.
     """
-    info = get_term(name)
-    options: dict[str, Any] = {"label": get_label(name), "help_text": info.description, "required": False}
-    if not info.is_required():
-        options["initial"] = info.default
-    if info.annotation is bool:
+    term = get_term(name)
+    options: dict[str, Any] = {"label": get_label(name), "help_text": term.description, "required": False}
+    if not term.is_required():
+        options["initial"] = term.default
+
+    if term.annotation is bool:
         return forms.BooleanField(**options)
-    if isinstance(info.annotation, type) and issubclass(info.annotation, StrEnum):
-        return forms.ChoiceField(choices=[(each.value, describe_choice(each)) for each in info.annotation], **options)
+    if isinstance(term.annotation, type) and issubclass(term.annotation, StrEnum):
+        choices = [(choice.value, describe_choice(choice)) for choice in term.annotation]
+        return forms.ChoiceField(choices=choices, **options)
     if name == "time_zone":
-        return forms.ChoiceField(choices=[(zone, zone) for zone in sorted({"UTC", *list_time_zones()})], **options)
+        zones = sorted({"UTC", *list_time_zones()})
+        return forms.ChoiceField(choices=[(zone, zone) for zone in zones], **options)
     if name == "pgp_keys":
         return forms.CharField(widget=forms.Textarea(KEY_TEXT), **options)
-    return forms.CharField(widget=forms.TextInput if info.annotation is str else forms.NumberInput, **options)
+    if term.annotation is str:
+        return forms.CharField(**options)
+    return forms.CharField(widget=forms.NumberInput, **options)
 
 
 @dataclass(frozen=True)
@@ -73,7 +78,9 @@ class Section:
 
     @property
     def is_open(self) -> bool:
-        return any(each.errors for each in self.inputs) or bool(self.control_files and self.control_files.forms)
+        if self.control_files and self.control_files.forms:
+            return True
+        return any(field.errors for field in self.inputs)
 
 
 class StepForm(forms.Form):
@@ -84,33 +91,49 @@ class StepForm(forms.Form):
     """
 
     main_terms: ClassVar[tuple[str, ...]] = ()
+    """The terms that are always shown, outside the collapsible sections."""
     custom_terms: ClassVar[tuple[str, ...]] = ()
+    """The terms that get no generated input. The subclass declares its own, or offers none."""
 
     def __init__(self, data: QueryDict | None, *, terms: dict[str, Any], contact_fields: Fields) -> None:
         super().__init__(data, initial=terms)
         self.terms = dict(terms)
         self.groups = self.get_groups(terms["kind"])
         self.term_names = self.list_terms(terms["kind"])
-        self.formsets = {
-            name: formset(data, contact_fields=contact_fields, rows=terms.get(name, ()))
-            for name, formset in _FORMSETS.items()
-            if name in self.term_names
-        }
-        self.plain_terms = [name for name in self.term_names if name not in (*self.formsets, *self.custom_terms)]
-        self.fields.update({name: make_input(name) for name in self.plain_terms})
-        self._hide_inapplicable()
 
-    def _hide_inapplicable(self) -> None:
-        """Hide the inputs that do not apply, and tell options.js how to follow changes to this step's inputs."""
+        self.formsets: dict[str, RowFormSet] = {}
+        self.plain_terms: list[str] = []
+        for name in self.term_names:
+            if name in _FORMSETS:
+                self.formsets[name] = _FORMSETS[name](data, contact_fields=contact_fields, rows=terms.get(name, ()))
+            elif name not in self.custom_terms:
+                self.plain_terms.append(name)
+                self.fields[name] = make_input(name)
+
+        self.inapplicable = self._find_inapplicable()
         for name in self.plain_terms:
-            conditions = list_conditions(name)
-            own = [each for each in conditions if set(each.terms) <= set(self.plain_terms)]
-            if own and all(each.holds(self.terms) for each in conditions if each not in own):
-                self.fields[name].widget.attrs["data-applies"] = json.dumps([astuple(each) for each in own])
-        shown = self.terms | {name: self[name].value() for name in self.plain_terms}
-        self.inapplicable = find_inapplicable({name: value for name, value in shown.items() if value not in (None, "")})
-        for name in self.inapplicable.intersection(self.plain_terms):
-            self.fields[name].is_inapplicable = True  # type: ignore[attr-defined] # read by the field template
+            self._pass_conditions_to_browser(name)
+            if name in self.inapplicable:
+                self.fields[name].is_inapplicable = True  # type: ignore[attr-defined] # read by the field template
+
+    def _find_inapplicable(self) -> set[str]:
+        """Return the terms that have no effect with the values that the form shows."""
+        shown = dict(self.terms)
+        for name in self.plain_terms:
+            shown[name] = self[name].value()
+        filled = {name: value for name, value in shown.items() if value not in (None, "")}
+        return find_inapplicable(filled)
+
+    def _pass_conditions_to_browser(self, name: str) -> None:
+        """Tell options.js which other inputs of this step decide whether the input `name` is shown."""
+        conditions = []
+        for condition in list_conditions(name):
+            if set(condition.terms) <= set(self.plain_terms):
+                conditions.append(astuple(condition))
+            elif not condition.holds(self.terms):
+                return  # Another step rules the input out, whatever is entered here.
+        if conditions:
+            self.fields[name].widget.attrs["data-applies"] = json.dumps(conditions)
 
     @classmethod
     def get_groups(cls, kind: str) -> dict[type[Terms], str]:
@@ -122,7 +145,10 @@ class StepForm(forms.Form):
 
     @classmethod
     def list_terms(cls, kind: str) -> list[str]:
-        return [name for group in cls.get_groups(kind) for name in group.list_terms()]
+        names: list[str] = []
+        for group in cls.get_groups(kind):
+            names.extend(group.list_terms())
+        return names
 
     @property
     def main_inputs(self) -> list[forms.BoundField]:
@@ -130,15 +156,23 @@ class StepForm(forms.Form):
 
     @property
     def sections(self) -> Iterator[Section]:
-        defaults = get_defaults(self.terms["kind"])
         for group, title in self.groups.items():
             names = [name for name in group.list_terms() if name not in self.main_terms]
             inputs = [self[name] for name in names if name in self.plain_terms]
             control_files = self.formsets["control_files"] if "control_files" in names else None
-            applicable = [each for each in inputs if each.name not in self.inapplicable]
-            changed = sum(str(each.value()) not in {"", "None", str(defaults[each.name])} for each in applicable)
             if inputs:
-                yield Section(title, inputs, control_files, changed)
+                yield Section(title, inputs, control_files, self._count_changed(inputs))
+
+    def _count_changed(self, inputs: list[forms.BoundField]) -> int:
+        defaults = get_defaults(self.terms["kind"])
+        count = 0
+        for field in inputs:
+            if field.name in self.inapplicable:
+                continue
+            # Posted values are text, so everything is compared as text.
+            if str(field.value()) not in {"", "None", str(defaults[field.name])}:
+                count += 1
+        return count
 
     def is_valid(self) -> bool:
         return super().is_valid() and all(formset.is_valid() for formset in self.formsets.values())
@@ -153,9 +187,12 @@ class StepForm(forms.Form):
             value = self.cleaned_data.get(name, "")
             if value == "" or name in self.inapplicable:
                 self.terms.pop(name, None)
+            elif isinstance(value, str):
+                self.terms[name] = value.replace("\r\n", "\n")
             else:
-                self.terms[name] = value.replace("\r\n", "\n") if isinstance(value, str) else value
-        self.terms.update({name: formset.rows for name, formset in self.formsets.items()})
+                self.terms[name] = value
+        for name, formset in self.formsets.items():
+            self.terms[name] = formset.rows
 
         for name, message in find_problems(self.terms):
             is_shown_at_row = name in self.formsets and not self.formsets[name].is_valid()
@@ -191,6 +228,7 @@ class ConnectionForm(StepForm):
 
     @classmethod
     def get_groups(cls, kind: str) -> dict[type[Terms], str]:
+        # The transport's further groups are in `FileForm`.
         return {get_terms_class(kind).list_groups()[0]: "Connection test, time limits and contact"}
 
     @classmethod
@@ -217,28 +255,37 @@ def get_connection_form(kind: str) -> type[ConnectionForm]:
     return form
 
 
+def _list_preset_choices() -> list[tuple[str, str]]:
+    presets = [(key, preset.title) for key, preset in load_presets().items()]
+    return [("", "Choose a preset"), *presets]
+
+
 class SelectionStepForm(StepForm):
     main_terms = ("only_changes", "key_column", "omit_removals", "too_long")
     custom_terms = ("one_row_per",)
 
-    preset = forms.ChoiceField(
-        choices=lambda: [("", "Choose a preset"), *((key, each.title) for key, each in load_presets().items())],
-        required=False,
-    )
+    preset = forms.ChoiceField(choices=_list_preset_choices, required=False)
     header_row = forms.CharField(label="The partner's header row", required=False, max_length=MAX_PASTED_LENGTH)
 
-    def __init__(self, data: QueryDict | None, **kwargs: Any) -> None:
-        super().__init__(data, **kwargs)
-        titles = [
-            row["header"].value() or row["field"].value()
-            for row in self.formsets["columns"]
-            if row["field"].value() in kwargs["contact_fields"]
-        ]
-        choices = {title: title for title in (*titles, self["key_column"].value()) if title}
+    def __init__(self, data: QueryDict | None, *, terms: dict[str, Any], contact_fields: Fields) -> None:
+        super().__init__(data, terms=terms, contact_fields=contact_fields)
         key_column = self.fields["key_column"]
-        key_column.widget = forms.Select(key_column.widget.attrs, choices={"": "Choose a column"} | choices)
-        self.fields.update(make_rule_inputs(kwargs["contact_fields"], self.terms.get("one_row_per")))
-        self.offers_mailing = not self.formsets["columns"].forms and has_addresses(kwargs["contact_fields"])
+        key_column.widget = forms.Select(key_column.widget.attrs, choices=self._list_key_choices(contact_fields))
+        self.fields.update(make_rule_inputs(contact_fields, self.terms.get("one_row_per")))
+        self.offers_mailing = not self.formsets["columns"].forms and has_addresses(contact_fields)
+
+    def _list_key_choices(self, contact_fields: Fields) -> list[tuple[str, str]]:
+        choices = {"": "Choose a column"}
+        for row in self.formsets["columns"]:
+            key = row["field"].value()
+            if key in contact_fields:
+                title = row["header"].value() or key
+                choices[title] = title
+
+        # If the chosen column was removed, the choice must fail validation, not disappear.
+        if chosen := self["key_column"].value():
+            choices[chosen] = chosen
+        return list(choices.items())
 
     @classmethod
     def get_groups(cls, kind: str) -> dict[type[Terms], str]:  # noqa: ARG003
@@ -260,9 +307,10 @@ class FileForm(StepForm):
 
     @classmethod
     def get_groups(cls, kind: str) -> dict[type[Terms], str]:
+        _connection, *publishing_groups = get_terms_class(kind).list_groups()
         return {
             FileTerms: "Quoting and extra lines",
-            **dict.fromkeys(get_terms_class(kind).list_groups()[1:], "Publishing and acknowledgments"),
+            **dict.fromkeys(publishing_groups, "Publishing and acknowledgments"),
             DeliveryTerms: "Cancellation and limits",
         }
 

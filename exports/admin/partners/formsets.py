@@ -20,7 +20,7 @@ from exports.files.conditions import Fields
 from exports.imports.mapping import find_id_column, match_headers
 from exports.imports.reading.aliases import simplify
 
-_WITHOUT_FIELD: Final = {f":{name}": name for name, each in FORMATS.items() if not each.types}
+_WITHOUT_FIELD: Final = {f":{name}": name for name, traits in FORMATS.items() if not traits.types}
 """The field picker's choices for columns that do not contain contact data.
 
 Maps each choice to a column format. The keys start with a colon, so they cannot collide with the key
@@ -28,8 +28,9 @@ of a contact field.
 """
 _LINES: Final = {f"line-{number}": number for number in range(1, MAX_LINES + 1)}
 """The format picker's choices for one line of a field."""
-_TYPES_BY_FORMAT: Final = {name: sorted(each.types) for name, each in FORMATS.items()} | {
-    key: [FieldType.TEXT] for key in _LINES
+_TYPES_BY_FORMAT: Final[dict[str, list[FieldType]]] = {
+    **{name: sorted(traits.types) for name, traits in FORMATS.items()},
+    **{key: [FieldType.TEXT] for key in _LINES},
 }
 _SEPARATORS: Final = {
     " ": "with a space",
@@ -51,7 +52,7 @@ class ColumnForm(RowForm):
     header = forms.CharField(label="Header in the file", required=False)
     format = forms.ChoiceField(
         choices=[
-            *((name, each.label) for name, each in FORMATS.items() if each.types),
+            *((name, traits.label) for name, traits in FORMATS.items() if traits.types),
             *((key, f"Line {number}") for key, number in _LINES.items()),
         ],
         required=False,
@@ -66,11 +67,17 @@ class ColumnForm(RowForm):
         super().__init__(**kwargs)
         extra = [(key, FORMATS[column_format].label) for key, column_format in _WITHOUT_FIELD.items()]
         self.add_field_picker(extra)
-        names = [f"joined_{index}" for index in range(MAX_JOINED_FIELDS - 1)]
-        self._joined = [name for name in names if name in self.initial or self.add_prefix(name) in self.data]
-        for name in self._joined:
-            self.add_field_picker(name=name, label="Joined with")
+
+        # A row has only as many further pickers as were stored or posted.
+        self._joined = []
+        for index in range(MAX_JOINED_FIELDS - 1):
+            name = f"joined_{index}"
+            if name in self.initial or self.add_prefix(name) in self.data:
+                self._joined.append(name)
+                self.add_field_picker(name=name, label="Joined with")
+
         if self._joined:
+            # A partner file can set a separator that is not among the usual choices.
             separator = self.data.get(self.add_prefix("separator"), self.initial.get("separator", " "))
             choices = {separator: f"with “{separator}”"} | _SEPARATORS
             self.fields["separator"] = forms.ChoiceField(choices=choices, initial=" ", required=False)
@@ -89,11 +96,16 @@ class ColumnForm(RowForm):
         A column that contains a constant or a change marker has no contact field, so the field picker shows
         the column's format instead.
         """
-        key = f":{row.get('format')}"
-        values = row | {f"joined_{index}": each for index, each in enumerate(row.get("joined_with", ()))}
+        values = dict(row)
+        for index, key in enumerate(row.get("joined_with", ())):
+            values[f"joined_{index}"] = key
         if row.get("line"):
             values["format"] = f"line-{row['line']}"
-        return values | {"field": key} if key in _WITHOUT_FIELD else values
+
+        choice = f":{row.get('format')}"
+        if choice in _WITHOUT_FIELD:
+            values["field"] = choice
+        return values
 
     def to_row(self) -> Row:
         """Convert the form's data to a column definition for the export file.
@@ -102,9 +114,14 @@ class ColumnForm(RowForm):
         leaves `field` empty.
         """
         row = super().to_row()
-        row["joined_with"] = list(filter(None, map(row.pop, self._joined)))
-        row["format"] = row["format"] or ColumnFormat.AS_STORED
-        if row["format"] in _LINES:
+        row["joined_with"] = []
+        for name in self._joined:
+            if key := row.pop(name):
+                row["joined_with"].append(key)
+
+        if not row["format"]:
+            row["format"] = ColumnFormat.AS_STORED
+        elif row["format"] in _LINES:
             row |= {"format": ColumnFormat.AS_STORED, "line": _LINES[row["format"]]}
         if row["field"] in _WITHOUT_FIELD:
             return row | {"field": "", "format": _WITHOUT_FIELD[row["field"]]}
@@ -136,7 +153,9 @@ class ControlFileForm(RowForm):
     main_inputs = ("suffix",)
 
     suffix = forms.CharField(required=False, widget=forms.TextInput({"placeholder": "Suffix, such as .fin"}))
-    content = forms.ChoiceField(choices=[(each, describe_choice(each)) for each in ControlContent], required=False)
+    content = forms.ChoiceField(
+        choices=[(content, describe_choice(content)) for content in ControlContent], required=False
+    )
     replaces_extension = forms.BooleanField(label="Replaces the extension", required=False)
 
 
@@ -154,6 +173,7 @@ def parse_header_row(line: str, fields: Fields) -> dict[str, Any]:
     keys = match_headers(headers, fields, {})
     if id_column := find_id_column(headers):
         keys.setdefault(id_column, EXTERNAL_ID)
+
     roles = {role: field.key for role, field in get_roles(fields).items()}
     columns: list[Row] = [{"field": keys.get(header, ""), "header": header} for header in headers]
     for column in columns:
@@ -164,16 +184,24 @@ def parse_header_row(line: str, fields: Fields) -> dict[str, Any]:
 
 
 def _guess_content(header: str, roles: Mapping[FieldRole, str]) -> Row:
+    """Return the settings of a column whose simplified header matches no field, or none if it is not recognized."""
     if header in _FULL_NAME_HEADERS and FieldRole.FULL_NAME in roles:
         return {"field": roles[FieldRole.FULL_NAME]}
     if header in _FULL_NAME_HEADERS and roles.keys() >= {FieldRole.GIVEN_NAME, FieldRole.FAMILY_NAME}:
         return {"field": roles[FieldRole.GIVEN_NAME], "joined_with": [roles[FieldRole.FAMILY_NAME]]}
-    return {"format": ColumnFormat.PER_EXPORT} if header in _CAMPAIGN_HEADERS else {}
+    if header in _CAMPAIGN_HEADERS:
+        return {"format": ColumnFormat.PER_EXPORT}
+    return {}
 
 
 def _split_street(columns: list[Row], street: str | None) -> None:
     """Fill "Address 1", "Address 2" and so on with the street's lines, unless they have fields of their own."""
     lines = [column for column in columns if _ADDRESS_LINE.fullmatch(simplify(column["header"]))]
-    if street and 1 < len(lines) <= MAX_LINES and all(column["field"] in {"", street} for column in lines):
-        for number, column in enumerate(sorted(lines, key=lambda each: each["header"]), start=1):
-            column.update(field=street, line=number)
+    if not street or not 1 < len(lines) <= MAX_LINES:
+        return
+    if any(column["field"] not in {"", street} for column in lines):
+        return
+
+    lines.sort(key=lambda column: column["header"])
+    for number, column in enumerate(lines, start=1):
+        column.update(field=street, line=number)

@@ -35,15 +35,27 @@ def suggest_mailing(fields: Fields) -> dict[str, Any]:
     """
     roles = get_roles(fields)
     terms = load_presets()["postal-mailing"].get_terms(fields)
-    columns = [each for each in terms["columns"] if each["field"] in fields]
-    total = Contact.objects.filter(tenant_id=fields[EXTERNAL_ID].tenant_id).count()
-    empty_counts = count_empty_values([fields[each["field"]] for each in columns])
     has_address = [{"field": roles[role].key, "operator": Operator.NOT_EMPTY} for role in _ADDRESS]
     return terms | {
         "filters": [*_suggest_opt_outs(fields), *has_address],
-        "columns": [each for each, empty in zip(columns, empty_counts, strict=True) if empty < total or not total],
+        "columns": _keep_filled(terms["columns"], fields),
         "one_row_per": {"field": HOUSEHOLD},
     }
+
+
+def _keep_filled(columns: list[Row], fields: Fields) -> list[Row]:
+    """Return the columns whose field exists and, unless there are no contacts yet, has a value for some contact."""
+    existing = [column for column in columns if column["field"] in fields]
+    total = Contact.objects.filter(tenant_id=fields[EXTERNAL_ID].tenant_id).count()
+    if total == 0:
+        return existing
+
+    empty_counts = count_empty_values([fields[column["field"]] for column in existing])
+    filled = []
+    for column, empty_count in zip(existing, empty_counts, strict=True):
+        if empty_count < total:
+            filled.append(column)
+    return filled
 
 
 def describe_suggestion(fields: Fields) -> str:
@@ -52,12 +64,14 @@ def describe_suggestion(fields: Fields) -> str:
     else:
         advice = "It found no field for people who must not get mail. If you have one, add a condition."
     # A list may also hold people who should get mail, such as last year's recipients, so none is suggested.
-    if names := sorted(each.name for each in find_postal_lists(fields[EXTERNAL_ID].tenant_id)):
+    postal_lists = find_postal_lists(fields[EXTERNAL_ID].tenant_id)
+    if names := sorted(postal_list.name for postal_list in postal_lists):
         advice += f" It does not leave out your postal lists: {', '.join(names)}."
     return f"This is a suggestion. {advice}"
 
 
 def _suggest_opt_outs(fields: Fields) -> Iterator[Row]:
+    """Yield a condition for each yes/no field whose label reads like "Do not mail" or "Postal consent"."""
     for key, field in fields.items():
         if field.type != FieldType.BOOLEAN:
             continue

@@ -44,14 +44,18 @@ from exports.queue.policy import evaluate_contract
 from exports.states import Status
 
 MAX_RECENT: Final = 5
+MAX_CONDITION_LINES: Final = 3
 
 
 def get_state(destination: Destination, *, is_held: bool) -> dict[str, str]:
+    """Return the context of the badge that shows a partner's state."""
     if not destination.is_enabled:
         return {"label": "Archived" if destination.archived_at else "Disabled", "tone": "grey"}
     if destination.active_contract_id is None:
         return {"label": "No approved contract", "tone": "grey"}
-    return {"label": "On hold", "tone": "amber"} if is_held else {"label": "Active", "tone": "green"}
+    if is_held:
+        return {"label": "On hold", "tone": "amber"}
+    return {"label": "Active", "tone": "green"}
 
 
 def _find_holds(destination: Destination | OuterRef) -> QuerySet[Hold]:
@@ -76,19 +80,19 @@ class PartnerView(PartnerPage):
         versions = self.versions
         is_archived = destination.archived_at is not None
         contract = read_contract(destination.active_contract_id)
-        holds = [(hold, end_links(request, [hold])) for hold in _find_holds(destination).order_by("created_at")]
+        holds = list(_find_holds(destination).order_by("created_at"))
+        offers_deletion_request = is_archived and may(request, "change_destination") and may_hold_data(destination)
         file_rows = AuthorizedFile.objects.filter(attempt_id=OuterRef("attempt_id")).values("rows")
         jobs = visible_exports(tenant_scope(request)).filter(destination=destination).annotate(rows=Subquery(file_rows))
+
         context = super().get_context_data(
             partner_state=get_state(destination, is_held=bool(holds)),
-            holds=holds,
-            more=list(self._list_further_actions(contract, [hold for hold, _ in holds])),
-            may_edit=may(self.request, "add_destinationcontract") and not is_archived,
-            offers_deletion_request=is_archived
-            and may(self.request, "change_destination")
-            and may_hold_data(destination),
+            holds=[(hold, end_links(request, [hold])) for hold in holds],
+            more=list(self._list_further_actions(contract, holds)),
+            may_edit=may(request, "add_destinationcontract") and not is_archived,
+            offers_deletion_request=offers_deletion_request,
             versions=versions,
-            other_versions=[each for each in versions.all if each != versions.active],
+            other_versions=[version for version in versions.all if version != versions.active],
             draft=destination.drafts.filter(author=self.actor).exclude(changes={}).first(),
             last_completed_at=_find_completion_times(destination).first(),
             recent=load_situations(list(jobs.order_by("-created_at", "-id")[:MAX_RECENT])),
@@ -96,12 +100,13 @@ class PartnerView(PartnerPage):
             history=AuditEntry.objects.about(destination)[:MAX_RECENT],
             **kwargs,
         )
+
         if contract:
             context["summary"] = Summary(destination, contract, self.contact_fields)
             context["test"] = ConnectionTest.objects.filter(contract=versions.active).order_by("-requested_at").first()
-            context["pgp_expiry"] = None if is_archived else find_expiry(contract.pgp_keys)
             context["public_key"] = find_public_key(contract.connection.credential)
             if not is_archived:
+                context["pgp_expiry"] = find_expiry(contract.pgp_keys)
                 context["handouts"] = get_connection_form(destination.kind).list_handouts(contract, destination)
         elif versions.active:
             context["unreadable"] = evaluate_contract(versions.active.id)
@@ -137,9 +142,8 @@ class CountView(PartnerPage):
         text = "the contacts below"
         if contract := read_contract(self.destination.active_contract_id):
             with suppress(SelectionError, OperationalError):
-                text = counted(
-                    ContactQuery(self.destination.tenant_id, contract, self.contact_fields).count(), "contact"
-                )
+                query = ContactQuery(self.destination.tenant_id, contract, self.contact_fields)
+                text = counted(query.count(), "contact")
         return HttpResponse(text, content_type="text/plain")
 
 
@@ -148,10 +152,13 @@ class PartnerChangeList(KeysetChangeList):
 
     def load_page(self, request: HttpRequest, rows: QuerySet[Model]) -> list[Model]:
         partners: list[Any] = super().load_page(request, rows)
-        fields = cache(get_fields)
-        for each in partners:
-            contract = None if each.archived_at else read_contract(each.active_contract_id)
-            each.summary = contract and Summary(each, contract, fields(each.tenant_id))
+        get_fields_once = cache(get_fields)
+        for partner in partners:
+            partner.summary = None
+            if partner.archived_at:
+                continue
+            if contract := read_contract(partner.active_contract_id):
+                partner.summary = Summary(partner, contract, get_fields_once(partner.tenant_id))
         return partners
 
 
@@ -165,15 +172,10 @@ class DestinationAdmin(ConsoleAdmin):
         return PartnerChangeList
 
     def get_urls(self) -> list[URLPattern]:
-        routes: tuple[Route, ...] = (
+        routes: list[Route] = [
             ("add-partner/", AddPartnerView, "new"),
             ("apply-file/", ApplyFileView, "apply"),
             ("<uuid:pk>/change/", PartnerView, "change"),
-            *(
-                (f"<uuid:pk>/{route}", view, name)
-                for kind in TransportKind
-                for route, view, name in get_connection_form(kind).pages
-            ),
             ("<uuid:pk>/settings/", SettingsView, "settings"),
             ("<uuid:pk>/file/", DownloadFileView, "file"),
             ("<uuid:pk>/copy/", CopyPartnerView, "copy"),
@@ -186,7 +188,11 @@ class DestinationAdmin(ConsoleAdmin):
             ("<uuid:pk>/contract/file/", FileStep, FileStep.step),
             ("<uuid:pk>/contract/review/", ReviewStep, ReviewStep.step),
             ("<uuid:pk>/contract/discard/", DiscardDraftView, "contract_discard"),
-        )
+        ]
+        for kind in TransportKind:
+            for route, view, name in get_connection_form(kind).pages:
+                routes.append((f"<uuid:pk>/{route}", view, name))
+
         changelist = path("", self.admin_site.admin_view(self.changelist_view), name=f"{self.url_prefix}changelist")
         return [changelist, *build_urls(routes, name_prefix=self.url_prefix)]
 
@@ -198,12 +204,12 @@ class DestinationAdmin(ConsoleAdmin):
         )
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        links = (("Apply a file", ApplyFileView, "apply"), ("Add a partner", AddPartnerView, "new"))
-        return [
-            (label, reverse(f"admin:{self.url_prefix}{name}"))
-            for label, page, name in links
-            if page.is_allowed(request)
-        ]
+        links = []
+        if ApplyFileView.is_allowed(request):
+            links.append(("Apply a file", reverse("admin:exports_destination_apply")))
+        if AddPartnerView.is_allowed(request):
+            links.append(("Add a partner", reverse("admin:exports_destination_new")))
+        return links
 
     @admin.display(description="state")
     def state(self, destination: Any) -> str:
@@ -213,25 +219,38 @@ class DestinationAdmin(ConsoleAdmin):
     def who(self, destination: Any) -> str | None:
         if not destination.summary:
             return None
-        first, *others = destination.summary.who or ["All contacts"]
-        if len(others) > 2:  # noqa: PLR2004 - three lines at most
-            others[1:] = [counted(len(others) - 1, "more condition")]
-        return format_html("{}{}", first, format_html_join("", "<br>and {}", ([each] for each in others)))
+        lines = destination.summary.who
+        if not lines:
+            return "All contacts"
+        if len(lines) > MAX_CONDITION_LINES:
+            shown = lines[: MAX_CONDITION_LINES - 1]
+            lines = [*shown, counted(len(lines) - len(shown), "more condition")]
+
+        first, *others = lines
+        further_lines = format_html_join("", "<br>and {}", ([line] for line in others))
+        return format_html("{}{}", first, further_lines)
 
     @admin.display(description="what")
     def what(self, destination: Any) -> str | None:
         summary: Summary | None = destination.summary
         if summary is None:
             return None
-        return f"{summary.what}, only changes" if summary.contract.only_changes else summary.what
+        if summary.contract.only_changes:
+            return f"{summary.what}, only changes"
+        return summary.what
 
     @admin.display(description="when")
     def when(self, destination: Any) -> str | None:
-        return capfirst(destination.summary.when) if destination.summary and destination.is_enabled else None
+        summary: Summary | None = destination.summary
+        if summary is None or not destination.is_enabled:
+            return None
+        return capfirst(summary.when)
 
     @admin.display(description="last export")
     def last_export(self, destination: Any) -> str | None:
-        return time_tag(destination.last_completed_at) if destination.last_completed_at else None
+        if destination.last_completed_at is None:
+            return None
+        return time_tag(destination.last_completed_at)
 
 
 class DestinationContractAdmin(ConsoleAdmin):

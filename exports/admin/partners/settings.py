@@ -56,7 +56,8 @@ class AddPartnerForm(ActionForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         for kind in TransportKind:
-            self.fields.update({name: conditional(make_input(name)) for name in get_connection_form(kind).first_terms})
+            for name in get_connection_form(kind).first_terms:
+                self.fields[name] = conditional(make_input(name))
 
     def clean_kind(self) -> TransportKind:
         return TransportKind(self.cleaned_data["kind"] or TransportKind.SFTP)
@@ -91,6 +92,8 @@ class AddPartnerView(FormPage[Any]):
             if self.tenant.destinations.filter(name=data["name"]).exists():
                 raise ValidationError({"name": NAME_TAKEN})
             raise ValidationError("This form was already used. Open it again from the list of partners.")
+
+        # A second submission must not reset the draft.
         if not is_repeated:
             audit(self.request, "Added partner", destination)
             draft = Draft(destination, self.actor, load_versions(destination))

@@ -25,14 +25,17 @@ class Summary:
 
     @cached_property
     def schedules(self) -> list[Schedule]:
-        return [each for each in self.destination.schedules.all() if each.next_run_at and self.destination.is_enabled]
+        """The schedules that will run."""
+        if not self.destination.is_enabled:
+            return []
+        return [schedule for schedule in self.destination.schedules.all() if schedule.next_run_at]
 
     @property
     def is_upper_limit(self) -> bool:
         """Whether the usual export may have fewer contacts than the contract selects."""
         if self.contract.is_sequential:
             return False
-        return not self.schedules or any(each.selection_id for each in self.schedules)
+        return not self.schedules or any(schedule.selection_id for schedule in self.schedules)
 
     @property
     def who(self) -> list[str]:
@@ -40,16 +43,25 @@ class Summary:
 
     @property
     def conditions(self) -> Iterator[tuple[str, IdentifierList | None]]:
-        """Each condition or group. One that tests a list comes with that list in place of its name."""
+        """The text of each condition or group, with the list that it tests, if any.
+
+        The list's name is cut from the end of the text, so that the page can put a link there.
+        """
         lists = IdentifierList.objects.filter(tenant_id=self.destination.tenant_id)
         for entry, text in zip(self.contract.filters, self.who, strict=True):
-            names = [name for condition in find_list_conditions([entry]) for name in condition.values]
-            tested = lists.filter(name__in=names).first()
-            yield text.removesuffix(tested.name if tested else ""), tested
+            names: list[str] = []
+            for condition in find_list_conditions([entry]):
+                names.extend(condition.values)
+            if tested := lists.filter(name__in=names).first():
+                yield text.removesuffix(tested.name), tested
+            else:
+                yield text, None
 
     @property
     def one_row_per(self) -> str:
-        return describe_rule(self.contract.one_row_per, self.fields) if self.contract.one_row_per else ""
+        if not self.contract.one_row_per:
+            return ""
+        return describe_rule(self.contract.one_row_per, self.fields)
 
     @property
     def what(self) -> str:
@@ -76,7 +88,9 @@ class Summary:
         """A phrase such as "an encrypted CSV file"."""
         if self.contract.pgp_keys:
             return "an encrypted CSV file"
-        return "a CSV file" if self.contract.compression is Compression.NONE else "a compressed CSV file"
+        if self.contract.compression is Compression.NONE:
+            return "a CSV file"
+        return "a compressed CSV file"
 
     @property
     def example_name(self) -> str:

@@ -14,8 +14,9 @@ from exports.contracts.checks import list_time_zones
 from exports.models import Destination, Schedule
 from exports.models.schedules import due_times
 
+EVERY_DAY = "* * *"
 DAYS: Any = (
-    ("* * *", "Every day"),
+    (EVERY_DAY, "Every day"),
     ("* * 1-5", "Monday to Friday"),
     (
         "Every week",
@@ -33,7 +34,7 @@ DAYS: Any = (
 class TimesForm(forms.Form):
     """The inputs that say when a schedule or a sync runs."""
 
-    days = forms.ChoiceField(label="Days", choices=DAYS, required=False, initial=DAYS[0][0])
+    days = forms.ChoiceField(label="Days", choices=DAYS, required=False, initial=EVERY_DAY)
     at = forms.TimeField(label="Time", required=False, widget=forms.TimeInput({"type": "time"}, format="%H:%M"))
     time_zone = forms.ChoiceField(
         label="Time zone",
@@ -52,8 +53,11 @@ class TimesForm(forms.Form):
         days = self.cleaned_data["days"]
         at = self.cleaned_data["at"]
         line = " ".join(self.cleaned_data["cron_line"].split())
-        if (line and at) or not (line or (days and at)):
+        has_both = line and at
+        has_neither = not line and not (days and at)
+        if has_both or has_neither:
             raise forms.ValidationError({"at": "Enter either days and a time, or a cron expression."})
+
         if not line:
             line = f"{at.minute} {at.hour} {days}"
         if find_first_run(line, self.cleaned_data["time_zone"]) is None:
@@ -114,7 +118,7 @@ class ScheduleForm(TimesForm, SelectionForm):
 
 
 def get_initial_values(schedule: Schedule) -> dict[str, Any]:
-    values = {name_value_input(header): value for header, value in schedule.column_values.items()} | {
+    values: dict[str, Any] = {
         "name": schedule.name,
         "destination": schedule.destination_id,
         "time_zone": schedule.time_zone,
@@ -122,6 +126,8 @@ def get_initial_values(schedule: Schedule) -> dict[str, Any]:
         "waits": schedule.waits,
         "is_on": schedule.next_run_at is not None,
     }
+    for header, value in schedule.column_values.items():
+        values[name_value_input(header)] = value
     return values | get_initial_times(schedule.cron_line)
 
 

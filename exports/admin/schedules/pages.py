@@ -13,7 +13,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from exports.admin.base import navigation
-from exports.admin.base.access import audit, may, require_permission
+from exports.admin.base.access import audit, require_permission
 from exports.admin.base.lists import ConsoleAdmin
 from exports.admin.base.navigation import Entry
 from exports.admin.base.views import RecordType
@@ -87,14 +87,17 @@ class ScheduleView(AddScheduleView):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         schedule: Schedule = self.record
-        first = schedule.next_run_at
+        upcoming = []
+        if first := schedule.next_run_at:
+            upcoming = [first, *islice(schedule.due_times(first), MAX_UPCOMING_RUNS - 1)]
+
         runs = schedule.runs.order_by("-due_at")[:MAX_RECENT_RUNS]
         contract = read_contract(schedule.destination.active_contract_id)
         return super().get_context_data(
             schedule=schedule,
             conflict=contract.find_value_conflict(schedule.column_values) if contract else "",
             narrowed_by=describe_selection(schedule.selection) if schedule.selection else [],
-            upcoming=[first, *islice(schedule.due_times(first), MAX_UPCOMING_RUNS - 1)] if first else [],
+            upcoming=upcoming,
             runs=[(run, RunOutcome(run.outcome).label) for run in runs],
             history=AuditEntry.objects.about(schedule),
             **kwargs,
@@ -129,8 +132,9 @@ class ScheduleAdmin(ConsoleAdmin):
         return schedules
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        may_add = may(request, "add_schedule")
-        return [("Add a schedule", reverse("admin:exports_schedule_add"))] if may_add else []
+        if not AddScheduleView.is_allowed(request):
+            return []
+        return [("Add a schedule", reverse("admin:exports_schedule_add"))]
 
     @admin.display(description="schedule")
     def times(self, schedule: Schedule) -> str:
@@ -155,7 +159,9 @@ class ScheduleAdmin(ConsoleAdmin):
         if not schedule.destination.is_enabled:
             return "Skipped while the partner is disabled"
         local = format_zoned(schedule.next_run_at.astimezone(ZoneInfo(schedule.time_zone)))
-        return f"Due since {local}" if schedule.next_run_at < timezone.now() else local
+        if schedule.next_run_at < timezone.now():
+            return f"Due since {local}"
+        return local
 
     @admin.display(description="last run")
     def last_run(self, schedule: Any) -> str:

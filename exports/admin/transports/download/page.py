@@ -46,14 +46,20 @@ class DownloadView(ExportAction):
 
     @classmethod
     def accepts(cls, request: HttpRequest, situation: Situation) -> bool:
-        file = situation.history.stored_file if situation.job.status == Status.COMPLETED else None
-        if file is None or file.ended_by or situation.job.created_by != actor_name(request.user):
-            return False  # This spares a list one query for each row.
-        return check_access(situation.job, current_user(request).id) is Access.ALLOWED
+        # `check_access()` decides. The checks before it spare a list one query for each row.
+        job = situation.job
+        if job.status != Status.COMPLETED or job.created_by != actor_name(request.user):
+            return False
+        file = situation.history.stored_file
+        if file is None or file.ended_by:
+            return False
+        return check_access(job, current_user(request).id) is Access.ALLOWED
 
     def get(self, *_: Any, **__: Any) -> HttpResponse:
         access = check_access(self.record, current_user(self.request).id)
-        return self.render() if access is Access.ALLOWED else self._render_refusal(self.record, access)
+        if access is not Access.ALLOWED:
+            return self._render_refusal(self.record, access)
+        return self.render()
 
     def act(self, _form: Form) -> Any:
         """Record a download, and stream the file."""
@@ -65,6 +71,7 @@ class DownloadView(ExportAction):
         except (FileUnreadableError, SecretError) as error:
             notice = Notice("red", "The stored file cannot be read.", (str(error),), (("Run again", repeat_url(job)),))
             return self.render_notice(notice)
+
         audit(self.request, "Downloaded the file of an export", job)
         headers = {
             "Content-Disposition": content_disposition_header(as_attachment=True, filename=str(job.expected_file_name)),
@@ -76,7 +83,12 @@ class DownloadView(ExportAction):
     def _render_refusal(self, job: ExportJob, access: Access) -> HttpResponse:
         if access is Access.BUSY:
             return render_busy(self.request, "The database is busy. Try again.", export_url(job.id))
+
         status, reason = _REFUSALS[access]
-        links = (("Run again", repeat_url(job)),) if access in _NEEDS_NEW_FILE else ()
-        notice = Notice("amber", "The file cannot be downloaded.", (reason,), links)
-        return self.render_notice(notice, status=status if self.request.method == "POST" else 200)
+        if self.request.method != "POST":
+            status = 200  # The page was shown, and no download was refused.
+        links = []
+        if access in _NEEDS_NEW_FILE:
+            links.append(("Run again", repeat_url(job)))
+        notice = Notice("amber", "The file cannot be downloaded.", (reason,), tuple(links))
+        return self.render_notice(notice, status=status)

@@ -63,7 +63,9 @@ class S3Form(ConnectionForm):
 
     @classmethod
     def find_missing_credential(cls, terms: Mapping[str, Any]) -> str:
-        return "" if terms.get("credential_id") or terms.get("role_arn") else "Enter an access key."
+        if terms.get("credential_id") or terms.get("role_arn"):
+            return ""
+        return "Enter an access key."
 
     @classmethod
     def list_handouts(cls, contract: Contract, destination: Destination) -> list[Handout]:
@@ -83,16 +85,19 @@ class S3Form(ConnectionForm):
         if uses_role:
             self.terms["credential_id"] = None
         super().clean()
+
         parts = {name: self.cleaned_data.get(name, "") for name in ("access_key_id", "secret_access_key")}
+        needs_key = not uses_role and not self.terms.get("credential_id")
         if uses_role and not self.own_role_arn:
             self.add_error("role_arn", ROLES_DISABLED)
         elif uses_role and any(parts.values()):
             self.add_error("role_arn", "Use either a role or an access key.")
         elif all(parts.values()):
             self.key = AccessKey(**parts)
-        elif any(parts.values()) or not (uses_role or self.terms.get("credential_id")):
-            for name in [name for name, value in parts.items() if not value and name not in self.errors]:
-                self.add_error(name, "Enter both parts of the access key.")
+        elif any(parts.values()) or needs_key:
+            for name, value in parts.items():
+                if not value and name not in self.errors:
+                    self.add_error(name, "Enter both parts of the access key.")
 
     def save(self, request: HttpRequest) -> bool:
         if self.key:
@@ -111,7 +116,8 @@ class S3SyncForm(FolderSyncForm):
     secret_access_key = S3Form.base_fields["secret_access_key"]
 
     def read_credential(self) -> Credential | None:
-        if len({bool(self.cleaned_data[name]) for name in self.secret_inputs}) > 1:
+        parts = [self.cleaned_data[name] for name in self.secret_inputs]
+        if any(parts) and not all(parts):
             raise forms.ValidationError({"secret_access_key": "Enter both parts of the access key."})
         return super().read_credential()
 

@@ -77,18 +77,20 @@ class SftpForm(ConnectionForm):
         super().__init__(data, **kwargs)
         self.secret: Secret | None = None
         trusted = data.getlist("host_keys") if data else self.terms.get("host_keys", ())
+        keys = [*trusted, *self._list_offered_keys()]
         self.fields["host_keys"] = forms.MultipleChoiceField(
             label="Trusted keys",
             help_text="Get the fingerprint from the partner through another channel. Select the key if it matches.",
-            choices=[(key, describe_host_key(key)) for key in dict.fromkeys((*trusted, *self._list_offered_keys()))],
+            choices={key: describe_host_key(key) for key in keys},
             required=False,
             widget=forms.CheckboxSelectMultiple,
         )
 
     def _list_offered_keys(self) -> list[str]:
+        """Return the host keys that the server presented to the editor, and to the last connection test."""
         tests = ConnectionTest.objects.filter(contract=self.draft.versions.latest).order_by("-requested_at")
-        offered = (self.draft.record.offered_identity, tests.values_list("report__offered_host_key", flat=True).first())
-        return [key for key in offered if key]
+        tested_key = tests.values_list("report__offered_host_key", flat=True).first()
+        return [key for key in (self.draft.record.offered_identity, tested_key) if key]
 
     def clean(self) -> None:
         """Combine the host keys that the user selected with any that were pasted, and validate the SFTP credential."""
@@ -96,6 +98,7 @@ class SftpForm(ConnectionForm):
         self.terms["host_keys"] = [*self.cleaned_data.get("host_keys", ()), *pasted]
         if not self.terms["host_keys"]:
             self.add_error("host_keys", "Select the server's host key, or paste it.")
+
         try:
             self.secret = self._read_secret()
         except InvalidCredentialError as error:
@@ -111,14 +114,19 @@ class SftpForm(ConnectionForm):
             if parts["private_key"]:
                 raise InvalidCredentialError("Either paste a private key or generate a key pair.")
             parts["private_key"] = generate_private_key(KeyType(key_type))
+        if not any(parts.values()):
+            return None
+
         secret = Secret(**parts)
         if secret.private_key or secret.passphrase or secret.certificate:
             check_private_key(secret)
-        return secret if any(parts.values()) else None
+        return secret
 
     @classmethod
     def find_missing_credential(cls, terms: Mapping[str, Any]) -> str:
-        return "" if terms.get("credential_id") else "Enter a password or a private key."
+        if terms.get("credential_id"):
+            return ""
+        return "Enter a password or a private key."
 
     @classmethod
     def begin(cls, request: HttpRequest, draft: Draft) -> None:
@@ -137,6 +145,7 @@ class SftpForm(ConnectionForm):
             self.terms["credential_id"] = str(stored.id)
         draft.save(self.terms)
         if "goto" in request.POST and "private_key" in self.errors:
+            # The user is leaving this step, and would not see the form's error.
             messages.error(request, f"The credential was not saved. {self.errors['private_key'][0]}")
 
         terms = draft.terms
@@ -154,8 +163,10 @@ def _offer_host_key(request: HttpRequest, draft: Draft) -> None:
 
     No credential is sent to the server.
     """
-    if {"host", "port"} & {name for name, _ in find_problems(draft.terms)}:
+    invalid_terms = {name for name, _message in find_problems(draft.terms)}
+    if "host" in invalid_terms or "port" in invalid_terms:
         return
+
     try:
         key = fetch_host_key(draft.terms["host"], draft.terms["port"], FETCH_TIMEOUT_SECONDS)
     except ConnectError as error:

@@ -17,6 +17,8 @@ from exports.transports.sftp.connections import fetch_host_key
 from exports.transports.sftp.host_keys import describe_host_key
 from exports.transports.sftp.terms import SftpTerms, get_terms
 
+OUTDATED_PAGE = "The host key or the contract has changed since you opened this page. Open it again."
+
 
 class HostKeyForm(forms.Form):
     host_key = forms.CharField(widget=forms.HiddenInput)
@@ -74,7 +76,7 @@ class HostKeyView(PartnerFormPage):
         return super().get_context_data(
             terms=self.terms,
             approved_keys=[describe_host_key(key) for key in host_keys],
-            server_key=self.server_key and describe_host_key(self.server_key),
+            server_key=describe_host_key(self.server_key) if self.server_key else "",
             is_approved=self.server_key in host_keys,
             connection_error=self.connection_error,
             proposed=self.versions.proposed,
@@ -82,22 +84,22 @@ class HostKeyView(PartnerFormPage):
         )
 
     def act(self, form: HostKeyForm) -> HttpResponse:
-        if self.contract and form.cleaned_data["host_key"] == self.server_key and self.versions.proposed is None:
-            try:
-                contract = Contract.from_flat(self.contract.flat_terms | {"host_keys": (self.server_key,)})
-            except ValidationError:  # A rule has been tightened since the active version was proposed.
-                raise forms.ValidationError(
-                    "The contract needs other changes too. Enter the new host key in its editor."
-                ) from None
-            version = propose_contract(
-                self.destination,
-                contract,
-                expected_version=self.versions.latest_number,
-                reason=f"New host key. {form.cleaned_data['reason']}",
-                proposed_by=self.actor,
-            )
-            if version is not None:
-                return HttpResponseRedirect(version_url(version))
-        raise forms.ValidationError(
-            "The host key or the contract has changed since you opened this page. Open it again."
+        if self.contract is None or form.cleaned_data["host_key"] != self.server_key or self.versions.proposed:
+            raise forms.ValidationError(OUTDATED_PAGE)
+
+        try:
+            contract = Contract.from_flat(self.contract.flat_terms | {"host_keys": (self.server_key,)})
+        except ValidationError:  # A rule has been tightened since the active version was proposed.
+            message = "The contract needs other changes too. Enter the new host key in its editor."
+            raise forms.ValidationError(message) from None
+
+        version = propose_contract(
+            self.destination,
+            contract,
+            expected_version=self.versions.latest_number,
+            reason=f"New host key. {form.cleaned_data['reason']}",
+            proposed_by=self.actor,
         )
+        if version is None:
+            raise forms.ValidationError(OUTDATED_PAGE)
+        return HttpResponseRedirect(version_url(version))

@@ -59,6 +59,8 @@ class SftpSyncForm(FolderSyncForm):
         data = self.cleaned_data
         if data["host_keys"]:
             return super().read_server()
+
+        # No key is trusted yet, so show the server's key instead of saving.
         try:
             host = check_host(data["host"])
             key = fetch_host_key(host, data["port"], FETCH_TIMEOUT_SECONDS, networks=get_settings().sync_networks)
