@@ -30,9 +30,10 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
             tenant_id: Defaults to the target's tenant. An entry without a tenant is shown in the audit log
                 only to users who have access to every tenant.
         """
-        own_tenant_id = target.pk if isinstance(target, Tenant) else getattr(target, "tenant_id", None)
+        if tenant_id is None:
+            tenant_id = _get_tenant_id(target)
         return self.create(
-            tenant_id=tenant_id or own_tenant_id,
+            tenant_id=tenant_id,
             actor=actor,
             action=action,
             target_key=_get_key(target),
@@ -55,7 +56,16 @@ class AuditEntryManager(models.Manager["AuditEntry"]):
 
 
 def format_contact_numbers(numbers: Iterable[int]) -> str:
-    return f"Contact numbers: {', '.join(map(str, numbers)) or 'none'}"
+    listed = ", ".join(map(str, numbers))
+    if not listed:
+        listed = "none"
+    return f"Contact numbers: {listed}"
+
+
+def _get_tenant_id(target: models.Model) -> UUID | None:
+    if isinstance(target, Tenant):
+        return target.pk
+    return getattr(target, "tenant_id", None)
 
 
 def _get_key(target: models.Model) -> str:

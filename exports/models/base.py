@@ -43,13 +43,17 @@ class VersionedJSONField(models.JSONField):
 
     def from_db_value(self, value: Any, expression: Any, connection: Any) -> Any:
         stored = super().from_db_value(value, expression, connection)
-        return None if stored is None else self.stored_format.upgrade(stored)
+        if stored is None:
+            return None
+        return self.stored_format.upgrade(stored)
 
     def get_db_prep_save(self, value: Any, connection: Any) -> Any:
-        stored = self.stored_format.stamp(value) if isinstance(value, dict) else value
-        return super().get_db_prep_save(stored, connection)
+        if isinstance(value, dict):
+            value = self.stored_format.stamp(value)
+        return super().get_db_prep_save(value, connection)
 
     def get_transform(self, name: str) -> Any:  # noqa: ARG002
+        """Refuse lookups of keys, such as `terms__host`."""
         return None
 
 

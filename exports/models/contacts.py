@@ -13,7 +13,7 @@ from django.db import models
 from django.db.models.signals import post_save
 from django.dispatch import receiver
 
-from exports.choices import NAME_ROLES, FieldRole, FieldType
+from exports.choices import FieldRole, FieldType
 from exports.models.base import ClockTimestamp
 from exports.models.tenants import Tenant
 
@@ -74,10 +74,10 @@ class ContactField(models.Model):
     tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="contact_fields", db_index=False)
     key = models.CharField(max_length=60)
     label = models.CharField(max_length=100)
-    type = models.CharField(max_length=10, choices=[(each.value, each.value) for each in FieldType])
+    type = models.CharField(max_length=10, choices=[(choice.value, choice.value) for choice in FieldType])
     currency = models.CharField(max_length=3, blank=True, default="", db_default="")
     """The ISO 4217 code of a number field's amounts. An amount with another currency's sign or code is invalid."""
-    role = models.CharField(max_length=20, choices=[(each.value, each.label) for each in FieldRole], blank=True)
+    role = models.CharField(max_length=20, choices=[(choice.value, choice.label) for choice in FieldRole], blank=True)
     position = models.SmallIntegerField()
     """The one-based index of this field in the arrays `Contact.originals` and `Contact.normalized`.
 
@@ -217,11 +217,22 @@ class Contact(models.Model):
         return {field.key: self.get_original(field) or "" for field in fields}
 
     def get_name(self, fields: Iterable[ContactField]) -> str:
-        parts = {field.role: self.get_original(field) for field in fields}
-        given, family, full = map(parts.get, NAME_ROLES)
-        if full and not (given and family):
-            return " ".join(each for each in (given, full, family) if each is full or (each and each not in full))
-        return " ".join(filter(None, (given, family)))
+        """Return the contact's name, from whichever name fields it has. Empty if it has none."""
+        by_role = {field.role: self.get_original(field) for field in fields}
+        given = by_role.get(FieldRole.GIVEN_NAME)
+        family = by_role.get(FieldRole.FAMILY_NAME)
+        full = by_role.get(FieldRole.FULL_NAME)
+
+        if given and family:
+            return f"{given} {family}"
+        if not full:
+            return given or family or ""
+        # A column called "Name" may hold only the part that has no column of its own.
+        if given and given not in full:
+            return f"{given} {full}"
+        if family and family not in full:
+            return f"{full} {family}"
+        return full
 
     def get_title(self, fields: Iterable[ContactField]) -> str:
         """Return what to call the contact on a page: its name, or else its ID. Never store or log it."""
@@ -236,9 +247,11 @@ class Contact(models.Model):
         return self._get_value(self.normalized, field)
 
     def _get_value(self, values: list[str | None], field: ContactField) -> str | None:
-        if field.position == 0:
+        if field.position == 0:  # The ID is offered as a field, but has its own column.
             return self.external_id
-        return values[field.position - 1] if field.position <= len(values) else None
+        if field.position > len(values):
+            return None
+        return values[field.position - 1]
 
 
 class ContactLookup(models.Model):

@@ -165,7 +165,7 @@ class ContractDecision(models.Model):
     contract = models.OneToOneField(
         DestinationContract, on_delete=models.PROTECT, primary_key=True, related_name="decision"
     )
-    decision = models.TextField(choices=[(each.value, each.value) for each in Approval])
+    decision = models.TextField(choices=[(choice.value, choice.value) for choice in Approval])
     proposed_by = models.TextField()
     decided_by = models.TextField()
     is_self_approved = models.BooleanField(default=False)
@@ -181,7 +181,8 @@ class ContractDecision(models.Model):
         db_table = "contract_decisions"
         constraints = (
             models.CheckConstraint(
-                condition=models.Q(decision__in=[each.value for each in Approval]), name="ck_contract_decisions_known"
+                condition=models.Q(decision__in=[choice.value for choice in Approval]),
+                name="ck_contract_decisions_known",
             ),
             models.CheckConstraint(
                 condition=models.Q(decision=Approval.DECLINED.value)

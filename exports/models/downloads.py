@@ -56,14 +56,18 @@ class StoredFile(models.Model):
 
     @property
     def available_until(self) -> datetime:
-        return min(self.expires_at, self.deleted_at or self.expires_at)
+        if self.deleted_at is None:
+            return self.expires_at
+        return min(self.expires_at, self.deleted_at)
 
     @property
     def ended_by(self) -> DeletionCause | None:
         """Why the file can no longer be downloaded, or None if it still exists and has not expired."""
         if self.deletion_cause and self.available_until < self.expires_at:
             return DeletionCause(self.deletion_cause)
-        return DeletionCause.EXPIRY if self.deleted_at or self.expires_at <= timezone.now() else None
+        if self.deleted_at or self.expires_at <= timezone.now():
+            return DeletionCause.EXPIRY
+        return None
 
 
 class StoredFileChunk(models.Model):

@@ -32,7 +32,7 @@ class ExportJob(StatementOwned):
 
     id = models.UUIDField(primary_key=True)
     tenant = unconstrained_foreign_key("exports.Tenant")
-    status = models.TextField(choices=[(s.value, s.value) for s in Status])
+    status = models.TextField(choices=[(choice.value, choice.value) for choice in Status])
     version = models.IntegerField()
     destination = unconstrained_foreign_key("exports.Destination")
     attempt_id = models.UUIDField(null=True)
@@ -106,8 +106,9 @@ class ExportJob(StatementOwned):
 
         The index `uq_export_jobs_one_replacement` allows one such export for each original.
         """
-        found_original = self.failure_reason == FailureReason.ORIGINAL_DELIVERED
-        return self.replaces_job_id is not None and (self.status not in UNDELIVERED or found_original)
+        if self.replaces_job_id is None:
+            return False
+        return self.status not in UNDELIVERED or self.failure_reason == FailureReason.ORIGINAL_DELIVERED
 
     def get_attempt_id(self) -> UUID:
         """Return the ID of the current attempt. Raise ValueError if the export is not claimed."""
@@ -146,7 +147,7 @@ class ExportAttemptEvent(StatementOwned):
     id = models.BigAutoField(primary_key=True)
     job = unconstrained_foreign_key("exports.ExportJob")
     attempt_id = models.UUIDField()
-    kind = models.TextField(choices=[(k.value, k.value) for k in EventKind])
+    kind = models.TextField(choices=[(choice.value, choice.value) for choice in EventKind])
     version = models.IntegerField(null=True)
     worker_id = models.TextField(null=True)
     observed_by = models.TextField(null=True)

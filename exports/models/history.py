@@ -36,6 +36,8 @@ class CreationRequest(StatementOwned):
 
 
 class TermsChange(StatementOwned):
+    """The move of a queued export to another partner. `version` is the export's new version."""
+
     id = models.BigAutoField(primary_key=True)
     job = unconstrained_foreign_key("exports.ExportJob")
     version = models.IntegerField()
@@ -54,6 +56,8 @@ class TermsChange(StatementOwned):
 
 
 class ExportRejection(StatementOwned):
+    """The reasons for which the export policy rejected a queued export."""
+
     id = models.BigAutoField(primary_key=True)
     job = unconstrained_foreign_key("exports.ExportJob")
     version = models.IntegerField()

@@ -277,7 +277,9 @@ class ContactImport(models.Model):
     @property
     def waited(self) -> timedelta | None:
         """How long the import was in the queue before its last run. None if it is queued, or never was."""
-        return self.started_at - self.queued_at if self.started_at and self.started_at >= self.queued_at else None
+        if self.started_at is None or self.started_at < self.queued_at:
+            return None
+        return self.started_at - self.queued_at
 
 
 class ContactImportChunk(models.Model):

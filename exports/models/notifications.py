@@ -124,7 +124,8 @@ class Subscription(models.Model):
     @property
     def host(self) -> str:
         """The URL's host. The full URL is never listed or logged, because it can contain a secret."""
-        return urlsplit(self.url).netloc.rpartition("@")[2]
+        _credentials, _, host = urlsplit(self.url).netloc.rpartition("@")
+        return host
 
 
 class RefusedEvent(models.Model):

@@ -5,7 +5,7 @@ from typing import ClassVar, Self
 
 from django.db import models
 
-from exports.choices import AUTOMATIC_HOLDS, HoldCause, TransportKind
+from exports.choices import AUTOMATIC_HOLDS, HoldCause
 from exports.managers import HoldManager
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 
@@ -25,7 +25,9 @@ class Hold(models.Model):
     destination = models.ForeignKey("exports.Destination", on_delete=models.PROTECT, null=True, blank=True)
     job_id = models.UUIDField(null=True, blank=True)
     version = models.IntegerField(null=True, blank=True)
-    cause = models.TextField(choices=[(c.value, c.value) for c in HoldCause], default=HoldCause.PAUSED.value)
+    cause = models.TextField(
+        choices=[(choice.value, choice.value) for choice in HoldCause], default=HoldCause.PAUSED.value
+    )
     reason = models.TextField()
     has_new_identity = models.BooleanField(
         default=False, db_default=False, editable=False, db_column="has_new_host_key"
@@ -77,8 +79,9 @@ class Hold(models.Model):
     @property
     def changed_identity(self) -> str:
         """The transport's word for what has changed if the server has a new identity, or else an empty string."""
-        partner = self.destination if self.has_new_identity else None
-        return TransportKind(partner.kind).traits.identity if partner else ""
+        if not self.has_new_identity or self.destination is None:
+            return ""
+        return self.destination.traits.identity
 
 
 class ExportProblem(models.Model):

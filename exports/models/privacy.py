@@ -87,20 +87,26 @@ class PrivacyRequest(models.Model):
 
     @property
     def title(self) -> str:
-        return f"{self.get_kind_display()}: {self.reference}" if self.reference else str(self)
+        if self.reference:
+            return f"{self.get_kind_display()}: {self.reference}"
+        return str(self)
 
     @property
     def due_on(self) -> date:
         """One month after the request was received (GDPR article 12(3)). Other laws may allow more or less time."""
-        year, month = divmod(12 * self.received_on.year + self.received_on.month, 12)
-        return date(year, month + 1, min(self.received_on.day, calendar.monthrange(year, month + 1)[1]))
+        in_next_month = self.received_on.replace(day=1) + timedelta(days=31)
+        _weekday, last_day = calendar.monthrange(in_next_month.year, in_next_month.month)
+        # A request of 31 January is due on the last day of February.
+        return in_next_month.replace(day=min(self.received_on.day, last_day))
 
     @property
     def is_overdue(self) -> bool:
         """Whether the person is still waiting. Once a contact is confirmed, an undecided relative does not count."""
         if self.lifted_at or timezone.localdate() <= self.due_on:
             return False
-        return not self._is_carried_out or (self.has_undecided_links and not self.contact_ids)
+        if not self._is_carried_out:
+            return True
+        return self.has_undecided_links and not self.contact_ids
 
     @property
     def has_undecided_links(self) -> bool:
@@ -119,17 +125,18 @@ class PrivacyRequest(models.Model):
     @property
     def contact_ids(self) -> list[int]:
         """The numbers of the contacts that are confirmed to be the person now."""
-        return sorted(each.contact_id for each in self.links.all() if each.state == LinkState.CONFIRMED)
+        return sorted(link.contact_id for link in self.links.all() if link.state == LinkState.CONFIRMED)
 
     @property
     def ever_confirmed_ids(self) -> list[int]:
         """The numbers of the confirmed contacts, including those whose IDs have since been reused."""
-        return sorted(each.contact_id for each in self.links.all() if each.confirmed_at)
+        return sorted(link.contact_id for link in self.links.all() if link.confirmed_at)
 
     @property
     def confirmed_at(self) -> datetime:
         """When a contact was last confirmed, or else when the request was recorded."""
-        return max([self.created_at, *(each.confirmed_at for each in self.links.all() if each.confirmed_at)])
+        confirmations = [link.confirmed_at for link in self.links.all() if link.confirmed_at]
+        return max([self.created_at, *confirmations])
 
     @property
     def status(self) -> str:
@@ -152,7 +159,7 @@ class PrivacyIdentifier(models.Model):
     request = models.ForeignKey(PrivacyRequest, on_delete=models.PROTECT, related_name="identifiers")
     source = models.BigIntegerField()
     """The ID hash of the contact or skipped record that had it, or `ENTERED` or `ELSEWHERE` of the linking rules."""
-    kind = models.TextField(choices=[(each.value, each.value) for each in IdentifierKind])
+    kind = models.TextField(choices=[(choice.value, choice.value) for choice in IdentifierKind])
 
     class Meta:
         db_table = "privacy_identifiers"
@@ -168,7 +175,7 @@ class PrivacyLink(models.Model):
     pk = models.CompositePrimaryKey("request_id", "contact_id")
     request = models.ForeignKey(PrivacyRequest, on_delete=models.PROTECT, related_name="links", db_index=False)
     contact = unconstrained_foreign_key("exports.Contact")
-    state = models.TextField(choices=[(each.value, each.value) for each in LinkState])
+    state = models.TextField(choices=[(choice.value, choice.value) for choice in LinkState])
     first_revision = models.BigIntegerField()
     last_revision = models.BigIntegerField(null=True)
     """The link covers the files built from `first_revision` to this one. Not NULL once the ID has been reused."""
@@ -196,8 +203,9 @@ class PrivacyLink(models.Model):
 
     def covers(self, revision: int) -> bool:
         """Return whether the contact was confirmed to be the person in a file that was built from `revision`."""
-        is_later = self.last_revision is not None and revision > self.last_revision
-        return self.confirmed_at is not None and revision >= self.first_revision and not is_later
+        if self.confirmed_at is None or revision < self.first_revision:
+            return False
+        return self.last_revision is None or revision <= self.last_revision
 
 
 class PrivacyNotice(models.Model):

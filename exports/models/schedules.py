@@ -50,7 +50,9 @@ class Recurring(models.Model):
         return due_times(self.cron_line, self.time_zone, after)
 
     def get_next_run(self, after: datetime) -> datetime | None:
-        return next(self.due_times(after), None) if self.cron_line else None
+        if not self.cron_line:
+            return None
+        return next(self.due_times(after), None)
 
 
 class Schedule(Recurring):
@@ -90,7 +92,9 @@ class Schedule(Recurring):
     def parse_actor(actor: str) -> uuid.UUID | None:
         """Return the schedule ID in an export's `created_by`, or None if no schedule created the export."""
         kind, _, schedule_id = actor.partition(":")
-        return uuid.UUID(schedule_id) if kind == "schedule" else None
+        if kind != "schedule":
+            return None
+        return uuid.UUID(schedule_id)
 
     def export_id(self, due_at: datetime) -> uuid.UUID:
         """Return the ID of the export for the scheduled run at `due_at`.

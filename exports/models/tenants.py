@@ -176,8 +176,13 @@ class ClientToken(models.Model):
     ) -> str | None:
         """Issue and return a new token. Return None if a token was already issued for `request_id`."""
         token = secrets.token_hex(32)
-        values = {"digest": cls.digest_of(token), "prefix": token[:8], "client": client, "approver": approver}
-        _, is_new = cls.objects.get_or_create(
-            request_id=request_id, defaults={**values, "issued_by": issued_by, "expires_at": timezone.now() + lifetime}
-        )
+        values = {
+            "digest": cls.digest_of(token),
+            "prefix": token[:8],
+            "client": client,
+            "approver": approver,
+            "issued_by": issued_by,
+            "expires_at": timezone.now() + lifetime,
+        }
+        _, is_new = cls.objects.get_or_create(request_id=request_id, defaults=values)
         return token if is_new else None
