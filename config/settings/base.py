@@ -65,6 +65,7 @@ MIDDLEWARE = [
     "allauth.account.middleware.AccountMiddleware",
     "exports.middleware.ExplainNewerData",
     "exports.middleware.ExplainNoSpace",
+    "exports.admin.base.reauthentication.submit_saved_forms",
 ]
 
 ROOT_URLCONF = "config.urls"

@@ -8,7 +8,7 @@
 - `rate_limit()` applies `ACCOUNT_RATE_LIMITS` to views outside allauth.
 - `is_mfa_enabled()` checks whether a user has a second factor.
 - `UserSession.end()` ends a tracked session.
-- `ReauthenticationRequired` lets a view encrypt form data before allauth stores it.
+- `ReauthenticationRequired` tells that a user has not confirmed their identity recently.
 
 These tests check that the APIs still behave as expected:
 

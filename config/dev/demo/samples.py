@@ -173,7 +173,8 @@ def run_download(demo: Demo, password: str) -> Result:
         return Result("", "no file was stored", time.monotonic() - started_at, is_as_intended=False)
     page, content = post(urljoin(export_page, "../file/"))
     if "reauthenticate" in page:
-        _, content = post(page, password=password)
+        download_page, _ = post(page, password=password)
+        _, content = post(download_page)
     export_id = export_page.split("/")[-3]
     row = demo.call_api("nordwind", f"{export_id}/")
     is_as_recorded = hashlib.sha256(content).hexdigest() == row["expected_file_sha256"]

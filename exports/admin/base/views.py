@@ -29,7 +29,7 @@ from exports.admin.base.access import (
     tenant_scope,
 )
 from exports.admin.base.navigation import Entry
-from exports.admin.base.reauthentication import require_reauthentication, restore_form
+from exports.admin.base.reauthentication import require_reauthentication
 from exports.contacts.locks import is_lock_timeout
 from exports.models import Tenant
 
@@ -159,7 +159,6 @@ class Page(TemplateView, Generic[Record]):
         return actor_name(self.request.user)
 
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        restore_form(request)
         self.check_access()
         if self.requires_reauthentication and request.method == "POST":
             require_reauthentication(request)

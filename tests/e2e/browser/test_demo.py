@@ -47,10 +47,10 @@ def follow_scenarios(page: Page, demo: Demo) -> None:
     submit(page, "Too late to stop")
 
     start(page, demo, "Download a file", "Download")
-    page.get_by_role("button", name="Download the file").click()
     page.get_by_label("Password").fill(demo.password)
+    page.get_by_role("button", name="Confirm").click()
     with page.expect_download() as download:
-        page.get_by_role("button", name="Confirm").click()
+        page.get_by_role("button", name="Download the file").click()
     assert download.value.path().read_text().startswith("external_id,given_name")
 
     start(page, demo, "Replace a failure", "Replace")
@@ -102,5 +102,5 @@ def test_demo_recovers_from_a_real_fault_and_sends_one_file(
     assert count_kills() == kills_before + kills
     page.goto(f"{demo.url}health/")
     assert action in page.inner_text("#jobs")
-    assert set(page.locator("#processes tbody th").all_inner_texts()) == PROCESSES.keys() - {"beat", "retention"}
+    assert set(page.locator("#processes tbody th").all_inner_texts()) == PROCESSES.keys()
     assert "violations: 0" in manage({"DEMO_DIR": str(demo.directory)}, "audit_exports")

@@ -3,7 +3,7 @@
 import pytest
 from django.contrib.auth.models import Group
 
-from exports.models import Destination, Tenant
+from exports.models import Destination, Invitation, Tenant
 from exports.states import Status
 from tests.support.console.pages import EXPORTS, expire_reauthentication, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES, PASSWORD, SHA256
@@ -43,5 +43,39 @@ def test_invitation_can_be_read_but_its_link_needs_the_password(tenant: Tenant) 
     assert "Copy link" in text_of(administrator.post(prompt, {"password": PASSWORD}, follow=True))
 
 
-def test_forged_saved_form_is_rejected(staff: RoleClient) -> None:
-    assert staff.post("/admin/tenant/", {"_sealed_form": "förged"}).status_code == 400
+def interrupt_invitation(administrator: RoleClient, email: str) -> str:
+    """Submit an invitation, and return the URL of the password prompt."""
+    role = Group.objects.get(name="Export viewers")
+    return str(submit_form(administrator, "/admin/team/invite/", email=email, roles=role.id).url)
+
+
+def list_invited() -> list[str]:
+    return sorted(Invitation.objects.values_list("email", flat=True))
+
+
+def test_prompt_submits_the_form_of_its_own_tab_once(tenant: Tenant) -> None:
+    administrator = sign_in_as("Export administrators", tenant)
+    expire_reauthentication(administrator)
+    first_tab = interrupt_invitation(administrator, "first@example.org")
+    second_tab = interrupt_invitation(administrator, "second@example.org")
+
+    administrator.post(first_tab, {"password": PASSWORD})
+    assert list_invited() == ["first@example.org"]
+
+    administrator.post(second_tab, {"password": PASSWORD})
+    assert list_invited() == ["first@example.org", "second@example.org"]
+
+    assert "already submitted" in text_of(administrator.post(first_tab, {"password": PASSWORD}, follow=True))
+
+
+def test_saved_form_needs_its_own_session_and_the_password(tenant: Tenant) -> None:
+    administrator = sign_in_as("Export administrators", tenant)
+    expire_reauthentication(administrator)
+    prompt = interrupt_invitation(administrator, "new@example.org")
+
+    sign_in_as("Export administrators", tenant).post(prompt, {"password": PASSWORD})
+    # The tenant switcher also redirects to `next`, but asks for no password.
+    switcher = prompt.replace("/account/reauthenticate/", "/tenant/")
+    assert "reauthenticate" in administrator.post(switcher, {"tenant": ""})["Location"]
+
+    assert list_invited() == []

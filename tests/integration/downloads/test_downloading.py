@@ -39,7 +39,7 @@ from tests.support.console.pages import (
     submit_form,
     text_of,
 )
-from tests.support.constants import EXPORTS_URL
+from tests.support.constants import EXPORTS_URL, PASSWORD
 from tests.support.contacts import delete
 from tests.support.downloads import CONTENT, PrintShop, expire, file_url, read_body
 from tests.support.factories import (
@@ -134,8 +134,13 @@ def test_download_requires_reauthentication(shop: PrintShop, local_worker: Local
     del session["account_authentication_methods"]
     session.save()
 
-    assert "reauthenticate" in shop.client.post(file_url(job))["Location"]
+    prompt = shop.client.post(file_url(job))["Location"]
+    assert "reauthenticate" in prompt
+    assert shop.client.get(file_url(job))["Location"] == prompt
+
+    assert shop.client.post(prompt, {"password": PASSWORD})["Location"] == file_url(job)
     assert not Download.objects.exists()
+    assert read_body(shop.client.post(file_url(job))) == CONTENT
 
 
 def test_only_the_recipient_gets_the_file(shop: PrintShop, local_worker: LocalWorker) -> None:

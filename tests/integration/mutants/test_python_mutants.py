@@ -169,8 +169,8 @@ GUARDS = [
     ("transports.download.downloading", ".filter(id=download_id).exists()", "", "downloads/test_crashes.py"),
     (
         "admin.transports.download.page",
-        "requires_reauthentication = True",
-        "requires_reauthentication = False",
+        "require_reauthentication(self.request, keep_form=False)",
+        "pass",
         _DOWNLOADS,
     ),
     ("privacy.erasure", ".delete_content(DeletionCause.ERASURE)", "", _DOWNLOADS),

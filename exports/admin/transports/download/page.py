@@ -9,6 +9,7 @@ from django.utils.http import content_disposition_header
 
 from exports.access import actor_name
 from exports.admin.base.access import audit, current_user
+from exports.admin.base.reauthentication import require_reauthentication
 from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import (
     ExportAction,
@@ -40,7 +41,6 @@ class DownloadView(ExportAction):
     name = "file"
     label = "Download"
     permission = "download_exportjob"
-    requires_reauthentication = True
     template_name = "admin/exports/transports/download/file.html"
     title = "Download the file"
 
@@ -59,10 +59,14 @@ class DownloadView(ExportAction):
         access = check_access(self.record, current_user(self.request).id)
         if access is not Access.ALLOWED:
             return self._render_refusal(self.record, access)
+
+        # Ask now. A download leaves the browser on the page that started it, which must not be the prompt.
+        require_reauthentication(self.request)
         return self.render()
 
     def act(self, _form: Form) -> Any:
         """Record a download, and stream the file."""
+        require_reauthentication(self.request, keep_form=False)
         job = self.record
         try:
             chunks = start_download(job, current_user(self.request).id)
