@@ -125,7 +125,7 @@ def describe_other(mailing: Mailing, other: History) -> SafeString:
     else:
         headline = f"{partner} already has this mailing."
     return format_html(
-        '<strong>{}</strong> It was <a href="{}">started by {} at {}</a>. {}',
+        '<strong>{}</strong> See the export that was <a href="{}">started by {} at {}</a>. {}',
         headline,
         reverse("admin:exports_exportjob_change", args=[job.id]),
         format_actor(job.created_by),

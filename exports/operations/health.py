@@ -397,8 +397,8 @@ def _find_notifications(scope: TenantScope) -> Iterator[Stall]:
 def _find_backups(_scope: TenantScope) -> Iterator[Stall]:
     if since := find_overdue_backup():
         reason = (
-            "No backup has succeeded for more than a day. To see why, run `.venv/bin/python manage.py backup --daily`. "
-            "In a container, leave out `.venv/bin/`."
+            "No backup has succeeded for more than a day. To see why, run “.venv/bin/python manage.py backup --daily”. "
+            "In a container, leave out “.venv/bin/”."
         )
         yield Stall(Work.BACKUPS, None, "Daily backup", since, Cause.MISSED, reason)
 

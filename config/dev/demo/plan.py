@@ -141,12 +141,14 @@ def make_postal_terms(file_name: str, *countries: str) -> dict[str, Any]:
             {"field": ":name_postal", "operator": "not_on_list", "values": [RETURNED_MAIL]},
         ],
         "one_row_per": {"field": "postal-household"},
+        "notices_to": "privacy@partner.example",
     }
 
 
 def make_newsletter_terms() -> dict[str, Any]:
     return {
         "file_name": "bluebird_{nnnn}.csv",
+        "notices_to": "privacy@bluebird.example",
         "columns": ["email", "given_name"],
         "filters": [{"field": "email_consent", "operator": "is", "values": ["yes"]}],
     }

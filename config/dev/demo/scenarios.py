@@ -80,8 +80,8 @@ def set_up_replace(partner: Destination, actor: str) -> Situation:
 
 def set_up_reconcile(partner: Destination, actor: str) -> Situation:
     job = _run_until(Status.OUTCOME_UNKNOWN, partner, actor)
-    hint = "This partner's server hides its files. Suppose that they confirm receipt by phone, and click Reconcile."
-    return Situation(job, hint)
+    hint = f"This partner's server hides its files, so you asked. {_ask_partner(job)} Record that here."
+    return Situation(job, hint, "reconcile")
 
 
 def set_up_correct(partner: Destination, actor: str) -> Situation:
@@ -152,7 +152,7 @@ DECISIONS: Final = {
     "stop": Scenario("Stop a running export", "cancel_exportjob", partners.SLOW_PARTNER, set_up_stop),
     "late": Scenario("Cancel too late", "cancel_exportjob", partners.MAILING_HOUSE, set_up_late_cancel),
     "download": Scenario("Download a file", "download_exportjob", partners.PRINT_SHOP, set_up_download),
-    "replace": Scenario("Replace a failure", "replace_exportjob", partners.WRONG_COLUMNS, set_up_replace),
+    "replace": Scenario("Replace a failure", "replace_unsent_exportjob", partners.WRONG_COLUMNS, set_up_replace),
     "reconcile": Scenario("Reconcile an outcome", "reconcile_exportjob", partners.SILENT_PARTNER, set_up_reconcile),
     "correct": Scenario("Correct a record", "correct_exportjob", partners.SILENT_PARTNER, set_up_correct),
 }

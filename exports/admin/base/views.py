@@ -59,7 +59,7 @@ class AttentionItem:
     """One row of the "Needs attention" list.
 
     Attributes:
-        url: The page that the button opens. The user must be allowed to open this page.
+        url: The page that the button opens. The user must be allowed to open it. If empty, there is no button.
     """
 
     tone: str

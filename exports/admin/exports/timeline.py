@@ -80,7 +80,8 @@ def _list_decisions(history: History) -> Iterator[Entry]:
         title = f"Partner changed from {change.from_destination.name} to {change.to_destination.name}"
         yield Entry(change.recorded_at, title + _by(change.changed_by), change.reason)
     for entry in AuditEntry.objects.about(job).filter(action=REPEAT_CONFIRMED):
-        yield Entry(entry.recorded_at, f"Sending the mailing again was confirmed{_by(entry.actor)}", entry.detail)
+        reason, _, _export_ids = entry.detail.rpartition("Repeats: ")  # The IDs are for the audit log.
+        yield Entry(entry.recorded_at, f"Sending the mailing again was confirmed{_by(entry.actor)}", reason.strip())
     yield from map(_describe_cancellation, history.cancellations)
     for rejection in history.rejections:
         yield Entry(rejection.recorded_at, "Rejected")
@@ -126,7 +127,11 @@ def _list_sweeps(history: History) -> Iterator[Entry]:
     # The sweeper also wakes exports that the policy holds back, which explains nothing while they wait.
     if job.sweep_count and job.attempt_count:
         times = "once" if job.sweep_count == 1 else f"{job.sweep_count:,} times"
-        yield Entry(job.woken_at, f"Woken again. The sweeper repeated its message to the workers {times}")
+        yield Entry(
+            job.woken_at,
+            f"The sweeper repeated its message to the workers {times}",
+            "The export was still waiting for a worker.",
+        )
 
 
 def _list_events(history: History) -> Iterator[Entry]:
@@ -175,7 +180,9 @@ def _describe_transition(event: ExportAttemptEvent, history: History) -> Entry:
             return Entry(at, "Queued again without counting the attempt")
         case EventKind.FINISHED | EventKind.RESOLVED_BY_RECOVERY:
             title = ENDINGS.get(event.outcome) or _describe_delivery(history)
-            return Entry(at, title, badge="" if kind is EventKind.FINISHED else "Worker lost")
+            if kind is EventKind.FINISHED:
+                return Entry(at, title)
+            return Entry(at, title, "Recovery took over, and did not send the file again.", badge="Worker lost")
         case EventKind.RECONCILED | EventKind.CORRECTED:
             return Entry(at, describe_decision(event, _by(event.observed_by)))
         case _:

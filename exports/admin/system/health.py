@@ -1,13 +1,14 @@
 """The Health page, and the "Needs attention" items for outages and stalled work."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Any, Final, NamedTuple
 
 from django.http import HttpRequest
 from django.urls import reverse
 
 from exports import models
-from exports.access import TenantScope
+from exports.access import TenantScope, describe_required_role
 from exports.admin.base import navigation
 from exports.admin.base.access import may, per_request, selected_scope
 from exports.admin.base.navigation import Entry
@@ -16,7 +17,7 @@ from exports.admin.system.records import CANCELLATION_REQUESTS, DELIVERY_KEYS
 from exports.background.heartbeats import ComponentStatus, read_heartbeats
 from exports.conf import get_settings
 from exports.operations import health
-from exports.queries.backups import find_last_backup, find_overdue_backup
+from exports.queries.backups import find_last_backup
 
 RAW_RECORDS: Final = (
     Entry("Attempt events", "exports_exportattemptevent_changelist", "view_exportattemptevent"),
@@ -24,17 +25,31 @@ RAW_RECORDS: Final = (
     CANCELLATION_REQUESTS,
     DELIVERY_KEYS,
 )
-PAGES: Final[dict[type, tuple[str, str, str | None]]] = {
-    models.ExportJob: ("view_exportjob", "exports_exportjob_change", "id"),
-    models.Schedule: ("view_schedule", "exports_schedule_change", "id"),
-    models.DestinationContract: ("view_destinationcontract", "exports_destinationcontract_change", "id"),
-    models.ContactImport: ("view_contactimport", "import", "id"),
-    models.Sync: ("view_contactimport", "imports", None),
-    models.PrivacyRequest: ("view_privacyrequest", "privacy_request", "id"),
-    models.PrivacyNotice: ("view_privacyrequest", "privacy_request", "request_id"),
-    models.Subscription: ("change_client", "exports_subscription_changelist", None),
+
+
+class ItemPage(NamedTuple):
+    """The page that shows a stalled item. `url_attribute` is the item's attribute that the URL takes."""
+
+    permission: str
+    url_name: str
+    url_attribute: str | None
+
+    def get_url(self, item: object) -> str:
+        if self.url_attribute is None:
+            return reverse(f"admin:{self.url_name}")
+        return reverse(f"admin:{self.url_name}", args=[getattr(item, self.url_attribute)])
+
+
+PAGES: Final[dict[type, ItemPage]] = {
+    models.ExportJob: ItemPage("view_exportjob", "exports_exportjob_change", "id"),
+    models.Schedule: ItemPage("view_schedule", "exports_schedule_change", "id"),
+    models.DestinationContract: ItemPage("view_destinationcontract", "exports_destinationcontract_change", "id"),
+    models.ContactImport: ItemPage("view_contactimport", "import", "id"),
+    models.Sync: ItemPage("view_contactimport", "imports", None),
+    models.PrivacyRequest: ItemPage("view_privacyrequest", "privacy_request", "id"),
+    models.PrivacyNotice: ItemPage("view_privacyrequest", "privacy_request", "request_id"),
+    models.Subscription: ItemPage("change_client", "exports_subscription_changelist", None),
 }
-"""Maps a stalled item's model to the permission for its details, its page, and the attribute in that page's URL."""
 
 
 @per_request
@@ -56,26 +71,55 @@ def list_outages(request: HttpRequest, _scope: TenantScope) -> Iterator[Attentio
     if not may(request, "view_exportjob"):
         return
     for outage in _get_outages(request):
-        name = health.OUTAGES[outage.component][0]
+        name, _consequence = health.OUTAGES[outage.component]
         url = reverse("admin:health")
         yield AttentionItem("red", "Down", name, outage.reason, outage.since, "Check health", url)
 
 
 def list_stalls(request: HttpRequest, _scope: TenantScope) -> Iterator[AttentionItem]:
     """Yield an item for all stalled work except queued exports, which are listed with their partner's other needs."""
-    if may(request, "view_exportjob"):
-        yield from (_describe(request, each) for each in get_stalls(request) if each.work is not health.Work.EXPORTS)
+    if not may(request, "view_exportjob"):
+        return
+    for stall in get_stalls(request):
+        if stall.work is not health.Work.EXPORTS:
+            yield _describe(request, stall)
 
 
 def _describe(request: HttpRequest, stall: health.Stall) -> AttentionItem:
-    reason, action, url = stall.reason, "Check health", reverse("admin:health")
-    if page := PAGES.get(type(stall.item)):
-        permission, name, key = page
-        if may(request, permission):
-            action, url = "Open", reverse(f"admin:{name}", args=[getattr(stall.item, key)] if key else [])
-        elif stall.cause == health.Cause.FAILED:
-            reason = "The last try failed. Your roles do not show the details."
-    return AttentionItem("amber", stall.work.label, stall.subject, reason, stall.since, action, url)
+    item = AttentionItem("amber", stall.work.label, stall.subject, stall.reason, stall.since, action="", url="")
+    page = PAGES.get(type(stall.item))
+    if page and may(request, page.permission):
+        return replace(item, action="Open", url=page.get_url(stall.item))
+    if page and stall.cause == health.Cause.FAILED:
+        # The error may quote what this user must not see, and Health says nothing about it.
+        who_can = describe_required_role("Seeing why", page.permission)
+        return replace(item, summary=f"The last try failed. {who_can}")
+    return replace(item, action="Check health", url=reverse("admin:health"))
+
+
+class ComponentRow(NamedTuple):
+    label: str
+    status: ComponentStatus | None
+    outage: health.Outage | None
+
+
+def _build_component_rows(request: HttpRequest) -> dict[str, ComponentRow]:
+    statuses = {status.name: status for status in _get_components(request)}
+    outages = {outage.component: outage for outage in _get_outages(request)}
+
+    rows = {}
+    for name, (label, _consequence) in health.OUTAGES.items():
+        # The broker has no heartbeat, so it is listed only while it is down.
+        if name in statuses or name in outages:
+            rows[name] = ComponentRow(label, statuses.get(name), outages.get(name))
+    return rows
+
+
+def _find_backup_stall(request: HttpRequest) -> health.Stall | None:
+    for stall in get_stalls(request):
+        if stall.work is health.Work.BACKUPS:
+            return stall
+    return None
 
 
 class JobSummary(NamedTuple):
@@ -99,8 +143,6 @@ class HealthView(Page[Any]):
     template_name = "admin/exports/health.html"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        outages = {outage.component: outage for outage in _get_outages(self.request)}
-        components = {component.name: component for component in _get_components(self.request)}
         _, processes = read_heartbeats()
         processes.sort(key=lambda process: (not process.is_alive, process.name, process.host, process.pid))
         jobs = [
@@ -108,17 +150,13 @@ class HealthView(Page[Any]):
             _summarize_job(self.request, "exports.sweep", "Sweeper", "Replaces messages that may have been lost."),
         ]
         return super().get_context_data(
-            components=[
-                (label, components.get(name), outages.get(name))
-                for name, (label, _reason) in health.OUTAGES.items()
-                if name in components or name in outages
-            ],
+            components=_build_component_rows(self.request),
             processes=processes,
             jobs=jobs,
             server_builds=get_settings().server_builds,
             job_obstacle=health.find_obstacle(health.Work.RECOVERY, _get_outages(self.request)),
             records=[entry for entry in RAW_RECORDS if may(self.request, entry.permission)],
             last_backup=find_last_backup(),
-            is_backup_overdue=bool(find_overdue_backup()),
+            overdue_backup=_find_backup_stall(self.request),
             **kwargs,
         )

@@ -47,10 +47,10 @@
 
     /* On a narrow screen, the style sheet shows each row as a card, in which a cell needs its column's heading. */
     function labelCells() {
-        for (const table of document.querySelectorAll("main table:not(.stacked, .waterfall, .file-rows, .cards)")) {
+        for (const table of document.querySelectorAll("main table:not(.stacked, .waterfall, .file-rows, .comparison, .cards)")) {
             const headings = [...table.tHead?.rows[0].cells ?? []].map((cell) => cell.querySelector(".visually-hidden") ? "" : cell.textContent.trim());
             table.classList.add("cards");
-            for (const cell of table.querySelectorAll("tbody tr > *")) {
+            for (const cell of table.querySelectorAll(":scope > tbody > tr > *")) {
                 const isTitle = cell.cellIndex === 0 && cell.matches("th, :has(a, strong)");
                 if (!isTitle && headings[cell.cellIndex]) cell.dataset.label = headings[cell.cellIndex];
                 cell.toggleAttribute("data-empty", !cell.textContent.trim() && !cell.querySelector("input, select, span"));

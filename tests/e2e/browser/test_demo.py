@@ -60,7 +60,7 @@ def follow_scenarios(page: Page, demo: Demo) -> None:
     page.locator(".notice", has_text="Delivered.").first.wait_for(timeout=60_000)
     assert len(list(demo.directory.glob("partner/evergreen/*.csv"))) == 1
 
-    start(page, demo, "Reconcile an outcome", "Reconcile")
+    start(page, demo, "Reconcile an outcome")
     page.get_by_label("It arrived").check()
     submit(page, "root confirmed it", reference="Ticket 7", reason="Confirmed by phone.")
 

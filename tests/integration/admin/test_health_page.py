@@ -93,6 +93,19 @@ def test_processes_with_the_same_role_have_their_own_names(viewer: RoleClient) -
     assert "imports host:2" in text
 
 
+def test_processes_without_a_heartbeat_are_judged_by_their_work(viewer: RoleClient) -> None:
+    text = read_health(viewer)
+    assert "Working beat" in text
+    assert "Working retention" in text
+
+    ProcessHeartbeat.objects.filter(process_id="beat").delete()
+    BackgroundJob.objects.filter(name="retention").delete()
+
+    text = read_health(viewer)
+    assert "Down beat" in text
+    assert "Down retention" in text
+
+
 def test_health_names_the_builds_that_were_started(
     viewer: RoleClient, stack: Stack, settings: Settings, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -188,7 +188,10 @@ def test_exception_of_a_notice_is_recorded_on_it_without_its_message(
 
     assert PrivacyNotice.objects.get().status == "NeedsAttention"
     assert INTERNAL_ERROR in read_overview(recipient.tenant)
-    assert "Notice not sent" in text_of(sign_in_as("Export viewers", recipient.tenant).get("/admin/"))
+    seen_by_viewer = text_of(sign_in_as("Export viewers", recipient.tenant).get("/admin/"))
+    assert "Notice not sent" in seen_by_viewer
+    assert "Seeing why requires the role “Privacy officers”" in seen_by_viewer
+    assert "Check health" not in seen_by_viewer
     assert SECRET not in read_tracebacks(caplog)
     assert read_stalls() == {("failed", "notices")}
     check_firing(tmp_path, [(scrape_metrics(), 1)], set())
@@ -316,6 +319,7 @@ def test_backup_is_overdue_only_if_daily_backups_are_on(
 
     assert ("Last backup" if hours else "No backup is recorded") in health
     assert ["Overdue" in health, "Backup overdue" in read_overview(tenant)] == [is_overdue] * 2
+    assert ("manage.py backup" in health) == is_overdue
     (age,) = re.findall(r"^exports_backup_age_seconds (.+)", scrape_metrics(), re.MULTILINE)
     assert float(age) / 3600 == pytest.approx(hours or math.inf, abs=0.1)
 
