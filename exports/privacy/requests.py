@@ -271,8 +271,6 @@ def _settle_questions(people: Collection[Person], directory: StoredDirectory) ->
     """After decisions, add the questions about namesakes, and answer those that have been answered before."""
     add_namesakes(people, directory)
     adopt_rejections(people, directory)
-    with_rejections = [person for person in people if person.get_numbers(LinkState.REJECTED)]
-    directory.link(with_rejections, is_new=lambda _: False)
 
 
 def _link(directory: StoredDirectory, people: Iterable[Person]) -> None:

@@ -203,7 +203,7 @@ def add_namesakes(people: Iterable[Person], directory: StoredDirectory) -> None:
             person.links.setdefault(number, Link(LinkState.NAMESAKE, directory.records[number].first_revision))
 
 
-def adopt_rejections(people: Iterable[Person], directory: Directory) -> None:
+def adopt_rejections(people: Collection[Person], directory: StoredDirectory) -> None:
     """Carry over the answer "Someone else" from each person's earlier requests that are in force (rule 6)."""
     asking = defaultdict(list)
     for person in people:
@@ -218,6 +218,10 @@ def adopt_rejections(people: Iterable[Person], directory: Directory) -> None:
     for request_id, number in rejections:
         for person in asking[number]:
             person.adopt_rejections(earlier[request_id], directory)
+
+    # Release the contacts that were found only through a rejected one.
+    with_rejections = [person for person in people if person.get_numbers(LinkState.REJECTED)]
+    directory.link(with_rejections, is_new=lambda _: False)
 
 
 def load_people(request_ids: Collection[UUID]) -> dict[UUID, Person]:

@@ -310,11 +310,7 @@ class Person:
         rejected = earlier.get_numbers(LinkState.REJECTED)
         if own & rejected:
             return
-        # A son can sign with his father's name. An address or number that only he has shows that he may be the writer.
-        unexplained = select(self.sources[ENTERED], DISTINCTIVE)
-        for number in own:
-            unexplained = unexplained - directory.records[number].identifiers
-        if own and any(unexplained & directory.records[number].identifiers for number in rejected & self.links.keys()):
+        if own and self._may_be_from_relative(own, rejected, directory):
             return
 
         if own & earlier.get_numbers(LinkState.CONFIRMED):
@@ -338,6 +334,23 @@ class Person:
             if is_linked(self.sources[ENTERED], directory.records[number].identifiers, is_new=False):
                 own.add(number)
         return own
+
+    def _may_be_from_relative(self, own: set[int], rejected: set[int], directory: Directory) -> bool:
+        """Return whether the request may be meant for a `rejected` contact, although it fits the `own` ones.
+
+        A son can sign with his father's name, and only his email address or phone number gives him away.
+        """
+        own_records = [directory.records[number] for number in own]
+        is_confirmed = bool(self.get_numbers(LinkState.CONFIRMED))
+        if not is_confirmed and all(self.is_contradicted(record, directory) for record in own_records):
+            return True
+
+        unexplained = select(self.sources[ENTERED], DISTINCTIVE)
+        for record in own_records:
+            if record.is_live:  # The CRM may have merged a deleted contact into a rejected one.
+                unexplained -= record.identifiers
+        listed = rejected & self.links.keys()
+        return any(unexplained & directory.records[number].identifiers for number in listed)
 
     def _repeats_letter(self, earlier: "Person") -> bool:
         """Return whether the same details were entered, with a name that cannot stand for several, as "J Smith" can."""

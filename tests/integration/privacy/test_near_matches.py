@@ -468,6 +468,28 @@ def test_rejected_relative_who_objects_with_their_own_email_address_is_left_out(
     assert crm.send() == set()
 
 
+@pytest.mark.exhaustive
+def test_rejected_relative_who_objects_with_an_unknown_email_address_is_left_out(crm: Crm) -> None:
+    crm.upload("F,John,Smith,father@example.org,,,12 Mill Road,06457", "S,Johnny,Smith,,,,12 Mill Road,06457")
+    crm.decide(crm.object(external_id="F"), "S", is_same_person=False)
+
+    request = crm.object(**LETTER | {"name": "John Smith", "email": "son@example.org"})
+
+    assert list_states(request) == {"F": "Linked", "S": "Possible"}
+    assert crm.send() == set()
+
+
+@pytest.mark.exhaustive
+def test_objector_who_was_merged_into_a_rejected_contact_can_object_again(crm: Crm) -> None:
+    crm.upload("A,Ann,Adler,ann@example.org,,,12 Mill Road,06457", "R,A,Adler,,,,12 Mill Road,06457")
+    crm.decide(crm.object(external_id="A"), "R", is_same_person=False)
+    crm.upload("R,A,Adler,ann@example.org,,,12 Mill Road,06457")
+
+    crm.object(name="Ann Adler", email="ann@example.org")
+
+    assert crm.send() == set()
+
+
 def test_objections_that_differ_only_in_the_third_address_line_are_both_recorded(crm: Crm) -> None:
     crm.upload(f"A,{ANN}")
     rows = [f"J Smith,12 Mill Road,Rose Court,Flat {flat},06457\n" for flat in (2, 3)]
