@@ -69,14 +69,19 @@ _GIVEN_CONTACTS: Final = "id = ANY (%(numbers)b::bigint[]) AND external_id IS NO
 _NEXT_CONTACTS: Final = "tenant_id = %(tenant)s AND external_id > %(after)s ORDER BY external_id LIMIT %(limit)s"
 # The planner has no statistics on uncommitted entries. With a join, it could read all of them for each contact.
 _FOUND_BY_INDEX: Final = """
-SELECT * FROM page, LATERAL (SELECT array_agg(hash) AS hashes FROM list_entries
-                             WHERE list_id = %(list)s AND hash = ANY (exact || near || building)) entries
+SELECT * FROM page, LATERAL (
+    SELECT array_agg(DISTINCT hash) AS hashes
+    FROM (SELECT unnest(hash || entry_hashes) AS hash FROM list_entries
+          WHERE list_id = %(list)s AND hash = ANY (exact || near || building)) matched) entries
 """
 # For all contacts, a hash join is three times as fast as those index lookups.
 _FOUND_BY_JOIN: Final = """
-SELECT * FROM page JOIN (SELECT id, array_agg(hash) AS hashes
-                         FROM (SELECT id, unnest(exact || near || building) AS hash FROM page) contact
-                         JOIN list_entries USING (hash) WHERE list_id = %(list)s GROUP BY id) entries USING (id)
+SELECT * FROM page JOIN (
+    SELECT id, array_agg(DISTINCT hash) AS hashes
+    FROM (SELECT id, unnest(hash || entry_hashes) AS hash
+          FROM (SELECT id, unnest(exact || near || building) AS hash FROM page) contact
+          JOIN list_entries USING (hash) WHERE list_id = %(list)s) matched
+    GROUP BY id) entries USING (id)
 """
 # A building's size is not stored, because a match would then have to change whenever a neighbour does.
 _IS_LEFT_OUT: Final = sql.SQL("""

@@ -4,7 +4,8 @@ Imports fill a list; see `exports.imports.lists`. Conditions test it; see `expor
 """
 
 from array import array
-from collections.abc import Callable, Collection, Iterable, Iterator
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable
 from typing import Final, NamedTuple
 from uuid import UUID
 
@@ -31,7 +32,7 @@ from exports.models import (
     Schedule,
     Selection,
 )
-from exports.sql import execute
+from exports.sql import Row, execute
 from exports.states import UNFINISHED
 
 MAX_AGE_DAYS: Final = 3_650
@@ -39,15 +40,27 @@ MAX_AGE_DAYS: Final = 3_650
 # Entries are handled in 64 ranges of hashes, so that memory use and statements stay small even for a huge list.
 _RANGE_BITS: Final = 58
 _RANGES: Final = range(-32, 32)
-_READ: Final = """
-SELECT array_agg(hash) FILTER (WHERE NOT is_variant), array_agg(hash) FILTER (WHERE is_variant)
-FROM list_entries WHERE list_id = %(list)s AND hash BETWEEN %(first)s AND %(last)s
+_READ_ENTRIES: Final = """
+SELECT array_agg(hash) FROM list_entries
+WHERE list_id = %(list)s AND hash BETWEEN %(first)s AND %(last)s AND NOT is_variant
 """
-_INSERT: Final = "INSERT INTO list_entries (list_id, hash) SELECT %(list)s, unnest(%(hashes)s::bigint[])"
-_INSERT_VARIANTS: Final = """
-INSERT INTO list_entries (list_id, hash, is_variant, import_id, line)
-SELECT %(list)s, hash, true, %(import)s, nullif(line, 0)
+_READ_VARIANTS: Final = """
+SELECT hash, entry_hashes FROM list_entries
+WHERE list_id = %(list)s AND hash BETWEEN %(first)s AND %(last)s AND is_variant
+"""
+_INSERT_ENTRIES: Final = """
+INSERT INTO list_entries (list_id, hash) SELECT %(list)s, unnest(%(hashes)s::bigint[])
+"""
+_INSERT_ENTRIES_WITH_LINES: Final = """
+INSERT INTO list_entries (list_id, hash, import_id, line)
+SELECT %(list)s, hash, %(import)s, nullif(line, 0)
 FROM unnest(%(hashes)s::bigint[], %(lines)s::int[]) given (hash, line)
+"""
+_INSERT_VARIANTS: Final = """
+INSERT INTO list_entries (list_id, hash, is_variant, entry_hashes)
+SELECT %(list)s, hash, true, array_agg(entry_hash)
+FROM unnest(%(hashes)s::bigint[], %(entry_hashes)s::bigint[]) given (hash, entry_hash)
+GROUP BY hash ORDER BY hash
 """
 _DELETE: Final = "DELETE FROM list_entries WHERE list_id = %(list)s AND hash = ANY (%(hashes)s::bigint[])"
 
@@ -146,8 +159,8 @@ def delete_list(target: IdentifierList, actor: str) -> None:
             share_store(locked.tenant_id)  # A writer of contacts would add matches.
             ListMatch.objects.filter(list=locked).delete()
             ListRelease.objects.filter(list=locked).delete()
-        for _, first, last in _list_ranges():
-            ListEntry.objects.filter(list=locked, hash__range=(first, last)).delete()
+        for number in _RANGES:
+            ListEntry.objects.filter(list=locked, hash__range=_get_bounds(number)).delete()
         AuditEntry.objects.record(actor, "Deleted list", locked, f"Entries: {locked.size:,}.")
         locked.delete()
 
@@ -201,85 +214,133 @@ class Difference(NamedTuple):
     deleted: int
 
 
+class _Range:
+    """The collected hashes of one range. Arrays need only eight bytes for each.
+
+    Attributes:
+        lines: The line of the file for each of `hashes`, if the list is postal.
+        widened: For each of `variants`, the hash of the entry that it widens.
+    """
+
+    def __init__(self, number: int) -> None:
+        self.first, self.last = _get_bounds(number)
+        self.hashes = array("q")
+        self.lines = array("I")
+        self.variants = array("q")
+        self.widened = array("q")
+
+
 class NewEntries:
-    """Collects the hashes that an import puts on a list, in eight bytes each, and four more for a variant's line.
+    """Collects the hashes that an import puts on a list. The transaction must have locked the list's row.
 
     Attributes:
         has_changes: Whether `save()` has written anything, if only a variant.
     """
 
-    def __init__(self, import_id: UUID) -> None:
+    def __init__(self, target: IdentifierList, import_id: UUID) -> None:
+        self._list = target
         self._import_id = import_id
-        self.has_changes = False
-        self._ranges = {number: array("q") for number in _RANGES}
-        self._variants = {number: array("q") for number in _RANGES}
-        self._lines = {number: array("I") for number in _RANGES}
+        self._is_postal = ListKind(target.kind).is_postal
+        self._ranges = {number: _Range(number) for number in _RANGES}
         self._removed: set[int] = set()
+        self.has_changes = False
 
     def add(self, entry: Entry, line: int = 0) -> None:
         """Add an entry. `line` is 0 unless it comes from a file."""
         for value in entry.hashes:
-            self._ranges[value >> _RANGE_BITS].append(value)
+            part = self._ranges[value >> _RANGE_BITS]
+            part.hashes.append(value)
+            if self._is_postal:  # Only a near match is ever compared with its line.
+                part.lines.append(line)
             self._removed.discard(value)
-        for value in entry.variants:
-            self._variants[value >> _RANGE_BITS].append(value)
-            self._lines[value >> _RANGE_BITS].append(line)
+
+        for variant in entry.variants:
+            part = self._ranges[variant >> _RANGE_BITS]
+            part.variants.append(variant)
+            part.widened.append(entry.hashes[0])
 
     def remove(self, hashes: Iterable[int]) -> None:
         """Take entries off the list, unless they are added again later."""
         self._removed.update(hashes)
 
-    def save(self, target: IdentifierList, *, replaces: bool, checkpoint: Callable[[], None]) -> Difference:
-        """Write only what differs from the stored entries. The transaction must have locked the list's row."""
+    def save(self, *, replaces: bool, checkpoint: Callable[[], None]) -> Difference:
+        """Write only what differs from the stored entries."""
+        target = self._list
         renews = replaces and (target.has_broad_entries or target.has_unstandardized_entries)
         if renews:
             target.has_broad_entries = target.has_unstandardized_entries = False
             target.save(update_fields=["has_broad_entries", "has_unstandardized_entries"])
-            self.has_changes = True
 
         added = unchanged = deleted = 0
-        for number, first, last in _list_ranges():
-            if renews:  # so that every variant gets its line
-                ListEntry.objects.filter(list=target, is_variant=True, hash__range=(first, last)).delete()
-            (row,) = execute(_READ, {"list": target.id, "first": first, "last": last})
-            stored, stored_variants = (set(hashes or ()) for hashes in row)
-            new = set(self._ranges[number]) - self._removed
-            lines = dict(zip(self._variants[number], self._lines[number], strict=True))
-            if replaces:
-                entries = new
-                variants = lines.keys() - entries
-            else:
-                entries = (stored | new) - self._removed
-                variants = (lines.keys() | stored_variants) - entries
+        for part in self._ranges.values():
+            ((hashes,),) = self._read(_READ_ENTRIES, part)
+            stored = set(hashes or ())
+            imported = set(part.hashes) - self._removed
+            wanted = imported if replaces else (stored | imported) - self._removed
+            added += len(imported - stored)
+            unchanged += len(imported & stored)
+            deleted += len(stored - wanted)
 
-            _write(_DELETE, target, (stored - entries) | (stored_variants - variants))
-            _write(_INSERT, target, entries - stored)
-            self._insert_variants(target, {value: lines[value] for value in sorted(variants - stored_variants)})
-            added += len(new - stored)
-            unchanged += len(new & stored)
-            deleted += len(stored - entries)
-            self.has_changes |= (entries, variants) != (stored, stored_variants)
+            # The entries of earlier releases are written again, so that they get their lines.
+            kept = set() if renews else stored & wanted
+            self._write(_DELETE, sorted(stored - kept))
+            if self._is_postal:
+                self._save_variants(part, wanted, replaces=replaces)
+            self._insert_entries(part, sorted(wanted - kept))
             checkpoint()
-        if self.has_changes and ListKind(target.kind).is_postal:
+
+        if self.has_changes and self._is_postal:
             match_all_contacts(target, checkpoint)
         return Difference(added, unchanged, deleted)
 
-    def _insert_variants(self, target: IdentifierList, lines: dict[int, int]) -> None:
-        if lines:
-            arrays = {"hashes": _format_array(lines), "lines": _format_array(lines.values())}
-            execute(_INSERT_VARIANTS, {"list": target.id, "import": self._import_id, **arrays}, prepare=False)
+    def _insert_entries(self, part: _Range, hashes: list[int]) -> None:
+        if self._is_postal:
+            lines = dict(zip(part.hashes, part.lines, strict=True))
+            self._write(_INSERT_ENTRIES_WITH_LINES, hashes, lines=[lines[value] for value in hashes])
+        else:
+            self._write(_INSERT_ENTRIES, hashes)
 
+    def _save_variants(self, part: _Range, entries: set[int], *, replaces: bool) -> None:
+        """Write the variants that are new or widen other entries than before, and delete the unwanted ones."""
+        stored = {}
+        wanted: dict[int, set[int]] = defaultdict(set)
+        for variant, entry_hashes in self._read(_READ_VARIANTS, part):
+            stored[variant] = set(entry_hashes or ())
+            if not replaces:
+                wanted[variant] = stored[variant].copy()
+        for variant, entry_hash in zip(part.variants, part.widened, strict=True):
+            wanted[variant].add(entry_hash)
+        for value in entries:  # Release 1.1 had a flat's building as a variant, which can become an entry.
+            wanted.pop(value, None)
 
-def _write(statement: str, target: IdentifierList, hashes: set[int]) -> None:
-    if hashes:
-        execute(statement, {"list": target.id, "hashes": _format_array(sorted(hashes))}, prepare=False)
+        kept = {variant for variant in stored if stored[variant] == wanted.get(variant)}
+        self._write(_DELETE, sorted(stored.keys() - kept))
+
+        variants, widened = [], []
+        for variant in wanted.keys() - kept:
+            for entry_hash in wanted[variant]:
+                variants.append(variant)
+                widened.append(entry_hash)
+        self._write(_INSERT_VARIANTS, variants, entry_hashes=widened)
+
+    def _read(self, statement: str, part: _Range) -> list[Row]:
+        return execute(statement, {"list": self._list.id, "first": part.first, "last": part.last})
+
+    def _write(self, statement: str, hashes: list[int], **other_arrays: list[int]) -> None:
+        if not hashes:
+            return
+        parameters = {"list": self._list.id, "import": self._import_id, "hashes": _format_array(hashes)}
+        for name, numbers in other_arrays.items():
+            parameters[name] = _format_array(numbers)
+        execute(statement, parameters, prepare=False)
+        self.has_changes = True
 
 
 def _format_array(numbers: Iterable[int]) -> str:
     # psycopg adapts a list element by element, which is several times slower than this array literal.
-    return f"{{{','.join(map(str, numbers))}}}"
+    return "{" + ",".join(map(str, numbers)) + "}"
 
 
-def _list_ranges() -> Iterator[tuple[int, int, int]]:
-    """Yield each range's number, first hash and last hash."""
-    return ((number, number << _RANGE_BITS, ((number + 1) << _RANGE_BITS) - 1) for number in _RANGES)
+def _get_bounds(range_number: int) -> tuple[int, int]:
+    """Return the first and the last hash of a range."""
+    return range_number << _RANGE_BITS, ((range_number + 1) << _RANGE_BITS) - 1

@@ -86,11 +86,11 @@ class ListImporter(Importer):
         if target is None:
             raise ContactDataError("The list was deleted.")
         self._list = target
-        self._entries = entries = NewEntries(self.record.id)
+        self._entries = entries = NewEntries(target, self.record.id)
         report = self.collect(table, ListKind(target.kind), entries)
         replaces = self.record.mode == ImportMode.FULL
         had_older_hashes = target.has_unstandardized_entries
-        difference = entries.save(target, replaces=replaces, checkpoint=lambda: self.checkpoint(self.rows_read, 99))
+        difference = entries.save(replaces=replaces, checkpoint=lambda: self.checkpoint(self.rows_read, 99))
         report.counts.update(difference._asdict())
         report.record_replaced(target.version)
         table.notes.append(_describe_matches(target, difference.added))

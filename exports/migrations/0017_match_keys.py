@@ -85,6 +85,11 @@ class Migration(migrations.Migration):
         ),
         migrations.AddField(
             model_name="listentry",
+            name="entry_hashes",
+            field=django.contrib.postgres.fields.ArrayField(base_field=models.BigIntegerField(), null=True, size=None),
+        ),
+        migrations.AddField(
+            model_name="listentry",
             name="import_id",
             field=models.UUIDField(null=True),
         ),

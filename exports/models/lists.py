@@ -60,9 +60,11 @@ class ListEntry(models.Model):
     hash = models.BigIntegerField()
     is_variant = models.BooleanField(db_default=False)
     """Whether the hash only widens another entry, for "is not on list". It does not count toward the list's size."""
+    entry_hashes = ArrayField(models.BigIntegerField(), null=True)
+    """The entries that a variant widens. Daniel and Danielle Ash share all theirs. NULL before release 1.2."""
     import_id = models.UUIDField(null=True)
     line = models.IntegerField(null=True)
-    """The import that added a variant, and the line of its file, so that a user can look up what it says."""
+    """The import that added a postal entry, and the line of its file, so that a user can look up what it says."""
 
     class Meta:
         db_table = "list_entries"
@@ -91,7 +93,7 @@ class ListMatch(models.Model):
     contact = unconstrained_foreign_key("exports.Contact")
     closeness = models.TextField(choices=Closeness, db_default="Exact")
     hashes = ArrayField(models.BigIntegerField(), db_default=[])
-    """The hashes of the entries and variants that match. Empty for an exact match, which nobody reviews."""
+    """The hashes that match, and the entries that they widen. Empty for an exact match, which nobody reviews."""
     building_hash = models.BigIntegerField(null=True)
     address_hash = models.BigIntegerField(null=True)
     """These two are taken from the contact, so that the flats of a building are counted without reading contacts."""
@@ -108,7 +110,7 @@ class ListRelease(models.Model):
     """A user's decision that a near match of a postal list is someone else. It outlasts the list's imports.
 
     It applies while the contact keeps its name, and matches by nothing but `hashes`. So a widow who was released from
-    her husband's entry is left out again when the list names her.
+    her husband's entry is left out again when the list gets another entry that resembles her.
     """
 
     pk = models.CompositePrimaryKey("list", "contact")

@@ -235,7 +235,7 @@ class NearMatchesView(Page[IdentifierList]):
     title = "Near matches of {record}"
     introduction = (
         "These contacts are left out because they resemble an entry. “Someone else” lets a contact be exported "
-        "again, also after later uploads, unless the list comes to name that contact."
+        "again, also after later uploads, unless another entry comes to resemble that contact."
     )
     button = "Someone else"
     success = "The contact is no longer left out by this list."

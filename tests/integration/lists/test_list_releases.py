@@ -49,7 +49,7 @@ class Register:
 
 def test_released_widow_stays_released_until_the_list_names_her(centre: CallCentre) -> None:
     register = Register(centre, "name_postal", *SMITHS)
-    register.upload("No One,9 Far Way", "J Smith,1 High St")
+    register.upload("No One,9 Far Way", "Mr J Smith,1 High St")
     manager = register.sign_in()
     assert "Near matches among them 2" in text_of(manager.get(register.page))
     assert "Jean Smith ID jean 1 High St, 12345 Line 3 of march.csv" in text_of(
@@ -62,8 +62,30 @@ def test_released_widow_stays_released_until_the_list_names_her(centre: CallCent
 
     assert register.send() == {"jean"}
     assert "Released as someone else 1" in text_of(manager.get(register.page))
-    register.upload("J Smith,1 High St", "Jean Smith,1 Hihg St")
+    register.upload("Mr J Smith,1 High St", "Jean Smith,1 Hihg St")
     assert register.send() == set()
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("his", "hers"), [("Daniel Ash", "Danielle M Ash"), ("Mr D Ash", "Mrs D Ash")])
+def test_release_ends_with_a_new_entry_that_has_the_same_keys(centre: CallCentre, his: str, hers: str) -> None:
+    register = Register(centre, "name_postal", "wife,Danielle,Ash,1 High St")
+    register.upload(f"{his},1 High St")
+    register.press("near-matches", "wife")
+    page = f"{register.page}near-matches/"
+
+    addition = f"name,street,postal_code\n{hers},1 High St,12345\n"
+    import_text(centre.tenant, addition, "--list", "Register", name="april.csv", command="import_list")
+
+    assert register.send() == set()
+    shown = text_of(register.sign_in().get(page))
+    assert "Line 2 of march.csv" in shown
+    assert "Line 2 of april.csv" in shown
+
+    register.upload(f"{hers},1 High St")
+    shown = text_of(register.sign_in().get(page))
+    assert "march.csv" not in shown
+    assert "Line 2 of april.csv" in shown
 
 
 @pytest.mark.exhaustive

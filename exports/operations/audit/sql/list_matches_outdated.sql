@@ -1,7 +1,7 @@
 -- Invariant: I11
 -- Violation: the stored matches of a postal list are not those of its entries, its releases and the contacts' hashes.
 WITH expected AS (
-    SELECT c.list_id, c.id AS contact_id, array_agg(hash) AS hashes
+    SELECT c.list_id, c.id AS contact_id, array_agg(matched) AS hashes
     FROM (SELECT l.id AS list_id, c.id,
                  unnest(CASE l.kind
                         WHEN 'postal' THEN near_address_hashes || near_building_hashes
@@ -10,7 +10,7 @@ WITH expected AS (
                              || ARRAY[full_name_hash # address_hash, name_hash # postal_hash] END) AS hash
           FROM lists l JOIN contacts c USING (tenant_id)
           WHERE l.kind IN ('postal', 'name_postal') AND c.external_id IS NOT NULL) c
-    JOIN list_entries USING (list_id, hash)
+    JOIN list_entries USING (list_id, hash), unnest(hash || entry_hashes) matched
     GROUP BY 1, 2)
 SELECT list_id, CASE WHEN expected.list_id IS NULL THEN 'wrongly leaves out' ELSE 'does not leave out' END || ' contact ' || contact_id
 FROM expected FULL JOIN list_matches stored USING (list_id, contact_id)
