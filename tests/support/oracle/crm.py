@@ -12,7 +12,7 @@ from itertools import count
 from random import Random
 from typing import Any, NamedTuple
 
-from tests.support.oracle.spelling import ADDRESS_KEYS, LOCALES, NAME_KEYS, Address, Name, Writer
+from tests.support.oracle.spelling import ADDRESS_KEYS, LOCALES, NAME_KEYS, Address, Name, Writer, as_written
 
 PLACEHOLDER_EMAIL = "noemail@example.com"
 SWITCHBOARD = "+49309990000"
@@ -224,6 +224,7 @@ class Crm:
             "street": writer.write_line(postal),
             "postal_code": writer.write_postal_code(postal),
         }
+        name = as_written(name, text["name"], self._locale)
         return Record("", record.person, dict.fromkeys(record.cells, Cell()), name, postal), text
 
     # Events
@@ -356,7 +357,7 @@ class Crm:
     def _with_name(self, record: Record) -> Record:
         name = self.writer.recall_name(Name(record.person.given_name, record.person.family_name))
         cells = {key: as_text(text) for key, text in self.writer.write_name(name).items()}
-        return replace(_with(record, **cells), name=name)
+        return replace(_with(record, **cells), name=as_written(name, cells["full_name"].text, self._locale))
 
     def _with_postal(self, record: Record) -> Record:
         postal = self.writer.recall_address(record.person.home.address)

@@ -8,6 +8,8 @@ from tests.support.oracle.crm import Record
 from tests.support.oracle.spelling import NICKNAMES, Name, remove_accents
 
 ENGLISH_NICKNAMES = {name: nicknames for name, nicknames in NICKNAMES.items() if name != "Jürgen"}
+RARE_MEANINGS = {"Bill": "Robert", "Tony": "Shelton", "Anna-Lena": "Katharina"}
+"""What else a dictionary of nicknames takes these names, or a part of them, to be short for."""
 
 
 def is_near(one: Record, other: Record) -> bool:
@@ -18,7 +20,12 @@ def is_near(one: Record, other: Record) -> bool:
     """
     if not (one.name and other.name and _has_same_given_name(one.name, other.name)):
         return False
-    if one.cells["phone"].detail == other.cells["phone"].detail != "" and one.name.family == other.name.family:
+    has_same_phone = one.cells["phone"].detail == other.cells["phone"].detail != ""
+    if one.name.misreading or other.name.misreading:  # That counts as the one difference.
+        has_same_name = (one.name.given, one.name.family) == (other.name.given, other.name.family)
+        has_same_home = one.postal and other.postal and one.postal.may_be(other.postal)
+        return bool(len(one.name.given) > 1 and has_same_name and (has_same_phone or has_same_home))
+    if has_same_phone and one.name.given and other.name.given and one.name.family == other.name.family:
         return True
     if not (one.postal and other.postal):
         return False
@@ -27,6 +34,8 @@ def is_near(one: Record, other: Record) -> bool:
     mine, theirs = (one.name.family, *one.postal.building), (other.name.family, *other.postal.building)
     has_other_given_name = one.name.given != other.name.given or not one.name.given
     has_other_flat = len({one.postal.unit, other.postal.unit} - {""}) > 1
+    if has_other_flat and one.name != other.name:  # even if only by a title
+        return False
     return has_other_given_name + has_other_flat + sum(a != b for a, b in zip(mine, theirs, strict=True)) <= 1
 
 
@@ -41,20 +50,35 @@ def looks_alike(one: Record, other: Record) -> bool:
     """Return whether two records may be taken for possibly one person. A spouse or a neighbour does not look alike."""
     if not (one.name and other.name):
         return False
-    names = [(each, each.meant) for each in (one.name, other.name)]
-    given, family = ([{getattr(name, part) for name in each} for each in names] for part in ("given", "family"))
-    # Only a slip, such as a bare initial, lets the first letter suffice.
-    has_slip = len(given[0]) > 1 or len(given[1]) > 1
-    may_lack_given_name = not {"", "M"}.isdisjoint(given[0] | given[1])  # "M" may be "Monsieur".
-    if not (may_lack_given_name or _start_alike(*given, letters=1 if has_slip else 3)):
-        return False
-    differences = (not _start_alike(*given, letters=3)) + (not _start_alike(*family, letters=3))
+    differences = _count_name_differences(one.name, other.name)
     if one.cells["phone"].meaning and one.cells["phone"].meaning == other.cells["phone"].meaning:  # even a switchboard
         return differences <= 1
     if not (one.postal and other.postal):
         return False
     mine, theirs = (zip(each.building, each.meant.building, strict=True) for each in (one.postal, other.postal))
     return differences + sum(set(a).isdisjoint(b) for a, b in zip(mine, theirs, strict=True)) <= 1
+
+
+def _count_name_differences(one: Name, other: Name) -> int:
+    """Return in how many parts two names differ at least. Another person's given name counts as both."""
+    given = _list_given_names(one), _list_given_names(other)
+    family = [{name.family, name.meant.family, name.as_read.family} for name in (one, other)]
+    for single, whole in ((one, other), (other, one)):
+        # Someone who signs with one name may have given either.
+        if not single.given and _start_alike(set(single.family.split()), {whole.given}, letters=3):
+            return 1
+
+    # Only a slip, such as a bare initial, lets the first letter suffice.
+    has_slip = one.given != one.meant.given or other.given != other.meant.given
+    may_lack_given_name = not {"", "M"}.isdisjoint(given[0] | given[1])  # "M" may be "Monsieur".
+    if not (may_lack_given_name or _start_alike(*given, letters=1 if has_slip else 3)):
+        return 2
+    return [_start_alike(*given, letters=3), _start_alike(*family, letters=3)].count(False)
+
+
+def _list_given_names(name: Name) -> set[str]:
+    names = {name.given, name.meant.given, *name.as_read.given.split()}
+    return names | {RARE_MEANINGS[given] for given in names if given in RARE_MEANINGS}
 
 
 def _has_same_given_name(one: Name, other: Name) -> bool:

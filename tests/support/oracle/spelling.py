@@ -7,6 +7,7 @@ The words here come from postal conventions and everyday use. Never fill them fr
 oracle could then no longer show what those lack.
 """
 
+import re
 import unicodedata
 from dataclasses import dataclass, field, replace
 from random import Random
@@ -14,13 +15,26 @@ from random import Random
 
 @dataclass(frozen=True)
 class Name:
+    """A name. `as_written()` fills in what depends on its notation.
+
+    Attributes:
+        title: A title that is part of the name: `Mr A Adler` is not `Mrs A Adler`.
+        misreading: How the name is divided if only its last word is taken for the family name, unless that is right.
+    """
+
     given: str
     family: str
+    title: str = ""
     original: "Name | None" = field(default=None, compare=False, repr=False)
+    misreading: "Name | None" = field(default=None, compare=False, repr=False)
 
     @property
     def meant(self) -> "Name":
         return self.original or self
+
+    @property
+    def as_read(self) -> "Name":
+        return self.misreading or self
 
 
 @dataclass(frozen=True)
@@ -202,6 +216,10 @@ NICKNAMES = {
 }
 NAME_KEYS = ("given_name", "family_name", "full_name")
 ADDRESS_KEYS = ("street", "house_number", "address_line_2", "postal_code")
+AMBIGUOUS_TITLE = "Doña"
+"""It cannot be ignored like the other titles, because Dona is a given name."""
+_END_OF_DIGRAPH = re.compile("(?<=[aou])e|(?<=a)a")
+_PARTICLES = {"de", "del", "der", "la", "st", "van", "von"}
 _TRANSLITERATION = str.maketrans({"ä": "ae", "ö": "oe", "ü": "ue"})
 
 
@@ -209,6 +227,37 @@ def remove_accents(text: str) -> str:
     """Remove the accents of Latin and Greek letters. The vowel signs of other scripts are not accents."""
     letters = (each for each in unicodedata.normalize("NFD", text) if not "\u0300" <= each <= "\u036f")
     return unicodedata.normalize("NFC", "".join(letters))
+
+
+def as_written(name: Name, full_name: str, locale: Locale) -> Name:
+    """Return a name with what its notation adds or hides. `full_name` is empty if each part has its own column."""
+    title = ""
+    for candidate in locale.titles:
+        if remove_accents(full_name).lower().startswith(remove_accents(f"{candidate} ").lower()):
+            title = candidate
+    if "," in full_name or (name.given and not full_name):  # The parts are marked, and there is no title.
+        return name
+
+    *first_words, family = name.family.split()
+    while first_words and first_words[-1].lower() in _PARTICLES:
+        family = f"{first_words.pop()} {family}"
+    given_words = name.given.split() + first_words
+    if title == AMBIGUOUS_TITLE:
+        given_words.insert(0, title)
+    elif given_words and len(given_words[0]) > 1:  # Beside a given name, a title is only a notation.
+        title = ""
+
+    reading = Name(" ".join(given_words), family)
+    return replace(name, title=title, misreading=None if reading == name else reading)
+
+
+def _simplify(word: str) -> str:
+    """Return a word without case and accents, also those that are written as two letters, such as `ue` and `aa`."""
+    return _END_OF_DIGRAPH.sub("", remove_accents(word).casefold())
+
+
+def _count_digraphs(word: str) -> int:
+    return len(_END_OF_DIGRAPH.findall(remove_accents(word).casefold()))
 
 
 @dataclass
@@ -258,7 +307,13 @@ class Writer:
             return word
         index = self.rng.choice(pairs)
         first, second = word[index], word[index + 1]
-        return word[:index] + self.rng.choice((first, first + second * 2, second + first)) + word[index + 2 :]
+        typo = word[:index] + self.rng.choice((first, first + second * 2, second + first)) + word[index + 2 :]
+        for known in (word, *self.locale.given_names):
+            if _simplify(typo) == _simplify(known):  # Then the typo is only a notation of that word.
+                return known
+        if _count_digraphs(typo) > _count_digraphs(word):  # It would be a notation of another typo.
+            return word
+        return typo
 
     def _change_digit(self, text: str) -> str:
         index = self.rng.choice([index for index, each in enumerate(text) if each.isdigit()])

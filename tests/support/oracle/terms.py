@@ -477,10 +477,12 @@ def _wins(record: Record, records: list[Record], everyone: list[Record], key: st
 
     def get_value(each: Record) -> object:
         if key == "household":
-            return each.postal and each.name and (each.postal, each.name.family)
+            return each.postal and each.name and (each.postal, each.name.as_read.family)
         return each.postal if key == "postal" else each.get(key).meaning
 
-    families = {each.name.family if each.name else each for each in everyone if get_value(each) == get_value(record)}
+    families = {
+        each.name.as_read.family if each.name else each for each in everyone if get_value(each) == get_value(record)
+    }
     is_placeholder = key not in ("postal", "household") and len(families) >= CROWD
     if is_placeholder or not get_value(record):
         return True
