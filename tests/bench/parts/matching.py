@@ -81,7 +81,7 @@ def _measure_town() -> Iterator[Figure]:
     affected = _apply_all(town.contacts, town.register, town.letters)
     meant = set(town.letters)
     yield from _report("town, register", affected.register, meant, MAX_TOWN_OTHERS_BY_REGISTER)
-    yield _report_doubles("town", town, affected.register)
+    yield from _report_relations("town", town, affected.register)
     yield from _report("town, objections", affected.objections, meant, MAX_TOWN_OTHERS_BY_OBJECTIONS)
     yield _report_erasures("town", affected.erasures, meant)
 
@@ -112,12 +112,21 @@ def _report(title: str, left_out: set[str], meant: set[str], max_others: int | N
     yield Figure(f"{title}: others left out", 100 * others / len(meant), "per 100", at_most=max_others, detail=detail)
 
 
-def _report_doubles(title: str, population: Population, left_out: set[str]) -> Figure:
-    """Count the others whom no rule could spare, such as a son who has the name and address of his listed father."""
+def _report_relations(title: str, population: Population, left_out: set[str]) -> Iterator[Figure]:
+    """Count the others by who they really are. No rule could spare a son who has his father's name and address."""
     listed = {population.residents[key] for key in population.register}
-    doubles = [key for key in left_out - population.register.keys() if population.residents[key] in listed]
-    rate = 100 * len(doubles) / len(population.register)
-    return Figure(f"{title}, register: of those, with a listed name and address", rate, "per 100")
+    listed_homes = {resident.address for resident in listed}
+    relations: Counter[str] = Counter()
+    for key in left_out - population.register.keys():
+        resident = population.residents[key]
+        if resident in listed:
+            relations["with a listed name and address"] += 1
+        elif resident.address in listed_homes:
+            relations["with another name in a listed home"] += 1
+        else:
+            relations["in another home"] += 1
+    for relation, count in sorted(relations.items()):
+        yield Figure(f"{title}, register: of those, {relation}", 100 * count / len(population.register), "per 100")
 
 
 def _report_erasures(title: str, erased: set[str], meant: set[str]) -> Figure:
