@@ -55,6 +55,8 @@ class PartnerUnavailableError(ExportError):
     """The partner's server cannot be reached, or refuses what every export needs. The message is shown to users."""
 
     is_credential_rejected = False
+    is_outage = False
+    """The server does not respond, which says nothing against the connection details."""
     has_new_identity = False
     """The server is not the one that the contract pins; see `exports.choices.Traits.identity`."""
 

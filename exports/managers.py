@@ -494,6 +494,7 @@ class HoldManager(StatementManager[Model]):
         created_by: str,
         for_seconds: float | None,
         has_new_identity: bool,
+        is_outage: bool,
     ) -> WriteResult:
         """Put a destination's exports on hold.
 
@@ -508,6 +509,7 @@ class HoldManager(StatementManager[Model]):
             created_by=created_by,
             for_seconds=for_seconds,
             has_new_identity=has_new_identity,
+            is_outage=is_outage,
         )
 
 

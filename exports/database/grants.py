@@ -43,7 +43,7 @@ IMPORT_STATE = (
     " percent notes columns risks layout is_long queued_at started_at confirmed_by finished_at is_dismissed stalls_at"
     " name request_digest file_name file_version last_file_name as_of failing_since"
 )
-HOLD_REASON = "reason has_new_host_key"
+HOLD_REASON = "reason has_new_host_key is_outage"
 HOLD_END = "until retry_at ended_at ended_by ended_reason released_at"
 HOLD = (
     "id tenant_id destination_id job_id version cause findings manual_reason created_by created_at"

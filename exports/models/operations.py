@@ -33,6 +33,8 @@ class Hold(models.Model):
         default=False, db_default=False, editable=False, db_column="has_new_host_key"
     )
     """Whether an `Unreachable` partner's server presented an identity that its contract does not pin."""
+    is_outage = models.BooleanField(default=False, db_default=False, editable=False)
+    """Whether an `Unreachable` partner's server did not respond at all."""
     findings = models.JSONField(default=list, db_default=[], editable=False)
     """The results of the failed safety checks on an export's file.
 

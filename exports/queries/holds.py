@@ -47,6 +47,7 @@ class ActiveHold:
     until: datetime | None
     cause: str = ""
     changed_identity: str = ""
+    is_outage: bool = False
 
     @property
     def is_full(self) -> bool:
@@ -123,6 +124,7 @@ def _to_active_hold(hold: Hold) -> ActiveHold:
         until=hold.until,
         cause=hold.cause,
         changed_identity=hold.changed_identity,
+        is_outage=hold.is_outage,
     )
 
 

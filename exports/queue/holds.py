@@ -104,12 +104,18 @@ def is_destination_held(ignore: Iterable[HoldCause]) -> Func:
 
 
 def hold_destination(
-    destination_id: UUID, cause: HoldCause, reason: str, created_by: str, *, has_new_identity: bool = False
+    destination_id: UUID,
+    cause: HoldCause,
+    reason: str,
+    created_by: str,
+    *,
+    has_new_identity: bool = False,
+    is_outage: bool = False,
 ) -> None:
     """Put a destination's exports on hold.
 
     If the destination already has an open hold with the same cause, no new hold is created. Instead, the
-    existing hold's expiry time is extended, and its `reason` and `has_new_identity` are updated.
+    existing hold's expiry time is extended, and its `reason`, `has_new_identity` and `is_outage` are updated.
     """
     Hold.objects.open_hold(
         destination_id=destination_id,
@@ -118,6 +124,7 @@ def hold_destination(
         created_by=created_by,
         for_seconds=HOLD_SECONDS.get(cause),
         has_new_identity=has_new_identity,
+        is_outage=is_outage,
     )
 
 

@@ -168,7 +168,7 @@ class Attempt:
         if self.writes.finish_stopped("before delivery") is not FinalWriteResult.APPLIED:
             self.writes.return_lease()
 
-    def hold(self, cause: HoldCause, message: str, *, has_new_identity: bool = False) -> None:
+    def hold(self, cause: HoldCause, message: str, *, has_new_identity: bool = False, is_outage: bool = False) -> None:
         """Put the partner's exports on hold, with `message` as the reason.
 
         If the contract includes the partner's contact details, append them to the reason.
@@ -177,7 +177,12 @@ class Attempt:
         logger.warning("destination_held", extra={"cause": cause, "detail": message})
         self._write_hold(
             lambda: hold_destination(
-                self.job.destination_id, cause, reason, self.worker.worker_id, has_new_identity=has_new_identity
+                self.job.destination_id,
+                cause,
+                reason,
+                self.worker.worker_id,
+                has_new_identity=has_new_identity,
+                is_outage=is_outage,
             )
         )
 
@@ -186,7 +191,7 @@ class Attempt:
 
         The server is then polled periodically. The hold ends when the server works again.
         """
-        self.hold(HoldCause.UNREACHABLE, str(error), has_new_identity=error.has_new_identity)
+        self.hold(HoldCause.UNREACHABLE, str(error), has_new_identity=error.has_new_identity, is_outage=error.is_outage)
 
     def end_hold(self) -> None:
         """End the partner's `Refused` hold, if there is one.

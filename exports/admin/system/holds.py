@@ -88,7 +88,8 @@ def find_remedy_link(request: HttpRequest, hold: Hold | ActiveHold, partner_id: 
     if hold.changed_identity:
         page = hold.changed_identity.replace(" ", "_")
         return f"Review new {hold.changed_identity}", reverse(f"admin:exports_destination_{page}", args=[partner_id])
-    if hold.cause in {HoldCause.UNREACHABLE, HoldCause.REFUSED}:
+    # An outage or a refused upload is for the partner to solve. Editing details that are right would only prolong it.
+    if hold.cause == HoldCause.UNREACHABLE and not hold.is_outage:
         return "Check connection details", reverse("admin:exports_destination_contract", args=[partner_id])
     return None
 

@@ -108,4 +108,5 @@ def _record_connection_error(destination_id: UUID, terms: ConnectionTerms, error
     holds.update(
         reason=terms.add_contact(str(error)),
         has_new_identity=error.has_new_identity,
+        is_outage=error.is_outage,
     )

@@ -12,9 +12,13 @@ class RequestError(PartnerUnavailableError):
 class NotSentError(RequestError):
     """No byte of the request was sent."""
 
+    is_outage = True
+
 
 class NoResponseError(RequestError):
     """The request may have taken effect: its response was lost, made no sense, or reported a passing fault."""
+
+    is_outage = True
 
 
 class RefusedError(RequestError):

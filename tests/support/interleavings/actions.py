@@ -88,6 +88,7 @@ def _values(call: Call) -> dict[str, Any]:
         "is_self_approved": False,
         "for_seconds": None,
         "has_new_identity": False,
+        "is_outage": False,
         "deadline_seconds": call.deadline_seconds,
         "woken_before": WOKEN_BEFORE,
         "file_rows": 1,

@@ -58,6 +58,7 @@ class ConnectError(PartnerUnavailableError):
         self.kind: Final = kind
         self.offered_key: Final = offered_key
         self.is_credential_rejected = kind is ConnectFailure.AUTHENTICATION
+        self.is_outage = kind is ConnectFailure.NO_RESPONSE
         self.has_new_identity = kind is ConnectFailure.HOST_KEY
         super().__init__(message)
 
