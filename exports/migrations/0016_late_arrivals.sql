@@ -135,6 +135,8 @@ BEGIN
         WHERE e.job_id = x.job_id AND e.attempt_id = x.attempt_id AND e.kind = 'DeliveryEvidence'
           AND NOT public.exports_is_rejection(e.detail) AND NOT public.exports_evidence(e.detail) @> '{"kind": "cleaned_up"}'
           AND NOT (j.status = 'Failed' AND public.exports_shows_arrival(j, e))
+          -- So does a later answer of the partner, or the arrival that it withdrew would dispute the record again.
+          AND NOT (public.exports_evidence(e.detail) @> '{"kind": "partner_statement"}' AND public.exports_failed_but_arrived(j))
         RETURNING 1)
     SELECT (SELECT count(*) FROM list), (SELECT count(*) FROM text);
 

@@ -224,3 +224,19 @@ def test_proof_against_a_used_correction_is_shown_and_can_be_dismissed(
     for listed in (job, created.job):
         submit_form(operator, get_url(listed, "dismiss"), reason="The partner has the file")
     assert list_export_ids(staff, ATTENTION) == []
+
+
+@pytest.mark.exhaustive
+@pytest.mark.usefixtures("check_invariants")
+def test_retention_does_not_revive_a_withdrawn_answer(
+    staff: RoleClient, recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    job = deliver_unknown(recipient, local_worker)
+    decisions.reconcile(job, Status.FAILED)
+    for answer in (RIGHT, DENIAL):
+        submit_form(staff, get_url(job, "correct"), **answer, save="yes")
+
+    expire_retention_period()
+
+    assert [answer.received for answer in list_answers(job)] == [True, False]
+    assert "Disputed" not in text_of(staff.get(get_url(job, "change")))

@@ -35,6 +35,7 @@ from exports.models import (
     ExportAttemptEvent,
     ExportJob,
     Hold,
+    PrivacyNotice,
     Tenant,
 )
 from exports.states import EventKind, Status
@@ -44,6 +45,7 @@ from tests.support.constants import ALIASES
 from tests.support.database.scratch import manage
 from tests.support.downloads import file_url, read_body
 from tests.support.installation import run_python
+from tests.support.privacy import process_requests
 from tests.support.recovery import recover
 from tests.support.releases import dumps
 from tests.support.releases.sample import create_sample
@@ -191,6 +193,24 @@ def test_safety_hold_from_1_0_waits_for_an_operator(stack: Stack, admin_url: str
         held = Hold.objects.filter(cause=HoldCause.GUARD, ended_at=None, manual_reason__contains="before the upgrade")
         assert ids
         assert set(held.values_list("id", flat=True)) == ids
+
+
+@pytest.mark.exhaustive
+def test_upgrade_plans_the_notice_that_a_correction_against_proof_had_prevented(stack: Stack, admin_url: str) -> None:
+    with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "1.1.0.sql") as database:
+        with connection.cursor() as cursor:
+            # Printer's verified file is recorded as failed. Ann, who is in it, then objects, and 1.1.0 tells nobody.
+            cursor.execute("""
+                UPDATE export_jobs SET status = 'Failed', failure_reason = 'NotDelivered'
+                WHERE status = 'Completed' AND expected_file_name ^@ 'list-' RETURNING id""")
+            [(job_id,)] = cursor.fetchall()
+            cursor.execute("UPDATE privacy_links SET contact_id = (SELECT id FROM contacts WHERE external_id = 'ann')")
+            cursor.execute("UPDATE privacy_requests SET created_at = now(), planned_at = now(), process_at = NULL")
+        manage(database, "setup", **dumps.SETTINGS)
+
+        process_requests()
+
+        assert PrivacyNotice.objects.get(destination__name="Printer").export_ids == [job_id]
 
 
 @contextmanager
