@@ -61,7 +61,7 @@ class FeedKind(StrEnum):
         "export.Failed",
         PROBLEM,
         "Failed",
-        "{failure} The export is not retried automatically. Replace it, start a new export, or dismiss it.",
+        "{failure} The export is not retried automatically. Open it to see the next step.",
     )
     REJECTED_BY_PARTNER = (
         "export.RejectedByPartner",

@@ -4,6 +4,8 @@ from typing import Final
 from uuid import UUID
 
 from exports.models import Dismissal, ExportJob
+from exports.queries.attention import is_dismissed
+from exports.queries.history import load_history
 from exports.states import Status
 
 DISMISSIBLE_STATUSES: Final = frozenset({Status.FAILED, Status.OUTCOME_UNKNOWN, Status.COMPLETED})
@@ -25,12 +27,12 @@ def dismiss_export(job_id: UUID, *, recorded_by: str, reason: str, undo: bool = 
         requested state.
     """
     job = ExportJob.objects.get(id=job_id)
-    if Status(job.status) not in DISMISSIBLE_STATUSES or is_dismissed(job_id) != undo:
+    if job.status not in DISMISSIBLE_STATUSES:
+        return False
+
+    # Most exports of a bulk action were never dismissed, which spares loading their history.
+    was_dismissed = Dismissal.objects.filter(job_id=job_id).exists() and is_dismissed(load_history(job))
+    if was_dismissed != undo:
         return False
     Dismissal.objects.create(job_id=job_id, is_undone=undo, reason=reason, recorded_by=recorded_by)
     return True
-
-
-def is_dismissed(job_id: UUID) -> bool:
-    latest = Dismissal.objects.filter(job_id=job_id).order_by("-id").first()
-    return latest is not None and not latest.is_undone

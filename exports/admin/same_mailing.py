@@ -14,8 +14,11 @@ from exports.actions.repeats import RepeatCheck, needs_reason
 from exports.admin.base.formats import moment_tag
 from exports.admin.base.forms import ActionForm, conditional, short_text
 from exports.admin.status_text import StatusText, describe_status
+from exports.contracts.contract import ContentTerms
+from exports.contracts.versions import read_contract
 from exports.models import ExportJob
-from exports.queries.evidence_text import format_actor
+from exports.queries.delivery_case import load_contract
+from exports.queries.evidence_text import find_contradiction, format_actor
 from exports.queries.exports import as_uuid
 from exports.queries.history import History, load_histories, prefetch_attempts, prefetch_requests
 from exports.queries.holds import find_holds
@@ -104,6 +107,8 @@ def choose_export(others: list[ExportJob]) -> ExportJob:
 
 
 def label_other(job: ExportJob) -> str:
+    if job.status == Status.FAILED:
+        return "Open the disputed export"
     if job.created_by.startswith("user:"):
         return f"Open {format_actor(job.created_by)}'s export"
     return "Open the other export"
@@ -113,11 +118,16 @@ def describe_other(mailing: Mailing, other: History) -> SafeString:
     """Say what another export means for `mailing`, and claim no more than is known."""
     job = other.job
     partner = mailing.destination.name
-    difference = _describe_difference(mailing, other)
+    difference = ""
+    if job.original_id != mailing.original_id:
+        difference = _describe_difference(mailing, other)
+
     if difference:
         headline = f"Another export to {partner} has the same selection."
-    elif job.status in (Status.OUTCOME_UNKNOWN, Status.FAILED):
+    elif job.status in (Status.OUTCOME_UNKNOWN, Status.FAILED) or find_contradiction(job, other.late_events):
         headline = f"{partner} may already have this mailing."
+    elif job.status == Status.QUEUED and other.request and other.request.not_before:
+        headline = format_html("This mailing to {} is planned for {}.", partner, moment_tag(other.request.not_before))
     elif job.status not in TERMINAL:
         headline = f"This mailing to {partner} is already in progress."
     elif mailing.destination.traits.stores_files:
@@ -140,6 +150,17 @@ def _describe_difference(mailing: Mailing, other: History) -> str:
     for header, value in mailing.column_values.items():
         if other.column_values.get(header) != value:
             return f"It has another value for “{header}”, so it does not make up for this one."
+    if _has_contract_changed(mailing, other.job):
+        return "The contract has changed since, so the files may differ. They may still have people in common."
     if mailing.depends_on_the_date:
         return "A condition depends on the date, so it may have other people, and may not make up for this one."
     return ""
+
+
+def _has_contract_changed(mailing: Mailing, other: ExportJob) -> bool:
+    """Return whether a term that decides a file's name or content has changed since `other` was prepared."""
+    old = load_contract(other)
+    new = read_contract(mailing.destination.active_contract_id)
+    if old is None or new is None:
+        return False
+    return any(getattr(old, term) != getattr(new, term) for term in ContentTerms.model_fields)

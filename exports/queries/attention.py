@@ -8,7 +8,7 @@ from typing import Any
 from uuid import UUID
 
 from django.contrib.postgres.expressions import ArraySubquery
-from django.db.models import BooleanField, Exists, F, Func, OuterRef, Q, QuerySet, Subquery, Value
+from django.db.models import BooleanField, Case, Exists, F, Func, OuterRef, Q, QuerySet, Subquery, Value, When
 from django.db.models.functions import Coalesce, Now
 
 from exports.access import TenantScope
@@ -31,6 +31,7 @@ from exports.models import (
 )
 from exports.queries.evidence_text import find_contradiction
 from exports.queries.exports import any_of, visible_exports
+from exports.queries.history import History
 from exports.queries.holds import ActiveHold, find_holds
 from exports.states import EventKind, Status
 from exports.support.dates import format_day
@@ -134,6 +135,19 @@ def find_open_failures(scope: TenantScope) -> QuerySet[ExportJob]:
     return failed.exclude(Exists(replacements)).exclude(Exists(delivered_original)).filter(_is_not_dismissed())
 
 
+def is_dismissed(history: History) -> bool:
+    """Return whether an export is dismissed. A dismissal does not cover evidence that disputes the outcome later."""
+    if not history.dismissals or history.dismissals[-1].is_undone:
+        return False
+    return not _is_disputed_since(history.dismissals[-1].recorded_at, history.job, history.late_events)
+
+
+def _is_disputed_since(dismissed_at: datetime | None, job: ExportJob, late_events: list[ExportAttemptEvent]) -> bool:
+    if dismissed_at is not None:
+        late_events = [event for event in late_events if event.recorded_at > dismissed_at]
+    return find_contradiction(job, late_events) is not None
+
+
 def _is_not_dismissed() -> Coalesce:
     """Return a condition for the exports that were never dismissed, or whose last dismissal was undone."""
     latest = Dismissal.objects.filter(job_id=OuterRef("id")).order_by("-id").values("is_undone")[:1]
@@ -156,22 +170,26 @@ def _find_late_evidence() -> list[ExportAttemptEvent]:
 
     transitions = events.exclude(kind=EventKind.DELIVERY_EVIDENCE)
     later = transitions.filter(job_id=OuterRef("job_id"), attempt_id=OuterRef("attempt_id"), id__gt=OuterRef("id"))
-    return list(events.filter(any_of("id", candidates), ~Exists(later)).only("job_id", "attempt_id", "detail"))
+    return list(
+        events.filter(any_of("id", candidates), ~Exists(later)).only("job_id", "attempt_id", "detail", "recorded_at")
+    )
 
 
 def _find_contradictions(scope: TenantScope) -> Iterator[UUID]:
     """Yield the IDs of exports whose recorded outcome conflicts with delivery evidence that arrived later.
 
-    Skip an export if a user has dismissed it from the "Needs attention" list.
+    Skip an export if a user has dismissed it since that evidence arrived.
     """
     late: dict[UUID, list[ExportAttemptEvent]] = defaultdict(list)
     for event in reversed(_find_late_evidence()):
         late[event.job_id].append(event)
 
-    candidates = ExportJob.objects.filter(any_of("id", late), _is_not_dismissed())
+    dismissals = Dismissal.objects.filter(job_id=OuterRef("id")).order_by("-id")
+    dismissed_at = dismissals.values(at=Case(When(is_undone=False, then="recorded_at")))[:1]
+    candidates = ExportJob.objects.filter(any_of("id", late)).annotate(dismissed_at=Subquery(dismissed_at))
     compared = ("status", "attempt_id", "expected_file_name", "expected_file_bytes", "expected_file_sha256")
     for job in scope.narrow(candidates).only(*compared):
-        if find_contradiction(job, late[job.id]):
+        if _is_disputed_since(job.dismissed_at, job, late[job.id]):
             yield job.id
 
 

@@ -146,16 +146,6 @@ class History:
         return self.job.expected_file_name
 
     @property
-    def dismissal(self) -> Dismissal | None:
-        """The latest dismissal of this export from the "Needs attention" list.
-
-        This is None if no user has dismissed the export, or if the latest dismissal was undone.
-        """
-        if not self.dismissals or self.dismissals[-1].is_undone:
-            return None
-        return self.dismissals[-1]
-
-    @property
     def replacement(self) -> ExportJob | None:
         """The replacement in `related` that prevents another one, or None."""
         return next((job for job in self.related if job.prevents_replacement), None)

@@ -6,6 +6,7 @@ have the same partner and equal selections, or none. Names and campaign codes do
 
 import json
 import math
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -13,12 +14,16 @@ from pathlib import Path
 from typing import Any, Final
 from uuid import UUID
 
+from django.db.models import Exists, OuterRef
 from django.utils import timezone
 
 from exports.contacts.conditions import ANNIVERSARY_MONTHS, WITH_DAYS, read_stored, walk
 from exports.contracts.versions import read_contract
-from exports.models import CreationRequest, Destination, ExportJob, Selection
+from exports.delivery.evidence import CleanedUp, encode
+from exports.models import CreationRequest, Destination, ExportAttemptEvent, ExportJob, Selection
+from exports.queries.evidence_text import find_contradiction
 from exports.sql import strip_header
+from exports.states import EventKind, Status
 
 RECENT: Final = timedelta(hours=24)
 MAX_REPEATS: Final = 25
@@ -33,7 +38,7 @@ class Mailing:
 
     Attributes:
         original_id: The export in question, if it exists. It and its replacements share a delivery key, so they do not
-            count as repeats of each other.
+            count as repeats of each other, unless one is a failure that later evidence disputes.
         requested_at: When the mailing was first asked for. Every delivery since then counts, however old it is.
     """
 
@@ -42,6 +47,14 @@ class Mailing:
     column_values: Mapping[str, str]
     original_id: UUID | None = None
     requested_at: datetime | None = None
+
+    @property
+    def counted_since(self) -> datetime:
+        """The time after which a delivery counts as a delivery of this mailing."""
+        recently = timezone.now() - RECENT
+        if self.requested_at is None:
+            return recently
+        return min(recently, self.requested_at)
 
     @property
     def is_delta(self) -> bool:
@@ -96,14 +109,13 @@ def _search(mailings: Sequence[Mailing], *, limit: int | None, depth: int | None
         limit: How many to return for each mailing.
         depth: How many of the partner's latest exports to compare, in each of those states.
     """
-    recently = timezone.now() - RECENT
     rows = []
     for position, mailing in enumerate(mailings):
         row: dict[str, object] = {
             "position": position,
             "destination_id": mailing.destination.id,
             "original_id": mailing.original_id,
-            "since": min(recently, mailing.requested_at or recently),
+            "since": mailing.counted_since,
         }
         if mailing.selection:
             row.update(rules=mailing.selection.rules, numbers=mailing.selection.numbers)
@@ -114,9 +126,34 @@ def _search(mailings: Sequence[Mailing], *, limit: int | None, depth: int | None
     query = _SAME_MAILING.format(contact_exists=_CONTACT_EXISTS if lists_contacts else "true")
 
     found: list[list[ExportJob]] = [[] for _ in mailings]
-    params = {"mailings": json.dumps(rows, default=str), "limit": limit, "depth": depth}
+    params = {
+        "mailings": json.dumps(rows, default=str),
+        "disputed_ids": _find_disputed_failures(mailings),
+        "limit": limit,
+        "depth": depth,
+    }
     jobs: Any = ExportJob.objects.raw(query, params)
     for job in jobs:
         job.destination = mailings[job.position].destination
         found[job.position].append(job)
     return found
+
+
+def _find_disputed_failures(mailings: Sequence[Mailing]) -> list[UUID]:
+    """Return the failed exports to the mailings' partners whose files may have arrived, going by later evidence."""
+    transitions = ExportAttemptEvent.objects.exclude(kind=EventKind.DELIVERY_EVIDENCE)
+    later_transitions = transitions.filter(job_id=OuterRef("job_id"), id__gt=OuterRef("id"))
+    late_events = ExportAttemptEvent.objects.filter(
+        ~Exists(later_transitions),
+        kind=EventKind.DELIVERY_EVIDENCE,
+        job__status=Status.FAILED,
+        job__destination_id__in={mailing.destination.id for mailing in mailings},
+        job__delivery_authorized_at__gt=min(mailing.counted_since for mailing in mailings),
+    )
+    # Only for speed: an outage can leave thousands of these, and they say nothing about the outcome.
+    late_events = late_events.exclude(detail=encode(CleanedUp()))
+
+    events_by_job = defaultdict(list)
+    for event in late_events.select_related("job").order_by("job_id", "id"):
+        events_by_job[event.job].append(event)
+    return [job.id for job, events in events_by_job.items() if find_contradiction(job, events)]

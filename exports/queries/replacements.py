@@ -11,7 +11,7 @@ from django.db.models import Max, Q
 
 from exports.delivery.facts import Case
 from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
-from exports.models import DatabaseRewind, ExportJob
+from exports.models import DatabaseRewind, ExportJob, RewindScan
 from exports.queries.delivery_case import load_cases
 from exports.queries.exports import any_of
 from exports.states import Status
@@ -25,12 +25,7 @@ def find_proven_unsent(original_ids: Collection[UUID]) -> set[UUID]:
     The status `Failed` is not proof. A user may have set it without evidence, or later evidence may
     contradict it.
     """
-    unsent = set(original_ids)
-
-    # A rewind, such as a restore from backup, may have erased the record of a replacement.
-    if rewound_at := DatabaseRewind.objects.aggregate(latest=Max("detected_at"))["latest"]:
-        older = ExportJob.objects.filter(any_of("id", original_ids), created_at__lt=rewound_at)
-        unsent -= set(older.values_list("id", flat=True))
+    unsent = set(original_ids) - find_rewound(original_ids)
 
     same_keys = Q(any_of("id", original_ids)) | Q(any_of("replaces_job_id", original_ids))
     authorized = ExportJob.objects.filter(same_keys, delivery_authorized_at__isnull=False)
@@ -39,6 +34,23 @@ def find_proven_unsent(original_ids: Collection[UUID]) -> set[UUID]:
         if not _proves_unsent(cases.get(job.id)):
             unsent.discard(job.original_id)
     return unsent
+
+
+def find_rewound(original_ids: Collection[UUID]) -> set[UUID]:
+    """Return those of the given exports of which a rewind, such as a restore, may have lost a delivery."""
+    rewound_at = DatabaseRewind.objects.aggregate(latest=Max("detected_at"))["latest"]
+    if rewound_at is None:
+        return set()
+
+    jobs = ExportJob.objects.filter(any_of("id", original_ids))
+    scans = RewindScan.objects.filter(destination_id__in=jobs.values("destination_id"))
+    rewound = set()
+    for job in jobs:
+        own_scans = [scan for scan in scans if scan.destination_id == job.destination_id]
+        # A newer export has a file at the partner if it is a client's retry of a request that was lost.
+        if job.created_at < rewound_at or any(scan.find_file(job.delivery_key) for scan in own_scans):
+            rewound.add(job.id)
+    return rewound
 
 
 def _proves_unsent(case: Case | None) -> bool:

@@ -27,16 +27,10 @@ CROSS JOIN LATERAL (
                        AND NOT EXISTS (SELECT FROM downloads WHERE file_id = f.job_id)
                        AND (f.deleted_at IS NOT NULL OR f.expires_at < now()
                             OR exports_is_objected_to(f.tenant_id, sent.attempt_id)))
-                 -- A file that a replacement found has arrived, whatever its record says.
-                 WHEN 'Failed' THEN EXISTS (
+                 -- A disputed file may have arrived, and one that a replacement found has, whatever its record says.
+                 WHEN 'Failed' THEN sent.id = ANY(%(disputed_ids)s::uuid[]) OR EXISTS (
                      SELECT FROM export_jobs
                      WHERE replaces_job_id = sent.id AND failure_reason = 'OriginalDelivered' OFFSET 0)
-                     -- So may a file that the partner reports, in its latest answer since the last change of status.
-                     OR (SELECT exports_evidence(e.detail) @> '{{"received": true}}'
-                         FROM export_attempt_events e
-                         WHERE e.job_id = sent.id
-                           AND (e.kind <> 'DeliveryEvidence' OR exports_evidence(e.detail) ->> 'kind' = 'partner_statement')
-                         ORDER BY e.recorded_at DESC LIMIT 1)
                  END
            ORDER BY delivery_authorized_at DESC LIMIT %(depth)s::int)) j
     LEFT JOIN LATERAL (
@@ -47,7 +41,8 @@ CROSS JOIN LATERAL (
     CROSS JOIN LATERAL (
         SELECT lower(mailing.rules ->> 'conditions')::jsonb AS ours,
                lower(selection.rules ->> 'conditions')::jsonb AS theirs) conditions
-    WHERE coalesce(j.replaces_job_id, j.id) IS DISTINCT FROM mailing.original_id
+    -- The rules for replacements cover the exports with the mailing's own delivery key, but they trust a failure's status.
+    WHERE (coalesce(j.replaces_job_id, j.id) IS DISTINCT FROM mailing.original_id OR j.status = 'Failed')
       AND CASE
           WHEN mailing.rules IS NULL THEN selection.rules IS NULL
           -- Unlike equality, containment ignores the order of the conditions and of their values.

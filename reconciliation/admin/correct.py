@@ -9,6 +9,7 @@ from exports.access import UNCONFIRMED_ALIAS, actor_name, find_possible_aliases
 from exports.admin.base.forms import INCOMPLETE_FORM, conditional, long_text, radio_choice
 from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import export_url
+from exports.admin.exports.situations import Situation
 from exports.admin.status_text import BADGES
 from exports.models import ExportJob
 from exports.queries.delivery_case import load_case
@@ -20,6 +21,7 @@ from reconciliation.admin.answer_page import AnswerPage
 from reconciliation.admin.case import describe_consequences, describe_earlier_decision, describe_needed_proof
 
 OPPOSITE: Final[dict[str, Status]] = {Status.COMPLETED: Status.FAILED, Status.FAILED: Status.COMPLETED}
+LABELS: Final[dict[str, str]] = {Status.COMPLETED: "Mark as not delivered", Status.FAILED: "Mark as delivered"}
 FAILURES: Final = [
     (FailureReason.NOT_DELIVERED, "It did not arrive"),
     (FailureReason.ORIGINAL_DELIVERED, "Nothing was sent: the original export had arrived"),
@@ -81,8 +83,8 @@ class CorrectView(AnswerPage):
     template_name = "admin/reconciliation/correct.html"
 
     @classmethod
-    def get_label(cls, job: ExportJob) -> str:
-        return "Mark as not delivered" if job.status == Status.COMPLETED else "Mark as delivered"
+    def get_label(cls, situation: Situation) -> str:
+        return LABELS[situation.job.status]
 
     @classmethod
     def find_obstacle(cls, request: HttpRequest, history: History) -> Notice | None:
@@ -109,7 +111,7 @@ class CorrectView(AnswerPage):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         job = self.case.job
         consequences = describe_consequences(job, OPPOSITE[job.status])
-        return super().get_context_data(button=self.get_label(job), consequences=consequences, **kwargs)
+        return super().get_context_data(button=LABELS[job.status], consequences=consequences, **kwargs)
 
     def decide(self, form: CorrectForm) -> HttpResponse:
         values = form.cleaned_data

@@ -65,8 +65,11 @@ class ReconcileView(AnswerPage):
     def find_obstacle(cls, _request: HttpRequest, history: History) -> Notice | None:
         if history.job.status == Status.OUTCOME_UNKNOWN:
             return None
-        reconciled = history.find_event(EventKind.RECONCILED)
-        notes = (describe_earlier_decision(reconciled),) if reconciled else ()
+        notes: tuple[str, ...] = ()
+        if reconciled := history.find_event(EventKind.RECONCILED):
+            # A colleague may have been quicker, with an older answer than the one that this user has entered.
+            advice = "If the partner has told you otherwise, open the export and enter that answer under “More”."
+            notes = (describe_earlier_decision(reconciled), advice)
         return Notice("grey", "Only an unknown outcome can be reconciled.", notes)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

@@ -103,7 +103,7 @@ class ExportAction(ExportPage, FormPage[ExportJob]):
         raise NotImplementedError
 
     @classmethod
-    def get_label(cls, _job: ExportJob) -> str:
+    def get_label(cls, _situation: Situation) -> str:
         return cls.label
 
     def render_not_found(self) -> HttpResponse:

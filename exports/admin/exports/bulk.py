@@ -265,7 +265,7 @@ def _find_refusal(kind: str, steps: NextSteps) -> str | None:
     """Return the outcome for an export whose own page does not offer to dismiss or replace it."""
     situation = steps.situation
     if kind == "dismiss":
-        return None if steps.is_offered(kind) and not situation.history.dismissal else NOTHING_TO_DO
+        return None if steps.is_offered(kind) and not situation.is_dismissed else NOTHING_TO_DO
     if steps.is_offered(kind):
         return None
     if situation.replacement:

@@ -1,17 +1,16 @@
 """The page for dismissing an export from the "Needs attention" list, and for undoing a dismissal."""
 
-from functools import cached_property
 from typing import Any
 
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse
 
-from exports.actions.dismiss_export import DISMISSIBLE_STATUSES, dismiss_export, is_dismissed
+from exports.actions.dismiss_export import DISMISSIBLE_STATUSES, dismiss_export
 from exports.admin.base.forms import ActionForm, long_text
 from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import ExportAction
+from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.situations import Situation
-from exports.models import ExportJob
 from exports.states import Status
 
 
@@ -37,27 +36,34 @@ class DismissView(ExportAction):
         return self.render_notice(Notice("grey", "There is nothing to dismiss."))
 
     @classmethod
-    def get_label(cls, job: ExportJob) -> str:
-        return "Undo dismissal" if is_dismissed(job.id) else cls.label
-
-    @cached_property
-    def is_undo(self) -> bool:
-        return is_dismissed(self.record.id)
+    def get_label(cls, situation: Situation) -> str:
+        return "Undo dismissal" if situation.is_dismissed else cls.label
 
     def get_title(self) -> str:
-        return "Undo dismissal" if self.is_undo else "Dismiss this export"
+        return "Undo dismissal" if self.situation.is_dismissed else "Dismiss this export"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        effects = [
-            "It appears under Needs attention again."
-            if self.is_undo
-            else "It no longer appears under Needs attention. You can undo this at any time.",
-            "Nothing is sent, and the export's record stays as it is.",
-        ]
-        name = "undo" if self.is_undo else "dismiss"
+        if self.situation.is_dismissed:
+            name = "undo"
+            effect = "It appears under Needs attention again."
+        else:
+            name = "dismiss"
+            effect = "It no longer appears under Needs attention. You can undo this at any time."
+        effects = [effect, "Nothing is sent, and the export's record stays as it is."]
         return super().get_context_data(effects=effects, button=self.get_title(), button_name=name, **kwargs)
 
     def act(self, form: DismissForm) -> None:
+        if self._is_stale_click():
+            messages.warning(self.request, "Nothing was dismissed, because the records have changed.")
+            return
+
+        # The button decides, not the present state, so that submitting twice does not undo the dismissal.
         undo = "undo" in self.request.POST
         if dismiss_export(self.record.id, recorded_by=self.actor, reason=form.cleaned_data["reason"], undo=undo):
             messages.success(self.request, "The dismissal was undone." if undo else "Dismissed.")
+
+    def _is_stale_click(self) -> bool:
+        """Return whether the ground for a one-click dismissal is gone, for example because the later export failed."""
+        if "one_click" not in self.request.POST or self.situation.is_dismissed:
+            return False
+        return not NextSteps(self.request, self.situation).is_dismissed_with_one_click

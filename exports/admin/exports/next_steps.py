@@ -25,6 +25,10 @@ from exports.states import TERMINAL, FailureReason, Status
 MAX_BUTTONS = 3
 CANNOT_CORRECT = "You cannot correct the record. If no colleague can either, an operator can dismiss this export."
 ASK_FIRST = "The file may have arrived. Ask the partner before you run this export again."
+ASK_AFTER_REWIND = (
+    "The database has been restored, so a delivery may be missing from these records. "
+    "Ask the partner before you send this mailing again."
+)
 
 
 class Step(NamedTuple):
@@ -57,8 +61,8 @@ class NextSteps:
     def offer(self, name: str) -> Step | None:
         if not self.is_offered(name):
             return None
-        job = self.situation.job
-        return Step(ACTIONS[name].get_label(job), export_url(job.id, name), name)
+        label = ACTIONS[name].get_label(self.situation)
+        return Step(label, export_url(self.situation.job.id, name), name)
 
     @cached_property
     def advice(self) -> Advice:
@@ -70,13 +74,13 @@ class NextSteps:
             return _suggest(self.offer("reconcile"), "Recording the partner's answer", "reconcile_exportjob")
         if not situation.is_undelivered:
             return Advice(self.offer("file"))
-        if situation.history.dismissal:
+        if situation.is_dismissed:
             return Advice()
         if situation.is_disputed:
             return self._advise_on_dispute(situation, self.offer("correct"))
 
         # A replacement that did not deliver leaves things as they were for its original.
-        if situation.replaced and original.job.status == Status.COMPLETED:
+        if situation.job.replaces_job_id and original.job.status == Status.COMPLETED:
             return Advice(Step("Open the original", export_url(original.job.id)))
         if original.job.status == Status.OUTCOME_UNKNOWN:
             step = self._offer_for_original("reconcile", "Reconcile the original")
@@ -107,15 +111,35 @@ class NextSteps:
         situation = self.situation
         if situation.replacement:
             return Advice(Step("Open its replacement", export_url(situation.replacement.id)))
+        if disputed := situation.disputed_failure:
+            return Advice(Step("Open the disputed replacement", export_url(disputed.job.id)))
         if later := situation.later_export:
             return Advice(Step(label_other(later), export_url(later.id)))
+        if dismissed := situation.dismissed_failure:
+            return Advice(Step("Open the dismissed export", export_url(dismissed.job.id)))
         if situation.job.destination.archived_at:
             return Advice(self.offer("dismiss"), "The partner is archived, so nothing can be sent to it.")
-        # A new export has another delivery key, so nothing would recognize the earlier file. A delta repeats nothing.
-        could_repeat = situation.may_have_arrived and situation.job.destination.traits.has_server
-        if situation.refusal and could_repeat and not situation.mailing.is_delta:
-            return Advice(note=ASK_FIRST)
+        if doubt := self._describe_doubt():
+            return Advice(note=doubt)
         return self._suggest_remedy_or_resend()
+
+    def _describe_doubt(self) -> str:
+        """Say why the partner must be asked first, if the next step could send a second file without a warning."""
+        situation = self.situation
+        if not situation.may_have_arrived:
+            return ""
+        # A download reaches the partner only through a person, and a delta repeats nothing.
+        if not situation.job.destination.traits.has_server or situation.mailing.is_delta:
+            return ""
+        if situation.is_rewound:
+            return ASK_AFTER_REWIND
+
+        # "Replace" asks an approver about the risk. "New export" asks nobody, and its file gets another name.
+        if not situation.is_replaceable:
+            return ASK_FIRST
+        if situation.remedy and situation.remedy.opens_new_export:
+            return f"{situation.remedy.explanation} {ASK_FIRST}"
+        return ""
 
     def _suggest_remedy_or_resend(self) -> Advice:
         situation = self.situation
@@ -124,10 +148,10 @@ class NextSteps:
                 if not may(self.request, permission):
                     return Advice(note=f"{remedy.explanation} {describe_required_role('The next step', permission)}")
             return Advice(Step(remedy.label, remedy.url), remedy.explanation)
-        if situation.is_unsent:
-            return _suggest(self.offer("replace"), "Replacing it", "replace_unsent_exportjob")
-        if situation.is_replaceable:
+        if situation.is_replaceable and situation.may_have_arrived:
             return _suggest(self.offer("replace"), "The file may have arrived, so replacing it", "replace_exportjob")
+        if situation.is_replaceable:
+            return _suggest(self.offer("replace"), "Replacing it", "replace_unsent_exportjob")
         if situation.job.destination.traits.needs_user:
             return _suggest(self.offer("again"), "Running it again", "download_exportjob")
         return _suggest(self.offer("again"), "Running it again", "add_exportjob")
@@ -161,6 +185,15 @@ class NextSteps:
         if situation.hold and situation.hold.id:
             holds = Hold.objects.select_related("destination").filter(id=situation.hold.id)
             steps.extend(Step(label, url) for label, url in end_links(self.request, holds))
+        # While a doubt keeps the remedy from being suggested, it is still the only way on.
+        remedy = situation.remedy
+        if (
+            remedy
+            and situation.original.is_undelivered
+            and self._describe_doubt()
+            and may(self.request, *remedy.permissions)
+        ):
+            steps.append(Step(remedy.label, remedy.url))
         if job.delivery_authorized_at:
             steps.append(Step("Receipt", export_url(job.id, "receipt"), "receipt"))
         return [step for step in steps if self.suggested is None or step.url != self.suggested.url]
@@ -188,7 +221,7 @@ class NextSteps:
     def is_dismissed_with_one_click(self) -> bool:
         """Whether a later export of the same mailing is reason enough to dismiss this failure."""
         situation = self.situation
-        if situation.job.status != Status.FAILED or situation.is_disputed or situation.history.dismissal:
+        if situation.job.status != Status.FAILED or situation.is_disputed or situation.is_dismissed:
             return False
         return situation.later_export is not None
 

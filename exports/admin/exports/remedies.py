@@ -18,7 +18,7 @@ from exports.errors import SelectionError
 from exports.files.conditions import Fields
 from exports.files.selections import get_conditions, get_rule
 from exports.files.source import ContactQuery
-from exports.models import ContactStore, ExportJob, Schedule, Selection
+from exports.models import ContactStore, Destination, ExportJob, Schedule, Selection
 from exports.queries.history import History
 from exports.states import Status
 
@@ -32,6 +32,7 @@ class Remedy(NamedTuple):
     label: str
     url: str
     permissions: tuple[str, ...]
+    opens_new_export: bool = False
 
 
 class _Fault(Enum):
@@ -59,13 +60,15 @@ def find_remedies(histories: Sequence[History]) -> dict[UUID, Remedy]:
     remedies = {}
     for history in histories:
         job = history.job
-        fault = None
+        fault: _Fault | None
         if not job.tenant.is_active:
             fault = _Fault.INACTIVE_TENANT
         elif not job.destination.is_enabled:
             fault = _Fault.DISABLED_PARTNER
-        elif job.status in {Status.FAILED, Status.REJECTED} and job.delivery_authorized_at is None:
-            fault = find_fault(job.tenant_id, job.destination.active_contract_id, history.selection)
+        else:
+            # Checking the encoding is slow, so it is done only where the encoding can have been the cause.
+            is_unbuilt = job.status in {Status.FAILED, Status.REJECTED} and job.delivery_authorized_at is None
+            fault = find_fault(job.destination, history.selection, checks_encoding=is_unbuilt)
         if fault:
             schedule_id = schedules.get(history.selection.id) if history.selection else None
             remedies[job.id] = _describe_remedy(fault, job, schedule_id)
@@ -92,35 +95,50 @@ def _describe_remedy(fault: _Fault, job: ExportJob, schedule_id: UUID | None) ->
             return Remedy(text, "Edit schedule", url, ("change_schedule",))
         case _Fault.SELECTION:
             text = "Its own conditions no longer match the fields and lists, and a replacement would keep them."
-            return Remedy(text, "Choose the contacts again", repeat_url(job), ("add_exportjob",))
+            return Remedy(text, "Choose the contacts again", repeat_url(job), ("add_exportjob",), opens_new_export=True)
         case _Fault.ENCODING:
             text = "It would fail again until the contacts' values or the contract's encoding are changed."
-            return Remedy(text, "Find the contacts", repeat_url(job), ("add_exportjob", "view_contact"))
+            return Remedy(
+                text, "Find the contacts", repeat_url(job), ("add_exportjob", "view_contact"), opens_new_export=True
+            )
 
 
 def _find_fault(
-    read_fields: Callable[[UUID], Fields], tenant_id: UUID, contract_id: UUID | None, selection: Selection | None
+    read_fields: Callable[[UUID], Fields], partner: Destination, selection: Selection | None, *, checks_encoding: bool
 ) -> _Fault | None:
-    if (contract := read_contract(contract_id)) is None:
+    contract = read_contract(partner.active_contract_id)
+    if contract is None:
         return None
-    query = ContactQuery(tenant_id, contract, read_fields(tenant_id))
-    fault = _Fault.CONTRACT
+
+    query = ContactQuery(partner.tenant_id, contract, read_fields(partner.tenant_id))
     try:
         query.validate()
-        if selection:
-            fault = _Fault.SELECTION
-            query = replace(
-                query, conditions=get_conditions(selection), numbers=selection.numbers, one_row_per=get_rule(selection)
-            )
-            query.validate()
-        if contract.encoding in {Encoding.UTF_8, Encoding.UTF_8_SIG}:
-            return None
-        # The search can read every contact, and the pages that ask refresh themselves.
-        revision = ContactStore.objects.filter(tenant_id=tenant_id).values_list("revision", flat=True).first()
-        key = f"unencodable:{contract_id}:{selection and selection.id}:{revision}"
-        is_unencodable = shared_cache.get_or_set(key, lambda: bool(query.find_unencodable(1)), ENCODING_CACHE_SECONDS)
     except SelectionError:
-        return fault
+        return _Fault.CONTRACT
+
+    if selection:
+        try:
+            conditions = get_conditions(selection)
+            query = replace(query, conditions=conditions, numbers=selection.numbers, one_row_per=get_rule(selection))
+            query.validate()
+        except SelectionError:
+            return _Fault.SELECTION
+
+    if checks_encoding and _has_unencodable_contact(query, partner, selection):
+        return _Fault.ENCODING
+    return None
+
+
+def _has_unencodable_contact(query: ContactQuery, partner: Destination, selection: Selection | None) -> bool:
+    if query.contract.encoding in {Encoding.UTF_8, Encoding.UTF_8_SIG}:
+        return False
+
+    # Cached, because the search can read every contact, and the pages that ask refresh themselves.
+    revisions = ContactStore.objects.filter(tenant_id=partner.tenant_id).values_list("revision", flat=True)
+    selection_id = selection.id if selection else None
+    try:
+        key = f"unencodable:{partner.active_contract_id}:{selection_id}:{revisions.first()}"
+        count = shared_cache.get_or_set(key, lambda: len(query.find_unencodable(1)), ENCODING_CACHE_SECONDS)
     except OperationalError:  # Nothing is known to be wrong.
-        return None
-    return _Fault.ENCODING if is_unencodable else None
+        return False
+    return bool(count)

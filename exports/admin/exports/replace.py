@@ -26,7 +26,7 @@ from exports.admin.exports.action_page import (
     export_url,
     render_busy,
 )
-from exports.admin.exports.next_steps import NextSteps
+from exports.admin.exports.next_steps import ASK_FIRST, NextSteps
 from exports.admin.exports.replace_form import ReplaceForm, build_form
 from exports.admin.exports.situations import Situation
 from exports.admin.same_mailing import build_warning, read_check
@@ -44,13 +44,18 @@ def _describe_obstacle(request: HttpRequest, situation: Situation) -> Notice:
         link = ("Open the replacement", export_url(situation.replacement.id))
         return Notice("amber", "This export already has a replacement.", links=(link,))
 
+    steps = NextSteps(request, situation)
+    notes: tuple[str, ...] = ()
     if situation.refusal:
         reason = situation.refusal
+        # Most refusals advise a new export, which is safe only if this one sent nothing.
+        if situation.may_have_arrived and not situation.job.destination.archived_at:
+            notes = (ASK_FIRST,)
     elif situation.remedy:
         reason = situation.remedy.explanation
     else:
         reason = action.APPROVER_REQUIRED
-    return Notice("amber", reason, links=NextSteps(request, situation).links)
+    return Notice("amber", reason, notes, steps.links)
 
 
 class AgreementForm(ActionForm):
@@ -101,7 +106,7 @@ class ReplaceView(ExportAction):
     def accepts(cls, request: HttpRequest, situation: Situation) -> bool:
         if not situation.is_replaceable or situation.remedy:
             return False
-        return situation.is_unsent or may(request, "replace_exportjob")
+        return not situation.may_have_arrived or may(request, "replace_exportjob")
 
     def check_access(self) -> None:
         super().check_access()
@@ -128,7 +133,7 @@ class ReplaceView(ExportAction):
             return self._render_obstacle()
         return super().render(
             status=status,
-            is_risky=not situation.is_unsent,
+            is_risky=situation.may_have_arrived,
             steps=NextSteps(self.request, situation),
             repeat=build_warning(self.request, situation.mailing, self.record),
             explains_status=True,
@@ -147,6 +152,9 @@ class ReplaceView(ExportAction):
         return self.render_notice(Notice("amber", reason, links=(("Start again", self.request.path),)))
 
     def act(self, form: ReplaceForm) -> HttpResponse:
+        if self.situation.remedy:  # The action would accept the replacement, which would then fail.
+            return self._render_obstacle()
+
         replacement = action.ReplacementRequest(
             tenant_id=form.original.tenant_id,
             replaced_job_id=form.original.id,

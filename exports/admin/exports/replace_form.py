@@ -149,7 +149,7 @@ def build_form(
         original=original.job,
         is_unsent=is_unsent,
         may_overwrite=is_approver and _may_find_a_file(original) and not find_refusal(original.job, overwrites=True),
-        known={} if is_unsent else _find_known_answers(original),
+        known={} if is_unsent else _find_known_answers(situation),
         initial=initial,
     )
 
@@ -160,9 +160,12 @@ def _may_find_a_file(original: History) -> bool:
     return any(job.delivery_authorized_at or job.failure_reason == FailureReason.FINAL_NAME_OCCUPIED for job in jobs)
 
 
-def _find_known_answers(original: History) -> dict[str, Answer]:
-    if any(job.delivery_authorized_at for job in original.related):
-        return {}  # the original's records prove nothing about an earlier replacement's upload
+def _find_known_answers(situation: Situation) -> dict[str, Answer]:
+    original = situation.original.history
+    # The original's records say nothing about an earlier replacement's upload, whose record a rewind may have lost.
+    if situation.is_rewound or any(job.delivery_authorized_at for job in original.related):
+        return {}
+
     known = {}
     for event in original.attempt_events:
         record = original.evidence.get(event.id)
@@ -198,7 +201,7 @@ def build_bulk_form(
     form = ReplaceForm(
         data,
         original=stand_in,
-        is_unsent=all(situation.is_unsent for situation in situations),
+        is_unsent=not any(situation.may_have_arrived for situation in situations),
         may_overwrite=is_approver and any(_may_find_a_file(original.history) for original in originals),
         known={},
         initial={"request_id": action.id},

@@ -1,40 +1,47 @@
 """Gathers the facts that decide what can be done with an export. They are the same for every user."""
 
+from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from uuid import UUID
+
+from django.db.models import Q
 
 from exports.actions.create_replacement import find_refusals
 from exports.admin.exports.remedies import Remedy, find_remedies
 from exports.admin.same_mailing import choose_export
 from exports.admin.status_text import DISPUTED, NEVER_DOWNLOADED, OBJECTED_TO, StatusText, describe_status
 from exports.models import ExportJob
+from exports.queries.attention import is_dismissed
 from exports.queries.history import History, load_histories, prefetch_attempts, prefetch_decisions, prefetch_requests
 from exports.queries.holds import ActiveHold, find_holds
 from exports.queries.mailings import Mailing, build_mailing, find_other_exports
-from exports.queries.replacements import find_proven_unsent
+from exports.queries.replacements import find_proven_unsent, find_rewound
 from exports.states import REPLACEABLE_FAILURES, UNDELIVERED, EventKind, Status
 
 
-@dataclass(slots=True)
+@dataclass(slots=True, eq=False)
 class Situation:
     """An export and its circumstances.
 
     Attributes:
-        replaced: For a replacement, the situation of its original.
+        same_key: The original and its replacements, oldest first. This export is one of them.
         refusal: Why the partner or its contract allows no replacement, although the status does.
-        is_unsent: Whether it can be replaced, and the records prove that no file with its delivery key was sent.
-        may_have_arrived: Whether the status allows a replacement, but nothing proves that no such file was sent.
+        may_have_arrived: Whether nothing proves that no file with its delivery key was sent.
+        is_rewound: Whether a database rewind may have lost the record of such a file.
         remedy: What must change before sending it again can succeed.
-        same_mailing: Some of the other exports of its mailing. They are loaded only if this one may not have delivered.
+        same_mailing: Some of the exports that sending it again would repeat.
+
+    All but the first are loaded only for an export that may not have delivered, and has no `replacement`.
     """
 
     history: History
     state: StatusText
     hold: ActiveHold | None
-    replaced: "Situation | None" = None
+    same_key: list["Situation"] = field(repr=False)
     refusal: str = ""
-    is_unsent: bool = False
-    may_have_arrived: bool = False
+    may_have_arrived: bool = True
+    is_rewound: bool = False
     remedy: Remedy | None = None
     same_mailing: list[ExportJob] = field(default_factory=list)
 
@@ -44,7 +51,7 @@ class Situation:
 
     @property
     def original(self) -> "Situation":
-        return self.replaced or self
+        return next(situation for situation in self.same_key if situation.job.replaces_job_id is None)
 
     @property
     def mailing(self) -> Mailing:
@@ -53,6 +60,32 @@ class Situation:
     @property
     def is_disputed(self) -> bool:
         return self.state.badge is DISPUTED
+
+    @property
+    def failures(self) -> list["Situation"]:
+        return [situation for situation in self.same_key if situation.job.status == Status.FAILED]
+
+    @property
+    def disputed_failure(self) -> "Situation | None":
+        """An export with this delivery key that is recorded as failed, although its file seems to have arrived."""
+        return next((failure for failure in self.failures if failure.is_disputed), None)
+
+    @property
+    def dismissed_failure(self) -> "Situation | None":
+        """The latest failure with this delivery key, if it was dismissed and nobody has replaced it since.
+
+        Only that failure needs attention, so its dismissal stands for the original and all its replacements.
+        """
+        if not self.failures:
+            return None
+        latest = self.failures[-1]
+        if latest.is_dismissed and latest.history.dismissals[-1].recorded_at > self.same_key[-1].job.created_at:
+            return latest
+        return None
+
+    @property
+    def is_dismissed(self) -> bool:
+        return is_dismissed(self.history)
 
     @property
     def is_corrected(self) -> bool:
@@ -83,6 +116,8 @@ class Situation:
         """An export of the same mailing that is still to be sent, or was sent after this one was asked for."""
         later = []
         for other in self.same_mailing:
+            if other.original_id == self.job.original_id:
+                continue
             sent_at = other.delivery_authorized_at
             if sent_at is None or sent_at > self.original.job.created_at:
                 later.append(other)
@@ -95,46 +130,46 @@ def load_situation(job: ExportJob) -> Situation:
 
 def load_situations(jobs: Sequence[ExportJob]) -> list[Situation]:
     """Return the situation of each export, in a few queries. Their tenants and destinations should be loaded."""
-    original_ids = {job.original_id for job in jobs} - {job.id for job in jobs}
-    originals = ExportJob.objects.select_related("tenant", "destination").filter(id__in=original_ids)
-    histories = load_histories([*jobs, *originals])
+    original_ids = {job.original_id for job in jobs}
+    same_keys = ExportJob.objects.filter(Q(id__in=original_ids) | Q(replaces_job_id__in=original_ids))
+    relatives = same_keys.exclude(id__in=[job.id for job in jobs]).select_related("tenant", "destination")
+    histories = load_histories(sorted([*jobs, *relatives], key=lambda job: job.created_at))
     prefetch_attempts(histories.values())
     prefetch_requests(histories.values())
     prefetch_decisions(histories.values())
     holds = find_holds(jobs)
 
     situations = {}
+    by_original: dict[UUID, list[Situation]] = defaultdict(list)
     for job_id, history in histories.items():
         hold = holds.get(job_id)
-        situations[job_id] = Situation(history, describe_status(history, hold), hold)
+        same_key = by_original[history.job.original_id]
+        situations[job_id] = Situation(history, describe_status(history, hold), hold, same_key)
+        same_key.append(situations[job_id])
 
     unsettled = []
     for job in jobs:
         situation = situations[job.id]
-        if job.replaces_job_id:
-            situation.replaced = situations[job.replaces_job_id]
-        if situation.is_undelivered or job.status == Status.OUTCOME_UNKNOWN:
+        may_be_undelivered = situation.is_undelivered or job.status == Status.OUTCOME_UNKNOWN
+        if may_be_undelivered and situation.replacement is None:
             unsettled.append(situation)
-
-    _add_replacement_facts([situation for situation in unsettled if situation.is_replaceable])
-    _add_remedies_and_mailings([situation for situation in unsettled if situation.replacement is None])
+    if unsettled:
+        _add_facts_for_sending_again(unsettled)
     return [situations[job.id] for job in jobs]
 
 
-def _add_replacement_facts(situations: list[Situation]) -> None:
-    if not situations:
-        return
-    refusals = find_refusals([situation.original.job for situation in situations])
-    unsent = find_proven_unsent(list(refusals))
-    for situation in situations:
-        situation.refusal = refusals[situation.job.original_id]
-        situation.may_have_arrived = situation.job.original_id not in unsent
-        situation.is_unsent = not situation.may_have_arrived and not situation.refusal
-
-
-def _add_remedies_and_mailings(situations: list[Situation]) -> None:
+def _add_facts_for_sending_again(situations: list[Situation]) -> None:
+    original_ids = {situation.job.original_id for situation in situations}
+    unsent = find_proven_unsent(original_ids)
+    rewound = find_rewound(original_ids)
+    refusals = find_refusals([situation.original.job for situation in situations if situation.has_replaceable_status])
     remedies = find_remedies([situation.history for situation in situations])
-    found = find_other_exports([situation.mailing for situation in situations])
-    for situation, others in zip(situations, found, strict=True):
+    other_exports = find_other_exports([situation.mailing for situation in situations])
+
+    for situation, others in zip(situations, other_exports, strict=True):
+        original_id = situation.job.original_id
+        situation.may_have_arrived = original_id not in unsent
+        situation.is_rewound = original_id in rewound
+        situation.refusal = refusals.get(original_id, "")
         situation.remedy = remedies.get(situation.job.id)
         situation.same_mailing = others

@@ -16,6 +16,7 @@ from django.shortcuts import get_object_or_404, redirect
 from django.utils import timezone
 
 from exports.actions import create_export as creation
+from exports.actions.dismiss_export import dismiss_export
 from exports.actions.holds import send_now
 from exports.actions.repeats import RepeatError
 from exports.admin.base import navigation
@@ -26,7 +27,7 @@ from exports.admin.contract_text import describe_counts
 from exports.admin.exports.action_page import ExportAction, export_url, render_busy
 from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.remedies import repeat_url
-from exports.admin.exports.situations import Situation
+from exports.admin.exports.situations import Situation, load_situation
 from exports.admin.same_mailing import build_warning, list_exports, read_check
 from exports.admin.selections import SelectionForm, SelectionFormView
 from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED
@@ -106,6 +107,12 @@ class StartExportView(SelectionFormView):
         requests = tenant_scope(self.request).narrow(CreationRequest.objects.all())
         return get_object_or_404(requests, job_id=as_uuid(self.request.GET["again"]))
 
+    @cached_property
+    def repeated_job(self) -> ExportJob | None:
+        if self.repeated is None:
+            return None
+        return ExportJob.objects.select_related("tenant", "destination").get(id=self.repeated.job_id)
+
     def get_initial(self) -> dict[str, Any]:
         return super().get_initial() | {"request_id": uuid.uuid4(), "name": self.repeated.name if self.repeated else ""}
 
@@ -146,9 +153,8 @@ class StartExportView(SelectionFormView):
     def _get_mailing(self, form: StartForm, partner: Destination) -> Mailing:
         # Running an undelivered export again makes up for it, and so does any delivery since, however old.
         requested_at = None
-        if self.repeated:
-            undelivered = ExportJob.objects.filter(id=self.repeated.job_id, status__in=UNDELIVERED)
-            requested_at = undelivered.values_list("created_at", flat=True).first()
+        if self.repeated_job and self.repeated_job.status in UNDELIVERED:
+            requested_at = ExportJob.objects.get(id=self.repeated_job.original_id).created_at
         return Mailing(partner, form.selection, form.column_values, requested_at=requested_at)
 
     def _review(self, form: StartForm, partner: Destination) -> dict[str, Any]:
@@ -210,7 +216,10 @@ class StartExportView(SelectionFormView):
         except RepeatError:
             return self.render(status=409, form=form, is_repeat_refused=True)
         match result:
-            case creation.Created(job) | creation.Repeated(job):
+            case creation.Created(job):
+                self._dismiss_superseded_failure(job)
+                return redirect(export_url(job.id))
+            case creation.Repeated(job):
                 return redirect(export_url(job.id))
             case creation.IdReused():
                 notice = Notice("red", REQUEST_ID_REUSED, links=(("Start again", self.request.get_full_path()),))
@@ -219,6 +228,24 @@ class StartExportView(SelectionFormView):
                 return render_busy(self.request, BUSY_UNKNOWN, self.get_back_url())
             case _:
                 assert_never(result)
+
+    def _dismiss_superseded_failure(self, new: ExportJob) -> None:
+        """Dismiss the failure that the user has run again with other contacts.
+
+        The two are different mailings, so the failure would go on asking colleagues to send it, without a warning.
+        """
+        old = self.repeated_job
+        if old is None or old.destination_id != new.destination_id or not may(self.request, "dismiss_exportjob"):
+            return
+        situation = load_situation(old)
+        if not situation.is_undelivered or not situation.failures:
+            return
+        if situation.later_export or situation.replacement or situation.disputed_failure:
+            return  # The failure's page already leads there.
+
+        reason = f"Run again with another selection, as export {new.id}."
+        if dismiss_export(situation.failures[-1].job.id, recorded_by=self.actor, reason=reason):
+            messages.success(self.request, "This export takes the place of the failed one, which is now dismissed.")
 
 
 class RunAgainView(ExportAction):

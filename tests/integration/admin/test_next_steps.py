@@ -3,18 +3,33 @@
 import re
 import uuid
 from collections.abc import Callable
+from datetime import timedelta
 from functools import partial
 from typing import Any, NamedTuple
 
 import pytest
 from django.contrib.auth.models import Permission
+from django.utils import timezone
 
+from config.dev.partner import PartnerAccount
 from exports.access import APPROVERS, GROUPS
+from exports.actions.dismiss_export import dismiss_export
 from exports.admin.exports.action_page import ACTIONS, export_url
 from exports.choices import HoldCause
+from exports.contacts.conditions import Condition
 from exports.delivery.evidence import Found, FoundByReplacement, StatResult
-from exports.models import BulkActionItem, Destination, ExportJob, Tenant
+from exports.files.selections import build_selection, save_selection
+from exports.models import (
+    BulkActionItem,
+    Destination,
+    Dismissal,
+    ExportJob,
+    Hold,
+    RewindScan,
+    Tenant,
+)
 from exports.states import FailureReason, Status
+from reconciliation.actions import count_evidence
 from tests.support import decisions, transitions
 from tests.support import valid_histories as histories
 from tests.support.console.pages import (
@@ -22,8 +37,10 @@ from tests.support.console.pages import (
     REPLACEMENT_ANSWERS,
     fields_of,
     find_suggested,
+    list_export_ids,
     run_bulk_actions,
     sign_in_as,
+    sign_in_with_all_roles,
     signed_in,
     submit_form,
     text_of,
@@ -35,10 +52,13 @@ from tests.support.factories import (
     ExportFactory,
     HoldFactory,
     OverwriteAgreementFactory,
+    Recipient,
     UserFactory,
 )
 from tests.support.queries import reload
+from tests.support.rewinds import rewind_database
 from tests.support.roles import RoleClient
+from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -93,6 +113,37 @@ def found_by_replacement(create: Callable[[Destination], ExportJob], partner: De
     return job
 
 
+def delay(job: ExportJob) -> ExportJob:
+    tomorrow = timezone.now() + timedelta(days=1)
+    HoldFactory.create(tenant=job.tenant, job_id=job.id, cause=HoldCause.DELAYED, until=tomorrow)
+    return job
+
+
+def delayed(partner: Destination) -> ExportJob:
+    return delay(histories.queued(partner))
+
+
+def replacement_disputed(partner: Destination) -> ExportJob:
+    job = histories.build_failed(partner)
+    replacement = ExportFactory.create(original=job, reconciled_to_failed=True)
+    transitions.append_evidence(replacement, decisions.build_partner_statement(replacement))
+    return job
+
+
+def replacement_dismissed(partner: Destination) -> ExportJob:
+    job = histories.build_failed(partner)
+    replacement = ExportFactory.create(original=job, failed=True)
+    dismiss_export(replacement.id, recorded_by="user:olga", reason="Sent by post.")
+    return job
+
+
+def selects_missing_field(partner: Destination, **state: bool) -> ExportJob:
+    condition = Condition.model_validate({"field": "gone", "operator": "is", "values": ["x"]})
+    selection = build_selection(partner.tenant_id, uuid.uuid4(), [condition], None).selection
+    save_selection(selection)
+    return ExportFactory.create(destination=partner, selection_id=selection.id, **state)
+
+
 class Case(NamedTuple):
     """How to create an export, the step that each role should be suggested, and whether anyone may run it again."""
 
@@ -102,7 +153,7 @@ class Case(NamedTuple):
 
 
 EVERY_STATUS = {
-    "queued": Case(histories.queued, {}),
+    "delayed": Case(delayed, {}),
     "running": Case(histories.running, {}),
     "delivering": Case(histories.delivering, {}),
     "delivered": Case(histories.completed, {}, runs_again=True),
@@ -114,6 +165,9 @@ EVERY_STATUS = {
     "failed on a person's word": Case(histories.reconciled, {APPROVERS: "Replace"}),
 }
 FURTHER_CASES = {
+    "queued": Case(histories.queued, {}),
+    "replacement disputed": Case(replacement_disputed, dict.fromkeys(GROUPS, "Open the disputed replacement")),
+    "replacement dismissed": Case(replacement_dismissed, dict.fromkeys(GROUPS, "Open the dismissed export")),
     "stopping": Case(histories.stop_requested, {}),
     "never published": Case(histories.failed_by_recovery, REPLACE),
     "not replaceable": Case(name_occupied, RUN_AGAIN, runs_again=True),
@@ -137,6 +191,15 @@ def list_offered(page: Any, job: ExportJob) -> set[str]:
 
 def is_accepted(web_client: RoleClient, job: ExportJob, action: str) -> bool:
     """Return whether an action's page leads to a form that has an effect."""
+    if action == "send_now":  # It is only a button, so it is pressed, and its effect is then undone.
+        web_client.post(export_url(job.id, action))
+        ended = Hold.objects.filter(job_id=job.id).exclude(ended_at=None)
+        if not ended.exists():
+            return False
+        delay(job)
+        ended.delete()
+        return True
+
     page = web_client.get(export_url(job.id, action), follow=True)
     assert page.status_code in {200, 403}, (action, page.status_code)
     return b'id="action-form"' in page.content and b"Only your request is recorded" not in page.content
@@ -153,19 +216,18 @@ def test_every_role_is_offered_exactly_what_is_accepted(cases: dict[str, Case], 
     jobs = {name: case.create(DestinationFactory.create(tenant=tenant, approved=True)) for name, case in cases.items()}
     if cases is EVERY_STATUS:
         assert {job.status for job in jobs.values()} == set(Status)
-    pages = [name for name, action in ACTIONS.items() if "get" in action.http_method_names]
 
     for role in GROUPS:
         web_client = sign_in_as(role, tenant)
         listed = web_client.get(EXPORTS)
         rows = listed.content.decode().split("<tr>")
         # A page whose own permission the role lacks is refused before the status matters, so once is enough.
-        forbidden = {name for name in pages if not ACTIONS[name].is_allowed(listed.wsgi_request)}
+        forbidden = {name for name in ACTIONS if not ACTIONS[name].is_allowed(listed.wsgi_request)}
         assert not any(is_accepted(web_client, list(jobs.values())[-1], name) for name in forbidden)
 
         for name, job in jobs.items():
             page = web_client.get(export_url(job.id))
-            accepted = {action for action in set(pages) - forbidden if is_accepted(web_client, job, action)}
+            accepted = {action for action in ACTIONS.keys() - forbidden if is_accepted(web_client, job, action)}
             assert list_offered(page, job) == accepted, (role, name)
             assert ("again" in accepted) == (cases[name].runs_again and role in RUN_AGAIN), (role, name)
 
@@ -175,6 +237,159 @@ def test_every_role_is_offered_exactly_what_is_accepted(cases: dict[str, Case], 
                 assert "requires the role" in text_of(page), (role, name)
             (row,) = (row for row in rows if f'"row"><a href="{export_url(job.id)}"' in row)
             assert re.findall(r'data-suggested href="([^"]*)"', row) == list(filter(None, suggested.values()))
+
+
+def fill_in_every_form(job: ExportJob, other_partner: Destination) -> dict[str, Any]:
+    """Return valid values for the form of any action, with every warning ticked."""
+    exports = ExportJob.objects.filter(destination__in=(job.destination, other_partner))
+    return REPLACEMENT_ANSWERS | {
+        "request_id": uuid.uuid4(),
+        "why_nevertheless": "urgent",
+        "send_again": "on",
+        "shown_exports": " ".join(str(export.id) for export in exports),
+        "destination": other_partner.id,
+        "expected_version": job.version,
+        "confirmed": "yes",
+        "attempt_id": job.attempt_id or uuid.uuid4(),
+        "evidence_count": count_evidence(job.id, job.attempt_id),
+        "statement": "received",
+        "sha256": SHA256.hex(),
+        "evidence_ref": "Ticket 1",
+        "resolution": Status.COMPLETED,
+        "recorded_status": job.status,
+        "failure_reason": FailureReason.NOT_DELIVERED,
+        "against_proof": "on",
+    }
+
+
+def read_records(job: ExportJob) -> dict[str, object]:
+    """Return, for each action that takes a POST, the records that it is meant to change."""
+    job = reload(job)
+    return {
+        "answer": count_evidence(job.id, job.attempt_id),
+        "cancel": (job.status, job.stop_request_id),
+        "correct": job.status,
+        "dismiss": Dismissal.objects.count(),
+        "reconcile": job.status,
+        "replace": ExportJob.objects.count(),
+        "send_now": Hold.objects.filter(ended_at=None).count(),
+        "terms": job.destination_id,
+    }
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("role", GROUPS)
+def test_post_takes_effect_exactly_if_it_is_offered(
+    role: str, tenant: Tenant, approved_destination: Destination
+) -> None:
+    web_client = sign_in_as(role, tenant)
+    actions = sorted(ACTIONS.keys() - {"again", "file"})  # One is only a link, and the other is for downloads.
+    cases = EVERY_STATUS | FURTHER_CASES
+    if role not in {OPERATORS, APPROVERS, STAFF}:
+        # Between them, these states allow every action.
+        cases = {name: cases[name] for name in ("delayed", "unknown", "delivered", "proved unsent")}
+
+    for name, case in cases.items():
+        job = case.create(DestinationFactory.create(tenant=tenant, approved=True))
+        offered = list_offered(web_client.get(export_url(job.id)), job)
+        for action in actions:
+            before = read_records(job)
+            web_client.post(export_url(job.id, action), fill_in_every_form(job, approved_destination))
+            after = read_records(job)
+
+            if action in offered:
+                assert after[action] != before[action], (name, action)
+                job = case.create(DestinationFactory.create(tenant=tenant, approved=True))
+            else:
+                assert after == before, (name, action)
+
+
+def test_restore_suggests_sending_nothing_that_it_may_have_forgotten(
+    tenant: Tenant, approved_destination: Destination
+) -> None:
+    partner = approved_destination
+    older = [histories.canceled(partner), histories.build_failed(partner), name_occupied(partner)]
+    rewind = rewind_database()
+    retried = histories.canceled(partner)
+    RewindScan.objects.update_or_create(
+        rewind=rewind, destination=partner, defaults={"files": [f"{retried.delivery_key}.csv"]}
+    )
+    newer = histories.canceled(partner)
+    user = sign_in_with_all_roles(tenant)
+
+    for job in (*older, retried):
+        page = user.get(export_url(job.id))
+        assert find_suggested(page) == {}
+        assert "Ask the partner before you send this mailing again." in text_of(page)
+        assert list_offered(page, job) & {"again", "replace"}
+    assert list(find_suggested(user.get(export_url(newer.id)))) == ["Run again"]
+
+
+def test_new_selection_is_not_suggested_if_the_file_may_have_arrived(
+    tenant: Tenant, approved_destination: Destination
+) -> None:
+    original = selects_missing_field(approved_destination, reconciled_to_failed=True)
+    rejected = ExportFactory.create(original=original, rejected=True)
+    user = sign_in_with_all_roles(tenant)
+
+    for job in (original, rejected):
+        page = user.get(export_url(job.id))
+        assert find_suggested(page) == {}
+        assert "The file may have arrived. Ask the partner" in text_of(page)
+        assert "Choose the contacts again" in text_of(page)
+
+
+def test_contacts_of_a_failure_are_chosen_again_only_once(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
+    job = selects_missing_field(approved_destination, failed=True)
+    url = find_suggested(operator.get(export_url(job.id)))["Choose the contacts again"]
+
+    condition = {"filters-0-field": "city", "filters-0-operator": "is", "filters-0-value": "Ulm"}
+    assert submit_form(operator, url, confirmed="yes", **condition).status_code == 302
+
+    assert find_suggested(operator.get(EXPORTS)) == {}
+
+
+def test_dismissal_does_not_hide_a_later_dispute(
+    operator: RoleClient, staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = histories.reconciled(approved_destination)
+    submit_form(operator, export_url(job.id, "dismiss"), reason="Not needed.")
+
+    transitions.append_evidence(job, decisions.build_partner_statement(job))
+    assert list(find_suggested(staff.get("/admin/attention/"))) == ["Mark as delivered"]
+
+    submit_form(operator, export_url(job.id, "dismiss"), reason="Known.")
+    assert list_export_ids(staff, "/admin/attention/") == []
+
+
+def test_one_click_dismisses_nothing_once_the_later_export_is_cancelled(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
+    job = histories.build_failed(approved_destination)
+    later = histories.queued(approved_destination)
+    stale_tab = fields_of(operator.get(export_url(job.id)), "dismiss-form")
+    transitions.cancel(later)
+
+    page = operator.post(export_url(job.id, "dismiss"), stale_tab, follow=True)
+
+    assert "Nothing was dismissed" in text_of(page)
+    assert list(find_suggested(page)) == ["Replace"]
+
+
+@pytest.mark.exhaustive
+def test_outage_does_not_blame_the_connection_details(
+    partner: PartnerAccount, recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    ContractFactory.create(destination=recipient.destination, active=True, account=partner, terms={"port": 1})
+    job = histories.queued(recipient.destination)
+    local_worker.run(job)
+
+    page = sign_in_as("Export administrators", recipient.tenant).get("/admin/attention/")
+
+    assert "Connection failed" in text_of(page)
+    assert "Check connection details" not in text_of(page)
 
 
 def test_operator_cannot_replace_what_may_have_arrived(operator: RoleClient, tenant: Tenant) -> None:

@@ -29,6 +29,8 @@ def servers(stack: Stack, local_worker: LocalWorker, proxy: WireProxy, proxied_w
         [Fault.DIES_BEFORE_PUBLISHING, Fault.DIES_AFTER_PUBLISHING],
         [Fault.DIES_PREPARING, Fault.DIES_AFTER_PUBLISHING],
         [Fault.FILE_TRUNCATED, Fault.DIES_UPLOADING, Fault.RESPONSE_LOST],
+        [Fault.CANCELLED, Fault.HELD, Fault.FILE_OVERLOOKED],
+        [Fault.HELD, Fault.BUILD_FAILS, Fault.CANCELLED],
     ],
     ids=lambda faults: faults[0].name.lower(),
 )

@@ -15,7 +15,7 @@ from exports.access import APPROVERS
 from exports.actions.repeats import REPEAT_CONFIRMED
 from exports.admin.exports.action_page import export_url
 from exports.contacts.conditions import Condition, OneRowPer
-from exports.delivery.evidence import PartnerStatement
+from exports.delivery.evidence import Acknowledged, Binding, PartnerStatement
 from exports.files.safety import Check, Finding
 from exports.files.selections import build_selection, save_selection
 from exports.models import AuditEntry, Destination, ExportJob, Hold, Selection, Tenant
@@ -26,6 +26,7 @@ from tests.support import transitions
 from tests.support import valid_histories as histories
 from tests.support.console.pages import (
     EXPORTS,
+    REPLACEMENT_ANSWERS,
     fields_of,
     find_suggested,
     run_bulk_actions,
@@ -36,7 +37,14 @@ from tests.support.console.pages import (
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete
 from tests.support.database.sessions import session
-from tests.support.factories import ContactFactory, DestinationFactory, ExportFactory, Recipient, RecipientFactory
+from tests.support.factories import (
+    ContactFactory,
+    ContractFactory,
+    DestinationFactory,
+    ExportFactory,
+    Recipient,
+    RecipientFactory,
+)
 from tests.support.queries import reload
 from tests.support.roles import RoleClient, run_as
 from tests.support.waiting import wait_until
@@ -319,3 +327,34 @@ def test_failed_export_is_a_repeat_while_the_partner_reports_its_file(
         disputed, PartnerStatement(received=False, reference="T-2", observed_by="user:rita", observed_at=timezone.now())
     )
     assert submit_form(operator, START, **CONFIRMED).status_code == 302
+
+
+@pytest.mark.parametrize("page", ["start", "replace"])
+def test_late_acknowledgment_stops_a_stale_tab(page: str, approved_destination: Destination) -> None:
+    job = histories.reconciled(approved_destination)
+    user = sign_in_as("Export operators" if page == "start" else APPROVERS, job.tenant)
+    url = START if page == "start" else export_url(job.id, page)
+    stale_tab = fields_of(user.get(url))
+    transitions.append_evidence(job, Acknowledged(binding=Binding.ATTEMPT, name="file.ack"))
+
+    refused = user.post(url, stale_tab | REPLACEMENT_ANSWERS | CONFIRMED)
+
+    assert (refused.status_code, ExportJob.objects.count()) == (409, 1)
+    assert find_suggested(refused) == {"Open the disputed export": export_url(job.id)}
+    assert user.post(url, fields_of(refused) | TICKED).status_code == 302
+
+
+@pytest.mark.exhaustive
+def test_warning_claims_no_more_than_is_known(operator: RoleClient, approved_destination: Destination) -> None:
+    submit_form(operator, START, not_before=f"{timezone.now() + timedelta(days=30):%Y-%m-%dT%H:%M}", **CONFIRMED)
+    assert "is planned for" in text_of(operator.get(START))
+
+    job = histories.completed(approved_destination)
+    ContractFactory.create(destination=approved_destination, active=True, terms={"max_running": 7})
+    assert "already has this mailing" in text_of(operator.get(START))
+
+    transitions.append_evidence(job, Acknowledged(binding=Binding.ATTEMPT, name="file.err", accepted=False))
+    assert "may already have this mailing" in text_of(operator.get(START))
+
+    ContractFactory.create(destination=approved_destination, active=True, terms={"columns": ["email"]})
+    assert "The contract has changed since" in text_of(operator.get(START))

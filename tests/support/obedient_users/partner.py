@@ -19,12 +19,14 @@ class Partner:
     Attributes:
         moves_files: Whether it empties its folder. Neither recovery nor a replacement can then see what arrived.
         damaged: Files that it got only in part, and cannot use.
+        overlooked: The name of a file that it has, but denies for now.
     """
 
     recipient: Recipient
     moves_files: bool
     mailed: list[ReceivedFile] = field(default_factory=list)
     damaged: list[ReceivedFile] = field(default_factory=list)
+    overlooked: str = ""
 
     def collect(self, *, truncates: bool = False) -> None:
         for path in self.recipient.inbox.glob("mailing-*.csv"):
@@ -43,7 +45,7 @@ class Partner:
     def answer(self, name: str) -> dict[str, str]:
         """Return what the partner says about a file, as the values of the console's form."""
         for file in self.mailed:
-            if file.name == name:
+            if file.name == name and name != self.overlooked:
                 return _describe(file)
 
         for file in self.damaged:

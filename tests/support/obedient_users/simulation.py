@@ -11,9 +11,13 @@ from typing import Final
 
 from config.dev.stack import Stack
 from exports.access import APPROVERS, TenantScope
+from exports.admin.exports.action_page import export_url
 from exports.errors import ExportBuildError
+from exports.files.safety import Check, Finding
 from exports.models import ExportJob
 from exports.queries.attention import find_undecided_exports
+from exports.queries.holds import find_holds
+from exports.queue.holds import hold_for_review
 from exports.states import TERMINAL, Status
 from tests.support import transitions
 from tests.support.console.pages import EXPORTS, sign_in_as
@@ -22,7 +26,9 @@ from tests.support.faults import wire_proxy
 from tests.support.faults.child_processes import run_in_child
 from tests.support.obedient_users.partner import Partner
 from tests.support.obedient_users.user import User
+from tests.support.queries import reload
 from tests.support.recovery import recover
+from tests.support.roles import run_as
 from tests.support.worker import LocalWorker, armed
 
 ATTENTION: Final = "/admin/attention/"
@@ -44,6 +50,9 @@ class Fault(Enum):
     DIES_BEFORE_PUBLISHING = "the worker dies just before publishing"
     DIES_AFTER_PUBLISHING = "the worker dies just after publishing"
     FILE_TRUNCATED = "the worker dies, and the partner gets only a part of the file"
+    FILE_OVERLOOKED = "the worker dies, and the partner overlooks the file at first"
+    CANCELLED = "an operator cancels it by mistake"
+    HELD = "a safety check holds it"
 
 
 KILL_POINTS: Final = {
@@ -51,6 +60,7 @@ KILL_POINTS: Final = {
     Fault.DIES_UPLOADING: "delivery.after_close",
     Fault.DIES_BEFORE_PUBLISHING: "delivery.before_publish",
     Fault.DIES_AFTER_PUBLISHING: "delivery.after_publish",
+    Fault.FILE_OVERLOOKED: "delivery.after_publish",
     Fault.FILE_TRUNCATED: "delivery.after_publish",
 }
 
@@ -71,6 +81,7 @@ class Simulation:
         faults: What goes wrong in the next attempts. Later attempts succeed.
         senders: The operators who were asked to send the mailing, and have not begun. Neither knows of the other.
         read_pages: Who has read which page since the last change. Reading it again would show nothing new.
+        misled: The exports that were recorded as failed because the partner overlooked their file.
     """
 
     servers: Servers
@@ -81,15 +92,19 @@ class Simulation:
     faults: list[Fault]
     log: Callable[[str], None]
     read_pages: set[tuple[User, str]] = field(default_factory=set)
+    misled: set[ExportJob] = field(default_factory=set)
 
     def run(self) -> None:
         for _ in range(MAX_STEPS):
             steps = self._list_steps()
             assert steps, "A failure is unresolved, and no step is suggested to anyone"
             self.rng.choice(steps)()
+            self._withdraw_denial()
             self._judge()
             if self._is_over():
                 assert self.partner.mailed, "Nothing needs attention, but the partner never got the mailing"
+                self.misled.clear()
+                self._judge()
                 return
         raise AssertionError("The suggested steps did not resolve every failure")
 
@@ -102,13 +117,16 @@ class Simulation:
             steps.append(self._begin_mailing)
 
         jobs = self._list_exports()
+        held = find_holds(jobs)
         for job in jobs:
+            if job.id in held:
+                continue
             if job.status == Status.QUEUED:
                 steps.append(partial(self._attempt, job))
             elif job.status not in TERMINAL:
                 steps.append(partial(self._recover, job))
 
-        urls = [ATTENTION, *(f"{EXPORTS}{job.id}/change/" for job in jobs)]
+        urls = [ATTENTION, *(export_url(job.id) for job in jobs)]
         unread = [(user, url) for user, url in product(self.users, urls) if (user, url) not in self.read_pages]
         if jobs and unread:
             steps.append(partial(self._read, *self.rng.choice(unread)))
@@ -132,6 +150,10 @@ class Simulation:
         worker = self.servers.worker
         if fault is None:
             worker.run(job)
+        elif fault is Fault.CANCELLED:
+            self._choose_user("Export operators").cancel(export_url(job.id))
+        elif fault is Fault.HELD:
+            run_as("worker", hold_for_review, job, [Finding(check=Check.UNFILLED_LIST, field="Robinson")], "worker-1")
         elif fault is Fault.BUILD_FAILS:
             with armed("build.before", _fail_build):
                 worker.run(job)
@@ -143,6 +165,23 @@ class Simulation:
             with run_in_child("deliver", job.id, f"{KILL_POINTS[fault]}=kill") as child:
                 child.wait()
         self.partner.collect(truncates=fault is Fault.FILE_TRUNCATED)
+
+        # A replacement can have the same bytes as its original, and no answer could then correct its record.
+        if fault is Fault.FILE_OVERLOOKED and job.replaces_job_id is None:
+            self.partner.overlooked = str(reload(job).expected_file_name)
+
+    def _choose_user(self, role: str) -> User:
+        return self.rng.choice([user for user in self.users if ROLES[user.name] == role])
+
+    def _withdraw_denial(self) -> None:
+        """Let the partner find the file that it has denied, just after an approver has opened "Replace"."""
+        job = ExportJob.objects.filter(expected_file_name=self.partner.overlooked, status=Status.FAILED).first()
+        if job is None:
+            return
+        self.partner.overlooked = ""
+        self.misled.add(job)
+        self._choose_user(APPROVERS).look_at(export_url(job.id))
+        self._choose_user("Reconciliation staff").save_late_answer(export_url(job.id))
 
     def _recover(self, job: ExportJob) -> None:
         self.log(f"recovery takes over {job.id}")
@@ -156,14 +195,18 @@ class Simulation:
         assert len(mailed) <= 1, f"The partner got the mailing twice: {mailed}"
 
         jobs = self._list_exports()
-        delivered = [job.expected_file_name for job in jobs if job.status == Status.COMPLETED]
+        delivered = [job.expected_file_name for job in jobs if job.status == Status.COMPLETED or job in self.misled]
         if delivered or all(map(_has_outcome, jobs)):
             assert delivered == mailed, f"False outcome: the records say {delivered}, and the partner has {mailed}"
 
     def _is_over(self) -> bool:
         if self.senders or any(user.tabs for user in self.users):
             return False
-        if not all(map(_has_outcome, self._list_exports())):
+        jobs = self._list_exports()
+        if not all(map(_has_outcome, jobs)):
+            return False
+        # A cancelled export needs no attention, but its page still says how to send the mailing.
+        if not self.partner.mailed and any(job.status == Status.CANCELED for job in jobs):
             return False
         return not find_undecided_exports(TenantScope(frozenset({self.partner.recipient.tenant.id})))
 

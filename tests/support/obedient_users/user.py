@@ -55,6 +55,21 @@ class User:
             else:
                 self.open_form(suggestion)
 
+    def cancel(self, url: str) -> None:
+        """Cancel the export whose page is at `url`."""
+        self._submit(self._load_offer(url, "/cancel/"))
+
+    def save_late_answer(self, url: str) -> None:
+        """Record what the partner now says about the export whose page is at `url`, and decide nothing."""
+        screen = self._load_offer(url, "/answer/", "/correct/")
+        answer = self._ask_partner(screen) | {"evidence_ref": "Ticket 4712", "save": "yes"}
+        self._post(screen.forms["action-form"], fields_of(screen.response) | answer)
+
+    def _load_offer(self, url: str, *endings: str) -> Screen:
+        offers = [offer for offer in self.load(url).offers if offer.endswith(endings)]
+        assert offers, f"Dead end: {url} offers {self.name} none of {endings}"
+        return self._load_form(offers[0])
+
     def submit_tab(self) -> None:
         """Submit one of the open forms, and then fill in any text that the page asks for."""
         screen = self.tabs.pop(self.rng.randrange(len(self.tabs)))
