@@ -87,11 +87,21 @@ class Saved:
     invalid: list[str]
 
 
+class _Outdated(NamedTuple):
+    """A contact whose keys must be computed. `country` is that of its national phone numbers."""
+
+    change: Change
+    saved: Saved
+    country: str
+    digest: int
+
+
 class ChangeReader:
     """Computes contacts' new values and keys. `all_fields` is the result of `get_fields()`."""
 
     def __init__(self, hasher: Hasher, all_fields: Mapping[str, ContactField], options: ParseOptions) -> None:
         fields = [field for field in all_fields.values() if field.key != EXTERNAL_ID]
+        self._hasher = hasher
         self._parser = ValueParser(fields, options)
         self._reader = IdentifierReader(hasher, all_fields)
         self._emails = index_fields(fields, FieldType.EMAIL)
@@ -110,23 +120,40 @@ class ChangeReader:
         invalid = self._parser.list_invalid(originals, normalized)
         return Saved(outcome, stored.number or None, stored, originals, normalized, changed, invalid)
 
-    def read_keys(self, change: Change, saved: Saved) -> Keys | None:
-        """Return the keys for a result of `read_values()`, or None if the stored keys still apply."""
-        originals, normalized = saved.originals, saved.normalized
-        country = self._parser.guess_country(originals, normalized)
-        identifying_values = [(originals[index], normalized[index]) for index in self._identifying]
-        inputs = to_json((change.external_id, identifying_values, country, change.unstored))
-        digest = xxh3_64_intdigest(inputs, self._seed) >> 1  # fits a signed bigint
-        if change.values and digest == saved.before.keys_digest:
-            return None
+    def read_keys(self, changes: Sequence[Change], results: Sequence[Saved]) -> dict[str, Keys]:
+        """Return new keys by external ID, except for the contacts whose stored keys still apply.
 
-        search_terms = split_terms(" ".join([normalized[index] or "" for index in self._searchable]))
-        identifiers = self._reader.read(change.external_id, originals, normalized, country, change.unstored)
-        with_earlier = self._add_earlier_unstored(identifiers, change, saved, country)
-        if with_earlier != identifiers:
-            # These keys also depend on the contact's history, which the digest does not cover.
-            return Keys(with_earlier, search_terms, None)
-        return Keys(identifiers, search_terms, digest)
+        `results` has the result of `read_values()` for each change.
+        """
+        outdated = self._find_outdated(changes, results)
+        people = [
+            self._reader.read(change.external_id, saved.originals, saved.normalized, country, change.unstored)
+            for change, saved, country, _digest in outdated
+        ]
+        all_identifiers = self._hasher.identify_all(people)
+
+        keys = {}
+        for (change, saved, country, digest), identifiers in zip(outdated, all_identifiers, strict=True):
+            searchable_values = [saved.normalized[index] for index in self._searchable]
+            search_terms = split_terms(" ".join(filter(None, searchable_values)))
+            with_earlier = self._add_earlier_unstored(identifiers, change, saved, country)
+            if with_earlier == identifiers:
+                keys[change.external_id] = Keys(identifiers, search_terms, digest)
+            else:  # These keys also depend on the contact's history, which the digest does not cover.
+                keys[change.external_id] = Keys(with_earlier, search_terms, None)
+        return keys
+
+    def _find_outdated(self, changes: Sequence[Change], results: Sequence[Saved]) -> list[_Outdated]:
+        outdated = []
+        for change, saved in zip(changes, results, strict=True):
+            originals, normalized = saved.originals, saved.normalized
+            country = self._parser.guess_country(originals, normalized)
+            identifying_values = [(originals[index], normalized[index]) for index in self._identifying]
+            inputs = to_json((change.external_id, identifying_values, country, change.unstored))
+            digest = xxh3_64_intdigest(inputs, self._seed) >> 1  # fits a signed bigint
+            if digest != saved.before.keys_digest or not change.values:
+                outdated.append(_Outdated(change, saved, country, digest))
+        return outdated
 
     def _add_earlier_unstored(self, new: Identifiers, change: Change, saved: Saved, country: str) -> Identifiers:
         """Add the hashes of earlier unstored values. They stay while a field of their type keeps its value."""

@@ -144,10 +144,11 @@ class ContactWriter:
         absent = Stored(self._no_values, self._no_values)
         # One step at a time for the whole batch is faster than all steps for one contact at a time.
         results = [self._reader.read_values(change, stored.get(change.external_id, absent)) for change in changes]
-        all_keys = list(map(self._reader.read_keys, changes, results))
+        all_keys = self._reader.read_keys(changes, results)
 
         batch = Prepared({}, {}, {})
-        for change, saved, keys in zip(changes, results, all_keys, strict=True):
+        for change, saved in zip(changes, results, strict=True):
+            keys = all_keys.get(change.external_id)
             batch.results[change.external_id] = saved
             batch.rows[change.external_id] = _make_row(change, saved, keys)
             if keys:

@@ -36,6 +36,7 @@ _UNIT_WORDS: Final = frozenset(_WORDS["unit_words"])
 _UNIT_SIGNS: Final = frozenset(_WORDS["unit_signs"])
 _FLOOR_LABELS: Final = frozenset(_WORDS["floor_labels"])
 _HOUSE_WORDS: Final = frozenset(_WORDS["house_words"])
+_NUMBER_WORDS: Final = frozenset(["bis", "ter", *_WORDS["number_signs"]])
 _INITIALS: Final = index_spellings(_WORDS["initials"])
 _GENERIC: Final = _TYPES | _DIRECTIONS | frozenset(_WORDS["articles"])
 _PHRASES: Final = index_spellings(_WORDS["phrases"])
@@ -59,6 +60,8 @@ _TOKEN: Final = re.compile(
     r"|\d+(?:\ ?(?:bis|ter)\b|[a-z](?![a-z]))?(?:[/-]\d+(?:[a-z](?![a-z]))?)*"
     rf"|\b[a-z]\d+\b|[{LETTER}]+|[#,;\n]"
 )
+_NUMBER_THEN_NAME: Final = re.compile(r"(?P<number>[1-9][0-9]*[a-z]?) (?P<name>[a-z][a-z .-]*)")
+_NAME_THEN_NUMBER: Final = re.compile(r"(?P<name>[a-z][a-z .-]*) (?P<number>[1-9][0-9]*[a-z]?)")
 _DUTCH_ORDINAL: Final = re.compile(r"^([1-3])(?:e|de|ste)(?= [a-z]{4})")
 _ORDINAL: Final = re.compile(r"(\d+)(?:st|nd|rd|th)")
 _RANGE: Final = re.compile(r"(\d+)-(\d+)")
@@ -116,11 +119,44 @@ class Street(NamedTuple):
     flat: str = ""
 
 
-@lru_cache(maxsize=8_192)
 def read_street(street: str, house_number: str = "", second_line: str = "") -> Street:
     """Return the parts of lines such as `Flat 4, 12 Mill Road`, or `Mill Rd`, `12` and `#4`."""
-    street, house_number, second_line = map(_standardize_line, (street, house_number, second_line))
-    text = f"{_join_number(house_number, street)},{second_line}"
+    first_line = _join_number(_standardize_line(house_number), _standardize_line(street))
+    if not second_line and (simple := _read_simple_street(first_line)):
+        return simple
+    return _read_any_street(f"{first_line},{_standardize_line(second_line)}")
+
+
+def _read_simple_street(line: str) -> Street | None:
+    """Read a line that has only a street's name and a house number. Return None for any other line.
+
+    This is a shortcut for the most common form. It gives the result of `_read_any_street()` in a third of the time.
+    """
+    match = _NUMBER_THEN_NAME.fullmatch(line) or _NAME_THEN_NUMBER.fullmatch(line)
+    if match is None or _PHRASE.search(line):
+        return None
+    written = match["name"].replace(".", " ").replace("-", " ").split()
+    name = _standardize_words(written)
+    if not (_NUMBER_WORDS.isdisjoint(written) and _OPTIONAL.isdisjoint(name) and all(map(_is_name, name))):
+        return None
+
+    number = match["number"]
+    digits = number.rstrip(ascii_lowercase)
+    whole_name = "".join(name)
+    return Street(
+        number=number,
+        name=fold_digraphs(whole_name),
+        number_stem=digits,
+        name_stem=_get_name_stem(name),
+        all_numbers=digits,
+        is_one_house=whole_name not in _WORDS["routes"],
+        language=_guess_language(name),
+        direction=_get_direction(name),
+    )
+
+
+@lru_cache(maxsize=8_192)
+def _read_any_street(text: str) -> Street:
     lines = _split_lines(text)
     if (position := _find_street(lines)) is None:
         return Street(name=_join([word for line in lines for word in line]))
@@ -157,7 +193,7 @@ def read_street(street: str, house_number: str = "", second_line: str = "") -> S
         all_numbers="+".join(sorted(_DIGITS.findall(text), key=int)),
         is_one_house=is_one_house,
         language=_guess_language(name),
-        direction="".join([word for word in name if word in _DIRECTIONS]),
+        direction=_get_direction(name),
         flat=unit if _FLAT.fullmatch(unit) else "",
     )
 
@@ -191,18 +227,26 @@ def read_city(text: str) -> str:
 
 
 def _standardize_line(text: str) -> str:
-    return standardize(text if text.isascii() else _ORDINAL_INDICATOR.sub(" ", text))  # or "3º" would become "3o"
+    if "º" in text or "ª" in text:  # Otherwise, "3º" would become "3o".
+        text = _ORDINAL_INDICATOR.sub(" ", text)
+    return standardize(text)
 
 
 def _join_number(number: str, street: str) -> str:
     """Put a separate house number before the street, unless the street already has it."""
+    if not number and not _DUTCH_ORDINAL.match(street):
+        return street
     number = _NUMBER_PADDING.sub("", number.strip())
     words = street.replace(",", " ").split()
-    if number or any(each[0].isdigit() for each in words[2:3]):  # Then the "2e" of "2e Daalsedijk" is no house number.
+
+    # Beside another number, the "2e" of "2e Daalsedijk" is no house number.
+    if number or any(word[0].isdigit() for word in words[2:3]):
         street = _DUTCH_ORDINAL.sub(r"\1th", street)
     if not number or number in words[:1] + words[-1:]:
         return street
-    return f"{number} {street}" if number[0].isdigit() else f"{number},{street}"
+    if number[0].isdigit():
+        return f"{number} {street}"
+    return f"{number},{street}"  # The house has a name.
 
 
 def _split_lines(text: str) -> list[_Words]:
@@ -211,7 +255,7 @@ def _split_lines(text: str) -> list[_Words]:
     for notation, standard in _NUMBER_NOTATIONS:
         if notation.search(text):  # faster than a substitution that finds nothing
             text = notation.sub(standard, text)
-    words = [word for token in _TOKEN.findall(text) for word in _standardize_word(token)]
+    words = _standardize_words(_TOKEN.findall(text))
     lines: list[_Words] = [[]]
     while words:
         word = words.pop(0)
@@ -230,6 +274,13 @@ def _expand_initial(words: _Words) -> _Words:
     index = int(_is_number(words[0]))
     if len(words) > index + 1 and words[index] in _INITIALS and _FINAL_TYPES.isdisjoint(words):
         words[index] = _INITIALS[words[index]] if _is_name(words[index + 1]) else words[index]
+    return words
+
+
+def _standardize_words(written: _Words) -> _Words:
+    words: _Words = []
+    for word in written:
+        words += _standardize_word(word)
     return words
 
 
@@ -325,26 +376,50 @@ def _drop_repeated_floor(lines: list[_Words]) -> list[_Words]:
     return [line for line in lines if "fl" not in line or _join([each for each in line if each != "fl"]) not in floors]
 
 
+def _get_direction(name: _Words) -> str:
+    direction = ""
+    for word in name:
+        if word in _DIRECTIONS:
+            direction += word
+    return direction
+
+
 def _guess_language(name: _Words) -> str:
-    words = [each for each in name if each not in _DIRECTIONS] or name
+    words = _drop_words(name, _DIRECTIONS)
     if words[-1] in _FINAL_TYPES:
         return "en"
-    return "fr" if words[0] in _FRENCH_TYPES else ""
+    if words[0] in _FRENCH_TYPES:
+        return "fr"
+    return ""
 
 
 def _get_name_stem(name: _Words) -> str:
-    distinctive = [word for word in name if word not in _GENERIC] or name
-    is_whole_word = len(distinctive[0]) >= STEM_LENGTH - 1
-    return get_stem(_join(distinctive[:1] if is_whole_word else distinctive), STEM_LENGTH)
+    distinctive = _drop_words(name, _GENERIC)
+    if len(distinctive[0]) >= STEM_LENGTH - 1:  # A shorter word may be part of the next, as in "Mc Kay".
+        distinctive = distinctive[:1]
+    return get_stem(_join(distinctive), STEM_LENGTH)
+
+
+def _drop_words(name: _Words, unwanted: frozenset[str]) -> _Words:
+    """Return a street's name without the unwanted words, unless it has no others."""
+    if unwanted.isdisjoint(name) or unwanted.issuperset(name):
+        return name
+    return [word for word in name if word not in unwanted]
 
 
 def _join(words: Sequence[str]) -> str:
     """Join words without spaces, so that "Mill Road" is "Millroad". Numbers stay apart, and "5th" is "5"."""
     text = ""
     for word in words:
-        ordinal = _ORDINAL.fullmatch(word) if word[0].isdigit() else None
-        separator = "/" if word[0].isdigit() and text[-1:].isdigit() else ""
-        text += separator + (ordinal[1] if ordinal else word.replace("-", "/"))
+        if not word[0].isdigit():
+            text += word
+            continue
+        if text[-1:].isdigit():
+            text += "/"
+        if ordinal := _ORDINAL.fullmatch(word):
+            text += ordinal[1]
+        else:
+            text += word.replace("-", "/")
     return text
 
 

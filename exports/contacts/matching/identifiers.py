@@ -12,6 +12,7 @@ import unicodedata
 from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache
 from hashlib import blake2b
+from itertools import product
 from struct import Struct
 from typing import Final, NamedTuple
 from uuid import UUID
@@ -35,6 +36,7 @@ from exports.contacts.matching.near import (
     list_resident_keys,
 )
 from exports.contacts.matching.rules import INITIALS_BITS, NO_FLAT
+from exports.contacts.parsing import Values, index_fields
 from exports.contacts.phones import find_phones, list_forms
 from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.models import ContactField, ContactStore
@@ -71,6 +73,15 @@ class Details(NamedTuple):
     country: str = ""
 
 
+class Traits(NamedTuple):
+    """What a person's `Identifiers` are computed from."""
+
+    details: Details
+    id_hash: int
+    email_hashes: Iterable[int]
+    phone_hashes: Iterable[int]
+
+
 class Identifiers(NamedTuple):
     """The hashes of one person's identifiers, named like the columns of `Contact`, which describes them."""
 
@@ -104,38 +115,99 @@ class Entry(NamedTuple):
     variants: Sequence[int] = ()
 
 
-class _Parts(NamedTuple):
-    """Standardized `Details`.
+class _Address(NamedTuple):
+    """The standardized address in `Details`.
 
     Attributes:
         readings: `street`, and what the address is without its third line, which the other side may not have read.
     """
 
-    name: Name
     street: Street
     readings: list[Street]
     postal_code: str
     town: str
 
 
-def _read_parts(details: Details) -> _Parts:
-    if len("".join(details)) > MAX_LENGTH:
-        details = Details._make(text[:MAX_LENGTH] for text in details)
+def _shorten(details: Details) -> Details:
+    if len("".join(details)) <= MAX_LENGTH:
+        return details
+    return Details._make(text[:MAX_LENGTH] for text in details)
+
+
+def _read_name(details: Details) -> Name:
+    return read_name(details.full_name, details.given_name, details.family_name)
+
+
+def _read_address(details: Details) -> _Address:
     street = read_street(details.street, details.house_number, details.address_line_2)
     readings = [street]
     if details.address_line_3:
-        street = read_street(details.street, details.house_number, f"{details.address_line_2},{details.address_line_3}")
+        further_lines = f"{details.address_line_2},{details.address_line_3}"
+        street = read_street(details.street, details.house_number, further_lines)
         readings.insert(0, street)
-    name = read_name(details.full_name, details.given_name, details.family_name)
     postal_code = read_postal_code(details.postal_code, street.language)
-    return _Parts(name, street, readings, postal_code, f"{read_city(details.city)}|{details.country}")
+    return _Address(street, readings, postal_code, f"{read_city(details.city)}|{details.country}")
+
+
+def _format_address(address: _Address, unit: str) -> str:
+    """Return the text of `address_hash`, which is empty without a street or a postal code."""
+    street = address.street
+    if not (street.name and address.postal_code):
+        return ""
+    return f"{address.postal_code}|{street.name}|{street.number}|{unit}"
+
+
+def _format_first_two_lines(address: _Address) -> str:
+    """Return the text by which a list knows the address if it was filled before the third line got its role."""
+    if len(address.readings) == 1:
+        return ""
+    shorter = address.readings[-1]
+    if address.street.unit and not shorter.unit:  # That text stands for the whole building.
+        return ""
+    return _format_address(address._replace(street=shorter), shorter.unit)
+
+
+def _format_mailbox(name: Name, address: _Address) -> str:
+    """Return the text of `mailbox_hash`, which is empty unless the address names one house."""
+    street = address.street
+    start = _format_address(address, street.unit)
+    if not start:
+        return ""
+    mailbox = f"{start}|{street.rest}|{address.town}"
+    if street.is_one_house:
+        return mailbox
+    if name.family and may_be_house_name(street, address.postal_code):
+        return f"{mailbox}|{name.family}"  # It may also be a hamlet, with several families.
+    return ""
+
+
+def _list_resident_keys(name: Name, address: _Address) -> list[NearKey]:
+    keys = []
+    for reading in address.readings:
+        keys += list_resident_keys(name, reading, address.postal_code)
+    return keys
+
+
+def _list_unit_keys(address: _Address) -> list[NearKey]:
+    keys = []
+    for reading in address.readings:
+        keys += list_address_keys(reading, address.postal_code, reading.unit or address.street.unit)
+    return keys
+
+
+def _list_building_keys(address: _Address) -> list[NearKey]:
+    keys = []
+    for reading in address.readings:
+        if reading.unit or address.street.unit:
+            keys += list_address_keys(reading, address.postal_code, ANY_UNIT)
+    return keys
 
 
 class Hasher:
     """Hashes with one tenant's key. `has_legacy_hashes` is that of its `ContactStore`."""
 
     def __init__(self, key: bytes, *, has_legacy_hashes: bool = False) -> None:
-        self._states = {each: blake2b(key=key, person=each.encode(), digest_size=8) for each in _PURPOSES}
+        self._states = {kind: blake2b(key=key, person=kind.encode(), digest_size=8) for kind in _PURPOSES}
         self._has_legacy_hashes = has_legacy_hashes
 
     def hash(self, kind: str, canonical: str) -> int:
@@ -159,125 +231,131 @@ class Hasher:
         self, details: Details, id_hash: int = 0, emails: Iterable[int] = (), phones: Iterable[int] = ()
     ) -> Identifiers:
         """Return all hashes of a contact, or of the person in a privacy request."""
-        parts = _read_parts(details)
-        name, street, readings, postal_code, _town = parts
-        phone_hashes = sorted(set(phones))
+        return self.identify_all([Traits(details, id_hash, emails, phones)])[0]
 
-        resident_keys, address_keys, building_keys = [], [], []
-        for reading in readings:
-            resident_keys += list_resident_keys(name, reading, postal_code)
-            unit = reading.unit or street.unit
-            address_keys += list_address_keys(reading, postal_code, unit)
-            if unit:
-                building_keys += list_address_keys(reading, postal_code, ANY_UNIT)
+    def identify_all(self, people: Sequence[Traits]) -> list[Identifiers]:
+        """Return all hashes of each person. Computing one kind at a time is much faster than one person at a time."""
+        details = [_shorten(person.details) for person in people]
+        names = list(map(_read_name, details))
+        addresses = list(map(_read_address, details))
+        phone_hashes = [sorted(set(person.phone_hashes)) for person in people]
+        address_texts = [_format_address(address, address.street.unit) for address in addresses]
+        address_hashes = self._hash_all("address", address_texts)
 
-        address_hash = self._hash_address(parts, street.unit)
-        building_hash = None
-        if address_hash is not None:
-            building_hash = self._hash_address(parts, unit="") if street.unit else counterpart(address_hash)
-
-        name_as_written = address_as_written = ""
-        if self._has_legacy_hashes:
-            name_as_written = release_1_0.read_name(details.full_name, details.given_name, details.family_name)
-            address_as_written = release_1_0.read_address(details.street, details.postal_code)
-
-        return Identifiers(
-            id_hash=id_hash,
-            email_hashes=sorted(set(emails)),
-            phone_hashes=phone_hashes,
-            postal_hash=self._hash_unless_empty(IdentifierKind.POSTAL, address_as_written),
-            name_hash=self._hash_unless_empty(IdentifierKind.NAME, name_as_written),
-            full_name_hash=self._hash_unless_empty("full name", name.whole),
-            family_name_hash=self._hash_unless_empty("family name", name.family),
-            address_hash=address_hash,
-            building_hash=building_hash,
-            mailbox_hash=self._hash_mailbox(parts),
-            near_hashes=self._hash_near(resident_keys),
-            near_phone_hashes=self._hash_near(list_phone_keys(name, phone_hashes)),
-            near_address_hashes=self._hash_near(address_keys) + self._hash_first_two_lines(parts),
-            near_building_hashes=self._hash_near(building_keys),
-            initials_hash=self._hash_initials(name) if name.whole else None,
-            flat_hash=self._hash_unless_empty(IdentifierKind.FLAT, street.flat),
-        )
+        columns: dict[str, Iterable[object]] = {
+            "id_hash": [person.id_hash for person in people],
+            "email_hashes": [sorted(set(person.email_hashes)) for person in people],
+            "phone_hashes": phone_hashes,
+            "full_name_hash": self._hash_all("full name", [name.whole for name in names]),
+            "family_name_hash": self._hash_all("family name", [name.family for name in names]),
+            "initials_hash": self._hash_initials(names),
+            "address_hash": address_hashes,
+            "building_hash": map(self._hash_building, addresses, address_hashes),
+            "mailbox_hash": self._hash_all("mailbox", map(_format_mailbox, names, addresses)),
+            "flat_hash": self._hash_all(IdentifierKind.FLAT, [address.street.flat for address in addresses]),
+            "near_hashes": self._hash_near(map(_list_resident_keys, names, addresses)),
+            "near_phone_hashes": self._hash_near(map(list_phone_keys, names, phone_hashes)),
+            "near_address_hashes": self._hash_near_addresses(addresses),
+            "near_building_hashes": self._hash_near(map(_list_building_keys, addresses)),
+            **self._hash_as_release_1_0(people),
+        }
+        in_order = [columns[name] for name in Identifiers._fields]
+        return list(map(Identifiers._make, zip(*in_order, strict=True)))
 
     def hash_listed_address(self, details: Details) -> Entry:
         """Return the entry for a list of addresses. `exports.contacts.list_matches` compares it with contacts."""
-        parts = _read_parts(details)
-        address_hash = self._hash_address(parts, parts.street.unit)
-        if address_hash is None:
+        address = _read_address(_shorten(details))
+        address_text = _format_address(address, address.street.unit)
+        if not address_text:
             return Entry()
+
         keys = []
-        for reading in parts.readings:
+        for reading in address.readings:
             # The unit may be missing on either side, but not different.
-            keys += list_address_keys(reading, parts.postal_code, unit="")
-            keys += list_address_keys(reading, parts.postal_code, reading.unit or parts.street.unit or ANY_UNIT)
-        return Entry([address_hash], list_near_matches(self._hash_near(keys)))
+            unit = reading.unit or address.street.unit or ANY_UNIT
+            keys += list_address_keys(reading, address.postal_code, unit="")
+            keys += list_address_keys(reading, address.postal_code, unit)
+        (near_hashes,) = self._hash_near([keys])
+        return Entry([self.hash("address", address_text)], list_near_matches(near_hashes))
 
     def hash_listed_resident(self, details: Details) -> Entry:
-        """Return the entry for a list of names and addresses, likewise."""
-        parts = _read_parts(details)
-        keys = []
-        for reading in parts.readings:
-            keys += list_resident_keys(parts.name, reading, parts.postal_code, is_list_entry=True)
-        variants = list_near_matches(self._hash_near(keys))
-        if parts.street.flat:  # Then a contact must have the same flat, or none.
-            flats = (self.hash(IdentifierKind.FLAT, parts.street.flat), NO_FLAT)
-            variants = [variant ^ flat for variant in variants for flat in flats]
+        """Return the entry for a list of names and addresses. It is compared with contacts in the same way."""
+        details = _shorten(details)
+        name = _read_name(details)
+        address = _read_address(details)
 
-        address_hash = self._hash_address(parts, parts.street.unit)
-        if address_hash is not None and parts.name.whole:
-            variants.append(self._hash_initials(parts.name) ^ address_hash)
-            return Entry([self.hash("full name", parts.name.whole) ^ address_hash], variants)
+        keys = []
+        for reading in address.readings:
+            keys += list_resident_keys(name, reading, address.postal_code, is_list_entry=True)
+        (near_hashes,) = self._hash_near([keys])
+        variants = list_near_matches(near_hashes)
+        if address.street.flat:  # Then a contact must have the same flat, or none.
+            flats = (self.hash(IdentifierKind.FLAT, address.street.flat), NO_FLAT)
+            variants = [variant ^ flat for variant, flat in product(variants, flats)]
+
+        address_text = _format_address(address, address.street.unit)
+        (initials_hash,) = self._hash_initials([name])
+        if address_text and initials_hash is not None:
+            address_hash = self.hash("address", address_text)
+            variants.append(initials_hash ^ address_hash)
+            return Entry([self.hash("full name", name.whole) ^ address_hash], variants)
         if variants:  # An incomplete row is nobody exactly. Its own hash only lets it count toward the list's size.
-            return Entry([self.hash(IdentifierKind.NEAR, f"{variants[0]}|{parts.name.whole}")], variants)
+            return Entry([self.hash(IdentifierKind.NEAR, f"{variants[0]}|{name.whole}")], variants)
         return Entry()
 
-    def _hash_unless_empty(self, kind: str, canonical: str) -> int | None:
-        return self.hash(kind, canonical) if canonical else None
+    def _hash_all(self, kind: str, texts: Iterable[str]) -> list[int | None]:
+        """Return the hash of each text, or None for an empty one."""
+        return [self.hash(kind, text) if text else None for text in texts]
 
-    def _hash_initials(self, name: Name) -> int:
-        return self.hash(IdentifierKind.INITIALS, name.whole) & ~INITIALS_BITS | min(name.initials, INITIALS_BITS)
-
-    def _hash_address(self, parts: _Parts, unit: str) -> int | None:
-        if not (parts.street.name and parts.postal_code):
-            return None
-        return self.hash("address", f"{parts.postal_code}|{parts.street.name}|{parts.street.number}|{unit}")
-
-    def _hash_first_two_lines(self, parts: _Parts) -> list[int]:
-        """Return the hash by which a list knows the address if it was filled before the third line got its role."""
-        shorter = parts.readings[-1]
-        if shorter is parts.street:
-            return []
-        if parts.street.unit and not shorter.unit:  # That hash stands for the whole building.
-            return []
-        address_hash = self._hash_address(parts._replace(street=shorter), shorter.unit)
-        if address_hash is None:
-            return []
-        return [address_hash]
-
-    def _hash_mailbox(self, parts: _Parts) -> int | None:
-        name, street, _readings, postal_code, town = parts
-        if not (street.name and postal_code):
-            return None
-        mailbox = f"{postal_code}|{street.name}|{street.number}|{street.unit}|{street.rest}|{town}"
-        if street.is_one_house:
-            return self.hash("mailbox", mailbox)
-        if name.family and may_be_house_name(street, postal_code):  # It may also be a hamlet, with several families.
-            return self.hash("mailbox", f"{mailbox}|{name.family}")
-        return None
-
-    def _hash_near(self, keys: list[NearKey]) -> list[int]:
-        # This repeats `hash()`, because a contact has about ten keys, and the calls would slow a first import.
-        hashes = []
-        start = self._states[IdentifierKind.NEAR].copy
-        for key, side in dict.fromkeys(keys):
-            state = start()
-            state.update(key.encode())
-            hashes.append(_read_int64(state.digest())[0] & ~SIDE_BITS | side)
+    def _hash_initials(self, names: Sequence[Name]) -> list[int | None]:
+        """Return a hash of each whole name, with the number of its initials in the lowest bits."""
+        hashes = self._hash_all(IdentifierKind.INITIALS, [name.whole for name in names])
+        for index, name_hash in enumerate(hashes):
+            if name_hash is not None:
+                initials = min(names[index].initials, INITIALS_BITS)
+                hashes[index] = name_hash & ~INITIALS_BITS | initials
         return hashes
 
+    def _hash_building(self, address: _Address, address_hash: int | None) -> int | None:
+        if address_hash is None:
+            return None
+        if address.street.unit:
+            return self.hash("address", _format_address(address, unit=""))
+        return counterpart(address_hash)
 
-_DETAIL_ROLES: Final = tuple(FieldRole(name) for name in Details._fields if name != "country")
+    def _hash_near_addresses(self, addresses: Sequence[_Address]) -> list[list[int]]:
+        hashes_by_person = self._hash_near(map(_list_unit_keys, addresses))
+        for address, hashes in zip(addresses, hashes_by_person, strict=True):
+            if text := _format_first_two_lines(address):
+                hashes.append(self.hash("address", text))
+        return hashes_by_person
+
+    def _hash_near(self, keys_by_person: Iterable[list[NearKey]]) -> list[list[int]]:
+        """Return the hashes of each person's distinct keys, with their sides in the lowest bits."""
+        # This repeats `hash()`, because a contact has about ten keys, and the calls would slow a first import.
+        keyed_state = self._states[IdentifierKind.NEAR]
+        hashes_by_person = []
+        for keys in keys_by_person:
+            hashes = []
+            for key, side in dict.fromkeys(keys):
+                state = keyed_state.copy()
+                state.update(key.encode())
+                hashes.append(_read_int64(state.digest())[0] & ~SIDE_BITS | side)
+            hashes_by_person.append(hashes)
+        return hashes_by_person
+
+    def _hash_as_release_1_0(self, people: Sequence[Traits]) -> dict[str, list[int | None]]:
+        names = [""] * len(people)
+        addresses = [""] * len(people)
+        if self._has_legacy_hashes:
+            for index, person in enumerate(people):
+                details = person.details
+                names[index] = release_1_0.read_name(details.full_name, details.given_name, details.family_name)
+                addresses[index] = release_1_0.read_address(details.street, details.postal_code)
+        return {
+            "name_hash": self._hash_all(IdentifierKind.NAME, names),
+            "postal_hash": self._hash_all(IdentifierKind.POSTAL, addresses),
+        }
 
 
 class IdentifierReader:
@@ -285,21 +363,23 @@ class IdentifierReader:
 
     def __init__(self, hasher: Hasher, fields: Mapping[str, ContactField]) -> None:
         self._hasher = hasher
-        self._emails = [each.position - 1 for each in fields.values() if each.type == FieldType.EMAIL]
-        self._phones = [each.position - 1 for each in fields.values() if each.type == FieldType.PHONE]
-        roles = get_roles(fields)
-        self._details = [roles[role].position - 1 if role in roles else None for role in _DETAIL_ROLES]
-        self._country = next((each.position - 1 for each in fields.values() if each.type == FieldType.COUNTRY), None)
+        self._emails = list(index_fields(fields.values(), FieldType.EMAIL))
+        self._phones = list(index_fields(fields.values(), FieldType.PHONE))
+        self._country = min(index_fields(fields.values(), FieldType.COUNTRY), default=None)
+        self._details: dict[int, int] = {}  # from an index in a contact's values to one in `Details`
+        for role, field in get_roles(fields).items():
+            if role in Details._fields:
+                self._details[field.position - 1] = Details._fields.index(role)
 
     def read(
         self,
         external_id: str,
-        originals: Sequence[str | None],
-        normalized: Sequence[str | None],
+        originals: Values,
+        normalized: Values,
         country: str = "",
         unstored: Iterable[tuple[FieldType, str]] = (),
-    ) -> Identifiers:
-        """Return a contact's identifiers.
+    ) -> Traits:
+        """Return what identifies a contact, for `Hasher.identify_all()`.
 
         Args:
             external_id: The contact's ID, which may itself be an email address or an international phone number.
@@ -308,27 +388,52 @@ class IdentifierReader:
             country: The country of national phone numbers.
             unstored: Cells that were mapped to a field of the given type but are not stored, such as second addresses.
         """
+        emails = self._list_emails(external_id, originals)
+        phones = self._list_phones(external_id, originals, normalized, country)
+        for field_type, text in unstored:
+            if field_type == FieldType.EMAIL:
+                emails += find_emails(text)
+            elif field_type == FieldType.PHONE:
+                phones += find_phones(text, country)
+        phone_forms = []
+        for number in phones:
+            phone_forms += list_forms(number)
+
         hasher = self._hasher
-        emails = hasher.hash_emails(external_id) if "@" in external_id else []
-        phones = find_phones(external_id) if external_id.startswith("+") else []
+        email_hashes = [hasher.hash(IdentifierKind.EMAIL, email) for email in emails]
+        phone_hashes = [hasher.hash(IdentifierKind.PHONE, form) for form in phone_forms]
+        details = self._read_details(originals, normalized)
+        return Traits(details, hasher.hash_id(external_id), email_hashes, phone_hashes)
+
+    def _list_emails(self, external_id: str, originals: Values) -> list[str]:
+        emails = []
+        if "@" in external_id:
+            emails += find_emails(external_id)
         for index in self._emails:
             if text := originals[index]:
-                emails += hasher.hash_emails(text)
+                emails += find_emails(text)
+        return emails
+
+    def _list_phones(self, external_id: str, originals: Values, normalized: Values, country: str) -> list[str]:
+        phones = []
+        if external_id.startswith("+"):
+            phones += find_phones(external_id)
         for index in self._phones:
             if number := normalized[index]:
                 phones.append(number)
-            elif text := originals[index]:
+            elif text := originals[index]:  # An invalid cell may hold several numbers.
                 phones += find_phones(text, country)
-        for field_type, text in unstored:
-            if field_type == FieldType.EMAIL:
-                emails += hasher.hash_emails(text)
-            elif field_type == FieldType.PHONE:
-                phones += find_phones(text, country)
-        cells = [None if index is None else originals[index] for index in self._details]
-        texts = ["" if not text or text in SPREADSHEET_ERRORS else text for text in cells]
-        own_country = "" if self._country is None else normalized[self._country] or ""
-        phone_hashes = [hasher.hash(IdentifierKind.PHONE, form) for each in phones for form in list_forms(each)]
-        return hasher.identify(Details._make([*texts, own_country]), hasher.hash_id(external_id), emails, phone_hashes)
+        return phones
+
+    def _read_details(self, originals: Values, normalized: Values) -> Details:
+        texts = [""] * len(Details._fields)
+        for index, part in self._details.items():
+            text = originals[index]
+            if text and text not in SPREADSHEET_ERRORS:
+                texts[part] = text
+        if self._country is not None and (country := normalized[self._country]):
+            texts[-1] = country
+        return Details._make(texts)
 
 
 def find_emails(text: str) -> list[str]:
@@ -347,7 +452,7 @@ def find_emails(text: str) -> list[str]:
 def remove_invisible(text: str) -> str:
     if text.isprintable():
         return text
-    return "".join(each for each in text if each.isprintable() or each.isspace())
+    return "".join(char for char in text if char.isprintable() or char.isspace())
 
 
 @lru_cache(maxsize=1024)

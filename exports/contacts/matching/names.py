@@ -20,6 +20,7 @@ _WORDS: Final = load_words("names")
 _TITLES_OR_NAMES: Final = frozenset(_WORDS["titles_or_names"])
 _TITLES: Final = _TITLES_OR_NAMES.union(_WORDS["titles"], _WORDS["placeholders"])
 _CONJUNCTIONS: Final = frozenset(_WORDS["conjunctions"])
+_BEFORE_NAMES: Final = _CONJUNCTIONS | _TITLES
 _TITLE_ENDINGS: Final = _TITLES | frozenset(_WORDS["title_endings"])
 _PARTICLES: Final = frozenset(_WORDS["particles"])
 _GENERATIONS: Final = index_spellings(_WORDS["generations"])
@@ -172,16 +173,16 @@ def _assemble(given_words: tuple[str, ...], family_words: tuple[str, ...]) -> Na
         whole = family.text + given.text
         others = (given.text + family.text, family.text) if given.text else ()
         return Name(whole, family.text, whole, whole, weak_stems=tuple(zip(others, others, strict=True)))
-    return Name(
-        whole=given.text + family.text + family.generation,
-        family=family.text,
-        given_stem=given.stem,
-        family_stem=family.stem,
-        other_stems=tuple([(stem, family.stem) for stem in given.other_stems]),
-        weak_stems=family.as_whole_name + tuple([(stem, family.stem) for stem in given.weak_stems]),
-        formal_stems=given.formal_stems,
-        initials=given.initials + family.initials,
-    )
+
+    other_stems: _Stems = ()
+    for stem in given.other_stems:
+        other_stems += ((stem, family.stem),)
+    weak_stems = family.as_whole_name
+    for stem in given.weak_stems:
+        weak_stems += ((stem, family.stem),)
+    whole = given.text + family.text + family.generation
+    initials = given.initials + family.initials
+    return Name(whole, family.text, given.stem, family.stem, other_stems, weak_stems, given.formal_stems, initials)
 
 
 @lru_cache(maxsize=8_192)
@@ -194,10 +195,10 @@ def _read_given_name(words: tuple[str, ...]) -> _GivenName:
         return _GivenName("".join(words), max(_count_initials(given), 1), tuple(sorted(other_stems)))
 
     stem = get_stem(given[0], STEM_LENGTH)
-    names = [word for word in given if len(word) > 1 and word not in _CONJUNCTIONS | _TITLES]
+    names = [word for word in given if len(word) > 1 and word not in _BEFORE_NAMES]
     formal_names = [formal for name in names for formal in _list_formal_names(name)]
     # Unlike a middle initial, that in "J & A Adler" or "Executors of Mrs A Adler" starts a person's name.
-    initials = [word for before, word in pairwise(given) if len(word) == 1 and before in _CONJUNCTIONS | _TITLES]
+    initials = [word for before, word in pairwise(given) if len(word) == 1 and before in _BEFORE_NAMES]
     if _JOINED_INITIALS.fullmatch(given[0]):
         initials.append(given[0][0])
     other_stems |= {get_stem(word, STEM_LENGTH) for word in names + formal_names + initials} - {stem}

@@ -32,7 +32,9 @@ def standardize(text: str) -> str:
     """
     if not text.isascii():
         decomposed = unicodedata.normalize("NFKD", text.replace("\u00b4", "'")).casefold()
-        text = "".join(map(_simplify, unicodedata.normalize("NFC", _DECORATION.sub("", decomposed))))
+        text = _DECORATION.sub("", decomposed)
+    if not text.isascii():  # By now, most text in the Latin script is.
+        text = "".join(map(_simplify, unicodedata.normalize("NFC", text)))
     return text.lower().replace("'", "").replace("`", "")
 
 
