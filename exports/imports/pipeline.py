@@ -129,7 +129,6 @@ class Pipeline:
         self._total = stored.total
         self._existing = BitMap64(stored.numbers)
         self._stored_hashes = stored.hashes
-        self._imported = stored.find_matched()
 
     def apply(self, spool: IO[bytes], writer: ContactWriter) -> None:
         """Save the rows that `scan()` wrote to `spool`, delete what a full import lacks, and run the checks.
@@ -191,11 +190,14 @@ class Pipeline:
         """Return the rows with unknown hashes, and count the others. This is most of a daily import's work."""
         hashes = hash_rows(self._plan.drop_ignored(batch), seed)
         matches = stored.match(hashes)
-        if any(matches):
-            lines = {number: line for number, line in zip(matches, batch.lines, strict=True) if number}
-            self._count_stored_invalid(lines)
+        unchanged = BitMap64(filter(None, matches))
+        self._imported |= unchanged
+        self._report.counts["unchanged"] += len(unchanged)
+        if with_invalid := unchanged & stored.with_invalid:
+            lines = dict(zip(matches, batch.lines, strict=True))
+            self._count_stored_invalid({number: lines[number] for number in with_invalid})
+
         unknown = [index for index, match in enumerate(matches) if match is None]
-        self._report.counts["unchanged"] += len(matches) - len(unknown)
         return [(batch.lines[index], hashes[index], batch.records[index]) for index in unknown]
 
     def _count_stored_invalid(self, lines: dict[int, int]) -> None:
