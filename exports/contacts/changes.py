@@ -17,7 +17,7 @@ from exports.choices import FieldType
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contacts.matching.identifiers import Hasher, IdentifierReader, Identifiers
 from exports.contacts.normalization import PARSER_VERSION, ParseOptions
-from exports.contacts.parsing import ValueParser, Values, index_fields
+from exports.contacts.parsing import ValueParser, Values, index_fields, make_getter
 from exports.contacts.search import is_searchable, split_terms
 from exports.models import ContactField
 
@@ -106,8 +106,8 @@ class ChangeReader:
         self._reader = IdentifierReader(hasher, all_fields)
         self._emails = index_fields(fields, FieldType.EMAIL)
         self._phones = index_fields(fields, FieldType.PHONE)
-        self._searchable = [field.position - 1 for field in fields if is_searchable(field)]
-        self._identifying = [field.position - 1 for field in fields if _is_identifying(field)]
+        self._get_searchable = make_getter([field.position - 1 for field in fields if is_searchable(field)])
+        self._get_identifying = make_getter([field.position - 1 for field in fields if _is_identifying(field)])
         self._seed = make_keys_seed(hasher, all_fields)
 
     def read_values(self, change: Change, stored: Stored) -> Saved:
@@ -134,7 +134,7 @@ class ChangeReader:
 
         keys = {}
         for (change, saved, country, digest), identifiers in zip(outdated, all_identifiers, strict=True):
-            searchable_values = [saved.normalized[index] for index in self._searchable]
+            searchable_values = self._get_searchable(saved.normalized)
             search_terms = split_terms(" ".join(filter(None, searchable_values)))
             with_earlier = self._add_earlier_unstored(identifiers, change, saved, country)
             if with_earlier == identifiers:
@@ -148,7 +148,7 @@ class ChangeReader:
         for change, saved in zip(changes, results, strict=True):
             originals, normalized = saved.originals, saved.normalized
             country = self._parser.guess_country(originals, normalized)
-            identifying_values = [(originals[index], normalized[index]) for index in self._identifying]
+            identifying_values = (self._get_identifying(originals), self._get_identifying(normalized))
             inputs = to_json((change.external_id, identifying_values, country, change.unstored))
             digest = xxh3_64_intdigest(inputs, self._seed) >> 1  # fits a signed bigint
             if digest != saved.before.keys_digest or not change.values:

@@ -8,7 +8,6 @@ import re
 import unicodedata
 from collections import defaultdict
 from collections.abc import Callable
-from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
@@ -127,8 +126,10 @@ def normalize_country(text: str) -> str | None:
 def normalize_date(text: str, order: DateOrder = DateOrder.YMD) -> str | None:
     """Return a date as YYYY-MM-DD, without any time of day. A two-digit year is invalid: its century is unknown."""
     if len(text) == len("2027-01-31") and text[4] == text[7] == "-":  # the usual case, several times as fast
-        with suppress(ValueError):
+        try:
             return date.fromisoformat(text).isoformat()
+        except ValueError:
+            pass
     # Formatting libraries put a narrow no-break space before "PM", and direction marks between the parts.
     text = " ".join((text if text.isascii() else text.translate(_DIRECTION_MARKS)).split())
     if match := _YEAR_FIRST.fullmatch(text):

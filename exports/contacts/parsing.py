@@ -1,14 +1,15 @@
 """Parses a contact's new values, and merges them into the stored ones."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
-from functools import lru_cache
-from typing import Final
+from functools import lru_cache, partial
+from operator import itemgetter
+from typing import Any, Final
 
 from exports.choices import FieldType
 from exports.contacts.field_types import get_parser
 from exports.contacts.fields import ContactDataError
-from exports.contacts.normalization import ParseOptions, Parser
+from exports.contacts.normalization import ParseOptions, Parser, normalize_text
 from exports.contacts.phones import normalize_phone
 from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.models import ContactField
@@ -37,23 +38,20 @@ class ValueParser:
         Raises:
             ContactDataError: A key is not that of a field.
         """
-        if not values.keys() <= self._parsers.keys():
-            unknown = sorted(values.keys() - self._parsers.keys())
-            raise ContactDataError(f"Unknown fields: {', '.join(unknown)}.")
-
         originals = old_originals.copy()
         normalized = old_normalized.copy()
         for key, text in values.items():
-            index, parse = self._parsers[key]
-            originals[index] = text
-            if not text or text.isspace():
+            try:
+                index, parse = self._parsers[key]
+            except KeyError:
+                unknown = sorted(values.keys() - self._parsers.keys())
+                raise ContactDataError(f"Unknown fields: {', '.join(unknown)}.") from None
+            value = parse(text)
+            if value == "":  # a blank text, or an empty list of tags
                 originals[index] = normalized[index] = None
-            elif text in SPREADSHEET_ERRORS:
-                normalized[index] = None
-            elif index not in self._phones:
-                normalized[index] = parse(text)
-                if normalized[index] == "":  # an empty list of tags
-                    originals[index] = normalized[index] = None
+            else:
+                originals[index] = text
+                normalized[index] = value
 
         # Phone numbers come last, because they depend on the country.
         country = self._get_own_country(originals, normalized)
@@ -87,8 +85,35 @@ def index_fields(fields: Iterable[ContactField], field_type: FieldType) -> dict[
     return {field.position - 1: field.key for field in fields if field.type == field_type}
 
 
+def make_getter(indexes: Sequence[int]) -> Callable[[Sequence[Any]], Sequence[Any]]:
+    """Return a fast function that picks the items at `indexes` from a row."""
+    if len(indexes) > 1:
+        return itemgetter(*indexes)
+    return lambda row: [row[index] for index in indexes]  # `itemgetter` would return no sequence.
+
+
 def _make_parser(field: ContactField, options: ParseOptions) -> Parser:
-    parser = get_parser(field.type, replace(options, currency=field.currency))
+    """Return a function that normalizes any text. Its result is "" for a blank text, and None for an invalid one."""
+    if field.type == FieldType.TEXT:
+        return _parse_text
+    if field.type == FieldType.PHONE:
+        return str.strip  # This only finds blank texts. `merge()` parses the others once it knows the country.
+    parser = partial(_parse_typed, get_parser(field.type, replace(options, currency=field.currency)))
     if field.type in _REPETITIVE_TYPES:
         return lru_cache(MAX_CACHED_VALUES)(parser)
     return parser
+
+
+def _parse_text(text: str) -> str | None:
+    # Most cells come here, and the search for one character is faster than hashing them.
+    if "#" in text and text in SPREADSHEET_ERRORS:
+        return None
+    return normalize_text(text)
+
+
+def _parse_typed(parse: Parser, text: str) -> str | None:
+    if not text or text.isspace():
+        return ""
+    if text in SPREADSHEET_ERRORS:
+        return None
+    return parse(text)

@@ -59,7 +59,7 @@ def split_terms(text: str) -> list[str]:
 
     The terms are case-folded, and their accents are removed.
     """
-    terms: list[str] = []
+    terms = []
     for word in text.split():
         if word.isascii() and word.isalnum():  # Most words need neither the pattern nor Unicode tables.
             terms.append(word.lower())

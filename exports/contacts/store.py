@@ -10,8 +10,8 @@ from uuid import UUID
 
 from django.db import transaction
 from django.db.models import F
-from pydantic_core import to_json
 
+from exports.contacts.batches import compose_rows, format_numbers, pack_rows
 from exports.contacts.changes import Change, ChangeReader, Keys, Outcome, Saved, Stored
 from exports.contacts.fields import get_fields
 from exports.contacts.list_matches import find_postal_lists, match_contacts
@@ -32,23 +32,31 @@ Batching saves round trips. A larger batch takes more memory, and is no faster.
 MAX_ID_LENGTH: Final = 255
 
 _HASHES: Final = ", ".join(Identifiers._fields)
-_HASH_TYPES: Final = ", ".join(
-    f"{name} bigint[]" if name.endswith("_hashes") else f"{name} bigint" for name in Identifiers._fields
-)
+_HASH_TYPES: Final = {name: "bigint[]" if name.endswith("_hashes") else "bigint" for name in Identifiers._fields}
 _SET_HASHES: Final = ", ".join(f"{name} = given.{name}" for name in Identifiers._fields if name != "id_hash")
 
 # IS TRUE keeps the planner from reading all of the tenant's contacts, which it takes for none during a first import.
 _SELECT: Final = f"""
 SELECT originals, normalized, id, external_id IS NOT NULL, row_hash, keys_digest, {_HASHES}
-FROM contacts WHERE id_hash = ANY (%(hashes)b::bigint[]) AND (tenant_id = %(tenant_id)s) IS TRUE
+FROM contacts WHERE id_hash = ANY (%(hashes)s::bigint[]) AND (tenant_id = %(tenant_id)s) IS TRUE
 """
-_GIVEN: Final = f"""
-json_to_recordset(%(rows)s::json) AS given (
-    id bigint, originals text[], normalized text[], has_invalid boolean, row_hash bytea, is_changed boolean,
-    external_id text, search_terms text[], keys_digest bigint, {_HASH_TYPES})
-"""
+_VALUES: Final = {
+    "id": "bigint",
+    "originals": "text[]",
+    "normalized": "text[]",
+    "has_invalid": "boolean",
+    "row_hash": "bytea",
+    "is_changed": "boolean",
+}
+_VALUES_AND_KEYS: Final = {
+    **_VALUES,
+    "external_id": "text",
+    "search_terms": "text[]",
+    "keys_digest": "bigint",
+    **_HASH_TYPES,
+}
 _INSERT: Final = f"""
-WITH given AS (SELECT * FROM {_GIVEN}),
+WITH given AS ({compose_rows(_VALUES_AND_KEYS)}),
 inserted AS (
     INSERT INTO contacts (tenant_id, external_id, originals, normalized, has_invalid, row_hash, keys_digest, {_HASHES})
     SELECT %(tenant_id)s, external_id, originals, normalized, has_invalid, row_hash, keys_digest, {_HASHES} FROM given
@@ -62,15 +70,17 @@ _SET_VALUES: Final = """
 originals = given.originals, normalized = given.normalized, has_invalid = given.has_invalid, row_hash = given.row_hash,
 updated_at = CASE WHEN given.is_changed THEN clock_timestamp() ELSE contacts.updated_at END
 """
-_UPDATE_VALUES: Final = f"UPDATE contacts SET {_SET_VALUES} FROM {_GIVEN} WHERE contacts.id = given.id"
+# With a plain equality, the planner may choose a join that reads all contacts for each batch.
+_IS_GIVEN: Final = "contacts.id = ANY (ARRAY[given.id])"
+_UPDATE_VALUES: Final = f"UPDATE contacts SET {_SET_VALUES} FROM ({compose_rows(_VALUES)}) given WHERE {_IS_GIVEN}"
 # The lookup hashes come from the updated row, because a trigger adds its former email addresses.
 _UPDATE_VALUES_AND_KEYS: Final = f"""
 WITH updated AS (
     UPDATE contacts
     SET {_SET_VALUES}, {_SET_HASHES},
         keys_digest = given.keys_digest, external_id = given.external_id, deleted_at = NULL
-    FROM {_GIVEN}
-    WHERE contacts.id = given.id
+    FROM ({compose_rows(_VALUES_AND_KEYS)}) given
+    WHERE {_IS_GIVEN}
     RETURNING contacts.id, exports_lookup_hashes(contacts), array_to_tsvector(given.search_terms))
 INSERT INTO contact_lookups AS lookup (contact_id, hashes, search_terms)
 SELECT * FROM updated
@@ -92,14 +102,20 @@ SELECT {_HASHES} FROM deleted
 """
 
 
+class _Write(NamedTuple):
+    statement: str
+    parameters: dict[str, str]
+
+
 class Prepared(NamedTuple):
     """A parsed batch that has not been written. The dictionaries are keyed by external ID."""
 
+    changes: Sequence[Change]
     results: dict[str, Saved]
-    rows: dict[str, bytes]
-    """The rows of `_GIVEN`, already as JSON, because PostgreSQL is idle while `write()` runs Python."""
-    new_identifiers: dict[str, Identifiers]
+    new_keys: dict[str, Keys]
     """Only for the contacts whose keys were computed."""
+    writes: list[_Write]
+    """Planned in advance, because PostgreSQL is idle while `write()` runs Python."""
 
 
 class ContactWriter:
@@ -125,7 +141,7 @@ class ContactWriter:
     def load(self, external_ids: Sequence[str]) -> dict[str, Stored]:
         ids_by_hash = {self._hasher.hash_id(external_id): external_id for external_id in external_ids}
         found = {}
-        for row in self._execute(_SELECT, hashes=list(ids_by_hash)):
+        for row in self._execute(_SELECT, hashes=format_numbers(list(ids_by_hash))):
             originals, normalized, number, is_live, row_hash, keys_digest, *hashes = row
             # A stored array lacks the fields that were added after it was written.
             originals += self._no_values[len(originals) :]
@@ -142,41 +158,29 @@ class ContactWriter:
             ContactDataError: A change contains an unknown field.
         """
         absent = Stored(self._no_values, self._no_values)
-        # One step at a time for the whole batch is faster than all steps for one contact at a time.
-        results = [self._reader.read_values(change, stored.get(change.external_id, absent)) for change in changes]
-        all_keys = self._reader.read_keys(changes, results)
-
-        batch = Prepared({}, {}, {})
-        for change, saved in zip(changes, results, strict=True):
-            keys = all_keys.get(change.external_id)
-            batch.results[change.external_id] = saved
-            batch.rows[change.external_id] = _make_row(change, saved, keys)
-            if keys:
-                batch.new_identifiers[change.external_id] = keys.identifiers
-        return batch
+        results = {}
+        for change in changes:
+            before = stored.get(change.external_id, absent)
+            results[change.external_id] = self._reader.read_values(change, before)
+        new_keys = self._reader.read_keys(changes, list(results.values()))
+        return Prepared(changes, results, new_keys, _plan_writes(changes, results, new_keys))
 
     def write(self, batch: Prepared) -> list[Saved]:
         """Save a batch, except erased people, and return the results in the order of its changes."""
-        erased = self._screen(batch)
-        value_updates, key_updates, inserts = [], [], []
-        for external_id, saved in batch.results.items():
-            identifiers = batch.new_identifiers.get(external_id)
-            if identifiers is None:
-                value_updates.append(batch.rows[external_id])
-            elif identifiers.id_hash in erased:
-                saved.outcome = Outcome.ERASED
-                saved.number = None
-            elif saved.number:
-                key_updates.append(batch.rows[external_id])
-            else:
-                inserts.append(batch.rows[external_id])
+        writes = batch.writes
+        if erased := self._screen(batch):
+            for external_id, keys in batch.new_keys.items():
+                if keys.identifiers.id_hash in erased:
+                    batch.results[external_id].outcome = Outcome.ERASED
+                    batch.results[external_id].number = None
+            writes = _plan_writes(batch.changes, batch.results, batch.new_keys)
 
-        self._write_rows(_UPDATE_VALUES, value_updates)
-        self._write_rows(_UPDATE_VALUES_AND_KEYS, key_updates)
-        for external_id, number in self._write_rows(_INSERT, inserts):
-            batch.results[external_id].number = number
+        for statement, parameters in writes:
+            inserted = self._execute(statement, **parameters)
+            for external_id, number in inserted:
+                batch.results[external_id].number = number
 
-        with_new_keys = [batch.results[external_id] for external_id in batch.new_identifiers]
+        with_new_keys = [batch.results[external_id] for external_id in batch.new_keys]
         self._match_lists([saved.number for saved in with_new_keys if saved.number])
         return list(batch.results.values())
 
@@ -190,10 +194,10 @@ class ContactWriter:
     def _screen(self, batch: Prepared) -> set[int]:
         """Tell the linker about a batch's new identifiers, and return the ID hashes of the erased people in it."""
         changes = []
-        for external_id, after in batch.new_identifiers.items():
+        for external_id, keys in batch.new_keys.items():
             stored = batch.results[external_id].before
             before = stored.identifiers if stored.is_live else None
-            changes.append((before, after))
+            changes.append((before, keys.identifiers))
         return self._linker.screen(changes)
 
     def _match_lists(self, numbers: Collection[int]) -> None:
@@ -201,33 +205,38 @@ class ContactWriter:
             for postal_list in self._postal_lists:
                 match_contacts(postal_list, numbers)
 
-    def _write_rows(self, statement: str, rows: list[bytes]) -> list[Row]:
-        if not rows:
-            return []
-        items = b",".join(rows).decode()
-        return self._execute(statement, rows=f"[{items}]")
-
     def _execute(self, statement: str, **parameters: object) -> list[Row]:
         return execute(statement, {"tenant_id": self._tenant_id, **parameters}, prepare=False)
 
 
-def _make_row(change: Change, saved: Saved, keys: Keys | None) -> bytes:
-    """Return a row of `_GIVEN` as JSON. The columns that it omits are NULL."""
-    row: dict[str, object] = {
-        "id": saved.number,
-        "originals": saved.originals,
-        "normalized": saved.normalized,
-        "has_invalid": bool(saved.invalid),
-        "is_changed": saved.outcome is not Outcome.UNCHANGED,
-    }
-    if change.row_hash:
-        row["row_hash"] = "\\x" + change.row_hash.hex()
-    if keys:
-        row["external_id"] = change.external_id
-        row["search_terms"] = keys.search_terms
-        row["keys_digest"] = keys.digest
-        row.update(zip(Identifiers._fields, keys.identifiers, strict=True))
-    return to_json(row)
+def _plan_writes(changes: Sequence[Change], results: Mapping[str, Saved], new_keys: Mapping[str, Keys]) -> list[_Write]:
+    """Return the statements that save a batch, with their parameters."""
+    value_updates, key_updates, inserts = [], [], []
+    for change in changes:
+        saved = results[change.external_id]
+        if saved.outcome is Outcome.ERASED:
+            continue
+        # The rows are in the order of `_VALUES` and `_VALUES_AND_KEYS`.
+        is_changed = saved.outcome is not Outcome.UNCHANGED
+        values = (saved.number, saved.originals, saved.normalized, bool(saved.invalid), change.row_hash, is_changed)
+        keys = new_keys.get(change.external_id)
+        if keys is None:
+            value_updates.append(values)
+            continue
+        row = (*values, change.external_id, keys.search_terms, keys.digest, *keys.identifiers)
+        if saved.number:
+            key_updates.append(row)
+        else:
+            inserts.append(row)
+
+    writes = []
+    if value_updates:
+        writes.append(_Write(_UPDATE_VALUES, pack_rows(_VALUES, value_updates)))
+    if key_updates:
+        writes.append(_Write(_UPDATE_VALUES_AND_KEYS, pack_rows(_VALUES_AND_KEYS, key_updates)))
+    if inserts:
+        writes.append(_Write(_INSERT, pack_rows(_VALUES_AND_KEYS, inserts)))
+    return writes
 
 
 def is_valid_id(text: str) -> bool:

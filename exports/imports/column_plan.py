@@ -2,11 +2,11 @@
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cached_property
-from operator import itemgetter
 from typing import Final, NamedTuple
 
 from exports.choices import FieldType
 from exports.contacts.normalization import normalize_email, normalize_id
+from exports.contacts.parsing import make_getter
 from exports.contacts.store import is_valid_id
 from exports.imports.mapping import FALLBACK_TYPES
 from exports.imports.reading.import_settings import ImportSettings
@@ -89,7 +89,7 @@ class ColumnPlan:
     @cached_property
     def get_cells(self) -> Callable[[list[str]], Sequence[str]]:
         """A function that returns a row's ID, and then its cell for each of `columns`."""
-        return _make_getter(self._cell_indexes)
+        return make_getter(self._cell_indexes)
 
     def list_headers(self, field_type: FieldType) -> list[str]:
         return [column.header for column in self.columns if column.type == field_type]
@@ -107,7 +107,7 @@ class ColumnPlan:
         """Return the records without ignored columns. The time of the export would make every row look changed."""
         if not self.ignores_columns:
             return batch.records
-        get_used_cells = _make_getter(self._cell_indexes + self.code_indexes)
+        get_used_cells = make_getter(self._cell_indexes + self.code_indexes)
         return map(SEPARATOR.join, map(get_used_cells, batch.list_rows()))
 
     def describe(self, *, is_full: bool) -> str:
@@ -129,9 +129,3 @@ class ColumnPlan:
     @cached_property
     def _is_id_email(self) -> bool:
         return self.settings.id_column in self.list_headers(FieldType.EMAIL)
-
-
-def _make_getter(indexes: list[int]) -> Callable[[list[str]], Sequence[str]]:
-    if len(indexes) == 1:  # `itemgetter` would return the cell itself.
-        return lambda row: [row[indexes[0]]]
-    return itemgetter(*indexes)

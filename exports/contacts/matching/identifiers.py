@@ -19,7 +19,7 @@ from uuid import UUID
 
 import idna
 
-from exports.choices import FieldRole, FieldType, IdentifierKind
+from exports.choices import FieldType, IdentifierKind
 from exports.conf import get_settings
 from exports.contacts.fields import get_roles
 from exports.contacts.matching import release_1_0
