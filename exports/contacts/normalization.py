@@ -105,13 +105,16 @@ def normalize_text(text: str) -> str:
 def normalize_email(text: str) -> str | None:
     """Return `text` as a lowercase email address, or None if it is not exactly one valid address."""
     address = normalize_text(text)
-    is_valid = len(address) <= MAX_EMAIL_LENGTH and address.isprintable() and _EMAIL.fullmatch(address)
-    return address if is_valid else None
+    if len(address) <= MAX_EMAIL_LENGTH and address.isprintable() and _EMAIL.fullmatch(address):
+        return address
+    return None
 
 
 def normalize_id(text: str) -> str:
     """Return a contact ID as it is stored: in lower case if it is an email address, and otherwise unchanged."""
-    return ("@" in text and normalize_email(text)) or text
+    if "@" in text and (address := normalize_email(text)):
+        return address
+    return text
 
 
 def normalize_country(text: str) -> str | None:
@@ -131,11 +134,16 @@ def normalize_date(text: str, order: DateOrder = DateOrder.YMD) -> str | None:
         except ValueError:
             pass
     # Formatting libraries put a narrow no-break space before "PM", and direction marks between the parts.
-    text = " ".join((text if text.isascii() else text.translate(_DIRECTION_MARKS)).split())
+    if not text.isascii():
+        text = text.translate(_DIRECTION_MARKS)
+    text = " ".join(text.split())
+
     if match := _YEAR_FIRST.fullmatch(text):
         year, month, day = match.groups()
-    elif order != DateOrder.YMD and (match := _YEAR_LAST.fullmatch(text)):
-        day, month, year = match.groups() if order == DateOrder.DMY else match.group(2, 1, 3)
+    elif order == DateOrder.DMY and (match := _YEAR_LAST.fullmatch(text)):
+        day, month, year = match.groups()
+    elif order == DateOrder.MDY and (match := _YEAR_LAST.fullmatch(text)):
+        month, day, year = match.groups()
     else:
         return None
     try:
@@ -148,7 +156,10 @@ def normalize_number(text: str, decimal_separator: str = ".") -> str | None:
     """Return a number as a plain decimal without grouping or redundant zeros, such as -1234.5."""
     if text.isascii() and text.isdecimal() and len(text) <= MAX_NUMBER_LENGTH:
         return str(int(text))
-    text = " ".join((text if text.isascii() else text.translate(_NUMBER_SIGNS)).split())
+    if not text.isascii():
+        text = text.translate(_NUMBER_SIGNS)
+    text = " ".join(text.split())
+
     if len(text) > MAX_NUMBER_LENGTH or (not decimal_separator and _AMBIGUOUS_NUMBER.fullmatch(text)):
         return None
     match = _NUMBERS[decimal_separator or "."].fullmatch(text)
@@ -157,12 +168,15 @@ def normalize_number(text: str, decimal_separator: str = ".") -> str | None:
     sign, grouped, fraction = match.groups("")
     whole = int(re.sub(r"\D", "", grouped) or 0)
     number = f"{whole}.{fraction}".rstrip("0").removesuffix(".")
-    return f"-{number}" if sign == "-" and number != "0" else number
+    if sign == "-" and number != "0":
+        return f"-{number}"
+    return number
 
 
 def normalize_amount(text: str, decimal_separator: str = ".", currency: str = "") -> str | None:
     """Parse a number that may have the sign or code of `currency`. An amount in any other currency is invalid."""
-    if (number := normalize_number(text, decimal_separator)) is not None or len(text) > MAX_NUMBER_LENGTH:
+    number = normalize_number(text, decimal_separator)
+    if number is not None or len(text) > MAX_NUMBER_LENGTH:
         return number
     amount, currencies = split_currency(text)
     return normalize_number(amount, decimal_separator) if currency in currencies else None
@@ -170,15 +184,20 @@ def normalize_amount(text: str, decimal_separator: str = ".", currency: str = ""
 
 def is_ambiguous_number(text: str) -> bool:
     """Return whether a number or an amount, such as `1.000 €`, has a different value in each number format."""
-    return _AMBIGUOUS_NUMBER.fullmatch(split_currency(text[:MAX_NUMBER_LENGTH])[0].strip()) is not None
+    amount, _currencies = split_currency(text[:MAX_NUMBER_LENGTH])
+    return _AMBIGUOUS_NUMBER.fullmatch(amount.strip()) is not None
 
 
 def normalize_tags(text: str, separator: str = "") -> str | None:
     """Return the distinct tags in a cell, normalized like text, sorted, and one per line. For `[]`, that is ""."""
-    if (items := [text] if separator == "\n" else split_tags(text, separator)) is None:
+    items = [text] if separator == "\n" else split_tags(text, separator)
+    if items is None:
         return None
-    tags = {" ".join(line.split()) for line in normalize_text("\n".join(items)).splitlines()}
-    return "\n".join(sorted(tags - {""})) or (None if items else "")
+    lines = normalize_text("\n".join(items)).splitlines()
+    tags = {" ".join(line.split()) for line in lines} - {""}
+    if items and not tags:  # The cell has nothing but separators.
+        return None
+    return "\n".join(sorted(tags))
 
 
 def normalize_boolean(text: str) -> str | None:
@@ -217,18 +236,22 @@ def _simplify_country(name: str) -> str:
 
 
 def _list_country_names() -> list[tuple[str, str]]:
-    return [
-        (name, country.alpha_2)
-        for country in pycountry.countries
-        for attribute, name in country
-        if attribute in {"alpha_2", "alpha_3", "name", "common_name", "official_name"}
-    ]
+    """Return each English name and code in ISO 3166, with its country's alpha-2 code."""
+    names = []
+    for country in pycountry.countries:
+        for attribute, name in country:
+            if attribute in {"alpha_2", "alpha_3", "name", "common_name", "official_name"}:
+                names.append((name, country.alpha_2))
+    return names
 
 
 @cache
 def _english_countries() -> dict[str, str]:
-    aliases = [(name, code) for code, names in _COUNTRY_ALIASES.items() for name in names]
-    return {_simplify_country(name): code for name, code in _list_country_names() + aliases}
+    codes = {_simplify_country(name): code for name, code in _list_country_names()}
+    for code, aliases in _COUNTRY_ALIASES.items():
+        for alias in aliases:
+            codes[_simplify_country(alias)] = code
+    return codes
 
 
 @cache

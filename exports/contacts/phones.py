@@ -36,6 +36,8 @@ _OTHER_FORMS: Final = (
 )
 _MEXICAN_MOBILE: Final = re.compile(r"^\+?52[ (-]*1[ )-]*(?=(?:[ ()-]*\d){10}$)")
 """The 1 that Mexico's mobile numbers had until 2019, and that messaging services still write."""
+_NO_NUMBER: Final = "$^"
+"""A pattern that no number matches."""
 _MIN_UNPREFIXED_DIGITS: Final = 8
 _MIN_INTERNATIONAL_DIGITS: Final = 11
 
@@ -45,7 +47,9 @@ def normalize_phone(text: str, country: str = "") -> str | None:
 
     A national number needs `country`, an ISO alpha-2 code. Labels and extensions are dropped.
     """
-    numbers = _parse_all(text, country) if len(text) <= MAX_TEXT_LENGTH else []
+    if len(text) > MAX_TEXT_LENGTH:
+        return None
+    numbers = _parse_all(text, country)
     return numbers[0] if len(numbers) == 1 else None
 
 
@@ -59,9 +63,12 @@ def find_phones(text: str, country: str = "") -> list[str]:
 
 def list_forms(number: str) -> list[str]:
     """Return an E.164 number, and any other number that national rules make the same line."""
-    if not number.startswith(("+54", "+55")):
-        return [number]
-    return [number, *(match.expand(form) for pattern, form in _OTHER_FORMS if (match := pattern.fullmatch(number)))]
+    forms = [number]
+    if number.startswith(("+54", "+55")):
+        for pattern, other_form in _OTHER_FORMS:
+            if match := pattern.fullmatch(number):
+                forms.append(match.expand(other_form))
+    return forms
 
 
 def is_assigned(text: str) -> bool:
@@ -74,12 +81,14 @@ def _parse_all(text: str, country: str) -> list[str | None]:
     """Return one item for each part of `text` that should be a number. It is None if that part is invalid."""
     if _PLAIN.fullmatch(text) and (number := _parse_common(text.translate(_PUNCTUATION), country)):
         return [number]
+
     text = "".join(char for char in unicodedata.normalize("NFKC", text) if unicodedata.category(char) != "Cf")
     text = _EXTENSION.sub("", text.strip().removeprefix("'"))
     if match := _FLOAT.fullmatch(text):  # written by a program that took the number for a quantity
         text = match[1]
     if _MANGLED.search(text):
         return [None]
+
     pieces = _SEPARATOR.split(text)
     numbers: list[str | None] = []
     for piece in pieces:
@@ -117,6 +126,7 @@ def _parse(text: str, country: str, *, is_strict: bool) -> str | None:
         is_strict = True
     if number and number.italian_leading_zero:  # few plans have such numbers, but many placeholders do
         is_strict = True
+
     # Without a reason for doubt, accept number ranges that were assigned after the library's release.
     if number is None or not _is_possible(number) or (is_strict and not phonenumbers.is_valid_number(number)):
         return None
@@ -132,6 +142,7 @@ def _choose_reading(national: PhoneNumber | None, digits: str, calling_code: str
             return national
     international = _try_parse(f"+{digits}", "")
     if international and phonenumbers.is_valid_number(international):
+        # A foreign number without its plus sign would be a guess.
         return international if digits.startswith(calling_code) else None
     return national
 
@@ -165,16 +176,20 @@ def _get_plan(country: str) -> _Plan | None:
     if metadata is None or metadata.general_desc is None or metadata.country_code is None:
         return None
     code = str(metadata.country_code)
+    possible = set(metadata.general_desc.possible_length) - set(metadata.general_desc.possible_length_local_only)
+    lengths = frozenset(length for length in possible if len(code) + length <= MAX_DIGITS)
+
+    # Where countries share a calling code, libphonenumber checks the lengths of the main one.
     main_country = phonenumbers.region_code_for_country_code(metadata.country_code)
-    main = _get_plan(main_country) if main_country != country else None
-    lengths = set(metadata.general_desc.possible_length) - set(metadata.general_desc.possible_length_local_only)
+    if main_country != country and (main_plan := _get_plan(main_country)):
+        lengths = main_plan.lengths
     return _Plan(
         calling_code=code,
         has_trunk_zero=metadata.national_prefix == "0",
-        lengths=main.lengths if main else frozenset(each for each in lengths if len(code) + each <= MAX_DIGITS),
-        national_number=re.compile(metadata.general_desc.national_number_pattern or "$^"),
-        trunk_prefix=re.compile(metadata.national_prefix_for_parsing or "$^"),
-        international_prefix=re.compile(metadata.international_prefix or "$^"),
+        lengths=lengths,
+        national_number=re.compile(metadata.general_desc.national_number_pattern or _NO_NUMBER),
+        trunk_prefix=re.compile(metadata.national_prefix_for_parsing or _NO_NUMBER),
+        international_prefix=re.compile(metadata.international_prefix or _NO_NUMBER),
     )
 
 
@@ -187,6 +202,7 @@ def _parse_common(digits: str, country: str) -> str | None:
     """Parse a number that needs no rewriting, many times faster than `_parse`. Return None for any other."""
     if digits.startswith("+"):
         plans = _get_plans_by_calling_code()
+        # A calling code has one to three digits, and none is the start of another.
         plan = plans.get(digits[1:2]) or plans.get(digits[1:3]) or plans.get(digits[1:4])
         if plan is None:
             return None
@@ -198,8 +214,9 @@ def _parse_common(digits: str, country: str) -> str | None:
         if plan.has_trunk_zero and not digits.startswith("0"):
             return None
         national = digits
+
     if prefix := plan.trunk_prefix.match(national):
-        if prefix[0] != "0" or prefix.lastindex:
+        if prefix[0] != "0" or prefix.lastindex:  # A group means that the plan rewrites the number.
             return None
         national = national[1:]
     if len(national) in plan.lengths and national[0] != "0" and plan.national_number.fullmatch(national):

@@ -83,9 +83,10 @@ def search_contacts(tenant_id: UUID, text: str, limit: int) -> list[Contact]:
     # Ordered, for the same reason as _SEARCH.
     found: list[Contact] = list(exact.order_by("updated_at")[:limit])
 
-    phone = _PHONE.fullmatch(text)
-    words = re.sub(r"\(0\)|\D", "", phone[2]) if phone else text
-    found += [each for each in find_by_name(tenant_id, words, "", limit) if each not in found]
+    words = text
+    if phone := _PHONE.fullmatch(text):  # A phone number's search term is its digits in E.164.
+        words = re.sub(r"\(0\)|\D", "", phone[2])
+    found += [contact for contact in find_by_name(tenant_id, words, "", limit) if contact not in found]
     return found[:limit]
 
 
@@ -95,15 +96,18 @@ def find_by_name(tenant_id: UUID, name: str, postal_code: str, limit: int) -> li
     conditions = []
     if terms := split_terms(name)[:MAX_SEARCH_TERMS]:
         source = _CONTACTS_BY_LOOKUP
-        conditions.append(sql.SQL("search_terms @@ {}::tsquery").format(" & ".join(map(_quote_term, terms))))
+        all_terms = " & ".join(map(_quote_term, terms))
+        conditions.append(sql.SQL("search_terms @@ {}::tsquery").format(all_terms))
     if code := read_postal_code(postal_code):
-        if (field := get_roles(get_fields(tenant_id)).get(FieldRole.POSTAL_CODE)) is None:
+        field = get_roles(get_fields(tenant_id)).get(FieldRole.POSTAL_CODE)
+        if field is None:
             return []
         # The pattern allows for what `read_postal_code()` removes.
         pattern = rf"^[a-z]{{0,3}}0*{code}(\d{{4}}|\D{{3,}})?$"
         conditions.append(sql.SQL("translate(lower({}), ' -.', '') ~ {}").format(original_sql(field), pattern))
     if not conditions:
         return []
+
     query = _SEARCH.format(source, tenant_id, sql.SQL(" AND ").join(conditions), limit)
     numbers = [number for (number,) in execute(query.as_string(), prepare=False)]
     return sorted(Contact.objects.filter(id__in=numbers), key=str)

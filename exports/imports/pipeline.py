@@ -234,9 +234,12 @@ class Pipeline:
                 lines[external_id] = line
                 changes[external_id] = self._make_change(line, external_id, values, row, row_hash)
 
+        # A full import must not delete a contact just because its row is unreadable.
         stored = writer.load([*changes, *unreadable_ids])
         for external_id in stored.keys() & unreadable_ids:
             self._unreadable.add(stored[external_id].number)
+
+        # An earlier batch, or an unchanged row, may have had the same ID.
         for external_id, contact in stored.items():
             if contact.number in self._imported and external_id in changes:
                 change = changes.pop(external_id)
@@ -278,7 +281,11 @@ class Pipeline:
 
     def _resolve_absent(self, values: dict[str, str]) -> dict[str, str]:
         """Handle the keys that a JSON object lacks. A full import clears their fields, and a merge leaves them."""
-        return {key: text.replace(ABSENT, "") for key, text in values.items() if self._is_full or text != ABSENT}
+        resolved = {}
+        for key, text in values.items():
+            if self._is_full or text != ABSENT:
+                resolved[key] = text.replace(ABSENT, "")
+        return resolved
 
     def _make_change(
         self, line: int, external_id: str, values: dict[str, str], row: list[str], row_hash: bytes
@@ -293,7 +300,7 @@ class Pipeline:
             if text == ABSENT:
                 continue
             first, _, more = text.strip().partition(VALUE_SEPARATOR)
-            if more or key in chosen:
+            if more or key in chosen:  # A source with room for several values is taken to give them all.
                 complete.append(key)
             if not chosen.get(key):
                 chosen[key] = first

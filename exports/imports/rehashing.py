@@ -30,6 +30,7 @@ def rehash_contacts(report: Callable[[str], object]) -> None:
         with changing_contacts(store.tenant_id) as linker:
             if store.has_legacy_hashes:
                 _upgrade_from_release_1_0(store.tenant_id, report)
+
             writer = ContactWriter(store.tenant_id, DEFAULT_OPTIONS, linker)
             contacts = Contact.objects.filter(tenant_id=store.tenant_id).order_by("external_id")
             external_ids = contacts.values_list("external_id", flat=True)
@@ -37,6 +38,7 @@ def rehash_contacts(report: Callable[[str], object]) -> None:
             while batch := list(external_ids.filter(external_id__gt=after)[:BATCH_SIZE]):
                 writer.save([Change(str(external_id), {}) for external_id in batch])
                 after = str(batch[-1])
+
             for target in find_postal_lists(store.tenant_id):
                 match_all_contacts(target, checkpoint=lambda: None)
             ContactStore.objects.filter(tenant_id=store.tenant_id).update(hashed_revision=F("revision"))
@@ -57,12 +59,10 @@ def _assign_new_roles(tenant_id: UUID, report: Callable[[str], object]) -> None:
     fields = get_fields(tenant_id)
     for field in fields.values():
         # A house number was often taken for a number. Only its original text is read.
-        could_be_text = field.type in {FieldType.TEXT, FieldType.NUMBER} and field.key != EXTERNAL_ID
-        if (
-            could_be_text
-            and not field.role
-            and (role := suggest_role(field.label, FieldType.TEXT, fields)) in _NEW_ROLES
-        ):
+        if field.role or field.key == EXTERNAL_ID or field.type not in {FieldType.TEXT, FieldType.NUMBER}:
+            continue
+        role = suggest_role(field.label, FieldType.TEXT, fields)
+        if role in _NEW_ROLES:
             field.role = str(role)
             field.save(update_fields=["role"])
             report(f"The field {field.label} now has the role {FieldRole(field.role).label}.")

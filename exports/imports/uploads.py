@@ -35,7 +35,8 @@ def store_upload(import_id: UUID, file: IO[bytes]) -> int:
     Call this in the same transaction that sets `ContactImport.size`.
     """
     file.seek(0)
-    for index, data in enumerate(iter(partial(file.read, CHUNK_BYTES), b"")):
+    chunks = iter(partial(file.read, CHUNK_BYTES), b"")
+    for index, data in enumerate(chunks):
         execute(_INSERT, {"id": import_id, "index": index, "data": data})
     return file.tell()
 
@@ -61,7 +62,9 @@ def find_problem_rows(import_id: UUID) -> QuerySet[ContactImportChunk]:
 
 def read_excerpt(import_id: UUID) -> dict[str, Any]:
     chunk = ContactImportChunk.objects.filter(contact_import_id=import_id, index=_EXCERPT_INDEX).first()
-    return dict(json.loads(bytes(chunk.data))) if chunk else {}
+    if chunk is None:
+        return {}
+    return dict(json.loads(bytes(chunk.data)))
 
 
 class _ChunkReader(io.RawIOBase):

@@ -5,8 +5,9 @@ The results are a stored format; see the package's docstring.
 """
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable
 from functools import lru_cache
+from itertools import chain
 from string import ascii_lowercase
 from typing import Final, NamedTuple
 
@@ -26,7 +27,7 @@ MAX_RANGE: Final = 10
 
 _WORDS: Final = load_words("addresses")
 _TABLES: Final = ("final_street_types", "other_street_types", "directions", "unit_words", "other_words")
-_STANDARD_FORMS: Final = index_spellings(*(_WORDS[each] for each in _TABLES))
+_STANDARD_FORMS: Final = index_spellings(*(_WORDS[table] for table in _TABLES))
 _FINAL_TYPES: Final = frozenset(_WORDS["final_street_types"])
 _TYPES: Final = _FINAL_TYPES | frozenset(_WORDS["other_street_types"])
 _FRENCH_TYPES: Final = frozenset(_WORDS["french_street_types"])
@@ -130,7 +131,7 @@ def read_street(street: str, house_number: str = "", second_line: str = "") -> S
 def _read_simple_street(line: str) -> Street | None:
     """Read a line that has only a street's name and a house number. Return None for any other line.
 
-    This is a shortcut for the most common form. It gives the result of `_read_any_street()` in a third of the time.
+    This is a shortcut for the most common form. It gives the result of `_read_any_street()`, but faster.
     """
     match = _NUMBER_THEN_NAME.fullmatch(line) or _NAME_THEN_NUMBER.fullmatch(line)
     if match is None or _PHRASE.search(line):
@@ -157,16 +158,19 @@ def _read_simple_street(line: str) -> Street | None:
 
 @lru_cache(maxsize=8_192)
 def _read_any_street(text: str) -> Street:
+    """Read an address's standardized lines, which commas separate."""
     lines = _split_lines(text)
     if (position := _find_street(lines)) is None:
-        return Street(name=_join([word for line in lines for word in line]))
+        return Street(name=_join(chain(*lines)))
+
     line = lines.pop(position)
     number, name, leftovers = _split_street(line, lines)
     is_english = not _FINAL_TYPES.isdisjoint(name)
     others = [words for words in leftovers + lines if words]
     if number and not is_english and len(others) == 1 and "".join(others[0]) in _LETTERS:  # Dutch "12", "A"
         number += others.pop()[0]
-    number, unit_words = _split_number(number, name, is_unit_first=is_english and not _is_number(line[-1]))
+    is_unit_first = is_english and not _is_number(line[-1])
+    number, unit_words = _split_number(number, name, is_unit_first=is_unit_first)
     number = number.lstrip("0")
 
     other_words = []
@@ -175,8 +179,7 @@ def _read_any_street(text: str) -> Street:
             unit_words += _drop_sign(words)
         else:
             other_words += words
-    # Sorted, so that "2nd floor" is "floor 2".
-    unit = _join(sorted((word.lstrip("0") or word for word in unit_words), key=_UNIT_WORDS.__contains__))
+    unit = _join_unit(unit_words)
     rest = _join(other_words)
 
     if number:
@@ -213,17 +216,20 @@ def read_postal_code(text: str, language: str = "") -> str:
     """
     if not (text.isascii() and text.isdigit()):
         text = standardize(text).strip()
-        text = squeeze(match[match.lastindex or 0] if (match := _POSTAL_CODE_START.match(text)) else text)
+        if match := _POSTAL_CODE_START.match(text):
+            text = "".join(match.groups(""))  # Each alternative has one group.
+        text = squeeze(text)
     elif language == "en" and len(text) == _ZIP_PLUS_4_LENGTH - 1:
         text = text.zfill(_ZIP_PLUS_4_LENGTH)
     if match := _POSTAL_CODE_FORMS.fullmatch(text):
-        text = match[match.lastindex or 0]
+        text = "".join(match.groups(""))
     return text.lstrip("0")
 
 
 @lru_cache(maxsize=8_192)
 def read_city(text: str) -> str:
-    return fold_digraphs(_join([word for line in _split_lines(standardize(text)) for word in line]))
+    lines = _split_lines(standardize(text))
+    return fold_digraphs(_join(chain(*lines)))
 
 
 def _standardize_line(text: str) -> str:
@@ -255,6 +261,7 @@ def _split_lines(text: str) -> list[_Words]:
     for notation, standard in _NUMBER_NOTATIONS:
         if notation.search(text):  # faster than a substitution that finds nothing
             text = notation.sub(standard, text)
+
     words = _standardize_words(_TOKEN.findall(text))
     lines: list[_Words] = [[]]
     while words:
@@ -267,13 +274,15 @@ def _split_lines(text: str) -> list[_Words]:
             lines.append([])
         elif word not in _OPTIONAL:
             lines[-1].append(word)
-    return [_expand_initial(each) for each in lines if each]
+    return [_expand_initial(line) for line in lines if line]
 
 
 def _expand_initial(words: _Words) -> _Words:
-    index = int(_is_number(words[0]))
-    if len(words) > index + 1 and words[index] in _INITIALS and _FINAL_TYPES.isdisjoint(words):
-        words[index] = _INITIALS[words[index]] if _is_name(words[index + 1]) else words[index]
+    """Spell out a kind of street that is one letter before the name, as in "C/ Mayor" and "5 r Victor Hugo"."""
+    index = 1 if _is_number(words[0]) else 0
+    is_initial = len(words) > index + 1 and words[index] in _INITIALS
+    if is_initial and _is_name(words[index + 1]) and _FINAL_TYPES.isdisjoint(words):
+        words[index] = _INITIALS[words[index]]
     return words
 
 
@@ -286,28 +295,40 @@ def _standardize_words(written: _Words) -> _Words:
 
 @lru_cache(maxsize=8_192)
 def _standardize_word(word: str) -> tuple[str, ...]:
-    compound = None if word in _STANDARD_FORMS else _COMPOUND.fullmatch(word)
-    return tuple(
-        _STANDARD_FORMS.get(each, each) for each in (compound.groups() if compound else [word.replace(" ", "")])
-    )
+    """Return a word's standard form. A compound such as "hauptstrasse" becomes two words."""
+    if word in _STANDARD_FORMS:
+        return (_STANDARD_FORMS[word],)
+    if compound := _COMPOUND.fullmatch(word):
+        start, ending = compound.groups()
+        return _STANDARD_FORMS.get(start, start), _STANDARD_FORMS.get(ending, ending)
+    return (word.replace(" ", ""),)  # as in "12 bis"
 
 
 def _find_street(lines: list[_Words]) -> int | None:
     """Return which line most looks like a street. A building's name, such as "Rose Court", comes before it."""
-    named = [index for index, each in enumerate(lines) if _can_be_street(each)]
-    numbered = [index for index in named if any(map(_is_number, lines[index]))] or named
-    # Neither a post office box nor the address of someone who takes mail may displace the street.
-    others = (index for index, each in enumerate(lines) if "box" in each or "careof" in each)
-    end = next((index for index in others if numbered and index > numbered[0]), len(lines))
-    typed = [index for index in numbered if index < end and not _TYPES.isdisjoint(lines[index])]
-    return typed[-1] if typed else next(iter(numbered), None)
+    candidates = [index for index, line in enumerate(lines) if _can_be_street(line)]
+    if not candidates:
+        return None
+    if numbered := [index for index in candidates if any(map(_is_number, lines[index]))]:
+        candidates = numbered
+
+    best = candidates[0]
+    for index in range(best + 1, len(lines)):
+        # Neither a post office box nor the address of someone who takes mail may displace the street.
+        if "box" in lines[index] or "careof" in lines[index]:
+            break
+        if index in candidates and not _TYPES.isdisjoint(lines[index]):
+            best = index
+    return best
 
 
 def _can_be_street(words: _Words) -> bool:
-    if _drop_sign(words) != words:
+    if _has_sign(words):
         return False
-    is_grid = _is_number(words[0]) and sum(each in _DIRECTIONS for each in words) > 1  # as in "100 N 200 E"
-    return is_grid or any(map(_is_name, words))
+    if any(map(_is_name, words)):
+        return True
+    directions = [word for word in words if word in _DIRECTIONS]
+    return _is_number(words[0]) and len(directions) > 1  # a grid, as in "100 N 200 E"
 
 
 def _split_street(words: _Words, lines: list[_Words]) -> tuple[str, _Words, list[_Words]]:
@@ -318,12 +339,14 @@ def _split_street(words: _Words, lines: list[_Words]) -> tuple[str, _Words, list
     numbers = [index for index, word in enumerate(words) if _is_number(word)]
     if not numbers:
         return _take_number(lines), words, []
+
     # In "Straße des 17. Juni 5" the last number counts, and in "Calle Mayor 5 3 B" the first of the last run.
     start = 0 if numbers[0] == 0 else numbers[-1]
     while start - 1 in numbers:
         start -= 1
     before, number, after = words[:start], words[start], words[start + 1 :]
     is_leading = not before or not _FINAL_TYPES.isdisjoint(after)
+
     # The number may be part of the name, as in "Via 25 Aprile, 12" and "Calle 45 #12".
     is_in_name = not is_leading and (_GENERIC.issuperset(before) or (after and _is_name(after[0])))
     if is_in_name and "box" not in before and (alone := _take_number(lines)):
@@ -332,8 +355,10 @@ def _split_street(words: _Words, lines: list[_Words]) -> tuple[str, _Words, list
         number += after.pop(0)
     if not is_leading:
         return number, before, [after]
-    end = next((index for index in range(2, len(after)) if _starts_unit(after, index)), len(after))
-    return number, after[:end], [before, after[end:]]
+    for end in range(2, len(after)):
+        if _starts_unit(after, end):
+            return number, after[:end], [before, after[end:]]
+    return number, after, [before]
 
 
 def _split_number(number: str, name: _Words, *, is_unit_first: bool) -> tuple[str, _Words]:
@@ -341,26 +366,39 @@ def _split_number(number: str, name: _Words, *, is_unit_first: bool) -> tuple[st
     if ends := _RANGE.fullmatch(number):
         step = int(ends[2]) - int(ends[1])
         is_queens = is_unit_first and (step <= 0 or name[0][0].isdigit())  # as in "34-12 36th St"
-        if is_queens or (0 < step <= MAX_RANGE and step % 2 == 0 and len(ends[1]) == len(ends[2])):
+        # The numbers on one side of a street are all odd or all even.
+        is_range = 0 < step <= MAX_RANGE and step % 2 == 0 and len(ends[1]) == len(ends[2])
+        if is_queens or is_range:
             return number, []
     parts = _NUMBER_SEPARATOR.split(number)
-    return (parts[-1], parts[:-1]) if is_unit_first else (parts[0], parts[1:])
+    if is_unit_first:
+        return parts[-1], parts[:-1]
+    return parts[0], parts[1:]
 
 
 def _is_number_suffix(words: _Words, *, is_leading: bool) -> bool:
     """Return whether the first of the words after a house number belongs to it, as in "12 A Mill Rd"."""
-    return words[0] in _LETTERS and not (is_leading and (words[0] in _GENERIC or _GENERIC.issuperset(words[1:])))
+    if words[0] not in _LETTERS:
+        return False
+    if not is_leading:
+        return True
+    # The letter is a direction in "12 N Mill Rd", and the street's name in "12 K St".
+    return words[0] not in _GENERIC and not _GENERIC.issuperset(words[1:])
 
 
 def _starts_unit(words: _Words, index: int) -> bool:
     """Return whether a unit without a sign follows the street's name at `index`, as in "Mill Rd NW 4B"."""
-    last = index - 2 if words[index - 1] in _DIRECTIONS else index - 1
-    return last > 0 and words[last] in _FINAL_TYPES and words[index] not in _DIRECTIONS and _is_unit_part(words[index])
+    if words[index] in _DIRECTIONS or not _is_unit_part(words[index]):
+        return False
+    end_of_name = index - 1
+    if words[end_of_name] in _DIRECTIONS:
+        end_of_name -= 1
+    return end_of_name > 0 and words[end_of_name] in _FINAL_TYPES
 
 
 def _take_number(lines: list[_Words]) -> str:
     """Remove and return a house number that stands alone, as in "Via Roma, 12" or else in "Calle Mayor #12"."""
-    for line in sorted(lines, key=lambda each: each[0] == "#"):
+    for line in sorted(lines, key=lambda words: words[0] == "#"):  # those with a sign last
         number, *after = _drop_sign(line) if line[0] == "#" else line
         if _is_number(number):
             if after and _is_number_suffix(after, is_leading=False):
@@ -372,8 +410,19 @@ def _take_number(lines: list[_Words]) -> str:
 
 def _drop_repeated_floor(lines: list[_Words]) -> list[_Words]:
     """Remove a floor that the unit's number already gives, as in "Suite 400, 4th Floor"."""
-    floors = {line[1][:-2] for line in lines if _drop_sign(line) != line and line[1].isdigit()} - {""}
-    return [line for line in lines if "fl" not in line or _join([each for each in line if each != "fl"]) not in floors]
+    implied_floors = set()
+    for line in lines:
+        if _has_sign(line) and line[1].isdigit() and (hundreds := line[1][:-2]):
+            implied_floors.add(hundreds)
+
+    kept = []
+    for line in lines:
+        if "fl" in line:
+            floor = _join(word for word in line if word != "fl")
+            if floor in implied_floors:
+                continue
+        kept.append(line)
+    return kept
 
 
 def _get_direction(name: _Words) -> str:
@@ -407,20 +456,31 @@ def _drop_words(name: _Words, unwanted: frozenset[str]) -> _Words:
     return [word for word in name if word not in unwanted]
 
 
-def _join(words: Sequence[str]) -> str:
+def _join(words: Iterable[str]) -> str:
     """Join words without spaces, so that "Mill Road" is "Millroad". Numbers stay apart, and "5th" is "5"."""
     text = ""
     for word in words:
-        if not word[0].isdigit():
-            text += word
-            continue
-        if text[-1:].isdigit():
+        is_numeric = word[0].isdigit()
+        if is_numeric and text[-1:].isdigit():
             text += "/"
-        if ordinal := _ORDINAL.fullmatch(word):
+        if is_numeric and (ordinal := _ORDINAL.fullmatch(word)):
             text += ordinal[1]
         else:
             text += word.replace("-", "/")
     return text
+
+
+def _join_unit(words: _Words) -> str:
+    """Join a unit's words with its labels first, so that "2nd floor" is "floor 02"."""
+    labels, kinds = [], []
+    for word in words:
+        if word in _UNIT_WORDS:
+            kinds.append(word)
+        elif unpadded := word.lstrip("0"):
+            labels.append(unpadded)
+        else:
+            labels.append(word)
+    return _join(labels + kinds)
 
 
 def _is_number(word: str) -> bool:
@@ -433,12 +493,19 @@ def _is_label(word: str) -> bool:
 
 
 def _can_follow_sign(word: str) -> bool:
-    return _is_label(word) or (len(word) <= len("aa") and word.isascii() and word.isalpha() and word not in _GENERIC)
+    """Return whether a word after "Apt" or the like names a unit. There, two letters such as "PH" can too."""
+    if _is_label(word):
+        return True
+    return len(word) <= len("ph") and word.isascii() and word.isalpha() and word not in _GENERIC
+
+
+def _has_sign(line: _Words) -> bool:
+    """Return whether a line starts with a phrase like "Apt 4"."""
+    return line[0] in _UNIT_SIGNS and len(line) > 1 and _can_follow_sign(line[1])
 
 
 def _drop_sign(line: _Words) -> _Words:
-    """Return a line without the sign of a phrase like "Apt 4"."""
-    return line[1:] if line[0] in _UNIT_SIGNS and len(line) > 1 and _can_follow_sign(line[1]) else line
+    return line[1:] if _has_sign(line) else line
 
 
 def _is_unit(line: _Words) -> bool:

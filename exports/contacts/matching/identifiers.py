@@ -445,8 +445,12 @@ def find_emails(text: str) -> list[str]:
     if _PLAIN_ADDRESS.fullmatch(text):
         return [text]
     text = unicodedata.normalize("NFKC", remove_invisible(text)).lower().translate(_QUOTES)
-    matches = (_ADDRESS.match(word) for word in _ADDRESS_SEPARATOR.split(text) if "@" in word)
-    return [f"{match[1]}@{_encode_domain(match[2])}" for match in matches if match]
+    addresses = []
+    for word in _ADDRESS_SEPARATOR.split(text):
+        if "@" in word and (match := _ADDRESS.match(word)):
+            local_part, domain = match.groups()
+            addresses.append(f"{local_part}@{_encode_domain(domain)}")
+    return addresses
 
 
 def remove_invisible(text: str) -> str:

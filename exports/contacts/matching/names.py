@@ -119,36 +119,47 @@ def _list_tones(text: str) -> str:
 
 def _read_columns(full_name: str, given_name: str, family_name: str) -> Name:
     given, family = _split(given_name), _split(family_name)
-    if not (given and family):
-        full = _split(full_name)
-        if not full or set(given + family) <= set(full):
-            return _read_full_name(full_name if full else given_name if given else family_name)
-        given, family = given or full, family or full
-    return _assemble(given, family)
+    if given and family:
+        return _assemble(given, family)
+
+    full = _split(full_name)
+    if not full:  # The only filled column may hold the whole name.
+        return _read_full_name(given_name if given else family_name)
+    if set(given + family) <= set(full):
+        return _read_full_name(full_name)
+    # The column of the full name holds only the missing part.
+    if given:
+        return _assemble(given, full)
+    return _assemble(full, family)
 
 
 def _read_full_name(text: str) -> Name:
-    before, _, after = _DOTTED_DEGREE.sub(lambda match: match[0].replace(".", ""), text).partition(",")
+    text = _DOTTED_DEGREE.sub(lambda match: match[0].replace(".", ""), text)
+    before, _, after = text.partition(",")
     family, given = _split(before), _split(after)
-    if family and not _SUFFIXES.issuperset(given):
+    if family and not _SUFFIXES.issuperset(given):  # "Adler, Ann", but not "Ann Adler, Jr"
         given, suffixes = _cut_suffixes(given)
         titles, family = _cut_titles(family, keep=1)
         return _assemble(titles + given, family + suffixes)
+
     words, suffixes = _cut_suffixes(family + given)
     if not words:
         return Name()
     if _FAMILY_FIRST.fullmatch(words[0]):
         return _assemble(words[1:], words[:1])
+
+    # The family name is the last word, with the particles before it.
     start = len(words) - 1
     while start and words[start - 1] in _PARTICLES:
         start -= 1
     name = _assemble(words[:start], words[start:] + suffixes)
-    return name._replace(other_stems=name.other_stems + _list_other_readings(_cut_titles(words, keep=1)[1]))
+    _titles, untitled = _cut_titles(words, keep=1)
+    return name._replace(other_stems=name.other_stems + _list_other_readings(untitled))
 
 
 def _list_other_readings(words: tuple[str, ...]) -> _Stems:
     """Return the stems if the family name is not last, as in "M García López" and "Petrov Sergei Ivanovich"."""
-    stems = [get_stem(each, STEM_LENGTH) for each in words if each not in _PARTICLES and each not in _CONJUNCTIONS]
+    stems = [get_stem(word, STEM_LENGTH) for word in words if word not in _PARTICLES and word not in _CONJUNCTIONS]
     match stems:
         case [first, second, *_, last_but_one, _]:  # The first word may be a title, such as "Doña" or "D.".
             readings = [(first, last_but_one), (second, last_but_one), (second, first)]
@@ -171,8 +182,11 @@ def _assemble(given_words: tuple[str, ...], family_words: tuple[str, ...]) -> Na
     if not family.text.isascii() and _FAMILY_FIRST.fullmatch(family.text):
         # Such a name is often written without a space, so the stems must not depend on where it is divided.
         whole = family.text + given.text
-        others = (given.text + family.text, family.text) if given.text else ()
-        return Name(whole, family.text, whole, whole, weak_stems=tuple(zip(others, others, strict=True)))
+        name = Name(whole, family.text, given_stem=whole, family_stem=whole)
+        if not given.text:
+            return name
+        swapped = given.text + family.text
+        return name._replace(weak_stems=((swapped, swapped), (family.text, family.text)))
 
     other_stems: _Stems = ()
     for stem in given.other_stems:
@@ -196,11 +210,15 @@ def _read_given_name(words: tuple[str, ...]) -> _GivenName:
 
     stem = get_stem(given[0], STEM_LENGTH)
     names = [word for word in given if len(word) > 1 and word not in _BEFORE_NAMES]
-    formal_names = [formal for name in names for formal in _list_formal_names(name)]
+    formal_names = []
+    for name in names:
+        formal_names += _list_formal_names(name)
+
     # Unlike a middle initial, that in "J & A Adler" or "Executors of Mrs A Adler" starts a person's name.
     initials = [word for before, word in pairwise(given) if len(word) == 1 and before in _BEFORE_NAMES]
     if _JOINED_INITIALS.fullmatch(given[0]):
         initials.append(given[0][0])
+
     other_stems |= {get_stem(word, STEM_LENGTH) for word in names + formal_names + initials} - {stem}
     weak_stems = {formal[0] for formal in formal_names} - {stem[0]}  # Bob may sign as "R".
     # With only an initial, the title is all that tells Mr A Adler from Mrs A Adler.
@@ -242,12 +260,18 @@ def _split(text: str) -> tuple[str, ...]:
 def _cut_titles(words: tuple[str, ...], keep: int) -> tuple[tuple[str, ...], tuple[str, ...]]:
     """Return the titles at the start of `words`, as in "Mr and Mrs", and the rest, which has at least `keep` words."""
     count = 0
-    for word, following in zip(words[: len(words) - keep], (*words[1:], ""), strict=False):
-        is_between_titles = count and word in _CONJUNCTIONS and following in _TITLES
-        if not (word in (_TITLE_ENDINGS if count else _TITLES) or is_between_titles):
-            break
+    while count < len(words) - keep and _is_in_title(words, count):
         count += 1
     return words[:count], words[count:]
+
+
+def _is_in_title(words: tuple[str, ...], index: int) -> bool:
+    """Return whether the word at `index` is part of a title, given that all words before it are."""
+    word = words[index]
+    if index == 0:
+        return word in _TITLES
+    precedes_title = index + 1 < len(words) and words[index + 1] in _TITLES
+    return word in _TITLE_ENDINGS or (word in _CONJUNCTIONS and precedes_title)
 
 
 def _cut_suffixes(words: tuple[str, ...]) -> tuple[tuple[str, ...], tuple[str, ...]]:

@@ -104,6 +104,7 @@ def _list_other_names(name: Name, street: Street, code: str) -> list[NearKey]:
 
 
 def list_phone_keys(name: Name, phone_hashes: Iterable[int]) -> list[NearKey]:
+    """Return the keys of a name with each of the person's phone numbers."""
     if not name.given_stem:
         return []
     keys = []
@@ -138,4 +139,7 @@ def list_address_keys(street: Street, code: str, unit: str) -> list[NearKey]:
 
 
 def _pair(first: str, second: str) -> str:
-    return f"{first}&{second}" if first < second else f"{second}&{first}"
+    """Join two stems in alphabetical order, so that swapped names have the same key."""
+    if first < second:
+        return f"{first}&{second}"
+    return f"{second}&{first}"

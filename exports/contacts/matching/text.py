@@ -59,7 +59,12 @@ def load_words(name: str) -> dict[str, Any]:
 
 def index_spellings(*tables: Mapping[str, Iterable[str]]) -> dict[str, str]:
     """Return the standard form of each spelling, given tables of `{standard form: other spellings}`."""
-    return {each: standard for table in tables for standard, others in table.items() for each in (standard, *others)}
+    standard_forms = {}
+    for table in tables:
+        for standard, others in table.items():
+            for spelling in (standard, *others):
+                standard_forms[spelling] = standard
+    return standard_forms
 
 
 @lru_cache(maxsize=4_096)
@@ -69,4 +74,10 @@ def _simplify(char: str) -> str:
     category = unicodedata.category(char)
     if category == "Nd":
         return str(unicodedata.digit(char))
-    return char if category[0] in "LMN" else {"Cf": "", "Pd": "-"}.get(category, " ")
+    if category[0] in "LMN":  # letters, marks and other numbers
+        return char
+    if category == "Cf":  # invisible characters
+        return ""
+    if category == "Pd":  # dashes
+        return "-"
+    return " "

@@ -167,7 +167,7 @@ def open_reader(file: IO[bytes], settings: ImportSettings, on_wait: Callable[[],
             failure = "The file is not a readable XLSX workbook, ZIP or gzip archive. It may be damaged or incomplete."
             for part in _run_parser("exports.imports.reading.archives.unpack", file, failure, on_wait):
                 content.write(base64.b64decode(part))
-            if content.tell():
+            if content.tell():  # A workbook is a ZIP archive too, but is not unpacked.
                 file = content
         start = _read_start(file)
         for signature, message in _BINARY_FORMATS.items():
@@ -177,8 +177,10 @@ def open_reader(file: IO[bytes], settings: ImportSettings, on_wait: Callable[[],
             yield WorkbookReader(file, settings, on_wait)
         elif settings.sheet:
             raise ContactDataError("A sheet was chosen, but the file is not an XLSX workbook.")
+        elif settings.is_json_lines:
+            yield JsonLinesReader(file, settings, on_wait)
         else:
-            yield (JsonLinesReader if settings.is_json_lines else CsvReader)(file, settings, on_wait)
+            yield CsvReader(file, settings, on_wait)
 
 
 def _read_start(file: IO[bytes]) -> bytes:
@@ -219,10 +221,15 @@ class CsvReader(Reader):
         for pattern, message in _TEXT_FORMATS.items():
             if re.match(pattern, text.lstrip(), re.IGNORECASE):
                 raise ContactDataError(message)
-        if hint := _DELIMITER_HINT.fullmatch(lines[0]):
+
+        hint = _DELIMITER_HINT.fullmatch(lines[0])
+        if hint:
             lines[0] = "\n"
-            return self._settings.delimiter or hint[1]
-        return self._settings.delimiter or max(DELIMITERS, key=partial(_rate_delimiter, text))
+        if self._settings.delimiter:
+            return self._settings.delimiter
+        if hint:
+            return hint[1]
+        return max(DELIMITERS, key=partial(_rate_delimiter, text))
 
     def _parse(self, blocks: Iterable[list[str]], delimiter: str) -> Iterator[Batch]:
         first_line = 1
@@ -230,25 +237,12 @@ class CsvReader(Reader):
         for block in blocks:
             self.ends_mid_line = not block[-1].endswith(("\r", "\n"))
             lines = unparsed + block
-            remaining = iter(lines)
-            reader = csv.reader(remaining, delimiter=delimiter, strict=True)
-            numbers, records = batch = Batch([], [])
-            parsed = 0
-            with suppress(csv.Error):
-                while parsed < len(lines):
-                    if '"' in lines[parsed]:
-                        before = reader.line_num
-                        records.append(SEPARATOR.join(next(reader)))
-                        numbers.append(first_line + parsed)
-                        parsed += reader.line_num - before
-                        continue
-                    if text := next(remaining).rstrip("\r\n"):  # many times as fast as `csv`
-                        records.append(text.replace(delimiter, SEPARATOR))
-                        numbers.append(first_line + parsed)
-                    parsed += 1
-            _check_widths(batch)
-            for start in range(0, len(records), MAX_BATCH_ROWS):
-                yield Batch(numbers[start : start + MAX_BATCH_ROWS], records[start : start + MAX_BATCH_ROWS])
+            rest, parsed = _parse_lines(lines, first_line, delimiter)
+            _check_widths(rest)
+            while rest.lines:
+                batch, rest = rest.split(MAX_BATCH_ROWS)
+                yield batch
+
             first_line += parsed
             unparsed = lines[parsed:]
             if sum(map(len, unparsed)) > MAX_LINE_LENGTH:
@@ -258,6 +252,28 @@ class CsvReader(Reader):
             raise ContactDataError(f"The record on line {first_line} has unbalanced quotation marks.")
 
 
+def _parse_lines(lines: list[str], first_line: int, delimiter: str) -> tuple[Batch, int]:
+    """Return the records before the first incomplete or malformed one, and the number of lines that they take."""
+    # The reader takes only records with quotes from `remaining`. The others are many times as fast without it.
+    remaining = iter(lines)
+    reader = csv.reader(remaining, delimiter=delimiter, strict=True)
+    line_numbers, records = [], []
+    parsed = 0
+    with suppress(csv.Error):
+        while parsed < len(lines):
+            if '"' in lines[parsed]:
+                before = reader.line_num
+                records.append(SEPARATOR.join(next(reader)))
+                line_numbers.append(first_line + parsed)
+                parsed += reader.line_num - before
+            else:
+                if text := next(remaining).rstrip("\r\n"):
+                    records.append(text.replace(delimiter, SEPARATOR))
+                    line_numbers.append(first_line + parsed)
+                parsed += 1
+    return Batch(line_numbers, records), parsed
+
+
 def _check_widths(batch: Batch) -> None:
     if max(map(len, batch.records), default=0) >= MAX_COLUMNS:
         for line, record in zip(*batch, strict=True):
@@ -265,19 +281,33 @@ def _check_widths(batch: Batch) -> None:
                 raise ContactDataError(f"Line {line} has more than {MAX_COLUMNS:,} columns.")
 
 
-def _rate_delimiter(text: str, delimiter: str) -> tuple[float, ...]:
-    """Score a delimiter: by the column names that it reveals, then by the share of rows that it splits, and evenly."""
+class _Rating(NamedTuple):
+    """How well a delimiter fits a file. The greater rating is the better, and the first difference decides."""
+
+    known_headers: int = 0
+    share_of_split_rows: float = 0
+    share_with_usual_width: float = 0
+    usual_width: int = 0
+
+
+def _rate_delimiter(text: str, delimiter: str) -> _Rating:
+    reader = csv.reader(io.StringIO(text, newline=""), delimiter=delimiter)
     rows: list[list[str]] = []
     with suppress(csv.Error):
-        rows.extend(
-            islice(filter(None, csv.reader(io.StringIO(text, newline=""), delimiter=delimiter)), MAX_SAMPLE_ROWS)
-        )
-    names = max(map(count_known_headers, rows), default=0)
+        rows.extend(islice(filter(None, reader), MAX_SAMPLE_ROWS))
     widths = Counter(len(cells) for cells in rows if len(cells) > 1)
-    if names < 2 and rows and len(rows[0]) == count_known_headers(rows[0]) == 1:  # noqa: PLR2004
-        return 0, 0, -widths.total()  # a single column, whose values should stay whole
-    count, width = max(((count, width) for width, count in widths.items()), default=(0, 0))
-    return names if names > 1 else 0, widths.total() / max(len(rows), 1), count / max(len(rows), 1), width
+    if not widths:
+        return _Rating()
+
+    known_headers = max(map(count_known_headers, rows))
+    if known_headers == 1:  # One name says nothing about what separates names.
+        known_headers = 0
+    share_of_split_rows = widths.total() / len(rows)
+    is_single_column = not known_headers and len(rows[0]) == 1 and count_known_headers(rows[0]) == 1
+    if is_single_column:  # Its values should stay whole.
+        return _Rating(share_of_split_rows=-share_of_split_rows)
+    usual_width = max(widths, key=lambda width: (widths[width], width))
+    return _Rating(known_headers, share_of_split_rows, widths[usual_width] / len(rows), usual_width)
 
 
 def _read_blocks(file: IO[bytes], encoding: str) -> Generator[list[str], None, None]:
@@ -320,7 +350,10 @@ class JsonLinesReader(Reader):
             raise ContactDataError("The file contains no JSON objects. Write one object on each line.")
         yield 0, list(keys)
         for line, record in self._read_objects():
-            yield line, [to_text(record.get(key, ABSENT if record else UNREADABLE)) for key in keys]
+            if record:
+                yield line, [to_text(record.get(key, ABSENT)) for key in keys]
+            else:
+                yield line, [UNREADABLE] * len(keys)
 
     def _read_objects(self) -> Iterator[tuple[int, dict[str, object]]]:
         """Yield (line number, object) for each nonblank line. If a line is malformed, the object is empty."""
@@ -355,14 +388,14 @@ class WorkbookReader(Reader):
             match message:
                 case ["row", line, cells, percent]:
                     self._percent = percent
-                    yield (
-                        line,
-                        [
-                            cell if isinstance(cell, str) else to_text(cell).replace(".", DECIMAL_POINT)
-                            for cell in cells
-                        ],
-                    )
+                    yield line, list(map(_format_cell, cells))
                 case ["hidden", line]:
                     self.hidden_lines.append(line)
                 case ["note", text]:
                     self.notes.append(text)
+
+
+def _format_cell(cell: object) -> str:
+    if isinstance(cell, str):
+        return cell
+    return to_text(cell).replace(".", DECIMAL_POINT)
