@@ -6,7 +6,7 @@ from functools import cached_property
 from typing import Final
 from uuid import UUID
 
-from exports.contacts.matching.identifiers import get_hasher
+from exports.contacts.matching.identifiers import Hasher, get_hasher
 from exports.models import Contact
 
 ROUNDED_ID: Final = "a spreadsheet has rounded the ID, as in 8.1E+12; export the column as text"
@@ -50,7 +50,6 @@ class IdSpellings:
 
     def __init__(self, tenant_id: UUID) -> None:
         self._tenant_id = tenant_id
-        self._hasher = get_hasher(tenant_id)
 
     def respell(self, external_ids: Iterable[str]) -> dict[str, str]:
         """Map each ID that no contact has, live or deleted, to the only other spelling of it that one has."""
@@ -71,6 +70,10 @@ class IdSpellings:
         ids = {self._hasher.hash_id(each): each for each in external_ids}
         # The hashes are keyed by tenant.
         return {ids[each] for each in Contact.all_objects.filter(id_hash__in=ids).values_list("id_hash", flat=True)}
+
+    @cached_property
+    def _hasher(self) -> Hasher:
+        return get_hasher(self._tenant_id)
 
     @cached_property
     def _widths(self) -> set[int]:

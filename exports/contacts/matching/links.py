@@ -210,6 +210,9 @@ def adopt_rejections(people: Collection[Person], directory: StoredDirectory) -> 
         for number, link in person.links.items():
             if link.state.is_undecided:
                 asking[number].append(person)
+    if not asking:
+        return
+
     rejected = PrivacyLink.objects.filter(contact_id__in=asking, state=LinkState.REJECTED, request__lifted_at=None)
     rejections = list(rejected.values_list("request_id", "contact_id"))
     if not rejections:
