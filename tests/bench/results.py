@@ -76,7 +76,10 @@ def format_table(results: list[PartResult]) -> str:
     rows = [HEADERS, *(row for result in results for row in result.get_rows())]
     widths = [max(len(row[column]) for row in rows) for column in range(len(HEADERS) - 1)]
     lines = ["  ".join(cell.ljust(width) for cell, width in zip(row, [*widths, 0], strict=True)) for row in rows]
-    loads = [f"{each.part}: {each.load_before:.1f} → {each.load_after:.1f}, {each.seconds:.0f} s" for each in results]
+    loads = [
+        f"{result.part}: {result.load_before:.1f} → {result.load_after:.1f}, {result.seconds:.0f} s"
+        for result in results
+    ]
     return "\n".join([line.rstrip() for line in lines] + ["", "load before → after, time: " + "; ".join(loads)])
 
 
@@ -84,7 +87,7 @@ def write_results(file: Path, results: list[PartResult]) -> dict[str, object]:
     """Write the benchmark results and a description of the machine to a JSON file. Return the description."""
     machine = describe_machine()
     taken_at = datetime.now(UTC).isoformat(timespec="seconds")
-    report = {"taken_at": taken_at, "machine": machine, "parts": [asdict(each) for each in results]}
+    report = {"taken_at": taken_at, "machine": machine, "parts": [asdict(result) for result in results]}
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text(json.dumps(report, indent=1) + "\n", encoding="utf-8")
     return machine

@@ -18,7 +18,7 @@ DEFAULT = (
 )
 """The benchmark parts that run by default.
 
-The `build`, `people` and `delta` parts reuse the contacts created by the `imports` part.
+The `build`, `people` and `delta` parts share one set of contacts, which the `imports` part deletes.
 """
 CONSOLE = "console"
 """The name of the console benchmark. It runs only on request, because it takes longer than all others together."""

@@ -75,9 +75,9 @@ def run(bench: Bench) -> Iterator[Figure]:
         routed = override_settings(ALLOWED_HOSTS=["testserver"])
         with _redirect_reconciliation(bench, database), routed:
             timing = [
-                (user_label, each) for user_label, slug in USERS.items() for each in _measure_as_user(alias, slug)
+                (user_label, page) for user_label, slug in USERS.items() for page in _measure_as_user(alias, slug)
             ]
-            full_scans = find_full_scans([query for _, each in timing for query in each.queries])
+            full_scans = find_full_scans([query for _, page in timing for query in page.queries])
         connections[alias].close()
     yield from _summarize(timing)
     for query in sorted(full_scans):

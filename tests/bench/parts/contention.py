@@ -76,14 +76,14 @@ def _compare_creation(bench: Bench, destination: Destination) -> Figure:
             admin.execute("ALTER TABLE outbox DISABLE TRIGGER tg_outbox_wake")
             rounds.append((notifying, _measure_rate(creators, destination)))
     ratios = [notifying / silent for notifying, silent in rounds]
-    rates = " / ".join(f"{median(each):,.0f}" for each in zip(*rounds, strict=True))
+    rates = " / ".join(f"{median(values):,.0f}" for values in zip(*rounds, strict=True))
     detail = f"{rates} per second; {format_rounds(ratios)}"
     unit = "of the rate without NOTIFY"
     return Figure("creation with 5 ms commits", median(ratios), unit, at_least=MIN_SHARE_OF_RATE, detail=detail)
 
 
 def _measure_rate(creators: Sequence[Executor], destination: Destination) -> float:
-    counts = [each.submit(_create_in_threads, destination.tenant_id, destination.id) for each in creators]
+    counts = [creator.submit(_create_in_threads, destination.tenant_id, destination.id) for creator in creators]
     return sum(count.result() for count in counts) / CREATION_SECONDS
 
 

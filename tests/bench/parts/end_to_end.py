@@ -67,9 +67,12 @@ def run(bench: Bench) -> Iterator[Figure]:
         nearby = create_destination(partner, tenant, max_running=CONCURRENT_EXPORTS)
         distant = create_destination(partner, tenant, max_running=CONCURRENT_EXPORTS, port=relay.port)
         wait_for_status(neighbours.create_backlog(nearby, WARM_UP_EXPORTS), Status.COMPLETED)
-        rounds = [[_measure(bench, application, each) for each in (nearby, distant)] for _ in range(bench.rounds)]
+        rounds = [
+            (_measure(bench, application, nearby), _measure(bench, application, distant)) for _ in range(bench.rounds)
+        ]
     for name, results in zip(("loopback", "100 ms"), zip(*rounds, strict=True), strict=True):
-        cost = _Cost(*map(median, zip(*(astuple(each) for each, _ in results), strict=True)))
+        costs = [astuple(cost) for cost, _peak in results]
+        cost = _Cost(*map(median, zip(*costs, strict=True)))
         shares = (
             f"application {cost.application_cpu * 1000:.1f}, PostgreSQL {cost.database_cpu * 1000:.1f},"
             f" broker {cost.broker_cpu * 1000:.1f}; {1 / cost.seconds:.0f} exports/s"

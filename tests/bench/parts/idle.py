@@ -64,7 +64,7 @@ def _measure(bench: Bench, name: str) -> Iterator[Figure]:
                 before = astuple(_read_counters(bench, application))
                 time.sleep(SECONDS)
                 after = astuple(_read_counters(bench, application))
-                memory = sum(each.memory_full_info().pss for each in list_family(application)) / 2**20
+                memory = sum(process.memory_full_info().pss for process in list_family(application)) / 2**20
         finally:
             admin.execute("ALTER SYSTEM RESET log_statement")
             admin.execute("SELECT pg_reload_conf()")
