@@ -102,7 +102,7 @@ def configure() -> dict[str, Any]:
 
 def _make_beat_schedule() -> dict[str, dict[str, Any]]:
     ping_seconds = HEARTBEATS_PER_PING * get_settings().heartbeat_seconds
-    jobs = {
+    entries = {
         task.name: _make_beat_entry(task.name, task.queue, task.seconds)
         for task in settings.BACKGROUND_JOBS
         if task.queue
@@ -111,8 +111,8 @@ def _make_beat_schedule() -> dict[str, dict[str, Any]]:
         ping = _make_beat_entry(PING, queue, ping_seconds)
         # Beat would wait a whole interval first, and the installation is not ready until the pings arrive.
         ping["last_run_at"] = datetime.fromtimestamp(0, UTC)
-        jobs[f"{PING}_{queue}"] = ping
-    return jobs
+        entries[f"{PING}_{queue}"] = ping
+    return entries
 
 
 def _make_beat_entry(task: str, queue: str, seconds: float) -> dict[str, Any]:

@@ -124,8 +124,8 @@ class NumberedRow(NamedTuple):
     form: RowForm
 
 
-class Section(NamedTuple):
-    """Adjacent rows that either form one group, or are in no group."""
+class AdjacentRows(NamedTuple):
+    """Rows that either form one group, or are in no group."""
 
     is_group: bool
     rows: list[NumberedRow]
@@ -163,10 +163,10 @@ class GroupingFormSet(RowFormSet):
         self.form_kwargs["list_names"] = _find_list_names(contact_fields)
 
     @property
-    def sections(self) -> list[Section]:
+    def sections(self) -> list[AdjacentRows]:
         numbered = [NumberedRow(number, form) for number, form in enumerate(self, start=1)]
         runs = groupby(numbered, key=lambda row: _get_group(row.form))
-        return [Section(is_group=bool(group), rows=list(rows)) for group, rows in runs]
+        return [AdjacentRows(is_group=bool(group), rows=list(rows)) for group, rows in runs]
 
     def list_empty_warnings(self, *, may_count: bool) -> list[EmptyWarning]:
         """Return the warnings about empty values, except for fields that every contact is known to have filled in."""

@@ -408,12 +408,12 @@ def _find_jobs(scope: TenantScope, down: set[str]) -> Iterator[Stall]:
 
     Time during an outage does not count, because the outage explains it.
     """
-    jobs = {job.name: job for job in settings.BACKGROUND_JOBS}
+    tasks = {task.name: task for task in settings.BACKGROUND_JOBS}
     up_since = dict(ProcessHeartbeat.objects.filter(pk__in=(BEAT, *QUEUES)).values_list("pk", "started_at"))
-    rows = BackgroundJob.objects.filter(Q(name__in=jobs) | ~Q(problem="")).annotate(now=Now())
+    rows = BackgroundJob.objects.filter(Q(name__in=tasks) | ~Q(problem="")).annotate(now=Now())
     for row in rows.order_by("name"):
-        job = jobs.get(row.name)  # None for a partner's poll.
-        queue = job.queue if job else "acknowledgments"
+        task = tasks.get(row.name)  # None for a partner's poll.
+        queue = task.queue if task else "acknowledgments"
         if row.succeeded_at:
             since = row.succeeded_at
             if queue:
@@ -425,12 +425,12 @@ def _find_jobs(scope: TenantScope, down: set[str]) -> Iterator[Stall]:
 
         is_queue_down = queue is not None and ("broker" in down or queue in down)
         if row.problem and since <= row.now - STALLED_AFTER and not is_queue_down:
-            subject = row.name if job else _find_polled_partner(scope, row)
+            subject = row.name if task else _find_polled_partner(scope, row)
             if subject:
                 reason = f"Its last run ended with an internal error ({row.problem}). See the log."
                 yield Stall(Work.JOBS, row, subject, since, Cause.FAILED, reason)
-        elif not down and job and job.queue and not job.may_overlap:
-            due = since + timedelta(seconds=job.seconds)
+        elif not down and task and task.queue and not task.may_overlap:
+            due = since + timedelta(seconds=task.seconds)
             if due < row.now - STALLED_AFTER:
                 yield Stall(Work.JOBS, row, row.name, due, reason="No run has finished since it became due.")
 

@@ -36,7 +36,7 @@ MAX_HISTORY_ROWS = 1_000
 """The maximum number of rows loaded from each history table for one export. The newest rows are kept."""
 
 
-Row = TypeVar("Row", bound=Model)
+_ModelT = TypeVar("_ModelT", bound=Model)
 
 
 class History:
@@ -295,7 +295,7 @@ def _group_by_job(rows: QuerySet[_JobRecord], *columns: str) -> dict[UUID, list[
     return found
 
 
-def _newest(rows: QuerySet[Row], *columns: str) -> list[Row]:
+def _newest(rows: QuerySet[_ModelT], *columns: str) -> list[_ModelT]:
     """Sort the rows by `columns` in ascending order, and return the last `MAX_HISTORY_ROWS` of them."""
     latest = list(rows.order_by(*(f"-{column}" for column in columns))[:MAX_HISTORY_ROWS])
     return latest[::-1]

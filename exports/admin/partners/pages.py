@@ -133,7 +133,7 @@ class PartnerView(PartnerPage):
                 yield "Archive", destination_url(destination, "archive")
 
 
-class CountView(PartnerPage):
+class ContactCountView(PartnerPage):
     """Counts the contacts that the approved contract selects. The partner's page does not wait for this."""
 
     permission = "view_destination"
@@ -179,7 +179,7 @@ class DestinationAdmin(ConsoleAdmin):
             ("<uuid:pk>/settings/", SettingsView, "settings"),
             ("<uuid:pk>/file/", DownloadFileView, "file"),
             ("<uuid:pk>/copy/", CopyPartnerView, "copy"),
-            ("<uuid:pk>/count/", CountView, "count"),
+            ("<uuid:pk>/count/", ContactCountView, "count"),
             ("<uuid:pk>/archive/", ArchiveView, "archive"),
             ("<uuid:pk>/deletion-request/", DeletionRequestView, "deletion_request"),
             ("<uuid:pk>/resend/", ResendView, "resend"),
