@@ -166,12 +166,16 @@ class ContactViewSet(ClientViewSet):
         if not is_valid_id(external_id):
             message = f"Use up to {MAX_ID_LENGTH} printable characters, without surrounding spaces."
             raise exceptions.ValidationError({EXTERNAL_ID: [message]})
+
         given = self._read_values()
         # A number in JSON has a decimal point, but an amount with its currency was formatted for people.
         is_in_doubt = suggest_currency(filter(is_ambiguous_number, given.values()))
+        defaults = ParseOptions(decimal_separator="" if is_in_doubt else ".")
         chosen = {name: self.query[name] for name in PARSE_SETTINGS if name in self.query}
-        options = replace(ParseOptions(decimal_separator="" if is_in_doubt else "."), **chosen)
+        options = replace(defaults, **chosen)
+
         with changing_contacts(self.tenant.id):
+            # A field that the request omits is emptied.
             keys = (get_fields(self.tenant.id).keys() - {EXTERNAL_ID}) | given.keys()
             values = {key: given.get(key) or "" for key in keys}
             try:
@@ -204,11 +208,17 @@ class ContactViewSet(ClientViewSet):
     def _read_values(self) -> dict[str, str]:
         values = {key: text or "" for key, text in self.read_body(ContactBody)["values"].items()}
         types = {key: field.type for key, field in get_fields(self.tenant.id).items()}
-        arrays = [key for key, text in values.items() if UNREADABLE in text and types.get(key) != FieldType.TAGS]
-        if arrays:
-            raise exceptions.ValidationError({"values": {key: ["Only tags can be an array."] for key in arrays}})
-        phones = [key for key in values if types.get(key) == FieldType.PHONE]
-        return join_phones({key: unwrap(read_array(text)) for key, text in values.items()}, phones)
+
+        errors = {}
+        for key, text in values.items():
+            if UNREADABLE in text and types.get(key) != FieldType.TAGS:
+                errors[key] = ["Only tags can be an array."]
+        if errors:
+            raise exceptions.ValidationError({"values": errors})
+
+        texts = {key: unwrap(read_array(text)) for key, text in values.items()}
+        phone_keys = [key for key in values if types.get(key) == FieldType.PHONE]
+        return join_phones(texts, phone_keys)
 
     def _find(self, external_id: str) -> Contact:
         contacts = Contact.objects.filter(tenant=self.tenant)

@@ -246,7 +246,9 @@ class ExportSerializer(serializers.ModelSerializer[ExportJob]):
     )
     def get_waterfall(self, job: ExportJob) -> object:
         lines = list_waterfall(job.counts)
-        return None if lines is None else [line._asdict() for line in lines]
+        if lines is None:
+            return None
+        return [line._asdict() for line in lines]
 
     @extend_schema_field(_one_of(CancellationOutcome))
     def get_cancellable(self, job: ExportJob) -> str:

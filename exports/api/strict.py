@@ -22,10 +22,13 @@ class StrictSerializer(serializers.Serializer[Any]):
     def to_internal_value(self, data: Any) -> Any:
         """Validate `data`, reporting unknown keys together with the errors of declared fields."""
         known = [name for name, field in self.fields.items() if not field.read_only]
-        message = f"Unknown field. Expected one of: {', '.join(known)}." if known else "Unknown field."
+        message = "Unknown field."
+        if known:
+            message += f" Expected one of: {', '.join(known)}."
         unknown = {}
         if isinstance(data, Mapping):  # The base class rejects anything else.
             unknown = {name: [message] for name in data if name not in known}
+
         try:
             values = super().to_internal_value(data)
         except serializers.ValidationError as error:

@@ -12,7 +12,13 @@ from exports.contracts.contract import Contract
 
 def derive_columns(contract: Contract) -> dict[str, Any]:
     """Return the values of `DestinationContract` that follow from the contract, including `terms`."""
-    key = contract.columns[contract.key_index] if contract.only_changes else None
+    key_field = None
+    key_format = None
+    if contract.only_changes:
+        key = contract.columns[contract.key_index]
+        key_field = key.field
+        key_format = f"{key.format} {key.value}".strip()
+
     connection = contract.connection
     proof = contract.proof
     return {
@@ -26,8 +32,8 @@ def derive_columns(contract: Contract) -> dict[str, Any]:
         "has_numbered_name": name_patterns.is_numbered(contract.file_name),
         "is_encrypted": bool(contract.pgp_keys),
         "cell_fields": [list(column.field_keys) for column in contract.columns],
-        "key_field": key.field if key else None,
-        "key_format": f"{key.format} {key.value}".strip() if key else None,
+        "key_field": key_field,
+        "key_format": key_format,
         "sends_removals": contract.only_changes and not contract.omit_removals,
         "response_hours": proof.response_hours,
         "may_reject": proof.may_reject,

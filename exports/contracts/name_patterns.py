@@ -101,16 +101,17 @@ def format_name(pattern: str, key: str, local_time: datetime, number: int) -> st
     `number` is padded with zeros to the width of its placeholder. It is never truncated.
     """
 
-    def format_part(match: re.Match[str]) -> str:
-        match _get_part(match[1]):
+    def format_part(found: re.Match[str]) -> str:
+        placeholder = found[1]
+        match _get_part(placeholder):
             case "key":
                 return key
             case "number":
-                return str(number).zfill(len(match[1]))
+                return str(number).zfill(len(placeholder))
             case "unix":
                 return str(int(local_time.timestamp()))
             case _:
-                return local_time.strftime(_TIME_FORMATS[match[1]])
+                return local_time.strftime(_TIME_FORMATS[placeholder])
 
     return PLACEHOLDER.sub(format_part, pattern)
 

@@ -113,6 +113,7 @@ def _read_key(certificate: Cert, text: str) -> RecipientKey:
         # Sequoia moves signatures to the end if it does not support their curve, such as Brainpool. GnuPG does.
         packets = _find_original_packets(text, certificate.fingerprint) or packets
         armored = armor(b"".join(map(bytes, packets)), ArmorKind.PublicKey)
+
     components = _group_packets(packets)
     primary = components[0]
     advice = "Ask the partner for its current encryption key."
@@ -120,12 +121,14 @@ def _read_key(certificate: Cert, text: str) -> RecipientKey:
         raise ValueError(f"The key {fingerprint} has been revoked. {advice}")
     if not primary.signatures:
         raise ValueError(f"The key {fingerprint} has no self-signature. {advice}")
+
     encryption_keys = [component for component in components if component.can_encrypt]
     if not encryption_keys:
         raise ValueError(f"The key {fingerprint} cannot encrypt: it is for signing only. {advice}")
     expiries = [component.expires_at for component in encryption_keys if not component.is_revoked]
     if not expiries:
         raise ValueError(f"All encryption subkeys of {fingerprint} have been revoked. {advice}")
+
     return RecipientKey(
         armored=armored.strip() + "\n",
         fingerprint=fingerprint,
@@ -186,9 +189,14 @@ def find_usable_keys(text: str) -> list[RecipientKey]:
 
 def describe_keys(text: str) -> Iterator[str]:
     for key in read_keys(text):
-        expiry = "does not expire" if key.expires_at == _NEVER else f"expires on {format_day(key.expires_at)}"
-        note = " (legacy key: workers need GnuPG)" if key.is_legacy else ""
-        yield f"{key.fingerprint} {', '.join(key.user_ids)}, {expiry}{note}"
+        line = f"{key.fingerprint} {', '.join(key.user_ids)}"
+        if key.expires_at == _NEVER:
+            line += ", does not expire"
+        else:
+            line += f", expires on {format_day(key.expires_at)}"
+        if key.is_legacy:
+            line += " (legacy key: workers need GnuPG)"
+        yield line
 
 
 def find_expiry(text: str) -> datetime | None:

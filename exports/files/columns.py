@@ -41,7 +41,8 @@ def get_column_fields(column: Column, fields: Fields) -> list[ContactField]:
     for field in found:
         if field.type not in FORMATS[column.format].types:
             raise SelectionError(f"{field.label} has the type {field.type} and cannot be written as {column.format}.")
-        if (column.max_length or column.line) and (field.type != FieldType.TEXT or field.key == EXTERNAL_ID):
+        is_free_text = field.type == FieldType.TEXT and field.key != EXTERNAL_ID
+        if (column.max_length or column.line) and not is_free_text:
             raise SelectionError(f"{field.label} is always written whole. Only text can be cut or split into lines.")
     return found
 

@@ -1,7 +1,7 @@
 """Previews the first lines of an export file, using the same SQL as a real export."""
 
-from dataclasses import dataclass, replace
-from datetime import datetime
+from dataclasses import dataclass, field, replace
+from datetime import date, datetime
 from typing import Final
 from zoneinfo import ZoneInfo
 
@@ -35,29 +35,29 @@ _SAMPLE_VALUES: Final[dict[str, str]] = {
 }
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True, kw_only=True)
 class Preview:
     file_name: str
     text: str
-    count: int | None
+    count: int | None = None
     is_sample: bool
     """Whether the preview shows a fictitious contact instead of real contacts."""
-    unmatched_invalid: int | None
+    unmatched_invalid: int | None = None
     """The number of contacts that the filter excludes solely because of an invalid value."""
-    invalid_contacts: list[ContactReference]
+    invalid_contacts: list[ContactReference] = field(default_factory=list)
     """Examples of contacts that are left out of the file because they have an invalid value.
 
     The list is empty if the user may not view contacts.
     """
     has_unencodable: bool
     """Whether the selected contacts contain characters that the contract's encoding does not support."""
-    unencodable_contacts: list[ContactReference]
+    unencodable_contacts: list[ContactReference] = field(default_factory=list)
     """A sample of the contacts whose data cannot be encoded. Empty if the user may not view contacts."""
-    empty_columns: str
+    empty_columns: str = ""
     """A warning about the columns that are mostly empty, if there are any and the user may view contacts."""
-    empty_rows: int
+    empty_rows: int = 0
     """The number of rows without any contact data, or 0 if the user may not view contacts."""
-    idle_exclusions: list[str]
+    idle_exclusions: list[str] = field(default_factory=list)
     """Warnings about conditions that leave nobody out. Empty if the user may not view contacts."""
 
 
@@ -84,52 +84,61 @@ def preview_file(
     Raises:
         SelectionError: The selection is not valid for the tenant's contact fields.
     """
-    # The preview is displayed as text, so a character outside the contract's encoding must not break it.
-    contract = query.contract.model_copy(update={"encoding": Encoding.UTF_8})
     if not show_contacts:  # The effect of "one row per" would reveal whether contacts share a value.
         query.validate()
         query = replace(query, contract=query.contract.model_copy(update={"one_row_per": None}))
     if counts is None:
         statistics = [query.statistics(count_selected=True)] if show_count else []
         counts = BuildCounts.model_validate(read_statistics(statistics))
-    count = counts.rows
-    is_sample = not (show_contacts and count)
+
+    has_rows = counts.rows > 0
+    is_sample = not (show_contacts and has_rows)
+    now = datetime.now(ZoneInfo(query.contract.time_zone))
+    name = file_name or query.contract.final_name(EXAMPLE_KEY, now)
+    text = _render_text(query, name, now.date(), counts.rows, is_sample=is_sample)
+    unencodable = query.find_unencodable(MAX_LISTED_CONTACTS) if has_rows else []
+    preview = Preview(file_name=name, text=text, is_sample=is_sample, has_unencodable=bool(unencodable))
+
+    # The rest is filled in only as far as the user may see it.
+    if show_count:
+        preview.count = counts.contract_size
+        preview.unmatched_invalid = counts.unmatched_invalid
+    if show_contacts:
+        preview.unencodable_contacts = unencodable
+        preview.idle_exclusions = list(describe_idle_exclusions(query.contract.filters, query.fields))
+        if preview.unmatched_invalid:
+            preview.invalid_contacts = query.find_unmatched_invalid(MAX_LISTED_CONTACTS)
+        if has_rows:
+            preview.empty_columns = query.describe_empty_columns()
+            preview.empty_rows = query.count_empty_rows()
+    return preview
+
+
+def _render_text(query: ContactQuery, name: str, day: date, row_count: int, *, is_sample: bool) -> str:
+    """Return the file's first rows, or one fictitious row, between its header and trailer lines."""
     if is_sample:
         select = sql.SQL("SELECT {} FROM ({}) contact").format(query.cells(), _compose_sample(query.fields))
     else:
         select = sql.SQL("{} LIMIT {}").format(query.select_ordered(query.cells()), MAX_ROWS)
+
+    # The preview is displayed as text, so a character outside the contract's encoding must not break it.
+    contract = query.contract.model_copy(update={"encoding": Encoding.UTF_8})
     with connection.cursor() as cursor, cursor.copy(compose_copy(select, contract)) as lines:
         rows = b"".join(lines)
 
-    now = datetime.now(ZoneInfo(contract.time_zone))
-    name = file_name or contract.final_name(EXAMPLE_KEY, now)
-    content = begin_file(contract, name, now.date(), count) + rows + end_file(contract, name, now.date(), count)
-    unmatched_invalid = counts.unmatched_invalid if show_count else None
-    invalid = query.find_unmatched_invalid(MAX_LISTED_CONTACTS) if show_contacts and unmatched_invalid else []
-    unencodable = query.find_unencodable(MAX_LISTED_CONTACTS) if count else []
-    return Preview(
-        file_name=name,
-        text=content.decode(),
-        count=counts.contract_size if show_count else None,
-        is_sample=is_sample,
-        unmatched_invalid=unmatched_invalid,
-        invalid_contacts=invalid,
-        has_unencodable=bool(unencodable),
-        unencodable_contacts=unencodable if show_contacts else [],
-        empty_columns="" if is_sample else query.describe_empty_columns(),
-        empty_rows=0 if is_sample else query.count_empty_rows(),
-        idle_exclusions=list(describe_idle_exclusions(contract.filters, query.fields)) if show_contacts else [],
-    )
+    header = begin_file(contract, name, day, row_count)
+    trailer = end_file(contract, name, day, row_count)
+    return (header + rows + trailer).decode()
 
 
 def _compose_sample(fields: Fields) -> sql.Composed:
     """Return a SELECT of one fictitious contact, with the columns that a file's cells read."""
     originals = {}
     normalized = {}
-    for field in fields.values():
-        value = _SAMPLE_VALUES.get(field.role or field.type, TYPES[field.type].example)
-        originals[field.position] = value
-        normalized[field.position] = normalize(FieldType(field.type), value)
+    for contact_field in fields.values():
+        value = _SAMPLE_VALUES.get(contact_field.role or contact_field.type, TYPES[contact_field.type].example)
+        originals[contact_field.position] = value
+        normalized[contact_field.position] = normalize(FieldType(contact_field.type), value)
     positions = range(1, max(originals) + 1)
     columns = "'C-1001' AS external_id, {}::text[] AS originals, {}::text[] AS normalized, false AS has_invalid"
     return sql.SQL(f"SELECT {columns}").format(

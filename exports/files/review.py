@@ -130,18 +130,31 @@ class Explanation:
 def explain(query: ContactQuery, contact: Contact) -> Explanation | None:
     """Return why a contact would be left out now, or None if it would be selected."""
     scope = sql.SQL("contact.id = {}").format(contact.id)
+    winner: sql.Composable = sql.NULL
     if query.rule:
+        # The contact competes for its row with all that share its merge key.
         scope += sql.SQL(" OR {}").format(_shares(compose_merge_key(query.rule, query.fields), contact))
-    select = sql.SQL("SELECT step, {} FROM ({}) judged WHERE id = {}").format(
-        sql.SQL("winner") if query.rule else sql.NULL, query.judge(scope), contact.id
-    )
-    for index, winner in execute(select.as_string(), prepare=False):
-        if index is not None:
-            step = query.steps[index]
-            keys = dict.fromkeys(condition.field for condition in walk([step.entry] if step.entry else []))
-            tested = tuple(query.fields[key] for key in keys if key in query.fields)
-            return Explanation(step, _find_contact(winner), tested, _is_unverifiable(query, step, contact))
-    return _explain_key(query, contact) if query.contract.only_changes else None
+        winner = sql.SQL("winner")
+    select = sql.SQL("SELECT step, {} FROM ({}) judged WHERE id = {}").format(winner, query.judge(scope), contact.id)
+
+    # There is one row, or none if the contact has just been deleted.
+    for step_index, winner_id in execute(select.as_string(), prepare=False):
+        if step_index is not None:
+            step = query.steps[step_index]
+            tested = _list_tested_fields(query, step)
+            return Explanation(step, _find_contact(winner_id), tested, _is_unverifiable(query, step, contact))
+
+    if query.contract.only_changes:
+        return _explain_key(query, contact)
+    return None
+
+
+def _list_tested_fields(query: ContactQuery, step: Step) -> tuple[ContactField, ...]:
+    if step.entry is None:
+        return ()
+    keys = dict.fromkeys(condition.field for condition in walk([step.entry]))
+    # A condition on a list names no field.
+    return tuple(query.fields[key] for key in keys if key in query.fields)
 
 
 def _is_unverifiable(query: ContactQuery, step: Step, contact: Contact) -> bool:

@@ -57,18 +57,24 @@ def build_selection(
             filtered by ID.
         one_row_per: A rule for merging contacts, for a contract that has none.
     """
-    ids = None if external_ids is None else sorted(set(map(normalize_id, external_ids)))
+    ids = None
+    numbers = None
+    unknown_ids = []
+    if external_ids is not None:
+        ids = sorted(set(map(normalize_id, external_ids)))
+        contacts = Contact.objects.filter(tenant_id=tenant_id, external_id__in=ids)
+        number_by_id = dict(contacts.values_list("external_id", "id"))
+        numbers = sorted(number_by_id.values())
+        unknown_ids = [external_id for external_id in ids if external_id not in number_by_id]
+
     stored_conditions = [condition.model_dump(mode="json") for condition in conditions]
     stored_rule = one_row_per.model_dump() if one_row_per else None
     fingerprint = get_hasher(tenant_id).hash_id(json.dumps([stored_conditions, ids, stored_rule], sort_keys=True))
-    contacts = Contact.objects.filter(tenant_id=tenant_id, external_id__in=ids or ())
-    numbers = dict(contacts.values_list("external_id", "id"))
-    unknown_ids = [external_id for external_id in ids or () if external_id not in numbers]
     selection = Selection(
         id=uuid.uuid5(request_id, str(fingerprint)),
         tenant_id=tenant_id,
         rules={"conditions": stored_conditions, "one_row_per": stored_rule},
-        numbers=None if ids is None else sorted(numbers.values()),
+        numbers=numbers,
         unknown_count=len(unknown_ids),
     )
     return BuiltSelection(selection, unknown_ids)

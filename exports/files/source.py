@@ -215,11 +215,13 @@ class ContactQuery:
         """
         failure = sql.SQL("WHEN ({}) IS NOT TRUE THEN {}")
         failures = [failure.format(step.passes, index) for index, step in enumerate(self.steps) if step.passes]
+
         names = sql.Composed([sql.SQL(", {}").format(sql.Identifier(name)) for name in columns])
         if self.rule:
             columns["merge_key"] = compose_merge_key(self.rule, self.fields)
             columns["preference"] = compose_preference(self.rule, self.fields)
         aliased = [sql.SQL(", {} AS {}").format(value, sql.Identifier(name)) for name, value in columns.items()]
+
         judged = _JUDGED.format(
             failures=sql.SQL("WHEN false THEN 0") if is_eligible else sql.SQL(" ").join(failures),
             columns=sql.Composed(aliased),
@@ -301,8 +303,15 @@ class ContactQuery:
         If only privacy requests can leave a contact out, the query reads just the contacts that are suppressed or
         have invalid values, through indexes. `selected` is then missing, unless `count_selected` is true.
         """
-        is_scan = count_selected or len(self.steps) > 1
-        exceptions = _IS_EXCEPTION.format(tenant=self.tenant_id, suppressed=self._suppressed())
+        scope: sql.Composable
+        selected: sql.Composable
+        if count_selected or len(self.steps) > 1:
+            scope = sql.SQL("true")
+            selected = sql.SQL("count(*) FILTER (WHERE step IS NULL)")
+        else:
+            scope = _IS_EXCEPTION.format(tenant=self.tenant_id, suppressed=self._suppressed())
+            selected = sql.NULL
+
         columns = self.contract.columns
         formatted = {column.field for column in columns if column.format is not ColumnFormat.AS_STORED}
         # For each field that is sent, the tests for an invalid value and for one that becomes an empty cell.
@@ -314,19 +323,24 @@ class ContactQuery:
                 invalid[key] = is_invalid_sql(field)
                 blanked[key] = invalid[key] if key in formatted else is_spreadsheet_error_sql(field)
 
-        in_contract = sql.SQL("count(*) FILTER (WHERE is_allowed AND (step IS NULL OR step >= {}))")
+        before_narrowing: sql.Composable = sql.NULL
+        if self.is_narrowed:
+            # The contract's conditions are the first steps.
+            in_contract = sql.SQL("count(*) FILTER (WHERE is_allowed AND (step IS NULL OR step >= {}))")
+            before_narrowing = in_contract.format(len(self.contract.filters))
+
         return _STATISTICS.format(
             tenant=self.tenant_id,
-            selected=sql.SQL("count(*) FILTER (WHERE step IS NULL)") if is_scan else sql.NULL,
+            selected=selected,
             exclusions=sql.SQL(", ").join(
                 _EXCLUSION.format(step.kind.value, step.label, index) for index, step in enumerate(self.steps)
             ),
-            before_narrowing=in_contract.format(len(self.contract.filters)) if self.is_narrowed else sql.NULL,
+            before_narrowing=before_narrowing,
             lists=compose_versions(self.list_conditions, self.fields),
             invalid=_count_keys(invalid, "invalid"),
             blanked=_count_keys(blanked, "blanked"),
             judged=self.judge(
-                sql.SQL("true") if is_scan else exceptions,
+                scope,
                 is_allowed=self._is_not_suppressed(),
                 is_unmatched_invalid=self._is_unmatched_invalid(),
                 tests_invalid=self._list_invalid_steps(),

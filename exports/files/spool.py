@@ -31,7 +31,7 @@ This type alias exists because, inside `ExportFile`, a field named `bytes` shado
 """
 
 _UUID: Final = r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
-_NAME: Final = re.compile(rf"({_UUID})\.({_UUID})\.part")
+_NAME: Final = re.compile(rf"(?P<job>{_UUID})\.(?P<attempt>{_UUID})\.part")
 
 
 class SpoolError(ExportError):
@@ -171,7 +171,7 @@ def parse_file_name(name: str) -> FileOwner | None:
     match = _NAME.fullmatch(name)
     if match is None:
         return None
-    return FileOwner(job_id=UUID(match[1]), attempt_id=UUID(match[2]))
+    return FileOwner(job_id=UUID(match["job"]), attempt_id=UUID(match["attempt"]))
 
 
 def log_not_removed(name: str, error: OSError) -> None:

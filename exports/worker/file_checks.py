@@ -64,15 +64,20 @@ def find_unaccepted_findings(
         "list_ids": [used.id for used in counts.lists],
         "import_ids": list(job.holding_import_ids),
     }
-    ((last, imports),) = execute(_CONTEXT, parameters)
-    previous_size = _FILE.validate_json(last).counts.contract_size if last else None
+    [(last_file, imports)] = execute(_CONTEXT, parameters)
+
+    previous_size = None
+    if last_file:
+        previous_size = _FILE.validate_json(last_file).counts.contract_size
     findings = list(run_checks(contract, counts, rows=counts.rows, previous_size=previous_size, now=timezone.now()))
-    if last:
-        findings += _check_steps(_measure(counts, contract, selection), job.destination_id, last)
-    findings += dict.fromkeys(
-        Finding(check=Check.IMPORT_FAILED if status == ImportStatus.FAILED else Check.IMPORT_WAITING, field=list_name)
-        for status, list_name in imports
-    )
+    if last_file:
+        findings += _check_steps(_measure(counts, contract, selection), job.destination_id, last_file)
+
+    for status, list_name in imports:
+        check = Check.IMPORT_FAILED if status == ImportStatus.FAILED else Check.IMPORT_WAITING
+        finding = Finding(check=check, field=list_name)
+        if finding not in findings:  # Several imports may have failed in the same way.
+            findings.append(finding)
     if not findings:
         return []
 
@@ -111,8 +116,12 @@ def _measure_file(text: str) -> dict[object, MeasuredStep]:
     """Return the steps of a row of PREVIOUS_FILES."""
     counts, contract_id, selection_id = _FILE.validate_json(text)
     contract = read_contract(contract_id)
-    selection = Selection.objects.defer("numbers").filter(id=selection_id).first() if selection_id else None
-    return _measure(counts, contract, selection) if contract else {}
+    if contract is None:
+        return {}
+    selection = None
+    if selection_id:
+        selection = Selection.objects.defer("numbers").filter(id=selection_id).first()
+    return _measure(counts, contract, selection)
 
 
 def _measure(counts: BuildCounts, contract: ContentTerms, selection: Selection | None) -> dict[object, MeasuredStep]:
@@ -144,4 +153,7 @@ def _load_accepted_findings(job: ExportJob) -> list[Finding]:
 
 
 def _parse_findings(holds: QuerySet[Hold]) -> list[Finding]:
-    return [Finding.model_validate(finding) for hold in holds for finding in hold.findings]
+    findings: list[Finding] = []
+    for hold in holds:
+        findings.extend(map(Finding.model_validate, hold.findings))
+    return findings

@@ -44,11 +44,13 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
     """
     if worker.drain.has_begun:
         return
+
     find = partial(ExportJob.objects.find_with_sources, job_id)
     job = retry_idempotent(find, deadline=time.monotonic() + CLAIM_TIMEOUT_SECONDS)
     if job is None or job.status != Status.QUEUED:
         _acknowledge(acknowledge)
         return
+
     # Link the export's log entries to the web request that created it.
     request = {} if job.web_request_id is None else {"request_id": job.web_request_id}
     with bound_contextvars(job_id=str(job_id), tenant_id=str(job.tenant_id), **request):
@@ -67,6 +69,7 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
             record_export_problem(job, error)
             _acknowledge(acknowledge)
             return
+
         metrics.policy_decisions.labels(type(decision).__name__).inc()
         match decision:
             case Allow():

@@ -147,9 +147,10 @@ def _explain(details: Mapping[str, Any], response: Response, operation: str) -> 
 
 def _explain_denial(operation: str, text: str) -> str:
     if named := re.search(r"not authorized to perform:? (\w+:\w+)", text):
+        action = named[1]
         if "explicit deny" in text:
-            return f"A policy denies us {named[1]}. Ask the partner to exempt us from it."
-        return f"Ask the partner to allow {named[1]}."
+            return f"A policy denies us {action}. Ask the partner to exempt us from it."
+        return f"Ask the partner to allow {action}."
 
     permission = _PERMISSIONS[operation]
     remedy = f"Ask the partner to allow {permission}."

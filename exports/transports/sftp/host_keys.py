@@ -65,11 +65,13 @@ def check_host_key(value: str) -> str:
     key_type, encoded_key, *_comment = parts
     if key_type not in HOST_KEY_TYPES:
         raise ValueError(f"The key must be of type {', '.join(HOST_KEY_TYPES)}.")
+
     name = key_type.encode()
     try:
         blob = decode_host_key(" ".join(parts))
     except binascii.Error:
         blob = b""
+    # An encoded key starts with the length and the name of its type (RFC 4253, section 6.6).
     if not blob.startswith(len(name).to_bytes(4, "big") + name):
         raise ValueError("The base64 text does not hold a key of the type it names. Copy the whole line.")
     return f"{key_type} {encoded_key}"

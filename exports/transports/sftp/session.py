@@ -229,12 +229,15 @@ class SftpSession:
 
         On failure, return the server's response. An existing file causes a failure unless `replace` is true.
         """
-        created = self._begin_create(name, folder, OPEN_WRITE_REPLACE if replace else OPEN_WRITE_NEW)()
+        flags = OPEN_WRITE_REPLACE if replace else OPEN_WRITE_NEW
+        wait = self._begin_create(name, folder, flags)
+        created = wait()
         if replace or isinstance(created, OpenFile) or created.reply is not Reply.REFUSED:
             return created
         # The server may require TRUNC, which is harmless only if the name is free.
-        is_free = self.stat_many([name], folder)[name].found is Found.ABSENT
-        return self.create_unused(name, folder) if is_free else created
+        if self.stat_many([name], folder)[name].found is Found.ABSENT:
+            return self.create_unused(name, folder)
+        return created
 
     def create_unused(self, name: str, folder: str) -> OpenFile | ServerResponse:
         """Create an empty remote file and keep it open.

@@ -73,14 +73,15 @@ def _list_steps(transport: Transport, user: str, secret: Secret) -> Iterator[tup
 
 
 def _send_password(transport: Transport, user: str, password: str) -> Sequence[str]:
+    def answer(_title: str, _text: str, prompts: list[tuple[str, bool]]) -> list[str]:
+        # A password prompt does not echo its input.
+        return ["" if is_echoed else password for _prompt, is_echoed in prompts]
+
     required: Sequence[str]
     try:
         required = transport.auth_password(user, password, fallback=False)
     except paramiko.BadAuthenticationType as error:
         if "keyboard-interactive" not in error.allowed_types:
             raise
-        # A password prompt does not echo its input.
-        required = transport.auth_interactive(
-            user, lambda _title, _text, prompts: ["" if is_echoed else password for _prompt, is_echoed in prompts]
-        )
+        required = transport.auth_interactive(user, answer)
     return required
