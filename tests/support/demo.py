@@ -9,6 +9,7 @@ from pathlib import Path
 
 from playwright.sync_api import Browser, Page
 
+from config.dev.demo.plan import USERS
 from config.embedded.directory import StackDirectory
 from tests.support.servers.stack_process import RunningCommand
 
@@ -17,14 +18,18 @@ from tests.support.servers.stack_process import RunningCommand
 class Demo:
     directory: Path
     url: str
-    password: str
+    passwords: dict[str, str]
 
-    def sign_in(self, browser: Browser) -> Page:
-        """Sign in as the superuser, and return the overview page."""
+    @property
+    def password(self) -> str:
+        return self.passwords["root"]
+
+    def sign_in(self, browser: Browser, username: str = "root") -> Page:
+        """Sign in as one of the demo's users, and return the overview page."""
         page = browser.new_page(viewport={"width": 1280, "height": 800}, timezone_id="Europe/Berlin")
         page.goto(self.url)
-        page.get_by_label("Username").fill("root")
-        page.get_by_label("Password").fill(self.password)
+        page.get_by_label("Username").fill(username)
+        page.get_by_label("Password").fill(self.passwords[username])
         page.get_by_role("button", name="Sign in", exact=True).click()
         page.wait_for_url(self.url)
         return page
@@ -38,8 +43,8 @@ def running_demo() -> Iterator[Demo]:
     try:
         command.read_until("Serving until Ctrl-C.")
         (url,) = set(re.findall(r"^Console +(\S+)", command.output, flags=re.MULTILINE))
-        (password,) = set(re.findall(r"^root +(\S+)", command.output, flags=re.MULTILINE))
-        yield Demo(directory, url, password)
+        passwords = dict(re.findall(rf"^({'|'.join(USERS)}) +(\S+)", command.output, flags=re.MULTILINE))
+        yield Demo(directory, url, passwords)
     finally:
         command.stop()
         StackDirectory(directory).remove()

@@ -31,7 +31,10 @@ def follow_admin_guides(browser: Browser) -> None:
     with _prepare() as (root, partner):
         original = {"RUN_DIR": str(root / "original"), "PATH": os.environ["PATH"]}
         with make_run(root / "original", port, root / "original.log") as service:
-            people = [{"username": "ann", "password": PASSWORD, "group": None}]
+            people = [
+                {"username": "ann", "password": PASSWORD, "group": "Export administrators"},
+                {"username": "ben", "password": PASSWORD, "group": "Contact managers"},
+            ]
             seeded = seed_partner(original, partner, root, people, "Mailing house")
             url = f"http://localhost:{port}/api/v1/exports/"
             headers = {"Authorization": f"Token {seeded['tokens']['crm']}"}
@@ -41,16 +44,17 @@ def follow_admin_guides(browser: Browser) -> None:
             manage(original, "backup", root / "backup.zip")
             requests.post(f"{url}{first.json()['id']}/send-now/", json={}, headers=headers, timeout=TIMEOUT_SECONDS)
             wait_for(service, lambda: list(partner.directory.glob("*.csv")))
-            sign_in(page)
+            sign_in(page, "ann")
             show_health(page)
             add_api_client(page)
             add_webhook(page)
+            sign_in(page, "ben")
             connect_database(page, "database-sync", "CRM", "connect-your-crm.md", "FROM customers")
             connect_database(page, "vehicle-sync", "Vehicles", "one-row-per-vehicle.md", "FROM vehicles")
             add_phone_list(page)
         manage(original | {"RUN_DIR": str(root / "restored")}, "restore", root / "backup.zip")
         with make_run(root / "restored", port, root / "restored.log"):
-            sign_in(page)
+            sign_in(page, "ann")
             review_restore(page)
 
 
@@ -69,9 +73,10 @@ def _prepare() -> Iterator[tuple[Path, PartnerAccount]]:
         shutil.rmtree(root)
 
 
-def sign_in(page: Page) -> None:
+def sign_in(page: Page, username: str) -> None:
+    page.context.clear_cookies()
     page.goto("/admin/")
-    page.get_by_label("Username").fill("ann")
+    page.get_by_label("Username").fill(username)
     page.get_by_label("Password").fill(PASSWORD)
     press(page, "Sign in")
     page.wait_for_url("/admin/")

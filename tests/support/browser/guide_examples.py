@@ -12,6 +12,7 @@ from typing import Any, Final
 
 from playwright.sync_api import Browser, Locator, Page, expect
 
+from config.dev.demo.partners import SILENT_PARTNER
 from tests.support.browser.camera import find_card, save
 from tests.support.browser.contract_editor import set_up_partner
 from tests.support.browser.steps import approve_contract, navigate, press, send_second_file
@@ -50,7 +51,7 @@ def follow_guides(demo: Demo, browser: Browser) -> None:
 def get_account(demo: Demo, user: str) -> dict[str, Any]:
     """Return how to sign in to one of the demo's SFTP accounts."""
     partners = json.loads((demo.directory / "demo-plan.json").read_text())["destinations"]
-    (partner,) = (each for each in partners if each.get("user") == user)
+    (partner,) = (partner for partner in partners if partner.get("user") == user)
     return {key: partner[key] for key in ("host", "port", "user", "password")}
 
 
@@ -162,11 +163,9 @@ def send_mailing(page: Page) -> None:
     page.reload()
     save(page, "mailing-ready", find_top(page), page.locator("#stages"))
     follow(page, "Download")
-    submit(page, "Download the file")
-    fill(page, {"Password": PASSWORD})
+    confirm_identity(page)
     with page.expect_download():
-        press(page, "Confirm")
-    follow(page, "Back to the console")
+        press(page, "Download the file")
     navigate(page, "Contacts", "Adler")
     save(page, "why-not-sent", find_top(page), find_card(page, "Would this contact be sent now?"))
 
@@ -323,15 +322,15 @@ def enter_true_answer(page: Page, demo: Demo, reference: str) -> None:
     (file,) = demo.directory.glob(f"partner/*/{name}")
     content = file.read_bytes()
     page.get_by_label("They have the file").check()
+    fill(page, {"Name": name})
     fill(page, {"Size in bytes": f"{len(content):,}", "SHA-256": sha256(content).hexdigest(), "Reference": reference})
     page.locator("#compared-sha256", has_text="Same").wait_for()
 
 
 def resolve_problems(demo: Demo, browser: Browser) -> None:
     """Reconcile, correct and replace an export. The demo's scenarios provide the faults."""
-    page = demo.sign_in(browser)
-    submit(page, "Reconcile an outcome")
-    page.reload()  # Removes the demo's hint.
+    page = demo.sign_in(browser, "rosa")
+    follow(page, SILENT_PARTNER)
     save(page, "unknown", find_top(page), page.locator("#stages"))
     follow(page, "Reconcile")
     enter_true_answer(page, demo, "Ticket 4711")
@@ -346,9 +345,9 @@ def resolve_problems(demo: Demo, browser: Browser) -> None:
     fill(page, {"Reason": "The partner found the file"})
     save(page, "correct", find_top(page), page.locator("main > .columns"))
 
-    page.goto(demo.url)
+    page = demo.sign_in(browser, "omar")
     submit(page, "Replace a failure")
-    page.reload()
+    page.reload()  # Removes the demo's hint.
     save(page, "failed", find_top(page), page.locator("#stages"))
     follow(page, "Replace")
     fill(page, {"Reason": "The contract is fixed"})

@@ -7,36 +7,43 @@ import sys
 from collections.abc import Sequence
 from typing import Final
 
-from playwright.sync_api import Browser, sync_playwright
+from playwright.sync_api import Browser, Page, sync_playwright
 
 from tests.support.browser import guide_examples
 from tests.support.browser.admin_examples import follow_admin_guides
-from tests.support.browser.camera import PICTURES
+from tests.support.browser.camera import PICTURES, find_card, save
 from tests.support.browser.chromium import find_chromium
 from tests.support.demo import Demo, running_demo
 
 
+def save_window(page: Page, name: str, height: int = 800) -> None:
+    """Save the top of the window, with the sidebar."""
+    page.wait_for_load_state("networkidle")
+    page.mouse.move(0, 0)
+    page.screenshot(path=PICTURES / f"{name}.png", clip={"x": 0, "y": 0, "width": 1280, "height": height})
+
+
 def show_demo(demo: Demo, browser: Browser) -> None:
-    """Save screenshots of the overview, the export list and two exports."""
-    page = demo.sign_in(browser)
+    """Save the pictures of the README."""
+    owner = demo.sign_in(browser)
+    owner.locator("#demo").evaluate("card => card.remove()")  # not part of the product
+    save_window(owner, "overview")
+    owner.get_by_role("link", name="Exports", exact=True).click()
+    save_window(owner, "list")
+    owner.get_by_role("row").filter(has_text="Outcome unknown").get_by_role("link").first.click()
+    save_window(owner, "export")
 
-    def save(name: str, height: int = 800) -> None:
-        page.wait_for_load_state("networkidle")
-        page.mouse.move(0, 0)
-        page.screenshot(path=PICTURES / f"{name}.png", clip={"x": 0, "y": 0, "width": 1280, "height": height})
+    operator = demo.sign_in(browser, "omar")
+    guide_examples.submit(operator, "Cancel too late")
+    guide_examples.submit(operator, "Record my request")
+    operator.locator(".notice", has_text="Too late to stop").first.wait_for()
+    save_window(operator, "too-late", height=440)
 
-    page.locator("#demo").evaluate("card => card.remove()")  # not part of the product
-    save("overview")
-    page.get_by_role("link", name="Exports", exact=True).click()
-    save("list")
-    page.get_by_role("row").filter(has_text="Outcome unknown").get_by_role("link").first.click()
-    save("export")
-
-    page.goto(demo.url)
-    page.get_by_role("button", name="Cancel too late").click()
-    page.locator("#action-form button[type=submit]").click()
-    page.locator(".notice", has_text="Too late to stop").first.wait_for()
-    save("too-late", height=420)
+    operator.goto(demo.url)
+    guide_examples.submit(operator, "The worker dies while sending")
+    operator.get_by_text("Worker lost").wait_for(timeout=60_000)
+    operator.reload()  # Removes the demo's hint.
+    save(operator, "recovered-crash", guide_examples.find_top(operator), find_card(operator, "Timeline"))
 
 
 DEMO_SCENES: Final = {
