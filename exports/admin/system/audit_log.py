@@ -63,20 +63,32 @@ class AuditLogView(Page[Any]):
     def read(self, limit: int) -> list[LogLine]:
         if not self.form.is_valid():
             return []
-        actor, category = self.form.cleaned_data["actor"], self.form.cleaned_data["category"]
-        return read_audit_log(self._get_scope(), self.form.get_condition(), actor=actor, category=category, limit=limit)
+        return read_audit_log(
+            self._get_scope(),
+            self.form.get_condition(),
+            actor=self.form.cleaned_data["actor"],
+            category=self.form.cleaned_data["category"],
+            limit=limit,
+        )
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        # The extra line is the first of the next page.
         lines = self.read(PAGE_SIZE + 1)
-        next_cursor = lines.pop().at.isoformat() if len(lines) > PAGE_SIZE else None
-        return super().get_context_data(form=self.form, page=keyset.Page(lines, next_cursor, None), **kwargs)
+        next_cursor = None
+        if len(lines) > PAGE_SIZE:
+            next_cursor = lines.pop().at.isoformat()
+
+        page = keyset.Page(lines, next_cursor, None)
+        return super().get_context_data(form=self.form, page=page, **kwargs)
 
     def _get_scope(self) -> TenantScope:
         """Return the tenants whose audit log entries are shown.
 
         If the user may access every tenant and has selected none, the scope also covers entries without a tenant.
         """
-        if selected_tenant(self.request) is None and len(available_tenants(self.request)) == Tenant.objects.count():
+        if selected_tenant(self.request) is not None:
+            return selected_scope(self.request)
+        if len(available_tenants(self.request)) == Tenant.objects.count():
             return TenantScope(None)
         return selected_scope(self.request)
 
@@ -85,24 +97,25 @@ class AuditDownloadView(AuditLogView):
     """Downloads the entries that match the filter. If there are too many, it refuses rather than truncates."""
 
     def get(self, *_: Any, **__: Any) -> HttpResponse:
+        log_url = f"{self.get_back_url()}?{self.request.GET.urlencode()}"
+        if not self.form.is_valid():
+            return redirect(log_url)  # That page shows the filter's errors.
+
         lines = self.read(MAX_DOWNLOAD_ROWS + 1)
         if len(lines) > MAX_DOWNLOAD_ROWS:
-            messages.warning(
-                self.request, f"More than {MAX_DOWNLOAD_ROWS:,} entries match. Choose a shorter date range."
-            )
-        elif self.form.is_valid():
-            slugs: dict[object, str] = {tenant.id: tenant.slug for tenant in available_tenants(self.request)}
-            rows = [
-                (
-                    f"{line.at.astimezone(UTC):%Y-%m-%dT%H:%M:%SZ}",
-                    slugs.get(line.tenant_id),
-                    line.who,
-                    line.what,
-                    line.subject,
-                    describe_decision(line.decision) if line.decision else line.note,
-                    line.export_id,
-                )
-                for line in lines
-            ]
-            return render_csv("audit-log.csv", [CSV_HEADER, *rows])
-        return redirect(f"{self.get_back_url()}?{self.request.GET.urlencode()}")
+            message = f"More than {MAX_DOWNLOAD_ROWS:,} entries match. Choose a shorter date range."
+            messages.warning(self.request, message)
+            return redirect(log_url)
+
+        slugs: dict[object, str] = {tenant.id: tenant.slug for tenant in available_tenants(self.request)}
+        rows = [_format_row(line, slugs.get(line.tenant_id)) for line in lines]
+        return render_csv("audit-log.csv", [CSV_HEADER, *rows])
+
+
+def _format_row(line: LogLine, tenant_slug: str | None) -> tuple[object, ...]:
+    """Return the values of a line in the order of `CSV_HEADER`."""
+    time = f"{line.at.astimezone(UTC):%Y-%m-%dT%H:%M:%SZ}"
+    details = line.note
+    if line.decision:
+        details = describe_decision(line.decision)
+    return (time, tenant_slug, line.who, line.what, line.subject, details, line.export_id)

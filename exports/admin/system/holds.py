@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any, assert_never
+from typing import Any, NamedTuple, assert_never
 from uuid import UUID
 
 from django.contrib import admin
@@ -71,13 +71,21 @@ def may_end(request: HttpRequest, hold: Hold) -> bool:
     cause = HoldCause(hold.cause)
     if hold.ended_at is not None or cause not in MANUALLY_ENDED_CAUSES:
         return False
-    permission = "release_guard" if cause is HoldCause.GUARD else "change_hold"
-    is_in_scope = covers_all_tenants(request) if scope_of(hold) is Scope.EVERYTHING else _may_view(request, hold)
-    return may(request, permission) and is_in_scope
+    if not _is_in_scope(request, hold):
+        return False
+    if cause is HoldCause.GUARD:
+        return may(request, "release_guard")
+    return may(request, "change_hold")
 
 
-def _may_view(request: HttpRequest, hold: Hold) -> bool:
-    tenant_id = hold.tenant_id or (hold.destination.tenant_id if hold.destination else None)
+def _is_in_scope(request: HttpRequest, hold: Hold) -> bool:
+    """Return whether the user belongs to every tenant whose exports the hold affects."""
+    if scope_of(hold) is Scope.EVERYTHING:
+        return covers_all_tenants(request)
+
+    tenant_id = hold.tenant_id
+    if tenant_id is None and hold.destination:
+        tenant_id = hold.destination.tenant_id
     return tenant_id is None or tenant_scope(request).covers(tenant_id)
 
 
@@ -102,6 +110,7 @@ def end_links(request: HttpRequest, holds: Iterable[Hold]) -> Links:
             continue
         if remedy := find_remedy_link(request, hold, hold.destination_id):
             links.append(remedy)
+        # A server's new identity is accepted on the remedy's page, which shows it.
         needs_review = remedy is not None and hold.has_new_identity
         if may_end(request, hold) and not needs_review:
             links.append((END_HOLD[HoldCause(hold.cause)], reverse("admin:exports_hold_end", args=[hold.id])))
@@ -128,7 +137,7 @@ def _list_cause_links(request: HttpRequest, hold: Hold, job: ExportJob) -> Links
                 links += [("See who is selected", reverse("admin:exports_exportjob_start", query=query)), imports]
             case _:
                 links += [imports, contract]
-    return list(dict.fromkeys(links))
+    return list(dict.fromkeys(links))  # Several checks can point to one page.
 
 
 def freeze_links(request: HttpRequest) -> Links:
@@ -136,23 +145,37 @@ def freeze_links(request: HttpRequest) -> Links:
 
     Omit the link if the user does not administer every tenant, or if all exports are already stopped.
     """
-    frozen = Hold.objects.filter(cause=HoldCause.FROZEN, ended_at=None)
-    is_allowed = may(request, "add_hold") and covers_all_tenants(request) and not frozen.exists()
-    return [("Stop all exports", reverse("admin:exports_hold_freeze"))] if is_allowed else []
+    if not may(request, "add_hold") or not covers_all_tenants(request):
+        return []
+    if Hold.objects.filter(cause=HoldCause.FROZEN, ended_at=None).exists():
+        return []
+    return [("Stop all exports", reverse("admin:exports_hold_freeze"))]
 
 
-def list_active_holds(request: HttpRequest) -> list[tuple[Hold, str, str, Links]]:
-    """Return each hold on a partner, a tenant or everything, with its cause, its target and the link that ends it.
+class HoldRow(NamedTuple):
+    hold: Hold
+    cause: str
+    target: str
+    links: Links
+
+
+def list_active_holds(request: HttpRequest) -> list[HoldRow]:
+    """Return the active holds on a partner, a tenant or everything, newest first.
 
     Holds on single exports and concurrency limits are omitted, because they are shown with the exports that wait.
     """
     active = Hold.objects.filter(ended_at=None, job_id=None).exclude(cause=HoldCause.FULL)
     holds = filter_holds(active.select_related("tenant", "destination__tenant"), selected_scope(request))
-    newest = holds.order_by("-created_at")[:PAGE_SIZE]
-    return [(hold, label_hold(hold), format_hold_target(hold), end_links(request, [hold])) for hold in newest]
+
+    rows = []
+    for hold in holds.order_by("-created_at")[:PAGE_SIZE]:
+        links = end_links(request, [hold])
+        rows.append(HoldRow(hold, label_hold(hold), format_hold_target(hold), links))
+    return rows
 
 
 def hold_links(request: HttpRequest, tenant_id: UUID) -> Links:
+    """Return the links that pause a whole tenant, or end its holds."""
     holds = list(Hold.objects.filter(tenant_id=tenant_id, destination=None, job_id=None, ended_at=None))
     links = end_links(request, holds)
     if may(request, "add_hold") and not any(hold.cause == HoldCause.PAUSED for hold in holds):
@@ -194,6 +217,7 @@ class OpenHoldPage(FormPage[Any]):
 
     @cached_property
     def earlier(self) -> QuerySet[Hold]:
+        """The pauses of the same target, whether active or ended."""
         return Hold.objects.filter(**self.target.scope, job_id=None, cause__in=(HoldCause.PAUSED, HoldCause.FROZEN))
 
     def intercept(self) -> HttpResponse | None:
@@ -238,8 +262,12 @@ class PauseView(OpenHoldPage):
             partner = get_object_or_404(scope.narrow(Destination.objects.all()), id=destination_id)
             url = reverse("admin:exports_destination_change", args=[partner.id])
             return _HoldTarget(f"Pause {partner}", url, {"tenant_id": partner.tenant_id, "destination_id": partner.id})
-        tenant = get_object_or_404(scope.narrow(Tenant.objects.all(), "id"), id=as_uuid(request.GET.get("tenant", "")))
-        title = f"Pause all exports of {tenant.name}" if has_many_tenants(request) else "Pause all exports"
+
+        tenant_id = as_uuid(request.GET.get("tenant", ""))
+        tenant = get_object_or_404(scope.narrow(Tenant.objects.all(), "id"), id=tenant_id)
+        title = "Pause all exports"
+        if has_many_tenants(request):
+            title += f" of {tenant.name}"
         url = reverse("admin:exports_tenant_change", args=[tenant.id])
         return _HoldTarget(title, url, {"tenant_id": tenant.id, "destination_id": None})
 
@@ -258,7 +286,8 @@ class FreezeView(OpenHoldPage):
 
 
 def _describe_effects(request: HttpRequest, target: _HoldTarget) -> list[str]:
-    running, queued = (_count_exports(request, target, status) for status in (Status.RUNNING, Status.QUEUED))
+    running = _count_exports(request, target, Status.RUNNING)
+    queued = _count_exports(request, target, Status.QUEUED)
     if target.scope["tenant_id"] is None:
         return [
             f"No export starts at all. Waiting now: {queued}.",
@@ -274,7 +303,8 @@ def _describe_effects(request: HttpRequest, target: _HoldTarget) -> list[str]:
 
 def _count_exports(request: HttpRequest, target: _HoldTarget, status: Status) -> str:
     scope = {name: value for name, value in target.scope.items() if value is not None}
-    return format_row_count(tenant_scope(request).narrow(ExportJob.objects.filter(status=status, **scope)), MAX_COUNTED)
+    jobs = ExportJob.objects.filter(status=status, **scope)
+    return format_row_count(tenant_scope(request).narrow(jobs), MAX_COUNTED)
 
 
 class EndForm(ActionForm):
@@ -301,30 +331,40 @@ class EndView(FormPage[Hold]):
             name = CreationRequest.objects.filter(job_id=self.job.id).values_list("name", flat=True).first()
             subject = f"“{name}”" if name else "the export"
             return f"Release {subject} to {self.job.destination.name}"
+
         hold = self.record
-        title = f"{END_HOLD.get(HoldCause(hold.cause), 'End the hold')}: {format_hold_target(hold)}"
-        names_tenant = scope_of(hold) is Scope.TENANT and has_many_tenants(self.request)
-        return f"{title} of {hold.tenant}" if names_tenant else title
+        action = END_HOLD.get(HoldCause(hold.cause), "End the hold")
+        title = f"{action}: {format_hold_target(hold)}"
+        if scope_of(hold) is Scope.TENANT and has_many_tenants(self.request):
+            title += f" of {hold.tenant}"
+        return title
 
     def get_back_url(self) -> str:
         hold = self.record
-        for name, key in (("exportjob", hold.job_id), ("destination", hold.destination_id), ("tenant", hold.tenant_id)):
-            if key is not None:
-                return reverse(f"admin:exports_{name}_change", args=[key])
+        if hold.job_id:
+            return reverse("admin:exports_exportjob_change", args=[hold.job_id])
+        if hold.destination_id:
+            return reverse("admin:exports_destination_change", args=[hold.destination_id])
+        if hold.tenant_id:
+            return reverse("admin:exports_tenant_change", args=[hold.tenant_id])
         return super().get_back_url()
 
     def intercept(self) -> HttpResponse | None:
         hold = self.record
         if hold.ended_at is not None:
             return self.render_notice(_describe_ended(hold))
-        if may_end(self.request, hold):
-            if self.job and (self.job.status in TERMINAL or self.job.version != hold.version):
-                link = ("Open the export", self.get_back_url())
-                return self.render_notice(Notice("grey", "The export has been cancelled or changed.", links=(link,)))
-            return None
-        if hold.cause != HoldCause.FROZEN or not may(self.request, "change_hold"):
+
+        if not may_end(self.request, hold):
+            if hold.cause == HoldCause.FROZEN and may(self.request, "change_hold"):
+                # The user has the role, so explain what else is missing.
+                return self.render_notice(Notice("amber", ALL_TENANTS_REQUIRED), status=403)
             raise PermissionDenied
-        return self.render_notice(Notice("amber", ALL_TENANTS_REQUIRED), status=403)
+
+        if self.job and (self.job.status in TERMINAL or self.job.version != hold.version):
+            link = ("Open the export", self.get_back_url())
+            notice = Notice("grey", "The export has been cancelled or changed.", links=(link,))
+            return self.render_notice(notice)
+        return None
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         hold = self.record
@@ -342,7 +382,10 @@ class EndView(FormPage[Hold]):
 
     def act(self, form: EndForm) -> HttpResponse | None:
         reason = form.cleaned_data["reason"]
-        check = read_check(self.request, load_mailing(self.job.id), reason) if self.job else None
+        check = None
+        if self.job:
+            check = read_check(self.request, load_mailing(self.job.id), reason)
+
         request = EndHoldRequest(hold_id=self.record.id, ended_by=self.actor, reason=reason, repeat_check=check)
         try:
             result = end_hold(request)
@@ -399,7 +442,11 @@ class HoldAdmin(ConsoleAdmin):
 
     @admin.display(description="organization")
     def tenant_name(self, hold: Hold) -> str:
-        return str(hold.tenant or (hold.destination.tenant if hold.destination else "All"))
+        if hold.tenant:
+            return str(hold.tenant)
+        if hold.destination:
+            return str(hold.destination.tenant)
+        return "All"
 
     @admin.display(description="cause")
     def cause_text(self, hold: Hold) -> str:

@@ -3,7 +3,7 @@
 from typing import Any
 
 from django.contrib import admin
-from django.db.models import Q, QuerySet
+from django.db.models import Max, Q, QuerySet
 from django.http import HttpRequest
 from django.utils.safestring import SafeString
 
@@ -58,7 +58,8 @@ class ExportAttemptEventAdmin(ConsoleAdmin):
             return queryset.filter(job_id=as_uuid(search_term.strip())), False
         if tenant_scope(request).tenant_ids is None:
             return queryset, False
-        newest = ExportAttemptEvent.objects.order_by("-id").values_list("id", flat=True).first() or 0
+
+        newest = ExportAttemptEvent.objects.aggregate(newest=Max("id", default=0))["newest"]
         return queryset.filter(id__gt=newest - MAX_SCANNED_EVENTS), False
 
     @admin.display(description="export")
@@ -116,7 +117,9 @@ class OutboxMessageAdmin(ConsoleAdmin):
 
     @admin.display(description="sent to the broker")
     def published(self, message: OutboxMessage) -> SafeString | str:
-        return time_tag(message.published_at) if message.published_at else "—"
+        if message.published_at is None:
+            return "—"
+        return time_tag(message.published_at)
 
 
 class CancellationRequestListView(Page[Any]):
@@ -131,7 +134,8 @@ class CancellationRequestListView(Page[Any]):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         rows = selected_scope(self.request).narrow(CancellationRequest.objects.all())
-        return super().get_context_data(page=paginate(self.request, rows, Keyset(("recorded_at", "id"))), **kwargs)
+        page = paginate(self.request, rows, Keyset(("recorded_at", "id")))
+        return super().get_context_data(page=page, **kwargs)
 
 
 class DeliveryKeyListView(Page[Any]):

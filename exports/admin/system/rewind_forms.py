@@ -41,10 +41,12 @@ class DecisionsForm(forms.Form):
         super().__init__(data)
         self.items = items
         for item in items:
-            allowed = [Decision.DROP] if item.file else list(Decision)
+            choices = [("", "Undecided"), *Decision.choices]
+            if item.file:  # The partner has it already.
+                choices.remove((Decision.SEND.value, Decision.SEND.label))
             self.fields[str(item.export_id)] = forms.ChoiceField(
                 label=f"Decision on {item.export_id}",
-                choices=[("", "Undecided"), *((each.value, each.label) for each in allowed)],
+                choices=choices,
                 required=False,
                 error_messages={"invalid_choice": "The partner already has this file. Choose “Do not send”."},
             )
@@ -62,8 +64,12 @@ class DecisionsForm(forms.Form):
         for item, field in self.rows():
             if choice := self.cleaned_data[field.name]:
                 yield item, Decision(choice)
-            elif others and field.name in self.data and (others == Decision.DROP or item.is_absent):
-                yield item, Decision(others)
+            elif field.name not in self.data:
+                continue  # The reviewer has not seen this item.
+            elif others == Decision.DROP:
+                yield item, Decision.DROP
+            elif others == Decision.SEND and item.is_absent:
+                yield item, Decision.SEND
 
 
 class FinishForm(forms.Form):
@@ -92,8 +98,11 @@ class FinishForm(forms.Form):
             self.fields["deltas"].help_text = f"The next file for {names} has every contact and no removal rows."
         else:
             del self.fields["deltas"]
-        self._sequences = {f"next-{each.destination.id}-{each.day}": each for each in review.sequences}
-        for name, sequence in self._sequences.items():
+
+        self._sequences: dict[str, NumberSequence] = {}
+        for sequence in review.sequences:
+            name = f"next-{sequence.destination.id}-{sequence.day}"
+            self._sequences[name] = sequence
             self.fields[name] = forms.IntegerField(
                 label=f"Next number for {sequence.destination.name}",
                 initial=sequence.min_next_number,

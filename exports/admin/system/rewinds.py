@@ -58,7 +58,9 @@ class RewindReviewView(Page[Any]):
     @cached_property
     def review(self) -> Review | None:
         rewind = find_open_rewind()
-        return Review(rewind) if rewind else None
+        if rewind is None:
+            return None
+        return Review(rewind)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the pending rewind review, if any, and its forms to the context.
@@ -87,13 +89,19 @@ class RewindReviewView(Page[Any]):
         if review is None or request.POST.get("rewind") != str(review.rewind.pk):
             messages.error(request, "That review has ended or was superseded. Nothing was changed.")
             return redirect("admin:rewind")
-        actions = {"scan": self._scan, "decide": self._decide, "finish": self._finish}
-        action = actions.get(request.POST.get("step", ""))
-        if action is None:
-            raise BadRequest("Unknown step.")
-        return action(review)
+
+        match request.POST.get("step"):
+            case "scan":
+                return self._scan(review)
+            case "decide":
+                return self._decide(review)
+            case "finish":
+                return self._finish(review)
+            case _:
+                raise BadRequest("Unknown step.")
 
     def _scan(self, review: Review) -> HttpResponse:
+        """Have the partners' folders listed again, by marking the finished scans as not started."""
         review.rewind.scans.exclude(finished_at=None).update(started_at=None, finished_at=None)
         return redirect("admin:rewind")
 
@@ -101,11 +109,14 @@ class RewindReviewView(Page[Any]):
         form = DecisionsForm(review.undecided[:MAX_ITEMS], self.request.POST)
         if not form.is_valid():
             return self.render(form=form, decisions=form, status=400)
+
         saved = 0
         try:
             for item, decision in form.get_decisions():
-                act = send_item if decision is Decision.SEND else drop_item
-                act(review.rewind, item, self.actor)
+                if decision is Decision.SEND:
+                    send_item(review.rewind, item, self.actor)
+                else:
+                    drop_item(review.rewind, item, self.actor)
                 detail = f"{decision.label}: export {item.export_id}, due {format_utc(item.due_at)}"
                 audit(self.request, "Reviewed after a database rewind", item.partner.destination, detail)
                 saved += 1
@@ -116,12 +127,15 @@ class RewindReviewView(Page[Any]):
 
     def _finish(self, review: Review) -> HttpResponse:
         form = FinishForm(review, self.request.POST)
-        if form.is_valid():
-            try:
-                finish_review(review.rewind, form.get_next_numbers(), self.actor, form.cleaned_data["reason"])
-            except ReviewError as error:
-                form.add_error(None, str(error))
-            else:
-                messages.success(self.request, "The review is finished. Exports resume within seconds.")
-                return redirect("admin:index")
-        return self.render(form=form, finish=form, status=400)
+        if not form.is_valid():
+            return self.render(form=form, finish=form, status=400)
+
+        reason = form.cleaned_data["reason"]
+        try:
+            finish_review(review.rewind, form.get_next_numbers(), self.actor, reason)
+        except ReviewError as error:
+            form.add_error(None, str(error))
+            return self.render(form=form, finish=form, status=400)
+
+        messages.success(self.request, "The review is finished. Exports resume within seconds.")
+        return redirect("admin:index")

@@ -3,7 +3,6 @@
 import logging
 import time
 from collections.abc import Callable
-from contextlib import nullcontext
 from ipaddress import IPv6Address, ip_address, ip_network
 from typing import Any, Final
 
@@ -57,9 +56,11 @@ def _get_network(client_ip: str) -> str:
     A single IPv6 client usually controls a whole /64 network.
     """
     address = ip_address(client_ip)
-    if isinstance(address, IPv6Address):
-        return str(address.ipv4_mapped or ip_network((address, 64), strict=False))
-    return client_ip
+    if not isinstance(address, IPv6Address):
+        return client_ip
+    if address.ipv4_mapped:
+        return str(address.ipv4_mapped)
+    return str(ip_network((address, 64), strict=False))
 
 
 class AccountAdapter(LockoutAdapter):
@@ -85,7 +86,8 @@ class AccountAdapter(LockoutAdapter):
 
     def pre_login(self, request: HttpRequest, user: Any, **kwargs: Any) -> Any:
         """Enforce `OIDC_REQUIRED`. Every sign-in passes here: by password, by passkey, and after an invitation."""
-        if settings.OIDC_REQUIRED and not user.is_superuser and "sociallogin" not in (kwargs["signal_kwargs"] or {}):
+        is_single_sign_on = "sociallogin" in (kwargs["signal_kwargs"] or {})
+        if settings.OIDC_REQUIRED and not user.is_superuser and not is_single_sign_on:
             messages.warning(request, "Only owners can sign in with a password or a passkey. Use the button below.")
             return redirect("account_login")
         return super().pre_login(request, user, **kwargs)
@@ -99,7 +101,8 @@ class AccountAdapter(LockoutAdapter):
 
         A user who has just signed up may set up a second factor without entering the password again.
         """
-        if app == "allauth.mfa" and time.time() - self.request.session.get(SIGNED_UP_AT, 0) < SIGNUP_GRACE_SECONDS:
+        signed_up_at = self.request.session.get(SIGNED_UP_AT, 0)
+        if app == "allauth.mfa" and time.time() - signed_up_at < SIGNUP_GRACE_SECONDS:
             return False
         return bool(super().is_reauthentication_required(app=app, **kwargs))
 
@@ -110,7 +113,10 @@ class AccountAdapter(LockoutAdapter):
         it.
         """
         methods = super().get_reauthentication_methods(user)
-        return [method for method in methods if method["id"] != "reauthenticate"] or methods
+        second_factors = [method for method in methods if method["id"] != "reauthenticate"]
+        if second_factors:
+            return second_factors
+        return methods
 
 
 def limit_sessions(get_response: Callable[[HttpRequest], HttpResponse]) -> Callable[[HttpRequest], HttpResponse]:
@@ -123,12 +129,16 @@ def limit_sessions(get_response: Callable[[HttpRequest], HttpResponse]) -> Calla
 
     def middleware(request: HttpRequest) -> HttpResponse:
         session = request.session
+        if SESSION_KEY not in session:
+            return get_response(request)
+
         now = int(time.time())
-        if SESSION_KEY in session:
-            if now - session.setdefault(SIGNED_IN_AT, now) > get_settings().session_seconds:
-                logout(request)
-            elif REFRESH_HEADER not in request.headers and now - session.get(USED_AT, 0) >= ACTIVITY_INTERVAL_SECONDS:
-                session[USED_AT] = now
+        signed_in_at = session.setdefault(SIGNED_IN_AT, now)
+        is_user_activity = REFRESH_HEADER not in request.headers
+        if now - signed_in_at > get_settings().session_seconds:
+            logout(request)
+        elif is_user_activity and now - session.get(USED_AT, 0) >= ACTIVITY_INTERVAL_SECONDS:
+            session[USED_AT] = now
         return get_response(request)
 
     return middleware
@@ -141,13 +151,16 @@ def guard_user_writes(get_response: Callable[[HttpRequest], HttpResponse]) -> Ca
         if request.method in {"GET", "HEAD"} or SESSION_KEY not in request.session:
             return get_response(request)
         actor = Actor.of_user(int(request.session[SESSION_KEY]), request.session)
-        with guard_writes(actor) if request.user.is_authenticated else nullcontext():
+        if not request.user.is_authenticated:
+            return get_response(request)
+        with guard_writes(actor):
             return get_response(request)
 
     return middleware
 
 
 def console_header(request: HttpRequest) -> dict[str, Any]:
+    """Return the template context with which django-allauth's pages show the console's sidebar."""
     if not request.path_info.startswith("/admin/account/"):
         return {}
     return {

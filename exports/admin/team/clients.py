@@ -7,6 +7,7 @@ from typing import Any
 
 from django import forms
 from django.contrib import admin, messages
+from django.contrib.auth.models import User
 from django.core.exceptions import PermissionDenied, ValidationError
 from django.db import transaction
 from django.db.models import Max, QuerySet
@@ -21,11 +22,7 @@ from exports.admin.base.access import audit, current_user, has_many_tenants, may
 from exports.admin.base.formats import render_active_badge, time_tag
 from exports.admin.base.forms import ActionForm, hidden_uuid, hide_only_tenant
 from exports.admin.base.lists import ConsoleAdmin
-from exports.admin.base.views import (
-    FormPage,
-    Notice,
-    RecordType,
-)
+from exports.admin.base.views import FormPage, Notice, RecordType
 from exports.models import AuditEntry, Client, ClientScope, ClientToken, Tenant
 from exports.queries.keyset import Keyset
 
@@ -134,6 +131,7 @@ class ClientView(FormPage[Client]):
         return redirect("admin:exports_client_change", self.record.id)
 
     def _gains_access(self, form: ClientForm) -> bool:
+        # Validating the form has already put the new scopes on `self.record`.
         stored = Client.objects.select_for_update().get(id=self.record.id)
         new_scopes = set(form.cleaned_data["scopes"]) - set(stored.scopes)
         new_tenants = set(form.cleaned_data["tenants"]) - set(stored.tenants.all())
@@ -141,7 +139,9 @@ class ClientView(FormPage[Client]):
 
 
 def _describe(client: Client) -> str:
-    return f"{'Active' if client.is_active else 'Inactive'}. Scopes: {', '.join(client.scopes)}."
+    status = "Active" if client.is_active else "Inactive"
+    scopes = ", ".join(client.scopes)
+    return f"{status}. Scopes: {scopes}."
 
 
 class TokenForm(ActionForm):
@@ -193,29 +193,44 @@ class IssueTokenView(FormPage[Client]):
         return form
 
     def act(self, form: TokenForm) -> HttpResponse:
-        approver = current_user(self.request) if form.cleaned_data.get("may_replace") else None
-        if approver and not can_approve(approver, [tenant.id for tenant in self.record.tenants.all()]):
-            raise ValidationError(
-                {"may_replace": "You are not a replacement approver. An approver must issue this token."}
-            )
+        approver = self._get_approver(form)
+        issuer = current_user(self.request)
+        request_id = form.cleaned_data["request_id"]
         days = form.cleaned_data["days"]
+
         with transaction.atomic():
             # Check again under the lock: a concurrent edit that adds access revokes only the tokens that exist.
-            if not may_change(self.request, Client.objects.select_for_update().get(id=self.record.id)):
+            client = Client.objects.select_for_update().get(id=self.record.id)
+            if not may_change(self.request, client):
                 raise PermissionDenied
-            token = ClientToken.issue(
-                self.record, timedelta(days=days), form.cleaned_data["request_id"], approver, current_user(self.request)
-            )
+
+            token = ClientToken.issue(client, timedelta(days=days), request_id, approver, issuer)
             if token is None:
                 return self._render_duplicate()
-            binding = f" Replaces exports as {approver}." if approver else ""
-            audit_client(self.request, "Issued token", self.record, f"{token[:8]}…, valid for {days} days.{binding}")
+
+            detail = f"{token[:8]}…, valid for {days} days."
+            if approver:
+                detail += f" Replaces exports as {approver}."
+            audit_client(self.request, "Issued token", client, detail)
+
         return self.render_secret(
             "New token",
             token,
             "Store it securely: anyone who has it can act as this client.",
             "Send it with each request, in the header “Authorization: Token …”.",
         )
+
+    def _get_approver(self, form: TokenForm) -> User | None:
+        """Return the user in whose name the token may replace exports, if the form asks for that."""
+        if not form.cleaned_data.get("may_replace"):
+            return None
+
+        user = current_user(self.request)
+        tenant_ids = list(self.record.tenants.values_list("id", flat=True))
+        if not can_approve(user, tenant_ids):
+            message = "You are not a replacement approver. An approver must issue this token."
+            raise ValidationError({"may_replace": message})
+        return user
 
     def _render_duplicate(self) -> HttpResponse:
         text = "This form was submitted twice. One token was issued, and it cannot be shown again."
@@ -264,9 +279,10 @@ class ClientAdmin(ConsoleAdmin):
         return clients
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        may_add = may(request, "add_client")
-        add = [("Add an API client", reverse("admin:exports_client_add"))] if may_add else []
-        return [("API reference", reverse("api:docs")), *add]
+        links = [("API reference", reverse("api:docs"))]
+        if may(request, "add_client"):
+            links.append(("Add an API client", reverse("admin:exports_client_add")))
+        return links
 
     @admin.display(description="status")
     def status(self, client: Client) -> SafeString:
@@ -278,4 +294,6 @@ class ClientAdmin(ConsoleAdmin):
 
     @admin.display(description="last request")
     def last_request(self, client: Any) -> SafeString | str:
-        return "Never" if client.used_at is None else time_tag(client.used_at)
+        if client.used_at is None:
+            return "Never"
+        return time_tag(client.used_at)

@@ -17,18 +17,19 @@ class RolesField(forms.ModelMultipleChoiceField):  # type: ignore[type-arg] # ge
     widget = forms.CheckboxSelectMultiple
 
     def label_from_instance(self, obj: Group) -> str:
-        return f"{obj.name}: {ROLE_SUMMARIES[obj.name]}" if obj.name in ROLE_SUMMARIES else obj.name
+        if obj.name not in ROLE_SUMMARIES:  # A custom role.
+            return obj.name
+        return f"{obj.name}: {ROLE_SUMMARIES[obj.name]}"
 
 
 class AccessForm(forms.Form):
     def __init__(self, *args: Any, user: User, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         tenants = find_tenant_scope(user).narrow(Tenant.objects.all(), "id")
-        self.fields["roles"] = RolesField(
-            get_grantable_roles(user),
-            label="Roles",
-            help_text="" if user.is_superuser else "You can grant only the roles that you have yourself.",
-        )
+        self.fields["roles"] = RolesField(get_grantable_roles(user), label="Roles")
+        if not user.is_superuser:
+            self.fields["roles"].help_text = "You can grant only the roles that you have yourself."
+
         self.fields["tenants"] = forms.ModelMultipleChoiceField(
             tenants, label="Organizations", widget=forms.CheckboxSelectMultiple
         )
@@ -53,7 +54,10 @@ class MemberForm(AccessForm):
         access = Access.of_user(member)
         self.initial = {"roles": access.roles, "tenants": access.tenants, "is_owner": access.is_owner}
         # A user who has lost every role or tenant must still be editable, at least to be deactivated.
-        self.fields["roles"].required = self.fields["tenants"].required = False
+        self.fields["roles"].required = False
+        self.fields["tenants"].required = False
+
+        # The only tenant is hidden in other forms. Here, it must be possible to untick it.
         if self.fields["tenants"].widget.is_hidden:
             tenant = self.fields["tenants"].initial[0]
             self.fields["tenants"].label = "Membership"
@@ -64,8 +68,11 @@ class MemberForm(AccessForm):
             initial=member.is_active,
             help_text="Inactive users cannot sign in. Users are never deleted, because the audit log names them.",
         )
-        for name in self.fields.keys() & {"is_owner", "is_active"}:
-            self.fields[name].disabled = user == member
+
+        if user == member:  # Users must not lock themselves out.
+            self.fields["is_active"].disabled = True
+            if "is_owner" in self.fields:
+                self.fields["is_owner"].disabled = True
 
 
 class EmailForm(forms.Form):

@@ -89,8 +89,10 @@ class RemoveMemberView(MemberPage):
     is_dangerous = True
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        names = ", ".join(membership.tenant.name for membership in self.record.memberships.all())
-        team_name = names if has_many_tenants(self.request) else "the team"
+        team_name = "the team"
+        if has_many_tenants(self.request):
+            memberships = self.record.memberships.all()
+            team_name = ", ".join(membership.tenant.name for membership in memberships)
         effect = f"{self.record} is removed from {team_name}. An owner can undo this."
         return super().get_context_data(effects=[effect], **kwargs)
 
@@ -109,7 +111,9 @@ class ChangeEmailView(MemberPage):
 
     def get_initial(self) -> dict[str, Any]:
         unconfirmed = UnconfirmedAccount.objects.filter(user=self.record).first()
-        return {"email": unconfirmed.invited_email} if unconfirmed else {}
+        if unconfirmed is None:
+            return {}
+        return {"email": unconfirmed.invited_email}
 
     def act(self, form: EmailForm) -> None:
         team.set_email(current_user(self.request), self.record, form.cleaned_data["email"])

@@ -48,7 +48,9 @@ class SetupForm(AccountForm):
 
     def build_tenant(self) -> Tenant:
         name = self.cleaned_data["organization"]
-        slug = slugify(name)[: Tenant.MAX_SLUG_LENGTH] or "main"
+        slug = slugify(name)[: Tenant.MAX_SLUG_LENGTH]
+        if not slug:  # The name has no Latin letters or digits.
+            slug = "main"
         return Tenant(name=name, slug=slug, allows_self_approval=self.cleaned_data["allows_self_approval"])
 
 
@@ -90,7 +92,8 @@ class AcceptInvitationView(SignupView):
     def get_form_kwargs(self) -> dict[str, Any]:
         invitation = team.read_invitation_token(self.kwargs["token"]).invitation
         self.extra_context = {"invitation": invitation}
-        return super().get_form_kwargs() | {"initial": {"username": invitation.email.partition("@")[0]}}
+        username, _, _domain = invitation.email.partition("@")
+        return super().get_form_kwargs() | {"initial": {"username": username}}
 
     def form_valid(self, form: AccountForm) -> HttpResponse:
         team.accept_invitation(self.kwargs["token"], form.save(commit=False))

@@ -39,7 +39,7 @@ class SingleSignOnAdapter(DefaultSocialAccountAdapter):
         with lock_team():
             users = list(User.objects.filter(email__iexact=email, is_active=True))
             # PostgreSQL's case folding also matches look-alike letters, such as a dotless i.
-            if [user.email.lower() for user in users] != [email.lower()]:
+            if len(users) != 1 or users[0].email.lower() != email.lower():
                 _reject(request, "No account matches your email address. Accept an invitation first.")
             (user,) = users
             if SocialAccount.objects.filter(user=user).exists():
@@ -49,14 +49,28 @@ class SingleSignOnAdapter(DefaultSocialAccountAdapter):
 
 
 def _find_trusted_email(sociallogin: SocialLogin) -> str | None:
-    domains = {domain.lower() for domain in settings.OIDC_TRUSTED_DOMAINS}
-    sources = [sociallogin.account.extra_data.get(name, {}) for name in ("id_token", "userinfo")]
-    # xms_edov is Entra's optional claim that the domain's owner is verified.
-    answers = {str(claims.get(name, True)).lower() for claims in sources for name in ("email_verified", "xms_edov")}
+    trusted_domains = {domain.lower() for domain in settings.OIDC_TRUSTED_DOMAINS}
     for address in sociallogin.email_addresses:
-        if address.verified or (answers == {"true"} and address.email.rpartition("@")[2].lower() in domains):
-            return str(address.email)
+        email = str(address.email)
+        if address.verified:
+            return email
+
+        domain = email.rpartition("@")[2].lower()
+        if domain in trusted_domains and not _denies_verification(sociallogin):
+            return email
     return None
+
+
+def _denies_verification(sociallogin: SocialLogin) -> bool:
+    """Return whether the provider says that the address is unverified, rather than saying nothing."""
+    for source in ("id_token", "userinfo"):
+        claims = sociallogin.account.extra_data.get(source, {})
+        # xms_edov is Entra's optional claim that the domain's owner is verified.
+        for name in ("email_verified", "xms_edov"):
+            # Some providers send booleans as text.
+            if name in claims and str(claims[name]).lower() != "true":
+                return True
+    return False
 
 
 def _reject(request: HttpRequest, reason: str) -> NoReturn:

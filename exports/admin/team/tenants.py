@@ -78,7 +78,8 @@ class EditTenantView(FormPage[Tenant]):
 
     def act(self, form: TenantForm) -> None:
         with team.lock_team():
-            team.audit_tenant(current_user(self.request), "Changed organization", form.save())
+            tenant = form.save()
+            team.audit_tenant(current_user(self.request), "Changed organization", tenant)
 
 
 class TenantAdmin(ConsoleAdmin):
@@ -88,12 +89,14 @@ class TenantAdmin(ConsoleAdmin):
     fields = (*list_display, "history")
 
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
-        return [(AddTenantView.title, reverse("admin:tenant_new"))] if may(request, "add_tenant") else []
+        if not may(request, "add_tenant"):
+            return []
+        return [(AddTenantView.title, reverse("admin:tenant_new"))]
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        return super().changelist_view(
-            request, {**(extra_context or {}), "title": navigation.TENANTS.get_label(request)}
-        )
+        context = dict(extra_context or {})
+        context["title"] = navigation.TENANTS.get_label(request)
+        return super().changelist_view(request, context)
 
     def links(self, request: HttpRequest, obj: Tenant) -> list[tuple[str, str]]:
         links = [
@@ -110,4 +113,6 @@ class TenantAdmin(ConsoleAdmin):
 
     @admin.display(description="contract approval")
     def approval(self, tenant: Tenant) -> str:
-        return "Self-approval is allowed" if tenant.allows_self_approval else "By a second administrator"
+        if tenant.allows_self_approval:
+            return "Self-approval is allowed"
+        return "By a second administrator"
