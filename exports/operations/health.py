@@ -99,7 +99,7 @@ class Work(Enum):
     CONNECTION_TESTS = ("Test late", ("acknowledgments", BEAT))
     IMPORTS = ("Import late", ("imports", BEAT))
     IMPORT_RESTARTS = ("Import interrupted", ("bulk", BEAT))
-    SYNCS = ("Sync late", ("bulk", BEAT))
+    SYNCS = ("Not synced", ("bulk", BEAT))
     SOURCES = ("Source stalled", ())
     PRIVACY_REQUESTS = ("Request late", ("maintenance", BEAT))
     NOTICES = ("Notice not sent", ("maintenance", BEAT))
