@@ -37,6 +37,7 @@ def archive_destination(destination: Destination, *, archived_by: str, reason: s
     with transaction.atomic(durable=True):
         if Destination.objects.filter(id=destination.id, is_enabled=True).update(is_enabled=False):
             AuditEntry.objects.record(archived_by, "Disabled partner", destination, "In order to archive it.")
+
     for job_id in list(find_cancellable(destination).values_list("id", flat=True)):
         request_cancellation(
             CancellationInput(
@@ -47,11 +48,14 @@ def archive_destination(destination: Destination, *, archived_by: str, reason: s
                 reason=f"Archiving the partner: {reason}",
             )
         )
+
     with transaction.atomic(durable=True):
         locked = Destination.objects.select_for_update(no_key=True).get(id=destination.id)
         if locked.archived_at:
             return True
-        if locked.is_enabled or (find_cancellable(locked) | find_delivering(locked)).exists():
+        # One query, so that an export cannot slip from one set to the other unseen.
+        unfinished = find_cancellable(locked) | find_delivering(locked)
+        if locked.is_enabled or unfinished.exists():
             return False
         _archive(locked, archived_by)
         AuditEntry.objects.record(archived_by, "Archived partner", locked, reason)
@@ -63,6 +67,7 @@ def _archive(destination: Destination, archived_by: str) -> None:
     Destination.objects.filter(id=destination.id).update(archived_at=ClockTimestamp())
     destination.schedules.update(next_run_at=None, problem="")
     destination.drafts.all().delete()
+
     if proposed := load_versions(destination).proposed:
         ContractDecision.objects.create(
             contract=proposed,
@@ -71,8 +76,10 @@ def _archive(destination: Destination, archived_by: str) -> None:
             decided_by=archived_by,
             reason=ARCHIVED,
         )
+
     holds = Hold.objects.filter(destination=destination, job_id=None, ended_at=None)
     holds.update(ended_at=ClockTimestamp(), ended_by=archived_by, ended_reason=ARCHIVED)
+
     # Otherwise an erasure would wait forever for a delta that removes the person. This comes last, because its lock
     # blocks a scheduled run, which holds the schedule's lock.
     reset_baseline(destination.id)

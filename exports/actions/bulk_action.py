@@ -90,13 +90,16 @@ def _cancel(item: BulkActionItem) -> str:
         reason=action.reason or None,
     )
     result = request_cancellation(request)
-    return result.request.outcome if isinstance(result, Recorded) else BUSY
+    if isinstance(result, Recorded):
+        return result.request.outcome
+    return BUSY
 
 
 def _dismiss(item: BulkActionItem) -> str:
     action = item.action
-    done = dismiss_export(item.job_id, recorded_by=action.requested_by, reason=action.reason)
-    return DISMISSED if done else NOTHING_TO_DO
+    if dismiss_export(item.job_id, recorded_by=action.requested_by, reason=action.reason):
+        return DISMISSED
+    return NOTHING_TO_DO
 
 
 def _replace(item: BulkActionItem) -> str:
@@ -219,6 +222,7 @@ def run_batch() -> bool:
     action = lease_next(BULK_ACTIONS.find_due().order_by("confirmed_at"), LEASE)
     if action is None:
         return False
+
     remaining = action.items.select_related("action", "job").filter(outcome=None)
     deadline = time.monotonic() + MAX_BATCH_SECONDS
     actor = Actor.of_user(action.user_id)
@@ -229,8 +233,12 @@ def run_batch() -> bool:
         BulkActionItem.objects.filter(id=item.id).update(outcome=outcome)
         if time.monotonic() > deadline:
             break
-    ended = {} if remaining.exists() else {"finished_at": ClockTimestamp()}
-    BulkAction.objects.filter(id=action.id).update(lease_expires_at=None, **ended)
+
+    leased = BulkAction.objects.filter(id=action.id)
+    if remaining.exists():
+        leased.update(lease_expires_at=None)
+    else:
+        leased.update(lease_expires_at=None, finished_at=ClockTimestamp())
     return True
 
 

@@ -67,9 +67,10 @@ def propose_contract(
     with transaction.atomic(durable=True):
         versions = _lock_versions(destination)
         latest = versions.latest
+        # A repeated call finds its own version.
         if latest and latest == versions.base and (latest.created_by, latest.terms) == (proposed_by, terms):
             return latest
-        if expected_version != (latest.version if latest else 0):
+        if expected_version != versions.latest_number:
             return None
         return add_version(destination, versions, contract, reason=reason, proposed_by=proposed_by)
 
@@ -91,14 +92,19 @@ def add_version(
     credential = contract.connection.credential
     assert contract.connection.kind == destination.kind  # noqa: S101 - an internal invariant
     assert credential is None or credentials.filter(id=credential).exists()  # noqa: S101 - an internal invariant
+
+    if schedules is None and versions.proposed:
+        schedules = versions.proposed.schedules
     version = DestinationContract.objects.create(
         destination=destination,
         version=versions.latest_number + 1,
         reason=reason,
         created_by=proposed_by,
-        schedules=versions.proposed.schedules if schedules is None and versions.proposed else schedules,
+        schedules=schedules,
         **derive_columns(contract),
     )
+
+    # Testing an unapproved server would send it the credential of the approved one.
     if destination.traits.has_server and not versions.redirects_credential(version.terms):
         ConnectionTest.objects.create(contract=version, requested_by=proposed_by)
     return version
@@ -172,41 +178,67 @@ def decide_contract(
         versions = _lock_versions(version.destination)
         if versions.latest != version:
             return ApprovalResult.SUPERSEDED
-        if (earlier := get_decision(versions.all[0])) is not None:
+        if earlier := get_decision(versions.all[0]):
             is_repeated = (earlier.decision, earlier.decided_by) == (decision, decided_by)
             return ApprovalResult.RECORDED if is_repeated else ApprovalResult.ALREADY_DECIDED
-        is_approval = decision is Approval.CONFIRMED
-        is_self_approved = may_be_author(decided_by, versions)
-        if is_approval and is_self_approved and not allow_same_user:
-            return ApprovalResult.SAME_USER
-        is_test_deferred = versions.redirects_credential(version.terms)
-        if is_approval and not (allow_untested or is_test_deferred or is_tested(version)):
-            return ApprovalResult.NOT_TESTED
-        choices = list_baseline_choices(versions) if is_approval else ()
-        if choices and baseline not in choices:
-            return ApprovalResult.BASELINE_NOT_CHOSEN
-        if is_approval and (conflict := _find_conflict(version, has_access=not is_test_deferred)):
-            return conflict
-        is_risky = is_approval and has_overwrite_risk(version)
-        if is_risky and not accepts_overwrite_risk:
-            return ApprovalResult.OVERWRITE_RISK_NOT_ACCEPTED
-        baseline = baseline if choices else None
-        recorded = ContractDecision.objects.create(
+
+        record = ContractDecision(
             contract=version,
             decision=decision,
             proposed_by=version.created_by,
             decided_by=decided_by,
-            is_self_approved=is_self_approved,
-            baseline=baseline,
-            reason=f"{reason}\n{OVERWRITE_RISK_ACCEPTED}" if is_risky else reason,
+            is_self_approved=may_be_author(decided_by, versions),
+            reason=reason,
         )
-        if is_approval:
-            apply_proposed(version, decided_by)  # First: a scheduled run locks its schedule before the baseline.
-            _carry_over_baseline(versions, baseline)
-            _activate(recorded, is_first=versions.active is None)
-            if is_test_deferred:
-                ConnectionTest.objects.create(contract=version, requested_by=decided_by)
-        return ApprovalResult.RECORDED
+        if decision is not Approval.CONFIRMED:
+            record.save(force_insert=True)
+            return ApprovalResult.RECORDED
+        if record.is_self_approved and not allow_same_user:
+            return ApprovalResult.SAME_USER
+        return _approve(
+            record, versions, baseline, allow_untested=allow_untested, accepts_overwrite_risk=accepts_overwrite_risk
+        )
+
+
+def _approve(
+    approval: ContractDecision,
+    versions: Versions,
+    baseline: BaselineChoice | None,
+    *,
+    allow_untested: bool,
+    accepts_overwrite_risk: bool,
+) -> ApprovalResult:
+    """Save `approval` and activate its version, unless a check refuses it. The caller holds the partner's lock."""
+    version = approval.contract
+    # A stored credential may go to another server only after this approval, so its test comes last.
+    is_test_deferred = versions.redirects_credential(version.terms)
+    if not (allow_untested or is_test_deferred or is_tested(version)):
+        return ApprovalResult.NOT_TESTED
+
+    choices = list_baseline_choices(versions)
+    if not choices:
+        baseline = None
+    elif baseline not in choices:
+        return ApprovalResult.BASELINE_NOT_CHOSEN
+
+    if conflict := _find_conflict(version, has_access=not is_test_deferred):
+        return conflict
+
+    is_risky = has_overwrite_risk(version)
+    if is_risky and not accepts_overwrite_risk:
+        return ApprovalResult.OVERWRITE_RISK_NOT_ACCEPTED
+    if is_risky:
+        approval.reason += f"\n{OVERWRITE_RISK_ACCEPTED}"
+
+    approval.baseline = baseline
+    approval.save(force_insert=True)
+    # Schedules first: a scheduled run also locks its schedule before the baseline.
+    apply_proposed(version, approval.decided_by)
+    _carry_over_baseline(versions, baseline)
+    _activate(approval, is_first=versions.active is None)
+    if is_test_deferred:
+        ConnectionTest.objects.create(contract=version, requested_by=approval.decided_by)
+    return ApprovalResult.RECORDED
 
 
 def may_be_author(actor: str, versions: Versions) -> bool:
@@ -223,8 +255,10 @@ def list_baseline_choices(versions: Versions) -> tuple[BaselineChoice, ...]:
     old, new = _load_change(versions)
     if new is None or versions.active is None:
         return ()
-    # If the active version is damaged, its key column is unknown, so treat the change as enabling deltas.
-    return list_choices(old or new.model_copy(update={"only_changes": False}), new)
+    if old is None:
+        # The active version is damaged and its key column is unknown, so treat the change as enabling deltas.
+        old = new.model_copy(update={"only_changes": False})
+    return list_choices(old, new)
 
 
 def _carry_over_baseline(versions: Versions, choice: BaselineChoice | None) -> None:
@@ -234,6 +268,7 @@ def _carry_over_baseline(versions: Versions, choice: BaselineChoice | None) -> N
 
 
 def _load_change(versions: Versions) -> tuple[Contract | None, Contract | None]:
+    """Return the active contract and the latest one. Each is None if it is missing or damaged."""
     old = read_contract(versions.active.id) if versions.active else None
     return old, read_contract(versions.all[0].id)
 
@@ -252,9 +287,9 @@ def has_overwrite_risk(version: DestinationContract) -> bool:
     contract = read_contract(version.id)
     if contract is not None and contract.proof.overwrites:
         return False
-    reports = ConnectionTest.objects.filter(contract=version, finished_at__isnull=False).values_list(
-        "report", flat=True
-    )
+
+    tests = ConnectionTest.objects.filter(contract=version, finished_at__isnull=False)
+    reports = tests.values_list("report", flat=True)
     report_class = get_transport_class(version.destination.kind).report_class
     return any(report_class.model_validate(report).refuses_taken_names is False for report in reports)
 

@@ -25,9 +25,10 @@ def create_destination(
         destinations has it. The ID is taken if it belongs to a destination with a different tenant, name or kind.
     """
     try:
-        return Destination.objects.get_or_create(id=destination_id, tenant=tenant, name=name, kind=kind)[0]
+        destination, _ = Destination.objects.get_or_create(id=destination_id, tenant=tenant, name=name, kind=kind)
     except IntegrityError:
         return None
+    return destination
 
 
 def lock_unarchived(destination: Destination) -> Destination:
@@ -49,7 +50,7 @@ def change_destination(destination: Destination, *, name: str, is_enabled: bool)
     try:
         with transaction.atomic():
             if is_enabled:
-                lock_unarchived(destination)
+                lock_unarchived(destination)  # An archived partner can only be renamed.
             Destination.objects.filter(id=destination.id).update(name=name, is_enabled=is_enabled)
     except IntegrityError:
         return False

@@ -107,9 +107,13 @@ def _change(edit: TermsEdit) -> TermsResult:
     job = ExportJob.objects.select_related("destination").filter(id=edit.job_id, tenant_id=edit.tenant_id).first()
     if job and destination and (job.destination.traits.needs_user or destination.traits.needs_user):
         return NotChanged(job, DOWNLOADS_STAY)
+
     is_changed = write_unless_repeated(lambda: _update(edit, destination), edit.job_id, edit.repeat_check)
     if not is_changed:  # rejected, or a replay of an edit that was already applied
-        return _find_recorded(edit) or _get_current_state(edit)
+        if recorded := _find_recorded(edit):
+            return recorded
+        return _get_current_state(edit)
+
     version = edit.expected_version + 1
     ids = {"job_id": str(edit.job_id), "tenant_id": str(edit.tenant_id)}
     logger.info("terms_changed", extra=ids | {"actor": edit.changed_by, "version": version})
@@ -117,6 +121,10 @@ def _change(edit: TermsEdit) -> TermsResult:
 
 
 def _update(edit: TermsEdit, destination: Destination | None) -> bool:
+    window_seconds = 0  # Without a destination, the statement changes nothing.
+    if destination:
+        window_seconds = get_cancellation_window(destination, from_console=edit.from_console)
+
     version = ExportJob.objects.change_terms(
         tenant_id=edit.tenant_id,
         job_id=edit.job_id,
@@ -124,7 +132,7 @@ def _update(edit: TermsEdit, destination: Destination | None) -> bool:
         expected_version=edit.expected_version,
         changed_by=edit.changed_by,
         reason=edit.reason,
-        window_seconds=get_cancellation_window(destination, from_console=edit.from_console) if destination else 0,
+        window_seconds=window_seconds,
     )
     return version is not None
 
@@ -159,10 +167,13 @@ def _reread(edit: TermsEdit) -> TermsResult:
     if recorded := _find_recorded(edit):
         return recorded
     current = _get_current_state(edit)
-    is_unchanged = isinstance(current, NotChanged) and current.job.version == edit.expected_version
-    return TermsBusy() if is_unchanged else current
+    if isinstance(current, NotChanged) and current.job.version == edit.expected_version:
+        return TermsBusy()  # The lost statement may still commit.
+    return current
 
 
 def _get_current_state(edit: TermsEdit) -> NotChanged | ExportNotFound:
     job = ExportJob.objects.filter(id=edit.job_id, tenant_id=edit.tenant_id).first()
-    return ExportNotFound() if job is None else NotChanged(job)
+    if job is None:
+        return ExportNotFound()
+    return NotChanged(job)

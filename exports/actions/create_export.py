@@ -141,6 +141,7 @@ def create_export(
         raise CreationRefusedError
     if destination.traits.needs_user and not_before:
         raise CreationRefusedError(NO_START_TIME)
+
     request = _Request(
         job_id=job_id or uuid.uuid4(),
         tenant_id=destination.tenant_id,
@@ -152,6 +153,7 @@ def create_export(
         column_values=column_values or {},
         window_seconds=get_cancellation_window(destination, from_console=from_console),
     )
+
     contract = read_contract(destination.active_contract_id)
     conflict = contract.find_value_conflict(request.column_values) if contract else ""
     # A retry returns its export even if the contract or the fields have changed since.
@@ -161,6 +163,7 @@ def create_export(
         if selection:
             check_selection(selection, contract)
             save_selection(selection)
+
     unknown: CreationResult = ResultUnknown(request.job_id)
     result = write_or_reread(
         lambda: _write(request, repeat_check),
@@ -180,8 +183,12 @@ def get_cancellation_window(destination: Destination, *, from_console: bool = Fa
     Until the destination has an active contract, its latest proposal applies, or else the default.
     """
     name = "console_cancellation_seconds" if from_console else "cancellation_seconds"
-    version = destination.active_contract or destination.contracts.order_by("version").last()
-    return int(getattr(version, name, Contract.model_fields[name].default))
+    version = destination.active_contract
+    if version is None:
+        version = destination.contracts.order_by("version").last()
+    if version is None:
+        return int(Contract.model_fields[name].default)
+    return int(getattr(version, name))
 
 
 def validate_start_time(not_before: datetime) -> None:
@@ -223,10 +230,13 @@ def _reread(request: _Request) -> CreationResult:
     """Check whether an INSERT created the export. Call this if the database's response was lost."""
     found = _check_replay(request)
     if isinstance(found, Repeated):
+        # The ID of the HTTP request tells our own INSERT from that of an earlier submission.
         recorded = CreationRequest.objects.get(job_id=request.job_id)
-        return Created(found.job) if recorded.web_request_id == get_contextvars().get("request_id") else found
-    is_absent = isinstance(found, IdReused) and not ExportJob.objects.filter(id=request.job_id).exists()
-    return ResultUnknown(request.job_id) if is_absent else found
+        if recorded.web_request_id == get_contextvars().get("request_id"):
+            return Created(found.job)
+    elif not ExportJob.objects.filter(id=request.job_id).exists():
+        return ResultUnknown(request.job_id)  # The INSERT may still commit.
+    return found
 
 
 def _check_replay(request: _Request) -> CreationResult:

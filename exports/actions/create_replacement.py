@@ -173,15 +173,16 @@ def create_replacement(request: ReplacementRequest) -> ReplacementResult:
     original = find_original(request.tenant_id, request.replaced_job_id)
     if original is None:
         return OriginalNotFound()
+
     planned = _PlannedReplacement(request, original, request.job_id or uuid.uuid4())
+    if replay := planned.find_replay():
+        return replay
+    if refusal := planned.validate():
+        return refusal
+
     unknown: ReplacementResult = ResultUnknown(planned.job_id)
-    return (
-        planned.find_replay()
-        or planned.validate()
-        or write_or_reread(
-            planned.write, planned.reread, unknown=unknown, deadline=time.monotonic() + RETRY_TIMEOUT_SECONDS
-        )
-    )
+    deadline = time.monotonic() + RETRY_TIMEOUT_SECONDS
+    return write_or_reread(planned.write, planned.reread, unknown=unknown, deadline=deadline)
 
 
 def find_original(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
@@ -208,10 +209,13 @@ def find_refusals(jobs: Sequence[ExportJob], *, overwrites: bool = False) -> dic
     requests = CreationRequest.objects.filter(job_id__in=[job.id for job in jobs])
     values = dict(requests.values_list("job_id", "column_values"))
     sent_under = list_sent_contracts({job.original_id for job in jobs})
-    return {
-        job.id: _explain_refusal(job, values.get(job.id, {}), sent_under[job.original_id], overwrites=overwrites)
-        for job in jobs
-    }
+
+    refusals = {}
+    for job in jobs:
+        column_values = values.get(job.id, {})
+        contract_ids = sent_under[job.original_id]
+        refusals[job.id] = _explain_refusal(job, column_values, contract_ids, overwrites=overwrites)
+    return refusals
 
 
 def _explain_refusal(job: ExportJob, values: Mapping[str, str], sent_under: list[UUID], *, overwrites: bool) -> str:
@@ -228,14 +232,17 @@ def _explain_refusal(job: ExportJob, values: Mapping[str, str], sent_under: list
 
 
 def list_objections(original: ExportJob, answers: Answers) -> tuple[str, ...]:
-    is_unreconciled = original.status == Status.OUTCOME_UNKNOWN
-    statements = {
-        "The first attempt may still deliver its file.": answers.original_may_still_upload.yes,
-        "The outcome of the original is not reconciled.": is_unreconciled,
-        "The partner was not asked whether it arrived.": not answers.reconciliation_was_tried.yes,
-        "The partner does not recognise a repeated delivery.": not answers.partner_deduplicates.yes,
-    }
-    return tuple(text for text, applies in statements.items() if applies)
+    """Return a sentence for each reason why a replacement could be a duplicate."""
+    objections = []
+    if answers.original_may_still_upload.yes:
+        objections.append("The first attempt may still deliver its file.")
+    if original.status == Status.OUTCOME_UNKNOWN:
+        objections.append("The outcome of the original is not reconciled.")
+    if not answers.reconciliation_was_tried.yes:
+        objections.append("The partner was not asked whether it arrived.")
+    if not answers.partner_deduplicates.yes:
+        objections.append("The partner does not recognise a repeated delivery.")
+    return tuple(objections)
 
 
 @dataclass(frozen=True, slots=True)
@@ -256,6 +263,7 @@ class _PlannedReplacement:
         return self._check_replay()
 
     def validate(self) -> ReplacementResult | None:
+        """Return why the request is refused, or None. The INSERT itself checks the original's status."""
         ref = self.request.overwrite_agreement_ref
         if reason := find_refusal(self.original, overwrites=ref is not None):
             return ReplacementRefused(reason)
@@ -274,7 +282,9 @@ class _PlannedReplacement:
         agreements = OverwriteAgreement.objects.filter(
             ref=ref, tenant_id=self.original.tenant_id, destination_id=self.original.destination_id
         )
-        return None if ref is None or agreements.exists() else AgreementNotFound()
+        if ref is not None and not agreements.exists():
+            return AgreementNotFound()
+        return None
 
     def write(self) -> ReplacementResult:
         try:
@@ -304,7 +314,9 @@ class _PlannedReplacement:
 
     def reread(self) -> ReplacementResult:
         """Check whether the replacement export was created, after the response to the INSERT was lost."""
-        return self._check_replay() if ExportJob.objects.filter(id=self.job_id).exists() else ResultUnknown(self.job_id)
+        if ExportJob.objects.filter(id=self.job_id).exists():
+            return self._check_replay()
+        return ResultUnknown(self.job_id)
 
     def _handle_conflict(self, error: IntegrityError) -> ReplacementResult:
         if not isinstance(error.__cause__, UniqueViolation):
@@ -315,7 +327,10 @@ class _PlannedReplacement:
 
     def _find_existing_replacement(self) -> UUID | None:
         others = ExportJob.objects.filter(tenant_id=self.original.tenant_id, replaces_job_id=self.original.id)
-        return next((job.id for job in others if job.prevents_replacement), None)
+        for job in others:
+            if job.prevents_replacement:
+                return job.id
+        return None  # It has ended since the conflict.
 
     def _not_replaceable(self) -> ReplacementResult:
         current = ExportJob.objects.get(id=self.original.id)
@@ -335,7 +350,9 @@ class _PlannedReplacement:
             requested_by=self.request.decided_by,
             replaces_job_id=self.original.id,
         )
-        return Repeated(ExportJob.objects.get(id=self.job_id)) if recorded.exists() else IdReused()
+        if not recorded.exists():
+            return IdReused()
+        return Repeated(ExportJob.objects.get(id=self.job_id))
 
 
 def _format_reason(request: ReplacementRequest) -> str:

@@ -45,8 +45,9 @@ class PauseRequest:
     @property
     def cause(self) -> HoldCause:
         """The hold's cause: `FROZEN` if the hold applies to all exports, otherwise `PAUSED`."""
-        is_global = self.tenant_id is None and self.destination_id is None
-        return HoldCause.FROZEN if is_global else HoldCause.PAUSED
+        if self.tenant_id is None and self.destination_id is None:
+            return HoldCause.FROZEN
+        return HoldCause.PAUSED
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,8 +76,13 @@ def open_hold(pause: PauseRequest) -> HoldOpened | IdReused:
     values = asdict(pause) | {"cause": pause.cause.value}
     hold, _ = Hold.objects.get_or_create(id=pause.id, defaults=values)
     failpoint("hold.open.after")
-    is_replay = all(getattr(hold, name) == value for name, value in values.items() if name != "reason")
-    return HoldOpened(hold) if is_replay else IdReused()
+
+    # The reason is not compared: a retry keeps the first one.
+    del values["reason"]
+    for name, value in values.items():
+        if getattr(hold, name) != value:
+            return IdReused()
+    return HoldOpened(hold)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -123,9 +129,11 @@ def end_hold(request: EndHoldRequest) -> HoldEnded | AlreadyEnded | NotEndable:
         write_unless_repeated(end, hold.job_id, request.repeat_check)
     failpoint("hold.end.after")
 
+    # The row decides, not the UPDATE, so that a repeated request succeeds too.
     hold = holds.get()
-    is_ended_by_request = (hold.ended_by, hold.ended_reason) == (request.ended_by, request.reason)
-    return HoldEnded(hold) if is_ended_by_request else AlreadyEnded(hold)
+    if (hold.ended_by, hold.ended_reason) == (request.ended_by, request.reason):
+        return HoldEnded(hold)
+    return AlreadyEnded(hold)
 
 
 def send_now(job: ExportJob, requested_by: str) -> bool:

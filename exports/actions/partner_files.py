@@ -11,6 +11,7 @@ from exports.actions.change_contract import add_version, store_credential
 from exports.actions.change_destination import lock_unarchived
 from exports.actions.partner_format import PartnerFile, PartnerFileError, format_file
 from exports.actions.proposed_schedules import (
+    ScheduleChange,
     find_taken_names,
     is_portable,
     list_changed,
@@ -46,7 +47,6 @@ class Proposal:
 
     Attributes:
         before: The proposed or else the active contract, with which the file was compared.
-        schedules: The (old, new) pairs of the schedules that change.
         difference: The changes as a unified diff of the partner's file.
         based_on: The number of the latest version before the file was applied, or 0.
         version: The version that has the file's terms. None after a check.
@@ -57,7 +57,7 @@ class Proposal:
     is_changed: bool
     before: Contract | None
     after: Contract
-    schedules: list[tuple[Schedule | None, Schedule]]
+    schedules: list[ScheduleChange]
     difference: str
     notes: list[str]
     based_on: int
@@ -70,8 +70,14 @@ def export_partner(destination: Destination) -> str:
     version = versions.active or versions.proposed
     if version is None or (contract := read_contract(version.id)) is None:
         raise PartnerFileError("This partner has no contract yet, or it is damaged.")
-    schedules = _list_schedules(destination, None if versions.active else version)
-    state = "in force" if versions.active else "not approved"
+
+    if versions.active:
+        state = "in force"
+        schedules = list_portable(destination)
+    else:
+        state = "not approved"
+        schedules = _list_schedules(destination, version)
+
     comments = [f"Version {version.version} of the contract, {state}. The password or key is not in this file."]
     if destination.schedules.count() > len(list_portable(destination)):
         comments.append(SCHEDULES_OMITTED)
@@ -102,47 +108,42 @@ def apply_partner_file(
     Raises:
         PartnerFileError: The file does not fit the tenant or the partner.
     """
-    kind = file.contract.connection.kind
-    secret = None if credential is None else _parse_credential(kind, credential)
-    schedules = None if file.schedules is None else [each.build(tenant.id) for each in file.schedules]
-    if problems := [*_find_problems(tenant, file), *_find_schedule_problems(file, schedules or [])]:
+    secret = None
+    if credential is not None:
+        secret = _parse_credential(file.contract.connection.kind, credential)
+    schedules = [terms.build(tenant.id) for terms in file.schedules or ()]
+    if problems := [*_find_problems(tenant, file), *_find_schedule_problems(file, schedules)]:
         raise PartnerFileError(*problems)
-    with transaction.atomic(durable=True):
-        destination, is_new = Destination.objects.get_or_create(tenant=tenant, name=file.name, defaults={"kind": kind})
-        try:
-            destination = lock_unarchived(destination)
-        except ArchivedError:
-            raise PartnerFileError("name: An archived partner has this name. Choose another.") from None
-        if destination.kind != kind:
-            raise PartnerFileError(
-                f"kind: This partner's is {destination.kind}, and cannot change. Choose another name."
-            )
-        if schedules and destination.traits.needs_user:
-            raise PartnerFileError("schedules: This partner takes downloads, which a person must start.")
 
+    with transaction.atomic(durable=True):
+        destination, is_new = _lock_partner(tenant, file)
         versions = load_versions(destination)
-        if taken := find_taken_names(destination, schedules or (), read_proposed(versions.proposed) or ()):
+        if taken := find_taken_names(destination, schedules, read_proposed(versions.proposed) or ()):
             raise PartnerFileError(*(NAME_TAKEN.format(name=name) for name in sorted(taken)))
+
         before = read_contract(versions.base.id) if versions.base else None
         after, notes = _add_credential(destination, versions, file.contract, secret, author)
         current = _list_schedules(destination, versions.proposed)
-        changed = [] if schedules is None else list_changed(current, schedules)
+        changed = []
+        if file.schedules is not None:  # An empty list disables the schedules, but a missing one leaves them.
+            changed = list_changed(current, schedules)
         is_changed = bool(changed) or before is None or before.model_dump() != after.model_dump()
+
         version = versions.base
         if is_changed:
             if expected_version not in {None, versions.latest_number}:
                 raise PartnerFileError("The partner has changed since the file was checked. Check it again.")
             if is_new:
                 AuditEntry.objects.record(author, "Added partner", destination, reason)
-            stored = store_proposed(schedules) if schedules is not None and changed else None
+            stored = store_proposed(schedules) if changed else None
             version = add_version(destination, versions, after, reason=reason, proposed_by=author, schedules=stored)
 
         fields = get_fields(tenant.id)
         old_text = format_file(file.name, before, current, fields) if before else ""
-        kept = [each for each in current if all(each is not old for old, _ in changed)]
-        new_text = format_file(file.name, after, [*kept, *(new for _, new in changed)], fields)
+        new_text = format_file(file.name, after, _apply_changes(current, changed), fields)
         lines = difflib.unified_diff(old_text.splitlines(), new_text.splitlines(), "before", "after", lineterm="")
         transaction.set_rollback(is_check)
+
     return Proposal(
         destination=destination,
         is_new=is_new,
@@ -157,9 +158,38 @@ def apply_partner_file(
     )
 
 
+def _lock_partner(tenant: Tenant, file: PartnerFile) -> tuple[Destination, bool]:
+    """Like `get_or_create()` for the partner that a file names, but also lock it and check that the file fits it."""
+    kind = file.contract.connection.kind
+    destination, is_new = Destination.objects.get_or_create(tenant=tenant, name=file.name, defaults={"kind": kind})
+    try:
+        destination = lock_unarchived(destination)
+    except ArchivedError:
+        raise PartnerFileError("name: An archived partner has this name. Choose another.") from None
+
+    if destination.kind != kind:
+        raise PartnerFileError(f"kind: This partner's is {destination.kind}, and cannot change. Choose another name.")
+    if file.schedules and destination.traits.needs_user:
+        raise PartnerFileError("schedules: This partner takes downloads, which a person must start.")
+    return destination, is_new
+
+
+def _apply_changes(current: list[Schedule], changes: list[ScheduleChange]) -> list[Schedule]:
+    """Return the schedules as they would be after `changes`. Nothing is saved."""
+    schedules = list(current)
+    for change in changes:
+        if change.old:
+            schedules.remove(change.old)
+        schedules.append(change.new)
+    return schedules
+
+
 def _list_schedules(destination: Destination, proposal: DestinationContract | None) -> list[Schedule]:
+    """Return the schedules that a file can describe: those of `proposal` if it sets any, or else the partner's."""
     proposed = read_proposed(proposal)
-    return list_portable(destination) if proposed is None else list(filter(is_portable, proposed))
+    if proposed is None:
+        return list_portable(destination)
+    return list(filter(is_portable, proposed))
 
 
 def _find_problems(tenant: Tenant, file: PartnerFile) -> Iterator[str]:
@@ -193,9 +223,10 @@ def _find_schedule_problems(file: PartnerFile, schedules: list[Schedule]) -> Ite
 def _parse_credential(kind: str, parts: object) -> Credential:
     credential_class = get_transport_class(kind).credential_class
     names = asdict(credential_class())
-    is_known = isinstance(parts, dict) and all(name in names and isinstance(parts[name], str) for name in parts)
-    if isinstance(parts, dict) and is_known and any(parts.values()):
-        return credential_class(**parts)
+    if isinstance(parts, dict) and parts.keys() <= names.keys():
+        is_text = all(isinstance(value, str) for value in parts.values())
+        if is_text and any(parts.values()):
+            return credential_class(**parts)
     raise PartnerFileError(
         f"credential: This kind of partner takes a JSON object with: {', '.join(names) or 'nothing'}."
     )
@@ -206,12 +237,18 @@ def _add_credential(
 ) -> tuple[Contract, list[str]]:
     """Return the contract with the partner's credential, and notes for the user."""
     if not contract.connection.needs_credential:
-        return contract, ["This partner needs no password or key, so none was stored."] if secret else []
+        if secret:
+            return contract, ["This partner needs no password or key, so none was stored."]
+        return contract, []
+
     credential_id = versions.base.credential_id if versions.base else None
     kept = Contract.from_flat(contract.flat_terms | {"credential_id": credential_id})
+    if secret is None and credential_id is None:
+        return kept, [NEEDS_CREDENTIAL]
     if secret is None:
-        return kept, [] if credential_id else [NEEDS_CREDENTIAL]
+        return kept, []
     if credential_id and not versions.redirects_credential(kept.model_dump(mode="json")):
         return kept, [CREDENTIAL_KEPT]
+
     stored = store_credential(destination, secret, author)
     return Contract.from_flat(contract.flat_terms | {"credential_id": stored.id}), []

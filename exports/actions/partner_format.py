@@ -66,15 +66,23 @@ class ScheduleTerms(ContractPart):
 
     @classmethod
     def of(cls, schedule: Schedule) -> "ScheduleTerms":
+        """Describe a stored schedule. It is not validated again, because the rules may have become stricter."""
+        conditions: Conditions = ()
+        one_row_per = None
+        if schedule.selection:
+            conditions = get_conditions(schedule.selection)
+            one_row_per = get_rule(schedule.selection)
+
         return cls.model_construct(
-            **{
-                name: getattr(schedule, name)
-                for name in ("name", "time_zone", "window_hours", "waits", "column_values")
-            },
+            name=schedule.name,
             cron=schedule.cron_line,
+            time_zone=schedule.time_zone,
             enabled=schedule.next_run_at is not None,
-            conditions=get_conditions(schedule.selection) if schedule.selection else (),
-            one_row_per=get_rule(schedule.selection) if schedule.selection else None,
+            window_hours=schedule.window_hours,
+            waits=schedule.waits,
+            column_values=schedule.column_values,
+            conditions=conditions,
+            one_row_per=one_row_per,
         )
 
     def build(self, tenant_id: UUID) -> Schedule:
@@ -96,46 +104,86 @@ class PartnerFile(ContractPart):
     @classmethod
     def parse(cls, text: str, *, name: str = "") -> Self:
         """Validate a file by the rules for new contracts, or raise PartnerFileError. `name` replaces the file's own."""
-        if len(text.encode()) > MAX_FILE_BYTES or any(line.count(".") > MAX_DOTS_PER_LINE for line in text.split("\n")):
-            raise PartnerFileError("This is too large for a partner file, or a line of it is too long.")
+        document = _read_toml(text)
+        if name:
+            document["name"] = name
+
+        contract = document.get("contract")
         try:
-            document = tomllib.loads(text.removeprefix("\ufeff"))
-        except (ValueError, RecursionError) as error:
-            raise PartnerFileError(f"This is not a valid TOML file: {error}.") from None
-        try:
-            if isinstance(contract := document.get("contract"), dict) and VERSION_KEY in contract:
+            if isinstance(contract, dict) and VERSION_KEY in contract:
                 document["contract"] = CONTRACT.upgrade(contract)
-            file = cls.model_validate(document | ({"name": name} if name else {}))
+            file = cls.model_validate(document)
         except NewerDataError:
             raise PartnerFileError("A newer release wrote this file. Upgrade this installation first.") from None
         except ValidationError as error:
-            problems = list_problems(error).items()
-            raise PartnerFileError(*(f"{path}: {each}" for path, messages in problems for each in messages)) from None
+            problems = []
+            for path, messages in list_problems(error).items():
+                for message in messages:
+                    problems.append(f"{path}: {message}")
+            raise PartnerFileError(*problems) from None
+
         if file.contract.connection.credential:
             raise PartnerFileError("credential_id: Remove this key. A file cannot choose a stored credential.")
         return file
 
 
+def _read_toml(text: str) -> dict[str, Any]:
+    has_long_key = any(line.count(".") > MAX_DOTS_PER_LINE for line in text.split("\n"))
+    if len(text.encode()) > MAX_FILE_BYTES or has_long_key:
+        raise PartnerFileError("This is too large for a partner file, or a line of it is too long.")
+    try:
+        return tomllib.loads(text.removeprefix("\ufeff"))
+    except (ValueError, RecursionError) as error:
+        raise PartnerFileError(f"This is not a valid TOML file: {error}.") from None
+
+
 def format_file(name: str, contract: Contract, schedules: Iterable[Schedule], fields: Fields) -> str:
     """Return a partner's file. The same partner always gives the same text."""
-    terms = sorted(map(ScheduleTerms.of, schedules), key=lambda each: (each.name, each.cron, each.model_dump_json()))
-    keys = {key for column in contract.columns for key in column.field_keys}
-    for conditions, rule in [
-        (contract.filters, contract.one_row_per),
-        *((each.conditions, each.one_row_per) for each in terms),
-    ]:
-        keys |= list_field_keys(conditions) | ({rule.field, rule.prefer} if rule else set())
-    order = ["kind", *(name for name in contract.shown_terms if name != "credential_id")]  # as in the editor
-    own, connection = (
-        {key: part[key] for key in order if key in part} for part in map(_dump, (contract, contract.connection))
-    )
+    schedule_terms = [ScheduleTerms.of(schedule) for schedule in schedules]
+    schedule_terms.sort(key=lambda terms: (terms.name, terms.cron, terms.model_dump_json()))
+    used_keys = _list_used_fields(contract, schedule_terms) & fields.keys()
     document = {
         "name": name,
-        "fields": {key: str(fields[key].type) for key in sorted(keys & fields.keys())},
-        "contract": CONTRACT.stamp({}) | own | {"connection": connection},
-        "schedules": [{key: value for key, value in _dump(each).items() if value not in ([], {})} for each in terms],
+        "fields": {key: str(fields[key].type) for key in sorted(used_keys)},
+        "contract": _dump_contract(contract),
+        "schedules": [_dump_schedule(terms) for terms in schedule_terms],
     }
     return tomli_w.dumps(document, multiline_strings=True)
+
+
+def _list_used_fields(contract: Contract, schedules: list[ScheduleTerms]) -> set[str]:
+    keys = set(list_field_keys(contract.filters))
+    for column in contract.columns:
+        keys.update(column.field_keys)
+
+    rules = [contract.one_row_per]
+    for schedule in schedules:
+        keys.update(list_field_keys(schedule.conditions))
+        rules.append(schedule.one_row_per)
+    for rule in rules:
+        if rule:
+            keys.update((rule.field, rule.prefer))
+    return keys
+
+
+def _dump_contract(contract: Contract) -> dict[str, Any]:
+    """Return the terms that the editor shows, in its order, without the credential."""
+    own_terms = _dump(contract)
+    connection_terms = _dump(contract.connection)
+    connection_terms.pop("credential_id", None)
+
+    dumped = CONTRACT.stamp({})
+    connection = {}
+    for name in ("kind", *contract.shown_terms):
+        if name in own_terms:
+            dumped[name] = own_terms[name]
+        if name in connection_terms:
+            connection[name] = connection_terms[name]
+    return dumped | {"connection": connection}
+
+
+def _dump_schedule(terms: ScheduleTerms) -> dict[str, Any]:
+    return {name: value for name, value in _dump(terms).items() if value not in ([], {})}
 
 
 def _dump(part: BaseModel) -> dict[str, Any]:

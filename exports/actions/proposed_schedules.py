@@ -4,8 +4,9 @@ Until then they are unsaved `Schedule` objects, which the version stores as JSON
 where an erasure reaches them.
 """
 
-from collections.abc import Iterable
-from typing import Any, Final
+from collections.abc import Callable, Iterable
+from operator import attrgetter
+from typing import Any, Final, NamedTuple
 
 from django.utils import timezone
 
@@ -13,6 +14,13 @@ from exports.files.selections import save_selection
 from exports.models import AuditEntry, Destination, DestinationContract, Schedule
 
 _VALUES: Final = ("name", "cron_line", "time_zone", "window_hours", "waits", "column_values")
+
+
+class ScheduleChange(NamedTuple):
+    """A schedule before and after a proposal. `old` is None for one that is added."""
+
+    old: Schedule | None
+    new: Schedule
 
 
 def is_portable(schedule: Schedule) -> bool:
@@ -36,7 +44,8 @@ def find_taken_names(
     The proposed schedule would send beside that one, and could bring back a value that was erased from it.
     """
     existing = (*destination.schedules.select_related("selection"), *pending)
-    return {each.name for each in proposed} & {each.name for each in existing if not is_portable(each)}
+    taken = {schedule.name for schedule in existing if not is_portable(schedule)}
+    return {schedule.name for schedule in proposed if schedule.name in taken}
 
 
 def build_schedule(*, enabled: bool, **values: Any) -> Schedule:
@@ -47,9 +56,14 @@ def build_schedule(*, enabled: bool, **values: Any) -> Schedule:
 
 def store_proposed(schedules: list[Schedule]) -> list[dict[str, Any]]:
     """Save the schedules' selections, and return the value for `DestinationContract.schedules`."""
-    for selection in filter(None, (each.selection for each in schedules)):
-        save_selection(selection)
-    return [_get_values(each) | {"selection_id": each.selection_id and str(each.selection_id)} for each in schedules]
+    stored = []
+    for schedule in schedules:
+        selection_id = None
+        if schedule.selection:
+            save_selection(schedule.selection)
+            selection_id = str(schedule.selection_id)
+        stored.append(_get_values(schedule) | {"selection_id": selection_id})
+    return stored
 
 
 def read_proposed(version: DestinationContract | None) -> list[Schedule] | None:
@@ -59,25 +73,39 @@ def read_proposed(version: DestinationContract | None) -> list[Schedule] | None:
     return [build_schedule(**values) for values in version.schedules]
 
 
-def list_changed(current: Iterable[Schedule], proposed: list[Schedule]) -> list[tuple[Schedule | None, Schedule]]:
-    """Return (old, new) for each schedule that changes.
+def list_changed(current: Iterable[Schedule], proposed: list[Schedule]) -> list[ScheduleChange]:
+    """Pair the current schedules with the proposed ones by name, and return the pairs that differ.
 
-    They are paired by name. A schedule cannot be deleted, so one that is not proposed is disabled.
+    A schedule cannot be deleted, so one that is not proposed is disabled.
     """
-    unpaired = list(current)
-    remaining = list(proposed)
-    pairs: list[tuple[Schedule | None, Schedule]] = []
-    for key in (_get_meaning, lambda each: (each.name, each.cron_line), lambda each: each.name):
-        for new in list(remaining):
-            if old := next((each for each in unpaired if key(each) == key(new)), None):
-                unpaired.remove(old)
-                remaining.remove(new)
-                pairs.append((old, new))
-    pairs += [(None, new) for new in remaining]
-    pairs += [
-        (old, build_schedule(**_get_values(old) | {"enabled": False}, selection=old.selection)) for old in unpaired
-    ]
-    return [(old, new) for old, new in pairs if old is None or _get_meaning(old) != _get_meaning(new)]
+    unpaired_old = list(current)
+    unpaired_new = list(proposed)
+    changes = []
+    # Names need not be unique, so the closest matches are paired first.
+    for key in (_get_meaning, attrgetter("name", "cron_line"), attrgetter("name")):
+        for new in list(unpaired_new):
+            old = _find_match(new, unpaired_old, key)
+            if old is None:
+                continue
+            unpaired_old.remove(old)
+            unpaired_new.remove(new)
+            if _get_meaning(old) != _get_meaning(new):
+                changes.append(ScheduleChange(old, new))
+
+    for new in unpaired_new:
+        changes.append(ScheduleChange(None, new))
+    for old in unpaired_old:
+        if old.next_run_at is not None:
+            values = _get_values(old) | {"enabled": False, "selection": old.selection}
+            changes.append(ScheduleChange(old, build_schedule(**values)))
+    return changes
+
+
+def _find_match(schedule: Schedule, candidates: list[Schedule], key: Callable[[Schedule], object]) -> Schedule | None:
+    for candidate in candidates:
+        if key(candidate) == key(schedule):
+            return candidate
+    return None
 
 
 def apply_proposed(version: DestinationContract, approved_by: str) -> None:
@@ -87,20 +115,19 @@ def apply_proposed(version: DestinationContract, approved_by: str) -> None:
     destination = version.destination
     for old, new in list_changed(list_portable(destination), proposed):
         values = {name: getattr(new, name) for name in (*_VALUES, "selection", "next_run_at")}
-        if (
-            old
-            and old.next_run_at
-            and new.next_run_at
-            and (old.cron_line, old.time_zone) == (new.cron_line, new.time_zone)
-        ):
-            del values["next_run_at"]  # It keeps a run that is already due.
-        if old:
+        if old is None:
+            action = "Created schedule"
+            saved = Schedule.objects.create(destination=destination, **values)
+        else:
+            action = "Changed schedule"
+            saved = old
+            has_same_times = (old.cron_line, old.time_zone) == (new.cron_line, new.time_zone)
+            if has_same_times and old.next_run_at and new.next_run_at:
+                del values["next_run_at"]  # It keeps a run that is already due.
             Schedule.objects.filter(id=old.id).update(**values)
-        saved = old or Schedule.objects.create(destination=destination, **values)
-        action = "Changed schedule" if old else "Created schedule"
-        detail = (
-            f"{'Enabled' if new.next_run_at else 'Disabled'}. {new}. With version {version.version} of the contract."
-        )
+
+        state = "Enabled" if new.next_run_at else "Disabled"
+        detail = f"{state}. {new}. With version {version.version} of the contract."
         AuditEntry.objects.record(approved_by, action, saved, detail, tenant_id=destination.tenant_id)
 
 
@@ -109,4 +136,8 @@ def _get_values(schedule: Schedule) -> dict[str, Any]:
 
 
 def _get_meaning(schedule: Schedule) -> object:
-    return _get_values(schedule), schedule.selection and schedule.selection.rules
+    """Return a value that is equal for two schedules that do the same, whatever their IDs."""
+    meaning = _get_values(schedule)
+    if schedule.selection:
+        meaning["rules"] = schedule.selection.rules
+    return meaning

@@ -60,6 +60,6 @@ def record_agreement(agreement: Agreement) -> AgreementRecorded | ReferenceReuse
     except IntegrityError as error:
         if not isinstance(error.__cause__, UniqueViolation):
             raise
-        same = OverwriteAgreement.objects.filter(**asdict(agreement))
-        return AgreementRecorded(agreement.ref) if same.exists() else ReferenceReused()
+        if not OverwriteAgreement.objects.filter(**asdict(agreement)).exists():
+            return ReferenceReused()
     return AgreementRecorded(agreement.ref)

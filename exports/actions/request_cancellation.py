@@ -143,8 +143,9 @@ def decide(status: Status, *, stop_requested: bool) -> CancellationOutcome:
         case Status.QUEUED:
             return CancellationOutcome.CANCELED_WHILE_QUEUED
         case Status.RUNNING:
-            already = CancellationOutcome.STOP_ALREADY_REQUESTED
-            return already if stop_requested else CancellationOutcome.STOP_REQUESTED
+            if stop_requested:
+                return CancellationOutcome.STOP_ALREADY_REQUESTED
+            return CancellationOutcome.STOP_REQUESTED
         case Status.CANCELED:
             return CancellationOutcome.ALREADY_CANCELED
         case Status.REJECTED | Status.STOPPED | Status.FAILED:
@@ -279,6 +280,8 @@ def _reread(request: CancellationInput) -> CancellationResult:
 
     def reread() -> CancellationResult:
         earlier = _find(request)
-        return unknown if earlier is None else _check_replay(request, earlier)
+        if earlier is None:
+            return unknown
+        return _check_replay(request, earlier)
 
     return reread_after_loss(reread, unknown=unknown)

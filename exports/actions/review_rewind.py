@@ -50,7 +50,10 @@ def drop_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
     if item.schedule is not None:
         _record_missed_run(item.schedule, item, RunOutcome.MISSED)
         return
-    evidence = f"Its file {item.file} was found at the partner." if item.file else "It may have been sent before."
+
+    evidence = "It may have been sent before."
+    if item.file:
+        evidence = f"Its file {item.file} was found at the partner."
     request = CancellationInput(
         tenant_id=item.partner.destination.tenant_id,
         job_id=item.export_id,
@@ -99,11 +102,13 @@ def finish_review(
         freeze = Hold.objects.filter(id=rewind.hold_id, ended_at=None)
         if freeze.select_for_update().first() is None:
             raise ReviewError("This review has already ended.")
+
         review = Review(rewind)
         if blockers := list(find_blockers(review)):
             raise ReviewError(" ".join(blockers))
         for partner in review.partners.values():
             read_contract(partner.destination.active_contract_id)  # Raises, or its numbers and deltas would be skipped.
+
         for sequence, number in next_numbers:
             advance_sequence(sequence.destination.id, sequence.contract, sequence.day, number)
         for destination in review.delta_destinations:

@@ -31,17 +31,21 @@ def _start(schedule: Schedule, now: datetime) -> datetime | None:
     if due_at is None or find_open_rewind() is not None:
         return None  # The run may already have been delivered; the review decides.
     # A due time can recur if the clock was set back and the schedule was then edited.
-    if not schedule.runs.filter(due_at=due_at).exists():
-        following = schedule.get_next_run(due_at)
-        is_late = now - due_at > timedelta(hours=schedule.window_hours)
-        is_overtaken = following is not None and following <= now
-        is_blocked = _is_previous_unfinished(schedule)
-        outcome = decide(is_late=is_late or is_overtaken, is_blocked=is_blocked, waits=schedule.waits)
-        if not (schedule.destination.is_enabled and schedule.destination.tenant.is_active):
-            outcome = RunOutcome.DISABLED  # The policy would reject the export.
-        if outcome is None:
-            return None
-        record_run(schedule, due_at, outcome)
+    if schedule.runs.filter(due_at=due_at).exists():
+        return due_at
+
+    if not (schedule.destination.is_enabled and schedule.destination.tenant.is_active):
+        record_run(schedule, due_at, RunOutcome.DISABLED)  # The policy would reject the export.
+        return due_at
+
+    following = schedule.get_next_run(due_at)
+    is_late = now - due_at > timedelta(hours=schedule.window_hours)
+    is_overtaken = following is not None and following <= now
+    is_blocked = _is_previous_unfinished(schedule)
+    outcome = decide(is_late=is_late or is_overtaken, is_blocked=is_blocked, waits=schedule.waits)
+    if outcome is None:
+        return None
+    record_run(schedule, due_at, outcome)
     return due_at
 
 
@@ -53,14 +57,19 @@ def decide(*, is_late: bool, is_blocked: bool, waits: bool) -> RunOutcome | None
         is_blocked: True if the schedule's previous export is still unfinished.
         waits: True if the schedule is configured to delay a blocked run instead of skipping it.
     """
+    if is_blocked and waits and not is_late:
+        return None
     if is_blocked:
-        return None if waits and not is_late else RunOutcome.SKIPPED
-    return RunOutcome.MISSED if is_late else RunOutcome.STARTED
+        return RunOutcome.SKIPPED
+    if is_late:
+        return RunOutcome.MISSED
+    return RunOutcome.STARTED
 
 
 def _is_previous_unfinished(schedule: Schedule) -> bool:
     started = schedule.runs.filter(outcome=RunOutcome.STARTED).order_by("-due_at")
-    return started.values_list("job__status", flat=True).first() not in {None, *TERMINAL}
+    status = started.values_list("job__status", flat=True).first()
+    return status is not None and status not in TERMINAL
 
 
 def record_run(schedule: Schedule, due_at: datetime, outcome: RunOutcome) -> None:

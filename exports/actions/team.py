@@ -86,7 +86,8 @@ class Access:
 
     @classmethod
     def of_user(cls, user: User) -> Self:
-        return cls(list(user.groups.all()), list(Tenant.objects.filter(memberships__user=user)), user.is_superuser)
+        tenants = Tenant.objects.filter(memberships__user=user)
+        return cls(list(user.groups.all()), list(tenants), user.is_superuser)
 
     @classmethod
     def of_invitation(cls, invitation: Invitation) -> Self:
@@ -129,12 +130,17 @@ def may_manage(user: User, member: User) -> bool:
     `user` must be allowed to grant all the access that `member` already has. The reason is that a new role
     applies in all of the member's tenants, and the member's existing roles apply in any new tenant.
     """
-    return may_grant(user, Access.of_user(member)) and (user.is_superuser or not member.user_permissions.exists())
+    # Permissions that were given outside any role are not part of `Access`.
+    if not user.is_superuser and member.user_permissions.exists():
+        return False
+    return may_grant(user, Access.of_user(member))
 
 
 def make_setup_token() -> str | None:
     """Return a token for the setup page, or None if the installation already has a user."""
-    return None if User.objects.exists() else signing.dumps("setup", salt=_SETUP_SALT)
+    if User.objects.exists():
+        return None
+    return signing.dumps("setup", salt=_SETUP_SALT)
 
 
 def check_setup_token(token: str) -> None:
@@ -181,9 +187,11 @@ def invite(inviter: User, email: str, access: Access) -> Invitation:
         inviter = _authorize(inviter, "exports.add_membership")
         if not may_grant(inviter, access):
             raise PermissionDenied
-        Invitation.objects.filter(
-            Q(invited_by=inviter, email__iexact=email) | Q(expires_at__lte=timezone.now())
-        ).delete()
+
+        is_superseded = Q(invited_by=inviter, email__iexact=email)
+        is_expired = Q(expires_at__lte=timezone.now())
+        Invitation.objects.filter(is_superseded | is_expired).delete()
+
         invitation = Invitation.objects.create(
             email=email, is_owner=access.is_owner, invited_by=inviter, expires_at=timezone.now() + INVITATION_LIFETIME
         )
@@ -238,7 +246,9 @@ def accept_invitation(token: str, user: User) -> None:
             UnconfirmedAccount.objects.create(
                 user=user, invited_email=invitation.email, invited_by=invitation.invited_by
             )
-        note = f"Invited by {invitation.invited_by}, with {'an emailed' if link.is_emailed else 'a copied'} link."
+
+        kind = "an emailed" if link.is_emailed else "a copied"
+        note = f"Invited by {invitation.invited_by}, with {kind} link."
         _audit(user, "Accepted invitation", user, access, note=note)
         invitation.delete()
 
@@ -305,7 +315,9 @@ def revoke_invitation(user: User, invitation: Invitation) -> None:
     with lock_team():
         user = _authorize(user, "exports.add_membership")
         access = Access.of_invitation(invitation)
-        if not (user.is_superuser or any(find_tenant_scope(user).covers(tenant.id) for tenant in access.tenants)):
+        scope = find_tenant_scope(user)
+        shares_a_tenant = any(scope.covers(tenant.id) for tenant in access.tenants)
+        if not (user.is_superuser or shares_a_tenant):
             raise PermissionDenied
         _audit(user, "Revoked invitation", invitation, access)
         invitation.delete()
@@ -327,10 +339,13 @@ def change_access(user: User, member: User, access: Access, *, is_active: bool) 
         demotes_self = user == member and not (is_active and access.is_owner == user.is_superuser)
         if demotes_self or not (may_manage(user, member) and may_grant(user, access)):
             raise PermissionDenied
+
+        # Its inviter may control an unconfirmed account, and must not gain access through it.
         current = Access.of_user(member)
         unconfirmed = UnconfirmedAccount.objects.filter(user=member).first()
         if unconfirmed and not (current.includes(access) or may_grant(unconfirmed.invited_by, access)):
             raise UnconfirmedAccountError
+
         _delete_memberships(user, member, set(current.tenants) - set(access.tenants))
         member.is_active = is_active
         _save_user(member, access)
@@ -392,7 +407,13 @@ def _save_user(user: User, access: Access) -> None:
 
 def _audit(user: User, action: str, subject: User | Invitation, access: Access, note: str = "") -> None:
     """Write a separate audit entry for each tenant, so that a tenant's audit log never reveals other tenants."""
-    roles = [*(["Owner"] if access.is_owner else []), *(role.name for role in access.roles)]
+    roles = [role.name for role in access.roles]
+    if access.is_owner:
+        roles.insert(0, "Owner")
     detail = f"Roles: {', '.join(roles) or 'none'}. {note}".strip()
-    for tenant_id in [tenant.id for tenant in access.tenants] or (None,):
-        AuditEntry.objects.record(actor_name(user), action, subject, detail=detail, tenant_id=tenant_id)
+
+    actor = actor_name(user)
+    for tenant in access.tenants:
+        AuditEntry.objects.record(actor, action, subject, detail=detail, tenant_id=tenant.id)
+    if not access.tenants:
+        AuditEntry.objects.record(actor, action, subject, detail=detail)

@@ -19,7 +19,7 @@ from exports.admin.base.forms import (
 )
 from exports.admin.status_text import Badge
 from exports.delivery.evidence import AccessRevoked, Document, Evidence, PartnerStatement
-from exports.delivery.statements import describe_differences, find_differences
+from exports.delivery.statements import describe_differences, find_current_statement, find_differences
 from reconciliation.actions import UserEvidence
 from reconciliation.admin.case import AttemptCase
 from reconciliation.partner_list import get_base_name, parse_size
@@ -187,16 +187,19 @@ class AnswerForm(ActionForm):
     def shown_statement(self) -> PartnerStatement | None:
         if not self.is_bound:
             return self.case.open_answer
-        return next((record for record in self.records if isinstance(record, PartnerStatement)), None)
+        return find_current_statement(self.records)
 
     @property
     def difference(self) -> str:
         statement = self.shown_statement
-        return describe_differences(statement, self.case.sent) if statement else ""
+        if statement is None:
+            return ""
+        return describe_differences(statement, self.case.sent)
 
     @property
     def has_unseen_difference(self) -> bool:
-        return self.difference not in {"", self.cleaned_data.get("shown_difference")}
+        """Whether the partner's file differs in a way that the submitted page did not show yet."""
+        return bool(self.difference) and self.difference != self.cleaned_data.get("shown_difference")
 
     @property
     def comparison(self) -> list[ComparisonRow]:
@@ -224,4 +227,5 @@ def _fill_in(statement: PartnerStatement) -> dict[str, Any]:
 
 
 def _get_content(record: Evidence) -> dict[str, Any]:
+    """Return what a record says, without who entered it and when."""
     return record.model_dump(exclude={"observed_by", "observed_at"})

@@ -16,7 +16,7 @@ from exports.admin.exports.situations import Situation
 from exports.admin.status_text import BUSY_UNKNOWN
 from exports.delivery.evidence import PartnerStatement
 from exports.models import Destination
-from exports.queries.delivery_case import load_contracts
+from exports.queries.delivery_case import load_contract
 from exports.queries.history import History
 from reconciliation.actions import DecisionResult, add_evidence
 from reconciliation.admin.answer_form import NEW_EVIDENCE, AnswerForm
@@ -52,17 +52,18 @@ class AnswerPage(ExportAction):
         return self.case.history
 
     def intercept(self) -> HttpResponse | None:
-        notice = self.find_obstacle(self.request, self.history)
-        return self.render_notice(notice) if notice else None
+        if obstacle := self.find_obstacle(self.request, self.history):
+            return self.render_notice(obstacle)
+        return None
 
     def get_form_kwargs(self) -> dict[str, Any]:
         reason = self.request.session.pop(f"reason:{self.record.id}", "")
         return {"data": posted_data(self.request), "case": self.case, "actor": self.actor, "reason": reason}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        job = self.case.job
+        contract = load_contract(self.case.job)
         context = super().get_context_data(
-            case=self.case, history=self.history, contract=load_contracts([job])[job.id], explains_status=True, **kwargs
+            case=self.case, history=self.history, contract=contract, explains_status=True, **kwargs
         )
         context["partner_message"] = render_to_string("admin/exports/partner_message.txt", context)
         return context

@@ -97,7 +97,8 @@ class ListForm(ActionForm):
         chosen = ExportJob.objects.filter(id__in=action.items.values("job_id"))
         match self.cleaned_data["answer"]:
             case "all":
-                return {name: {ListedFile()} for name in _list_names(chosen.filter(status=Status.OUTCOME_UNKNOWN))}
+                unknown = chosen.filter(status=Status.OUTCOME_UNKNOWN)
+                return {name: {ListedFile()} for name in _list_names(unknown)}
             case "none":
                 return {}
             case _:
@@ -127,13 +128,14 @@ class DecisionForm(ActionForm):
         super().__init__(*args, **kwargs)
         self.counts = counts
         labels = {
-            "named": f"Mark the listed exports as delivered ({counts[Group.NAMED]})",
-            "missing": f"Mark the unlisted exports as not delivered ({counts[Group.MISSING]})",
+            Group.NAMED: "Mark the listed exports as delivered",
+            Group.MISSING: "Mark the unlisted exports as not delivered",
         }
-        for name, label in labels.items():
-            self.fields[name].label = label
-            if not counts[Group(name)]:
-                del self.fields[name]
+        for group, label in labels.items():
+            if counts[group]:
+                self.fields[group].label = f"{label} ({counts[group]})"
+            else:
+                del self.fields[group]
 
     @property
     def groups(self) -> list[Group]:
@@ -142,7 +144,11 @@ class DecisionForm(ActionForm):
         Exports with a proven outcome are always included. Other categories are included only if the user
         selected them.
         """
-        return [*PROVED, Group.DISPUTED, *(Group(name) for name in ("named", "missing") if self.cleaned_data.get(name))]
+        groups = [*PROVED, Group.DISPUTED]
+        for group in (Group.NAMED, Group.MISSING):
+            if self.cleaned_data.get(group):
+                groups.append(group)
+        return groups
 
     def clean(self) -> dict[str, Any]:
         """Reject the form if the selected groups contain no exports to reconcile."""
@@ -157,7 +163,9 @@ def plan_reconciliation(request: HttpRequest, page: BulkView) -> HttpResponse:
         # Partners can use the same file names, so one partner's response proves nothing about another's files.
         messages.error(request, "These exports went to different partners. Select the exports of one partner.")
         return HttpResponseRedirect(page.get_back_url())
-    if "again" in request.GET or not action.items.exclude(proposal={}).exists():
+
+    has_list = action.items.exclude(proposal={}).exists()
+    if "again" in request.GET or not has_list:
         return _handle_list(request, page)
     return _handle_decision(request, page)
 
@@ -197,7 +205,10 @@ def _handle_decision(request: HttpRequest, page: BulkView) -> HttpResponse:
         confirm(action, form.cleaned_data["reason"])
         return HttpResponseRedirect(bulk_url(action.id))
 
-    shown = [PreviewGroup(GROUPS[group], counts[group], rows[group][:MAX_EXAMPLES]) for group in Group if counts[group]]
+    shown = []
+    for group in Group:
+        if counts[group]:
+            shown.append(PreviewGroup(GROUPS[group], counts[group], rows[group][:MAX_EXAMPLES]))
     status = 400 if form.errors else 200
     total = sum(counts.values())
     return page.render_template(

@@ -101,13 +101,15 @@ class AttemptCase:
         events = [event for event in self.history.late_events if event.attempt_id == self.job.attempt_id]
         statement = find_current_statement([self.history.evidence[event.id] for event in events])
         if statement and statement.lacks_control_files and not are_control_files_missing(self.delivery):
-            return None
+            return None  # They have been delivered since, so the answer is out of date.
         return statement
 
     @property
     def differences(self) -> list[Difference]:
         statement = find_current_statement(self.evidence)
-        return find_differences(statement, self.sent) if statement else []
+        if statement is None:
+            return []
+        return find_differences(statement, self.sent)
 
     @property
     def finding(self) -> Notice:

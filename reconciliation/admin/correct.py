@@ -46,6 +46,8 @@ class CorrectForm(AnswerForm):
         self.new_status = OPPOSITE[job.status]
         self.initial["recorded_status"] = job.status
         self.fields["recorded_status"].choices = [(job.status, job.status)]  # type: ignore[attr-defined] # declared above
+
+        # Only a replacement can have failed in two ways.
         if self.new_status is Status.COMPLETED:
             del self.fields["failure_reason"]
         elif job.replaces_job_id is None:
@@ -115,13 +117,17 @@ class CorrectView(AnswerPage):
 
     def decide(self, form: CorrectForm) -> HttpResponse:
         values = form.cleaned_data
+        failure_reason = None
+        if form.new_status is Status.FAILED:
+            failure_reason = FailureReason(values["failure_reason"])
+
         decision = Decision(
             tenant_id=self.record.tenant_id,
             job_id=self.record.id,
             attempt_id=values["attempt_id"],
             found_status=Status(values["recorded_status"]),
             status=form.new_status,
-            failure_reason=FailureReason(values["failure_reason"]) if "failure_reason" in values else None,
+            failure_reason=failure_reason,
             evidence_count=len(form.answered_case.evidence),
             decided_by=self.actor,
             evidence_ref=values["evidence_ref"],

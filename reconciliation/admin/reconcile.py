@@ -88,6 +88,7 @@ class ReconcileView(AnswerPage):
             decided_by=self.actor,
             attempt_id=form.cleaned_data["attempt_id"],
             evidence_count=len(form.answered_case.evidence),
+            # The form requires these two unless the evidence proves the outcome.
             evidence_ref=form.cleaned_data["evidence_ref"] or "the recorded evidence",
             reason=form.cleaned_data["reason"] or form.answered_case.verdict.reason,
         )

@@ -74,7 +74,8 @@ class ExportPage(Page[ExportJob]):
 
     @cached_property
     def state(self) -> StatusText:
-        return describe_page_status(self.history, self.hold[0])
+        hold, _rejections = self.hold
+        return describe_page_status(self.history, hold)
 
     def get_shell_context(self) -> dict[str, Any]:
         job = self.record
@@ -120,8 +121,10 @@ def register_action(action: type[ExportAction]) -> None:
 
 def list_action_routes() -> Iterator[Route]:
     for action in ACTIONS.values():
-        for route, page, name in (("", action, action.name), *action.subpages):
-            yield f"<str:pk>/{action.name}/{route}", page, name
+        prefix = f"<str:pk>/{action.name}/"
+        yield prefix, action, action.name
+        for path, page, name in action.subpages:
+            yield prefix + path, page, name
 
 
 def render_busy(request: HttpRequest, message: str, back: str) -> HttpResponse:

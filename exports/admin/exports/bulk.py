@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any, ClassVar, NamedTuple
+from typing import Any, ClassVar
 from uuid import UUID
 
 from django.contrib import messages
@@ -113,6 +113,7 @@ class PlanView(Page[Any]):
             raise Http404
         if kind not in find_bulk_actions(request):
             raise PermissionDenied
+
         chosen_by = None
         if "matching" in request.GET:
             reject_null_characters(request.POST)
@@ -120,8 +121,9 @@ class PlanView(Page[Any]):
             rows = form.get_exports()
             chosen_by = list(form.describe().values())
         else:
-            ids = [each for each in map(as_uuid, request.POST.getlist("job")) if each is not None]
+            ids = list(filter(None, map(as_uuid, request.POST.getlist("job"))))
             rows = visible_exports(tenant_scope(request)).filter(any_of("id", ids))
+
         job_ids = sort_by_urgency(rows, MAX_EXPORTS)
         if not job_ids:
             messages.warning(request, "No exports were selected.")
@@ -163,23 +165,29 @@ class BulkView(BulkPage):
         return super().get_shell_context() | shared
 
     def get(self, *_: Any, **__: Any) -> HttpResponse:
-        return self._render_progress(self.record) if self.record.confirmed_at else self._plan_or_retry(self.request)
+        if self.record.confirmed_at:
+            return self._render_progress(self.record)
+        return self._plan_or_retry(self.request)
 
     def post(self, request: HttpRequest, **_: Any) -> HttpResponse:
         return self._plan_or_retry(request)
 
     def _plan_or_retry(self, request: HttpRequest) -> HttpResponse:
         action = self.record
-        if tenant_scope(request).narrow(action.items.all(), "job__tenant_id").count() < action.items.count():
+        visible = tenant_scope(request).narrow(action.items.all(), "job__tenant_id")
+        if visible.count() < action.items.count():
             raise PermissionDenied  # The user has lost access to some of the exports.
+
         if action.confirmed_at:
             retry_busy(action)
-        elif self.kind.plan_page:
+            return HttpResponseRedirect(bulk_url(action.id))
+        if self.kind.plan_page:
             return self.kind.plan_page(request, self)
-        elif (form := self._build_form()).is_valid():
-            self._confirm(form)
-        else:
+
+        form = self._build_form()
+        if not form.is_valid():
             return self._render_plan(action, form)
+        self._confirm(form)
         return HttpResponseRedirect(bulk_url(action.id))
 
     @property
@@ -239,7 +247,7 @@ class BulkView(BulkPage):
             left=left,
             busy=counts.get(BUSY, 0) + counts.get(ERROR, 0),
             counts=[(count, RESULTS[outcome]) for outcome, count in counts.items()],
-            rows=[(result, RESULTS[str(result.outcome)]) for result in results],
+            rows=results,
             max_shown=MAX_SHOWN,
             table=bulk_url(action.id, "bulk_table"),
         )
@@ -248,24 +256,20 @@ class BulkView(BulkPage):
 class DownloadResultsView(BulkPage):
     def get(self, *_: Any, **__: Any) -> HttpResponse:
         action = self.record
-        rows = [
-            (
-                each.job_id,
-                each.tenant_slug,
-                each.partner,
-                RESULTS.get(each.outcome or "", "Not done yet"),
-                action.reason,
-            )
-            for each in _list_results(self.request, action)
-        ]
-        return render_csv(f"exports-{action.id}.csv", [("export", "tenant", "destination", "outcome", "reason"), *rows])
+        rows = [("export", "tenant", "destination", "outcome", "reason")]
+        for result in _list_results(self.request, action):
+            rows.append((str(result.job_id), result.tenant_slug, result.partner, result.text, action.reason))
+        return render_csv(f"exports-{action.id}.csv", rows)
 
 
 def _find_refusal(kind: str, steps: NextSteps) -> str | None:
     """Return the outcome for an export whose own page does not offer to dismiss or replace it."""
     situation = steps.situation
     if kind == "dismiss":
-        return None if steps.is_offered(kind) and not situation.is_dismissed else NOTHING_TO_DO
+        if steps.is_offered(kind) and not situation.is_dismissed:
+            return None
+        return NOTHING_TO_DO
+
     if steps.is_offered(kind):
         return None
     if situation.replacement:
@@ -303,7 +307,8 @@ def _predict_replacements(selected: list[NextSteps]) -> Counter[str]:
     return expected
 
 
-class Result(NamedTuple):
+@dataclass(frozen=True, slots=True)
+class Result:
     """The result of a bulk action for one export.
 
     The `outcome` attribute is None until the export is processed.
@@ -315,6 +320,12 @@ class Result(NamedTuple):
     partner: str
     outcome: str | None
 
+    @property
+    def text(self) -> str:
+        if self.outcome is None:
+            return "Not done yet"
+        return RESULTS[self.outcome]
+
 
 def _list_results(request: HttpRequest, action: BulkAction, limit: int | None = None) -> list[Result]:
     """Return the result for each export in a bulk action, with successes last.
@@ -322,9 +333,8 @@ def _list_results(request: HttpRequest, action: BulkAction, limit: int | None = 
     Only exports in the user's tenants are included.
     """
     items = tenant_scope(request).narrow(action.items.all(), "job__tenant_id")
-    ordered = items.alias(is_done=Q(outcome__in=SUCCESSFUL_OUTCOMES, outcome__isnull=False)).order_by(
-        "is_done", "outcome", "id"
-    )
+    is_done = Q(outcome__in=SUCCESSFUL_OUTCOMES, outcome__isnull=False)
+    ordered = items.alias(is_done=is_done).order_by("is_done", "outcome", "id")
     rows = ordered.values_list("job_id", "job__tenant__slug", "job__tenant__name", "job__destination__name", "outcome")
     return [Result(*row) for row in rows[:limit]]
 
@@ -332,12 +342,9 @@ def _list_results(request: HttpRequest, action: BulkAction, limit: int | None = 
 def describe_unfinished(request: HttpRequest) -> list[Notice]:
     user = current_user(request)
     unfinished = BulkAction.objects.filter(user=user, confirmed_at__isnull=False, finished_at=None)
-    return [
-        Notice(
-            "blue",
-            f"{BULK_ACTION_TYPES[each.kind].title}: in progress.",
-            (),
-            (("Show progress", bulk_url(each.id)),),
-        )
-        for each in unfinished.order_by("confirmed_at")
-    ]
+    notices = []
+    for action in unfinished.order_by("confirmed_at"):
+        title = BULK_ACTION_TYPES[action.kind].title
+        link = ("Show progress", bulk_url(action.id))
+        notices.append(Notice("blue", f"{title}: in progress.", links=(link,)))
+    return notices

@@ -101,10 +101,12 @@ class CancelView(CancellationPage, ExportAction):
         job = self.record
         outcome = decide(Status(job.status), stop_requested=job.stop_request_id is not None)
         effect, button = CANCEL_PROMPTS[outcome]
+
         if earlier := _find_request(job, self.get_initial()["request_id"]):
             outcome_url = export_url(job.id, "cancel_outcome", earlier.id)
             links = (("Show the outcome", outcome_url), ("Make a new request", next_request_query(self.request)))
             kwargs["notice"] = Notice("grey", "You have already made this request.", (), links)
+
         effects = [effect]
         if outcome is CancellationOutcome.TOO_LATE:
             effects.append(describe_recall(self.history))
@@ -122,10 +124,10 @@ class CancelView(CancellationPage, ExportAction):
         match request_cancellation(cancellation):
             case Recorded(recorded):
                 return redirect(export_url(job.id, "cancel_outcome", recorded.id))
-            case Busy(_, cause):
-                return render_busy(
-                    self.request, BUSY if cause is BusyCause.REFUSED else BUSY_UNKNOWN, export_url(job.id)
-                )
+            case Busy(cause=BusyCause.REFUSED):
+                return render_busy(self.request, BUSY, export_url(job.id))
+            case Busy():
+                return render_busy(self.request, BUSY_UNKNOWN, export_url(job.id))
             case RequestIdReused():
                 links = (("Make a new request", export_url(job.id, "cancel") + next_request_query(self.request)),)
                 return self.render_notice(Notice("red", REQUEST_ID_REUSED, links=links))

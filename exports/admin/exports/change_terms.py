@@ -93,16 +93,19 @@ class TermsView(ExportAction):
     @cached_property
     def partners(self) -> QuerySet[Destination]:
         enabled = _find_partners(self.record)
-        # A replay names the export's current partner, so a POST must accept that partner too.
-        return enabled if self.request.method == "POST" else enabled.exclude(id=self.record.destination_id)
+        if self.request.method == "POST":
+            return enabled  # A replay names the export's current partner.
+        return enabled.exclude(id=self.record.destination_id)
 
     @cached_property
     def obstacle(self) -> str:
         return _find_obstacle(self.record, has_choice=self.partners.exists())
 
     def intercept(self) -> HttpResponse | None:
-        is_blocked = self.request.method != "POST" and self.obstacle
-        return self.render_notice(Notice("grey", self.obstacle)) if is_blocked else None
+        # A POST may be a replay, so `act()` answers it.
+        if self.request.method != "POST" and self.obstacle:
+            return self.render_notice(Notice("grey", self.obstacle))
+        return None
 
     def get_form_kwargs(self) -> dict[str, Any]:
         return super().get_form_kwargs() | {
@@ -118,7 +121,7 @@ class TermsView(ExportAction):
         if step is FormStep.EXECUTE:
             return self._change(job, form)
         if job.version != form.cleaned_data["expected_version"] or self.obstacle:
-            return self._render_conflict(job, form, job)
+            return self._render_conflict(form)
         self._check_partner(form.cleaned_data["destination"])
         return self._render_review(form)
 
@@ -174,8 +177,8 @@ class TermsView(ExportAction):
             case Changed():
                 messages.success(self.request, "The partner was changed.")
                 return HttpResponseRedirect(export_url(job.id))
-            case NotChanged(current):
-                return self._render_conflict(job, form, current)
+            case NotChanged():
+                return self._render_conflict(form)
             case ExportNotFound():
                 return self.render_not_found()
             case TermsBusy():
@@ -183,31 +186,33 @@ class TermsView(ExportAction):
             case _:
                 assert_never(result)
 
-    def _render_conflict(self, job: ExportJob, form: TermsForm, current: ExportJob) -> HttpResponse:
-        self.record = ExportJob.objects.select_related("tenant", "destination").get(id=job.id)
+    def _render_conflict(self, form: TermsForm) -> HttpResponse:
+        # The export may have changed since the request began.
+        self.record = ExportJob.objects.select_related("tenant", "destination").get(id=self.record.id)
         self.situation = load_situation(self.record)
-        changes = TermsChange.objects.select_related("to_destination").filter(
-            job_id=current.id, version=current.version
-        )
-        if current.version != form.cleaned_data["expected_version"] and (change := changes.first()):
-            template = "{} moved it to {} {}. Reason: {}"
-            change_text = (
+
+        explanation = self._explain_conflict(form.cleaned_data["expected_version"])
+        notice = Notice("amber", "Nothing was changed.", (explanation,))
+        if self.accepts(self.request, self.situation):
+            notice = replace(notice, links=(("Start again", export_url(self.record.id, "terms")),))
+        return self.render_notice(notice)
+
+    def _explain_conflict(self, expected_version: int) -> str:
+        job = self.record
+        change = TermsChange.objects.filter(job_id=job.id, version=job.version).first()
+        if change and job.version != expected_version:
+            return format_html(
+                "{} moved it to {} {}. Reason: {}",
                 format_actor(change.changed_by),
                 change.to_destination.name,
                 time_tag(change.recorded_at),
                 change.reason or "—",
             )
-            explanation = format_html(template, *change_text)
-        elif current.status != Status.QUEUED:
-            explanation = format_html("It has started or ended meanwhile: {}", describe_status(self.history).text)
-        else:
-            explanation = format_html(
-                "{}", _find_obstacle(current, has_choice=True) or "That partner is no longer enabled."
-            )
-        notice = Notice("amber", "Nothing was changed.", (explanation,))
-        if self.accepts(self.request, self.situation):
-            notice = replace(notice, links=(("Start again", export_url(job.id, "terms")),))
-        return self.render_notice(notice)
+        if job.status != Status.QUEUED:
+            return format_html("It has started or ended meanwhile: {}", describe_status(self.history).text)
+        if obstacle := _find_obstacle(job, has_choice=True):
+            return obstacle
+        return "That partner is no longer enabled."
 
 
 def _describe_recipients(partner: Destination) -> str:
@@ -240,4 +245,6 @@ def _find_obstacle(job: ExportJob, *, has_choice: bool) -> str:
         return "This export has values for its partner's columns. Cancel it, and start a new export."
     if job.status != Status.QUEUED:
         return "The partner can be changed only while the export is waiting."
-    return "" if has_choice else "There is no other enabled partner."
+    if not has_choice:
+        return "There is no other enabled partner."
+    return ""

@@ -71,6 +71,7 @@ class ExportListView(Page[Any]):
         form = ExportFilterForm(request, request.GET)
         exports = form.get_exports_in_any_status()
         active = form.describe()
+
         keyset = Keyset(
             NEWEST_FIRST.columns,
             descending="attention" not in active,
@@ -78,13 +79,18 @@ class ExportListView(Page[Any]):
         )
         page = paginate(request, exports, keyset, PAGE_SIZE)
         bulk_actions = find_bulk_actions(request)
+
         if form.cleaned_data.get("status") in TABS:
-            active.pop("status", None)
+            active.pop("status", None)  # The selected tab already shows it.
+        counts: Counter[str] = Counter()
+        if UNCOUNTED_FILTERS.isdisjoint(active):
+            counts = _count_statuses(exports)
+
         return super().get_context_data(
             form=form,
             is_filtered=bool(active or form.errors),
             hidden_filters=[text for name, text in active.items() if form[name].is_hidden],
-            tabs=list(_build_tabs(Counter() if UNCOUNTED_FILTERS & active.keys() else _count_statuses(exports))),
+            tabs=list(_build_tabs(counts)),
             page=page,
             rows=list_next_steps(request, page.rows),
             bulk_actions=bulk_actions,
@@ -99,7 +105,12 @@ def _count_statuses(exports: QuerySet[ExportJob]) -> Counter[str]:
     Each count is capped at `MAX_TAB_COUNT`.
     """
     newest = exports.order_by(*NEWEST_FIRST.ordering()).values_list("status", flat=True)
-    first, *others = (newest.filter(status=status)[:MAX_TAB_COUNT] for key in COUNTED_TABS for status in TABS[key][1])
+    queries = []
+    for key in COUNTED_TABS:
+        for status in TABS[key].statuses:
+            queries.append(newest.filter(status=status)[:MAX_TAB_COUNT])
+
+    first, *others = queries
     return Counter(first.union(*others, all=True))
 
 
@@ -134,10 +145,17 @@ def _write_csv(exports: QuerySet[ExportJob]) -> Iterator[str]:
     yield ",".join(CSV_COLUMNS) + "\r\n"
     file_rows = Subquery(AuthorizedFile.objects.filter(attempt_id=OuterRef("attempt_id")).values("rows"))
     name = Subquery(CreationRequest.objects.filter(job_id=OuterRef("id")).values("name"))
-    for row in exports.annotate(file_rows=file_rows, export_name=name).values_list(*CSV_COLUMNS.values()).iterator():
+    rows = exports.annotate(file_rows=file_rows, export_name=name).values_list(*CSV_COLUMNS.values())
+    for row in rows.iterator():
         line = io.StringIO()
-        csv.writer(line).writerow(cell.hex() if isinstance(cell, bytes) else escape_formula(cell) for cell in row)
+        csv.writer(line).writerow(map(_format_cell, row))
         yield line.getvalue()
+
+
+def _format_cell(value: object) -> object:
+    if isinstance(value, bytes):
+        return value.hex()
+    return escape_formula(value)
 
 
 class ExportJobAdmin(ConsoleAdmin):

@@ -2,7 +2,7 @@
 
 import json
 from collections.abc import Iterator, Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.core.exceptions import BadRequest
 from django.db.models import Field, Model
@@ -44,7 +44,8 @@ class ExportView(ExportPage):
     template_name = "admin/exports/export.html"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        job, history, state = self.record, self.history, self.state
+        job = self.record
+        history = self.history
         held, rejections = self.hold
         is_delayed = held is not None and held.cause == HoldCause.DELAYED
         context = super().get_context_data(**kwargs) | {
@@ -53,7 +54,7 @@ class ExportView(ExportPage):
             "steps": NextSteps(self.request, self.situation),
             "is_delayed": is_delayed,
             "size_change": _compare_with_previous(history),
-            "stages": build_stages(history, state),
+            "stages": build_stages(history, self.state),
             "timeline": build_timeline(history),
             "schedule_label": f"schedule {history.name}" if history.name else "a schedule",
             "event_limit": MAX_HISTORY_ROWS if len(history.events) == MAX_HISTORY_ROWS else None,
@@ -69,24 +70,34 @@ class ExportView(ExportPage):
 
 
 def _describe_content(history: History) -> dict[str, Any]:
+    """Return the template context that says which contacts and columns an export has."""
     job = history.job
-    version = job.destination.active_contract if job.status == Status.QUEUED else history.contract_version
+    context: dict[str, Any] = {"narrowed_by": []}
+    if history.selection:
+        context["narrowed_by"] = describe_selection(history.selection)
+
+    if job.status == Status.QUEUED:
+        # It gets the version that is active when it starts, whatever an earlier attempt had.
+        version = job.destination.active_contract
+    else:
+        version = history.contract_version
     contract = read_contract(version.id) if version else None
-    narrowed_by = describe_selection(history.selection) if history.selection else []
     if contract is None:
-        return {"narrowed_by": narrowed_by}
+        return context
+
     fields = get_fields(job.tenant_id)
-    counts = BuildCounts.model_validate(history.file.counts) if history.file and history.file.counts else None
-    return {
-        "version": version,
-        "contract": contract,
-        "conditions": [describe_condition(condition, fields) for condition in contract.filters],
-        "rule": describe_rule(contract.one_row_per, fields) if contract.one_row_per else "",
-        "narrowed_by": narrowed_by,
-        "columns": [describe_column(column, fields) for column in contract.columns],
-        "counts": counts,
-        "exceptions": list(describe_counts(counts, fields)) if counts else [],
-    }
+    context.update(
+        version=version,
+        contract=contract,
+        conditions=[describe_condition(condition, fields) for condition in contract.filters],
+        columns=[describe_column(column, fields) for column in contract.columns],
+    )
+    if contract.one_row_per:
+        context["rule"] = describe_rule(contract.one_row_per, fields)
+    if history.file and history.file.counts:
+        counts = BuildCounts.model_validate(history.file.counts)
+        context.update(counts=counts, exceptions=list(describe_counts(counts, fields)))
+    return context
 
 
 def _compare_with_previous(history: History) -> str:
@@ -109,24 +120,48 @@ def _compare_with_previous(history: History) -> str:
     return f"{history.file.rows / previous.rows - 1:+.1%}"
 
 
-def _dump_records(history: History) -> Iterator[tuple[str, int, str]]:
-    """Yield (table name, row count, rows as JSON) for each database table that has rows about the export."""
-    single = (history.job, history.request, history.file, history.progress)
-    tables: list[Sequence[Model]] = [[each] for each in single if each is not None]
-    tables += [history.events, history.cancellations, history.outbox_messages, history.terms, history.rejections]
-    for rows in filter(None, (*tables, history.dismissals)):
+class TableDump(NamedTuple):
+    table: str
+    row_count: int
+    rows_as_json: str
+
+
+def _dump_records(history: History) -> Iterator[TableDump]:
+    """Yield the export's rows in each database table that has any."""
+    tables: list[Sequence[Model]] = []
+    for row in (history.job, history.request, history.file, history.progress):
+        if row is not None:
+            tables.append([row])
+    tables += [
+        history.events,
+        history.cancellations,
+        history.outbox_messages,
+        history.terms,
+        history.rejections,
+        history.dismissals,
+    ]
+
+    for rows in tables:
+        if not rows:
+            continue
+        table = rows[0]._meta.db_table  # noqa: SLF001 - documented by Django
         # ASCII escapes keep control characters and direction marks in a partner's messages visible.
         text = json.dumps([_get_columns(row) for row in rows], indent=1, default=_to_text)
-        yield rows[0]._meta.db_table, len(rows), text[:MAX_DUMP_LENGTH]  # noqa: SLF001 - documented by Django
+        yield TableDump(table, len(rows), text[:MAX_DUMP_LENGTH])
 
 
 def _get_columns(row: Model) -> dict[str, Any]:
-    fields = row._meta.get_fields()  # noqa: SLF001 - documented by Django
-    return {field.attname: getattr(row, field.attname) for field in fields if isinstance(field, Field) and field.column}
+    columns = {}
+    for field in row._meta.get_fields():  # noqa: SLF001 - documented by Django
+        if isinstance(field, Field) and field.column:
+            columns[field.attname] = getattr(row, field.attname)
+    return columns
 
 
 def _to_text(value: object) -> str:
-    return bytes(value).hex() if isinstance(value, bytes | memoryview) else str(value)
+    if isinstance(value, bytes | memoryview):
+        return value.hex()
+    return str(value)
 
 
 class ReceiptView(ExportPage):
@@ -166,14 +201,25 @@ class ContactsView(Page[ExportJob]):
         cursor = self.request.GET.get(CURSOR_VAR, "0")
         if not cursor.isdecimal() or len(cursor) > MAX_CURSOR_DIGITS:
             raise BadRequest("Invalid cursor.")
+
+        # One more than fits on the page, to learn where the next page starts.
         numbers = list_contact_numbers(job, start=int(cursor), limit=PAGE_SIZE + 1)
-        next_cursor = str(numbers.pop()) if len(numbers) > PAGE_SIZE else None
+        next_cursor = None
+        if len(numbers) > PAGE_SIZE:
+            next_cursor = str(numbers.pop())
+
         contacts = Contact.objects.filter(tenant_id=job.tenant_id).in_bulk(numbers)
         shown = get_summary_fields(get_fields(job.tenant_id), *NAME_ROLES, FieldType.EMAIL)
-        rows = [(contact, _get_values(contact, shown) if contact else []) for contact in map(contacts.get, numbers)]
+        rows = []
+        for number in numbers:
+            contact = contacts.get(number)
+            rows.append((contact, _get_values(contact, shown)))
+
         audit(self.request, "Viewed the contacts of an export", job)
         return super().get_context_data(fields=shown, page=keyset.Page(rows, next_cursor, None), **kwargs)
 
 
-def _get_values(contact: Contact, fields: list[ContactField]) -> list[str]:
+def _get_values(contact: Contact | None, fields: list[ContactField]) -> list[str]:
+    if contact is None:  # It has been deleted since.
+        return []
     return [contact.get_original(field) or "" for field in fields]

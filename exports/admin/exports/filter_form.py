@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 from datetime import timedelta
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from django import forms
 from django.core.exceptions import BadRequest
@@ -20,20 +20,27 @@ from exports.queries.attention import find_undecided_exports
 from exports.queries.exports import any_of, match_creators, search_exports, visible_exports
 from exports.states import UNFINISHED, Status
 
-TABS: Final[Mapping[str, tuple[str, tuple[Status, ...]]]] = {
-    "": ("All", ()),
-    "in_progress": ("In progress", UNFINISHED),
-    Status.OUTCOME_UNKNOWN: ("Outcome unknown", (Status.OUTCOME_UNKNOWN,)),
-    "failed": ("Failed", (Status.FAILED, Status.REJECTED)),
-    Status.COMPLETED: ("Delivered", (Status.COMPLETED,)),
-    "cancelled": ("Cancelled", (Status.CANCELED, Status.STOPPED)),
+
+class Tab(NamedTuple):
+    label: str
+    statuses: tuple[Status, ...]
+
+
+TABS: Final[Mapping[str, Tab]] = {
+    "": Tab("All", ()),
+    "in_progress": Tab("In progress", UNFINISHED),
+    Status.OUTCOME_UNKNOWN: Tab("Outcome unknown", (Status.OUTCOME_UNKNOWN,)),
+    "failed": Tab("Failed", (Status.FAILED, Status.REJECTED)),
+    Status.COMPLETED: Tab("Delivered", (Status.COMPLETED,)),
+    "cancelled": Tab("Cancelled", (Status.CANCELED, Status.STOPPED)),
 }
 """The tabs of the export list.
 
-Each key is a value of the `status` query parameter, and maps to a (label, statuses) tuple. The
-parameter also accepts the name of any single status.
+Each key is a value of the `status` query parameter, which also accepts the name of any single status.
 """
-STATUS_LABELS: Final = {key: badge.label for key, badge in BADGES.items()} | {key: tab[0] for key, tab in TABS.items()}
+STATUS_LABELS: Final = {key: badge.label for key, badge in BADGES.items()} | {
+    key: tab.label for key, tab in TABS.items()
+}
 
 
 class ExportFilterForm(DateRangeForm):
@@ -76,23 +83,31 @@ class ExportFilterForm(DateRangeForm):
         # A link to one partner or tenant takes precedence over the tenant switcher.
         partner = self.cleaned_data.get("destination")
         tenant = self.cleaned_data.get("tenant")
-        tenant = tenant or (partner and partner.tenant)
-        self.scope = TenantScope(frozenset({tenant.id})) if tenant else selected_scope(request)
+        if tenant:
+            self.scope = TenantScope(frozenset({tenant.id}))
+        elif partner:
+            self.scope = TenantScope(frozenset({partner.tenant_id}))
+        else:
+            self.scope = selected_scope(request)
 
-        offered = [*selected_scope(request).narrow(partners)[:MAX_CHOICES], *([partner] if partner else [])]
-        has_many_tenants = len({each.tenant_id for each in offered}) > 1
-        labels = {each.id: f"{each} ({each.tenant})" if has_many_tenants else each.name for each in offered}
-        fields["destination"].widget.choices = [("", "All partners"), *labels.items()]
+        offered = list(selected_scope(request).narrow(partners)[:MAX_CHOICES])
+        if partner and partner not in offered:
+            offered.append(partner)
+        fields["destination"].widget.choices = _list_partner_choices(offered)
 
     @property
     def statuses(self) -> tuple[Status, ...]:
         """The statuses to filter by. An empty tuple means that exports are not filtered by status."""
         value = self.cleaned_data.get("status", "")
-        return TABS[value][1] if value in TABS else (Status(value),)
+        if value in TABS:
+            return TABS[value].statuses
+        return (Status(value),)
 
     def get_exports(self) -> QuerySet[ExportJob]:
         rows = self.get_exports_in_any_status()
-        return rows.filter(status__in=self.statuses) if self.statuses else rows
+        if self.statuses:
+            rows = rows.filter(status__in=self.statuses)
+        return rows
 
     def get_exports_in_any_status(self) -> QuerySet[ExportJob]:
         if not self.is_valid():
@@ -107,14 +122,30 @@ class ExportFilterForm(DateRangeForm):
             rows = rows.filter(created_at__gte=timezone.now() - timedelta(days=1))
         if values["attention"]:
             rows = rows.filter(any_of("id", find_undecided_exports(self.scope)))
-        return search_exports(rows, values["q"], self.scope) if values["q"] else rows
+        if values["q"]:
+            rows = search_exports(rows, values["q"], self.scope)
+        return rows
 
     def describe(self) -> dict[str, list[str]]:
         """Return the label and the readable value of each active filter, by field name."""
         described = {}
         for name, value in self.cleaned_data.items():
+            if not value:
+                continue
             field: Any = self.fields[name]
-            if value:
-                text = dict(field.choices)[value] if type(field) is forms.ChoiceField else value  # type: ignore[arg-type] # the choices have no option groups
-                described[name] = [field.label, str(text)]
+            text = value
+            if isinstance(value, str) and hasattr(field, "choices"):
+                text = dict(field.choices)[value]
+            described[name] = [field.label, str(text)]
         return described
+
+
+def _list_partner_choices(partners: list[Destination]) -> list[tuple[str, str]]:
+    has_many_tenants = len({partner.tenant_id for partner in partners}) > 1
+    choices = [("", "All partners")]
+    for partner in partners:
+        label = partner.name
+        if has_many_tenants:  # Two tenants can have partners of the same name.
+            label = f"{partner} ({partner.tenant})"
+        choices.append((str(partner.id), label))
+    return choices

@@ -158,7 +158,9 @@ class NextSteps:
 
     def _offer_for_original(self, name: str, label: str) -> Step | None:
         step = NextSteps(self.request, self.situation.original).offer(name)
-        return Step(label, step.url) if step else None
+        if step is None:
+            return None
+        return Step(label, step.url)
 
     @property
     def suggested(self) -> Step | None:
@@ -167,7 +169,9 @@ class NextSteps:
     @cached_property
     def shortcut(self) -> Step | None:
         """The one step that a row of a list shows."""
-        return self.suggested or self.offer("cancel")
+        if self.suggested:
+            return self.suggested
+        return self.offer("cancel")
 
     @property
     def links(self) -> tuple[tuple[str, str], ...]:
@@ -179,24 +183,29 @@ class NextSteps:
     @cached_property
     def others(self) -> list[Step]:
         """Everything that is offered but not suggested."""
-        situation = self.situation
-        job = situation.job
-        steps = [step for name in sorted(ACTIONS) if (step := self.offer(name))]
-        if situation.hold and situation.hold.id:
-            holds = Hold.objects.select_related("destination").filter(id=situation.hold.id)
-            steps.extend(Step(label, url) for label, url in end_links(self.request, holds))
+        job = self.situation.job
+        steps = []
+        for name in sorted(ACTIONS):
+            if step := self.offer(name):
+                steps.append(step)
+
+        hold = self.situation.hold
+        if hold and hold.id:
+            stored = Hold.objects.select_related("destination").filter(id=hold.id)
+            for label, url in end_links(self.request, stored):
+                steps.append(Step(label, url))
+
         # While a doubt keeps the remedy from being suggested, it is still the only way on.
-        remedy = situation.remedy
-        if (
-            remedy
-            and situation.original.is_undelivered
-            and self._describe_doubt()
-            and may(self.request, *remedy.permissions)
-        ):
+        remedy = self.situation.remedy
+        is_in_doubt = self.situation.original.is_undelivered and self._describe_doubt()
+        if remedy and is_in_doubt and may(self.request, *remedy.permissions):
             steps.append(Step(remedy.label, remedy.url))
+
         if job.delivery_authorized_at:
             steps.append(Step("Receipt", export_url(job.id, "receipt"), "receipt"))
-        return [step for step in steps if self.suggested is None or step.url != self.suggested.url]
+        if self.suggested is None:
+            return steps
+        return [step for step in steps if step.url != self.suggested.url]
 
     @cached_property
     def in_view(self) -> list[Step]:
@@ -227,6 +236,7 @@ class NextSteps:
 
 
 def _suggest(step: Step | None, activity: str, permission: str) -> Advice:
+    """Suggest a step, or say which role `activity` requires if the user is not offered it."""
     if step is None:
         return Advice(note=describe_required_role(activity, permission))
     return Advice(step)

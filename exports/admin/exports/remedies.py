@@ -55,6 +55,7 @@ def find_remedies(histories: Sequence[History]) -> dict[UUID, Remedy]:
     """
     selections = [history.selection for history in histories if history.selection]
     schedules = dict(Schedule.objects.filter(selection__in=selections).values_list("selection_id", "id"))
+    # Many exports of a list share a partner and a selection. These caches last for this call only.
     find_fault = cache(partial(_find_fault, cache(get_fields)))
 
     remedies = {}

@@ -142,7 +142,9 @@ class ReplaceView(ExportAction):
 
     def _render_obstacle(self) -> HttpResponse:
         notice = _describe_obstacle(self.request, self.situation)
-        return self.render_notice(notice, status=403 if notice.sentence == action.APPROVER_REQUIRED else None)
+        if notice.sentence == action.APPROVER_REQUIRED:
+            return self.render_notice(notice, status=403)
+        return self.render_notice(notice)
 
     def _render_refusal(self, reason: str) -> HttpResponse:
         """Explain a refusal from the export's present state, which may have changed since the request began."""

@@ -76,23 +76,30 @@ class ReplaceForm(ActionForm):
         self.may_overwrite = may_overwrite
         self.known = known
         self.known_answers = [(self.fields[name].label, answer) for name, answer in known.items()]
-        for name in QUESTIONS if is_unsent else known:
-            del self.fields[name], self.fields[f"{name}_source"]
-        if is_unsent:
+        self._omit_answered_questions()
+        self._offer_agreements()
+
+    def _omit_answered_questions(self) -> None:
+        for name in QUESTIONS:
+            if self.is_unsent or name in self.known:
+                del self.fields[name], self.fields[f"{name}_source"]
+
+        if self.is_unsent:
             del self.fields["why_nevertheless"]
-        elif original.status == Status.OUTCOME_UNKNOWN:
+        elif self.original.status == Status.OUTCOME_UNKNOWN:
             self.fields["why_nevertheless"].required = True
         else:
             self.fields["why_nevertheless"].help_text = "Required if any answer leaves that risk open."
 
+    def _offer_agreements(self) -> None:
         recorded = OverwriteAgreement.objects.filter(
-            tenant_id=original.tenant_id, destination_id=original.destination_id
+            tenant_id=self.original.tenant_id, destination_id=self.original.destination_id
         )
         newest = recorded.order_by("-recorded_at")[:MAX_AGREEMENTS]
         choices = [(agreement.ref, f"{agreement.ref} ({agreement.agreed_by})") for agreement in newest]
         self.fields["agreement"].choices = [("", "None: never overwrite"), *choices]  # type: ignore[attr-defined] # declared above
         # An agreement that is selected must be in view, even where none is asked for.
-        if not (choices and may_overwrite) and not self["agreement"].value():
+        if not (choices and self.may_overwrite) and not self["agreement"].value():
             self.fields["agreement"].widget = forms.HiddenInput()
 
     def clean(self) -> dict[str, Any]:
@@ -102,7 +109,10 @@ class ReplaceForm(ActionForm):
         """
         if self.cleaned_data.get("deduplicates") == "yes" and self.cleaned_data.get("deduplicates_source") == "":
             self.add_error("deduplicates_source", "State where it is documented that the partner ignores duplicates.")
-        answers = None if self.errors else self.get_answers()
+        if self.errors:
+            return self.cleaned_data
+
+        answers = self.get_answers()
         if answers and not answers.why_nevertheless and (objections := list_objections(self.original, answers)):
             self.add_error("why_nevertheless", f"{' '.join(objections)} Explain why that risk is acceptable.")
         return self.cleaned_data
@@ -115,17 +125,18 @@ class ReplaceForm(ActionForm):
         """
         if self.is_unsent:
             return None
-        values = self.cleaned_data
-        may_still_upload, was_tried, deduplicates = (
-            self.known.get(name) or Answer(yes=values[name] == "yes", source=values[f"{name}_source"])
-            for name in QUESTIONS
-        )
         return Answers(
-            original_may_still_upload=may_still_upload,
-            reconciliation_was_tried=was_tried,
-            partner_deduplicates=deduplicates,
-            why_nevertheless=values["why_nevertheless"],
+            original_may_still_upload=self._get_answer("may_still_upload"),
+            reconciliation_was_tried=self._get_answer("was_tried"),
+            partner_deduplicates=self._get_answer("deduplicates"),
+            why_nevertheless=self.cleaned_data["why_nevertheless"],
         )
+
+    def _get_answer(self, question: str) -> Answer:
+        if question in self.known:
+            return self.known[question]
+        values = self.cleaned_data
+        return Answer(yes=values[question] == "yes", source=values[f"{question}_source"])
 
     @property
     def proposal(self) -> dict[str, Any]:
@@ -190,6 +201,8 @@ def build_bulk_form(
     Otherwise, it lists none.
     """
     originals = [situation.original for situation in situations]
+
+    # The form is about one export, so an unsaved one stands in for all, with the riskiest status among them.
     stand_in = ExportJob(status=Status.FAILED)
     if any(original.job.status == Status.OUTCOME_UNKNOWN for original in originals):
         stand_in.status = Status.OUTCOME_UNKNOWN
@@ -206,7 +219,9 @@ def build_bulk_form(
         known={},
         initial={"request_id": action.id},
     )
-    if len(partners) < len(situations) or any(situation.same_mailing for situation in situations):
+
+    may_repeat_each_other = len(partners) < len(situations)
+    if may_repeat_each_other or any(situation.same_mailing for situation in situations):
         form.fields["send_again"] = forms.BooleanField(
             label="Partners should receive the same contacts a second time",
             help_text="Otherwise, an export is skipped if another one sends the same mailing.",

@@ -85,7 +85,7 @@ class StartForm(SelectionForm):
 
     def get_displayed_data(self) -> dict[str, Any]:
         """Return the data that the form would submit as it is displayed."""
-        own = {each.html_name: each.value() for each in self if each.value() is not None}
+        own = {field.html_name: field.value() for field in self if field.value() is not None}
         return own | self.conditions.get_displayed_data().dict()
 
 
@@ -114,7 +114,10 @@ class StartExportView(SelectionFormView):
         return ExportJob.objects.select_related("tenant", "destination").get(id=self.repeated.job_id)
 
     def get_initial(self) -> dict[str, Any]:
-        return super().get_initial() | {"request_id": uuid.uuid4(), "name": self.repeated.name if self.repeated else ""}
+        initial = super().get_initial() | {"request_id": uuid.uuid4(), "name": ""}
+        if self.repeated:
+            initial["name"] = self.repeated.name
+        return initial
 
     def get_previous_selection(self) -> Selection | None:
         return self.repeated.selection if self.repeated else None
@@ -133,9 +136,17 @@ class StartExportView(SelectionFormView):
         form: StartForm = context["form"]
         if (partner := form.partner) is None:
             return context
+
+        # An unsaved export shows whether the real one would be held or rejected.
         job = ExportJob(id=uuid.uuid4(), tenant=partner.tenant, destination=partner, status=Status.QUEUED, version=1)
         hold, rejections = find_hold(job)
-        submitted = form if form.is_bound else StartForm(**self.get_form_kwargs() | {"data": form.get_displayed_data()})
+
+        # Only a bound form has a selection, so the preview validates what the page would submit.
+        submitted = form
+        if not form.is_bound:
+            form_kwargs = self.get_form_kwargs() | {"data": form.get_displayed_data()}
+            submitted = StartForm(**form_kwargs)
+
         repeat = None
         if not submitted.selection_errors:
             repeat = build_warning(self.request, self._get_mailing(submitted, partner))
@@ -171,7 +182,8 @@ class StartExportView(SelectionFormView):
                 counts = count_file(query, partner.id)
                 preview = preview_file(query, show_contacts=False, file_name=file_name, counts=counts)
                 return {"preview": preview, "row_count": counts.rows, "is_narrowed": form.selection is not None}
-            review = review_file(load_query(partner.tenant_id, contract, form.selection), partner.id, self._get_page())
+            query = load_query(partner.tenant_id, contract, form.selection)
+            review = review_file(query, partner.id, self._get_page())
         except SelectionError as error:
             return {"problems": [str(error)]}
         except (DatabaseError, psycopg.Error):  # the message may quote a contact
@@ -196,16 +208,18 @@ class StartExportView(SelectionFormView):
         # A user who goes back and changes the terms is requesting another export.
         terms = (
             partner.id,
-            form.selection and form.selection.id,
+            form.selection.id if form.selection else None,
             not_before,
             form.cleaned_data["name"],
             form.column_values,
         )
+        job_id = uuid.uuid5(form.cleaned_data["request_id"], " ".join(map(str, terms)))
+
         try:
             result = creation.create_export(
                 partner,
                 self.actor,
-                uuid.uuid5(form.cleaned_data["request_id"], " ".join(map(str, terms))),
+                job_id,
                 selection=form.selection,
                 not_before=not_before,
                 name=form.cleaned_data["name"],

@@ -66,7 +66,9 @@ def build_timeline(history: History) -> list[Entry]:
 
 def _by(actor: str | None) -> str:
     """Return " by <name>" for a user or an API client, and nothing for a background process."""
-    return f" by {format_actor(actor)}" if actor and actor.startswith(("user:", "client:")) else ""
+    if actor and actor.startswith(("user:", "client:")):
+        return f" by {format_actor(actor)}"
+    return ""
 
 
 def _list_decisions(history: History) -> Iterator[Entry]:
@@ -135,7 +137,9 @@ def _list_sweeps(history: History) -> Iterator[Entry]:
 
 
 def _list_events(history: History) -> Iterator[Entry]:
-    is_delivered = any(each.kind == EventKind.FINISHED and each.outcome == Status.COMPLETED for each in history.events)
+    is_delivered = any(
+        event.kind == EventKind.FINISHED and event.outcome == Status.COMPLETED for event in history.events
+    )
     for event in history.events:
         record = history.evidence.get(event.id)
         if is_delivered and isinstance(record, evidence.Published) and _was_accepted(record):
@@ -154,9 +158,9 @@ def _list_events(history: History) -> Iterator[Entry]:
 def _list_downloads(history: History) -> Iterator[Entry]:
     if (file := history.stored_file) is None:
         return
-    for each in file.downloads.all():
-        verb = "Counted as downloaded" if each.is_presumed else "Downloaded"
-        yield Entry(each.recorded_at, verb + _by(each.downloaded_by))
+    for download in file.downloads.all():
+        verb = "Counted as downloaded" if download.is_presumed else "Downloaded"
+        yield Entry(download.recorded_at, verb + _by(download.downloaded_by))
     if file.ended_by:
         yield Entry(file.available_until, file.ended_by.label)
 
@@ -166,15 +170,17 @@ def _was_accepted(record: evidence.Published) -> bool:
 
 
 def _added_by(event: ExportAttemptEvent) -> str:
-    by = _by(event.observed_by)
-    return by and f", recorded{by}"
+    if by := _by(event.observed_by):
+        return f", recorded{by}"
+    return ""
 
 
 def _describe_transition(event: ExportAttemptEvent, history: History) -> Entry:
     at = event.recorded_at
     match kind := EventKind(event.kind):
         case EventKind.CLAIMED:
-            number = sum(each.kind == kind and each.id <= event.id for each in history.events)
+            claims = [claim for claim in history.events if claim.kind == EventKind.CLAIMED]
+            number = claims.index(event) + 1
             return Entry(at, f"Attempt {number} started")
         case EventKind.REQUEUED_BY_RECOVERY if event.detail == RETURNED:
             return Entry(at, "Queued again without counting the attempt")
@@ -193,16 +199,22 @@ def _describe_delivery(history: History) -> str:
     job = history.job
     verb = "Stored" if job.destination.traits.stores_files else "Delivered"
     delivered = f"{verb} {job.expected_file_name} ({format_size(job.expected_file_bytes)})"
-    found = [
-        file.after
-        for record in history.evidence.values()
-        if isinstance(record, evidence.Published)
-        for file in record.files
-        if file.final == job.expected_file_name
-    ]
-    if any(each.sha256 == bytes(job.expected_file_sha256 or b"").hex() for each in found):
+
+    # What the server said about the file after it was published.
+    checksums = set()
+    sizes = set()
+    for record in history.evidence.values():
+        if not isinstance(record, evidence.Published):
+            continue
+        for file in record.files:
+            if file.final == job.expected_file_name:
+                checksums.add(file.after.sha256)
+                sizes.add(file.after.size)
+
+    sent = read_expected_file(job)
+    if sent and sent.sha256 in checksums:
         return f"{delivered} and verified its content"
-    if any(each.size == job.expected_file_bytes for each in found):
+    if sent and sent.size in sizes:
         return f"{delivered} and verified its size"
     return delivered
 
@@ -237,11 +249,17 @@ def build_stages(history: History, state: StatusText) -> list[Stage]:
         current = replace(current, note="")
     elif state.badge.tone == "blue" and state.summary:
         current = replace(current, note=state.summary)
+
+    # The first stage is never ahead, so it needs no label here.
+    labels = ("Prepare", "Send", "Confirm")
+    if job.destination.traits.stores_files:
+        labels = ("Prepare", "Store", "Download")
     note = "Not reached" if job.status in TERMINAL else ""
-    labels = ("Prepare", "Store", "Download") if job.destination.traits.stores_files else ("Prepare", "Send", "Confirm")
-    remaining = [Stage(label, note) for label in labels]
-    return [*passed, current, *remaining[len(passed) :]]
+    ahead = [Stage(label, note) for label in labels[len(passed) :]]
+    return [*passed, current, *ahead]
 
 
 def _measure(start: datetime | None, end: datetime | None) -> str:
-    return format_duration(end - start) if start and end else ""
+    if start is None or end is None:
+        return ""
+    return format_duration(end - start)
