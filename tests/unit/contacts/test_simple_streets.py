@@ -10,7 +10,7 @@ ORDINARY_WORDS = ["mill", "hauptstrasse", "goethe", "mc", "road", "nostr", "ulwe
 
 
 def list_known_words() -> list[str]:
-    words = []
+    words: list[str] = []
     for table in load_words("addresses").values():
         if isinstance(table, dict):
             words += index_spellings(table)
