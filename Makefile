@@ -7,7 +7,7 @@
 PYTHON := .venv/bin/python
 # Each pytest process starts its own servers. Many tests wait for I/O, so four processes suit even two cores.
 PARALLEL := -n 4 --dist loadfile --no-loadscope-reorder
-ALL_TESTS := -m "not soak and not mutants and not image"
+MARKERS := not soak and not mutants and not image
 export RUN_DIR ?= run-data
 export DEMO_DIR ?= demo-data
 # Without cached bytecode, every child process would compile its imports again.
@@ -71,7 +71,7 @@ test: .venv/.has-test
 	@exec $(PYTHON) -m pytest $(or $(ARGS),$(PARALLEL))
 
 test-all: .venv/.has-test
-	@exec $(PYTHON) -m pytest $(ALL_TESTS) $(or $(ARGS),$(PARALLEL))
+	@exec $(PYTHON) -m pytest -m "$(MARKERS)" $(or $(ARGS),$(PARALLEL))
 
 test-unit: .venv/.has-test
 	@exec $(PYTHON) -m pytest tests/unit $(ARGS)
@@ -80,7 +80,7 @@ test-image: .venv/.has-test
 	@exec $(PYTHON) -m pytest -m image --timeout=3600 tests/e2e/test_image.py $(ARGS)
 
 coverage: .venv/.has-test
-	@exec $(PYTHON) -m pytest $(ALL_TESTS) -p pytest_cov.plugin --cov --cov-report=term --cov-report=html $(or $(ARGS),$(PARALLEL))
+	@exec $(PYTHON) -m pytest -m "$(MARKERS)" -p pytest_cov.plugin --cov --cov-report=term --cov-report=html $(or $(ARGS),$(PARALLEL))
 
 # Each run has a new seed. SEED=... repeats a run, and SCALE=10 makes the long tests ten times as large.
 SEED := $(shell date +%s)

@@ -163,6 +163,7 @@ def test_untrusted_database_server_certificate_is_rejected(installation: Install
     assert "certificate verify failed" in result.stderr
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("name", "expected"),
     [

@@ -192,6 +192,7 @@ def list_answered(clients: list[socket.socket]) -> list[socket.socket]:
     return [client for client in clients if client.fileno() in ready]
 
 
+@pytest.mark.exhaustive
 def test_chunked_requests_work_and_have_the_same_limits(web_port: int, tenant: Tenant) -> None:
     job = ExportFactory.create(destination__tenant=tenant)
     crm = ApiTestClientFactory.create(tenants=[tenant], scopes=["cancel", "import"])
@@ -217,7 +218,7 @@ def test_chunked_requests_work_and_have_the_same_limits(web_port: int, tenant: T
     assert list(map(hash_stored_file, ContactImport.objects.all())) == [hashlib.sha256(contacts).hexdigest()] * 2
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("header", ["Authorization: Token forged", "Cookie: sessionid=forged123", "Accept: */*"])
 def test_cancellation_and_probes_overtake_the_requests_of_visitors(web_port: int, tenant: Tenant, header: str) -> None:
     job = ExportFactory.create(destination__tenant=tenant)

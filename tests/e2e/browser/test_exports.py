@@ -43,6 +43,7 @@ def test_cancellation_is_recorded_once_even_if_the_form_is_resubmitted(
     assert CancellationRequest.objects.count() == 1
 
 
+@pytest.mark.exhaustive
 def test_export_can_be_canceled_with_keyboard_only(operator: BrowserTab, destination: Destination) -> None:
     page = operator.open(get_url(ExportFactory.create(destination=destination)))
 

@@ -252,6 +252,7 @@ def test_documented_commands_move_an_installation_to_a_newer_postgres(partner: P
         assert re.match(r"[1-9]\d* credentials are encrypted", manage(settings, "reencrypt_credentials"))
 
 
+@pytest.mark.exhaustive
 def test_make_run_refuses_an_unfinished_restore(tmp_path: Path) -> None:
     (tmp_path / "restoring").touch()
     assert "Run `make restore` again" in run_python({}, "manage.py", "run", tmp_path).stderr

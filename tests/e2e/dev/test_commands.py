@@ -127,6 +127,7 @@ def test_restarted_demo_repeats_no_sample_and_keeps_changes(directory: Path) -> 
         assert query("SELECT id FROM auth_user_groups") == []
 
 
+@pytest.mark.exhaustive
 def test_demo_refuses_to_move_a_partner_whose_port_is_taken(directory: Path) -> None:
     with contextlib.closing(StackDirectory(directory)) as opened:
         port = opened.choose_port("partner")

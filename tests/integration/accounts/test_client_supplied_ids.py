@@ -24,6 +24,7 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"
 SEARCH = "/admin/privacy-requests/search/"
 
 
+@pytest.mark.exhaustive
 def test_new_export_cannot_use_an_id_reserved_for_a_schedule(destination: Destination, owner: User) -> None:
     schedule = ScheduleFactory.create()
     assert schedule.next_run_at is not None
@@ -41,6 +42,7 @@ def test_new_export_cannot_use_an_id_reserved_for_a_schedule(destination: Destin
     assert ExportJob.objects.get(id=job_id).created_by == schedule.actor
 
 
+@pytest.mark.exhaustive
 def test_client_cannot_reuse_a_request_id_generated_by_a_bulk_action(destination: Destination, owner: User) -> None:
     job = ExportFactory.create(destination=destination)
     web_client = signed_in(owner)
@@ -75,6 +77,7 @@ def test_privacy_request_cannot_use_a_reserved_id(tenant: Tenant) -> None:
     assert not Contact.objects.exists()
 
 
+@pytest.mark.exhaustive
 def test_privacy_request_form_rejects_ids_from_another_tenant(tenant: Tenant) -> None:
     contact = ContactFactory.create(external_id="C-1")
     objection = suppress(contact.tenant, external_id="C-1")

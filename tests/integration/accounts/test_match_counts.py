@@ -41,6 +41,7 @@ def condition(field: str, value: str) -> dict[str, str]:
     return {"filters-TOTAL_FORMS": "1", "filters-0-field": field, "filters-0-operator": "is", "filters-0-value": value}
 
 
+@pytest.mark.exhaustive
 def test_editor_counts_no_unapproved_condition(web_client: RoleClient, editor_url: str) -> None:
     for field, value in (("email", ANNA["email"]), ("city", "Berlin")):
         for columns in ({}, {"columns-TOTAL_FORMS": "0"}):
@@ -52,6 +53,7 @@ def test_editor_counts_no_unapproved_condition(web_client: RoleClient, editor_ur
             assert page.context["live"]["count"] is None
 
 
+@pytest.mark.exhaustive
 def test_editor_does_not_count_the_effect_of_an_unapproved_rule(
     web_client: RoleClient, editor_url: str, tenant: Tenant
 ) -> None:
@@ -64,6 +66,7 @@ def test_editor_does_not_count_the_effect_of_an_unapproved_rule(
     assert preview.count == 3
 
 
+@pytest.mark.exhaustive
 def test_proposal_is_counted_only_for_users_who_may_view_contacts(
     web_client: RoleClient, editor_url: str, administrator: User
 ) -> None:

@@ -24,6 +24,7 @@ def save(user: User, member: User, role: str, *tenants: Tenant, **fields: Any) -
     return signed_in(user).post(f"/admin/team/{member.id}/", form | fields).status_code
 
 
+@pytest.mark.exhaustive
 def test_changed_permissions_take_effect_on_the_next_request(
     owner: User, tenant: Tenant, destination: Destination
 ) -> None:
@@ -44,6 +45,7 @@ def test_changed_permissions_take_effect_on_the_next_request(
     assert web_client.get(page).status_code == 302
 
 
+@pytest.mark.exhaustive
 def test_administrator_cannot_grant_more_access_than_they_have(administrator: User, tenant: Tenant) -> None:
     for member in (administrator, UserFactory.create(tenants=[tenant], role=VIEWERS)):
         assert save(administrator, member, OPERATORS, tenant) == 400
@@ -52,6 +54,7 @@ def test_administrator_cannot_grant_more_access_than_they_have(administrator: Us
     assert not User.objects.filter(is_superuser=True).exists()
 
 
+@pytest.mark.exhaustive
 def test_administrator_cannot_edit_a_more_privileged_user(administrator: User, owner: User, tenant: Tenant) -> None:
     privileged = UserFactory.create(tenants=[tenant])
     privileged.user_permissions.add(Permission.objects.get(codename="correct_exportjob"))

@@ -28,6 +28,7 @@ from tests.support.transitions import cancel
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("in_bulk", [False, True])
 def test_console_delays_a_replacement_until_the_cancellation_window_ends(*, in_bulk: bool) -> None:
     original = ExportFactory.create(failed=True)

@@ -261,6 +261,7 @@ def test_cancellation_rolls_back_if_the_locked_export_changes_unexpectedly(
     assert [record.levelname for record in caplog.records] == ["CRITICAL"]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "failure",
     ["lock timeout", "statement cancelled"],

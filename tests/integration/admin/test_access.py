@@ -185,6 +185,7 @@ def test_export_actions_enforce_role_and_tenant(group: str) -> None:
     assert count_rows() == before
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("group", list_roles(STAFF))
 def test_bulk_action_is_accessible_only_to_its_creator(group: str) -> None:
     own = create_tenant_pages()
@@ -256,6 +257,7 @@ def list_urls(records: TenantPages) -> list[str]:
     return [*map(records.action_url, ACTION_ROLES), *map(reverse, plain), *named]
 
 
+@pytest.mark.exhaustive
 def test_anonymous_requests_redirect_to_sign_in(web_client: RoleClient) -> None:
     records = create_tenant_pages()
     before = count_rows()

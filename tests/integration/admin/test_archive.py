@@ -76,6 +76,7 @@ def mail_server(settings: Any) -> Any:
         yield server
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("check_invariants")
 def test_archiving_stops_everything_of_that_partner_and_keeps_its_records(
     recipient: Recipient, partner: PartnerAccount, local_worker: LocalWorker
@@ -189,6 +190,7 @@ def test_archived_partner_can_be_renamed_and_nothing_else(recipient: Recipient) 
             Destination.objects.update(archived_at=None)
 
 
+@pytest.mark.exhaustive
 def test_archived_partner_releases_its_lists_and_file_names(destination: Destination) -> None:
     register = ListFactory.create(tenant=destination.tenant, name="Register")
     contract = make_contract(file_name="c_{nnn}.csv", acknowledgment_name="/done/{name}", filters=[not_on("Register")])

@@ -77,6 +77,7 @@ def test_attention_list_omits_dismissed_and_replaced_exports(
     assert set(list_export_ids(operator, ATTENTION)) == {str(replaced.id), str(dismissed.id)}
 
 
+@pytest.mark.exhaustive
 def test_attention_list_hides_actions_if_the_user_lacks_permission(
     staff: RoleClient, operator: RoleClient, viewer: RoleClient, approved_destination: Destination
 ) -> None:
@@ -96,6 +97,7 @@ def test_attention_list_hides_actions_if_the_user_lacks_permission(
         assert {name for name, page in pages.items() if url in page} == roles, url
 
 
+@pytest.mark.exhaustive
 def test_export_needs_attention_if_evidence_contradicts_its_outcome(
     staff: RoleClient, approved_destination: Destination
 ) -> None:

@@ -146,6 +146,7 @@ def test_user_can_submit_a_second_cancellation_request(
     assert CancellationRequest.objects.filter(job_id=job.id).count() == 3
 
 
+@pytest.mark.exhaustive
 def test_cancellation_can_be_retried_if_the_export_is_locked(operator: RoleClient, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     form = {**fields_of(operator.get(get_url(job))), "reason": "wrong list"}
@@ -162,6 +163,7 @@ def test_cancellation_can_be_retried_if_the_export_is_locked(operator: RoleClien
     assert "Cancelled before it started" in text_of(operator.post(get_url(job), fields_of(busy), follow=True))
 
 
+@pytest.mark.exhaustive
 def test_user_can_retry_a_cancellation_after_a_database_outage(
     operator: RoleClient, destination: Destination, admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -327,6 +327,7 @@ def test_sending_only_changes_adds_a_change_marker_unless_removals_are_omitted(
     assert "The partner is not told about removals" in ann.get(url(destination, "review")).context["effect"]
 
 
+@pytest.mark.exhaustive
 def test_previewing_real_contacts_requires_permission(destination: Destination) -> None:
     user = UserFactory.create(tenants=[destination.tenant], role="Export viewers")
     user.user_permissions.add(Permission.objects.get(codename="add_destinationcontract"))
@@ -422,6 +423,7 @@ def test_stored_credential_is_not_sent_to_an_unapproved_server(
     assert get_active_version_id(destination) == open_tests.get().contract_id == second.id
 
 
+@pytest.mark.exhaustive
 def test_new_credential_is_sent_only_to_its_intended_server(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
@@ -584,6 +586,7 @@ def test_ssh_key_is_rejected_if_decryption_takes_too_long(ann: RoleClient, desti
     assert DestinationSecret.objects.get().public_key.startswith("ssh-ed25519 ")
 
 
+@pytest.mark.exhaustive
 def test_privacy_notice_url_cannot_contain_a_password(ann: RoleClient, destination: Destination) -> None:
     activate(destination)
 
@@ -606,6 +609,7 @@ def test_approval_page_summarizes_contact_and_column_changes(bob: RoleClient, de
     assert "Conditions Country is DE None: all contacts are sent" in text
 
 
+@pytest.mark.exhaustive
 def test_approval_page_opens_even_if_contacts_cannot_be_counted(bob: RoleClient, destination: Destination) -> None:
     allow_counting("bob")
     version = propose(destination)

@@ -112,6 +112,7 @@ def test_search_finds_exports_by_the_start_of_their_file_names(viewer: RoleClien
     assert list_export_ids(viewer, q="202601.csv") == []
 
 
+@pytest.mark.exhaustive
 def test_filters_return_only_matching_exports(viewer: RoleClient, destination: Destination, tenant: Tenant) -> None:
     waiting = ExportFactory.create(destination=destination)
     started = ExportFactory.create(

@@ -139,7 +139,7 @@ STATUS_MESSAGES: Mapping[str, tuple[Callable[[Destination], ExportJob], str]] = 
 }
 
 
-@pytest.mark.representative("Queued", "Delivering", "Completed", "OutcomeUnknown")
+@pytest.mark.representative("Queued")
 @pytest.mark.usefixtures("healthy_processes")
 @pytest.mark.parametrize("status", STATUS_MESSAGES)
 def test_status_message_states_whether_anything_was_sent(

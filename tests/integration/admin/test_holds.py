@@ -88,6 +88,7 @@ def test_submitting_the_pause_form_twice_creates_one_hold(administrator: RoleCli
     assert Hold.objects.get(ended_at=None).reason == "It moves again."
 
 
+@pytest.mark.exhaustive
 def test_freezing_all_exports_affects_every_tenant(
     administrator: RoleClient, viewer: RoleClient, destination: Destination
 ) -> None:

@@ -392,6 +392,7 @@ def test_outage_does_not_blame_the_connection_details(
     assert "Check connection details" not in text_of(page)
 
 
+@pytest.mark.exhaustive
 def test_operator_cannot_replace_what_may_have_arrived(operator: RoleClient, tenant: Tenant) -> None:
     def contradicted(partner: Destination) -> ExportJob:
         job = histories.failed_by_recovery(partner)
@@ -433,6 +434,7 @@ def test_operator_cannot_overwrite(operator: RoleClient, approved_destination: D
     assert ExportJob.objects.get(replaces_job_id=job.id).overwrite_agreement_ref is None
 
 
+@pytest.mark.exhaustive
 def test_approver_cancels_only_their_own_replacement(tenant: Tenant, approved_destination: Destination) -> None:
     user = UserFactory.create(tenants=[tenant], role="Export viewers")  # with a custom role from release 1.1
     user.user_permissions.add(Permission.objects.get(codename="replace_exportjob"))
@@ -450,6 +452,7 @@ def test_approver_cancels_only_their_own_replacement(tenant: Tenant, approved_de
     assert reload(job).status == Status.CANCELED
 
 
+@pytest.mark.exhaustive
 def test_rows_of_unknown_exports_name_their_files(viewer: RoleClient, approved_destination: Destination) -> None:
     jobs = ExportFactory.create_batch(2, destination=approved_destination, unknown=True)
 
@@ -458,6 +461,7 @@ def test_rows_of_unknown_exports_name_their_files(viewer: RoleClient, approved_d
         assert [text.count(str(job.expected_file_name)) for job in jobs] == [1, 1]
 
 
+@pytest.mark.exhaustive
 def test_late_cancellation_says_what_to_do(operator: RoleClient, approved_destination: Destination) -> None:
     job = histories.delivering(approved_destination)
 
@@ -466,6 +470,7 @@ def test_late_cancellation_says_what_to_do(operator: RoleClient, approved_destin
     assert f"Ask {approved_destination.name} to delete {job.expected_file_name}" in text_of(outcome)
 
 
+@pytest.mark.exhaustive
 def test_refused_password_leads_to_its_form(tenant: Tenant, approved_destination: Destination) -> None:
     HoldFactory.create(destination=approved_destination, cause=HoldCause.UNREACHABLE)
     administrator = sign_in_as("Export administrators", tenant)

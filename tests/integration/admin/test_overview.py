@@ -140,6 +140,7 @@ def test_overview_counts_match_the_lists_they_link_to(viewer: RoleClient, approv
     assert 'aria-label="Waiting: 2, Cancelled: 1, Delivered: 1, Preparing: 1"' in page
 
 
+@pytest.mark.exhaustive
 def test_overview_shows_the_setup_checklist_until_the_first_delivery(viewer: RoleClient, tenant: Tenant) -> None:
     assert overview(viewer).count("To do") == 4
     ContactFactory.create(tenant=tenant)
@@ -186,6 +187,7 @@ def test_overview_shows_a_warning_30_days_before_a_pgp_key_expires(
         assert ("Ask the partner for a new key. Open partner" in overview(viewer)) is is_announced
 
 
+@pytest.mark.exhaustive
 def test_viewer_sees_a_banner_while_exports_are_frozen(viewer: RoleClient) -> None:
     HoldFactory.create(frozen=True, reason="an incident", created_by="user:otto")
 
@@ -217,6 +219,7 @@ def test_overview_uses_constant_number_of_queries(viewer: RoleClient, approved_d
     assert counts[0] == counts[1]
 
 
+@pytest.mark.exhaustive
 def test_held_export_needs_attention_however_many_are_held_for_other_tenants(
     viewer: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -56,6 +56,7 @@ def recipient(partner: PartnerAccount, tenant: Tenant) -> Recipient:
     return RecipientFactory.create(account=partner, tenant=tenant, terms=terms)
 
 
+@pytest.mark.exhaustive
 def test_matching_answer_and_decision_take_one_submission(staff: RoleClient, unknown: ExportJob) -> None:
     path = f"/in/{unknown.expected_file_name}"
 
@@ -67,7 +68,7 @@ def test_matching_answer_and_decision_take_one_submission(staff: RoleClient, unk
     ]
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("field", "theirs", "ours"),
     [("size", "40,000", f"ours has {len(CONTENT):,}"), ("sha256", "5" * 64, SHA256.hex()), ("name", "a.csv", "ours c")],

@@ -87,6 +87,7 @@ def test_reconciliation_page_shows_and_explains_the_evidence(
     assert "Nothing is resent automatically." in shown
 
 
+@pytest.mark.exhaustive
 def test_reconciliation_is_recorded_once_with_user_and_reason(
     staff: RoleClient, approved_destination: Destination
 ) -> None:

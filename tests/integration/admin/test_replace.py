@@ -46,6 +46,7 @@ def replacements_of(job: ExportJob) -> list[ExportJob]:
     return list(ExportJob.objects.filter(replaces_job_id=job.id).order_by("created_at"))
 
 
+@pytest.mark.exhaustive
 def test_replacing_an_unsent_export_requires_just_a_reason(approver: RoleClient, failed: ExportJob) -> None:
     page = approver.get(get_url(failed))
     assert [field.name for field in page.context["form"].visible_fields()] == ["reason"]
@@ -238,6 +239,7 @@ def test_replacement_form_preselects_a_newly_recorded_overwrite_agreement(
     assert replacements_of(failed)[0].overwrite_agreement_ref == "letter 12"
 
 
+@pytest.mark.exhaustive
 def test_cannot_select_an_overwrite_agreement_from_another_tenant(
     approver: RoleClient, destination: Destination
 ) -> None:

@@ -70,6 +70,7 @@ def backdate(job: ExportJob, days: int) -> None:
     )
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("check_invariants")
 def test_failure_that_was_started_anew_is_not_sent_again(recipient: Recipient, local_worker: LocalWorker) -> None:
     omar = sign_in_as("Export operators", recipient.tenant, username="omar")
@@ -126,6 +127,7 @@ def test_simultaneous_submissions_create_one_export(second_page: str, approved_d
     assert ExportJob.objects.filter(status=Status.QUEUED).count() == 1
 
 
+@pytest.mark.exhaustive
 def test_tick_covers_only_the_exports_that_were_shown(operator: RoleClient, approved_destination: Destination) -> None:
     first = histories.completed(approved_destination)
     stale_tab = operator.get(START)
@@ -199,6 +201,7 @@ def test_selections_are_compared_by_their_meaning(tenant: Tenant, approved_desti
     assert find(select("b")) == [jobs[1]]
 
 
+@pytest.mark.exhaustive
 def test_form_finds_a_repeat_beyond_the_exports_that_a_list_compares(
     operator: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -311,6 +314,7 @@ def test_new_export_previews_the_name_and_rows_that_are_sent(
     assert f"The file will have {len(rows)} row" in text_of(page)
 
 
+@pytest.mark.exhaustive
 def test_failed_export_is_a_repeat_while_the_partner_reports_its_file(
     operator: RoleClient, approved_destination: Destination
 ) -> None:

@@ -101,6 +101,7 @@ def test_scheduled_runs_are_listed_with_their_exports(operator: RoleClient, dest
     assert "Created by a schedule" in text_of(operator.get(f"/admin/exports/exportjob/{job.id}/change/"))
 
 
+@pytest.mark.exhaustive
 def test_editing_a_schedule_requires_a_tenant_administrator(
     ann: RoleClient, operator: RoleClient, destination: Destination
 ) -> None:

@@ -40,7 +40,7 @@ def propose_change(series: ExportSeries, **changes: Any) -> str:
     return version_url(propose(series.recipient.destination, contract=contract))
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("choice", "marker"), [(BaselineChoice.SAME_LIST, ",changed"), (BaselineChoice.NEW_LIST, ",new")]
 )
@@ -95,6 +95,7 @@ def test_operator_can_resend_all_contacts_instead_of_a_delta(series: ExportSerie
     assert AuditEntry.objects.filter(detail=data["reason"]).exists()
 
 
+@pytest.mark.exhaustive
 def test_sequential_exports_can_be_rerun_but_not_replaced(series: ExportSeries) -> None:
     user = sign_in_as("Export operators", series.recipient.tenant, is_superuser=True)
     job = series.run_and_lose_file()
@@ -108,6 +109,7 @@ def test_sequential_exports_can_be_rerun_but_not_replaced(series: ExportSeries) 
     assert "cannot be replaced" in text_of(user.get(f"{EXPORTS}{job.id}/replace/"))
 
 
+@pytest.mark.exhaustive
 def test_export_page_shows_that_the_previous_file_awaits_pickup(series: ExportSeries) -> None:
     series.change_contract(file_name="people.csv")
     series.deliver()

@@ -22,6 +22,7 @@ def add_contacts(destination: Destination, *names: str) -> None:
         ContactFactory.create(tenant=destination.tenant, external_id=f"C-{number}", email=f"{name}@example.org")
 
 
+@pytest.mark.exhaustive
 def test_confirmation_page_explains_delta_exports(operator: RoleClient, approved_destination: Destination) -> None:
     add_contacts(approved_destination, "zoe")
     terms = {"only_changes": True, "key_column": "email"}
@@ -32,6 +33,7 @@ def test_confirmation_page_explains_delta_exports(operator: RoleClient, approved
     assert "as changes since the last delivery" in shown
 
 
+@pytest.mark.exhaustive
 def test_confirming_twice_creates_one_export(operator: RoleClient, approved_destination: Destination) -> None:
     add_contacts(approved_destination, "zoe", "sean", "ingrid", "ali")
     destination = str(approved_destination.id)
@@ -53,6 +55,7 @@ def test_confirming_twice_creates_one_export(operator: RoleClient, approved_dest
     assert (job.destination_id, job.created_by) == (approved_destination.id, "user:olga")
 
 
+@pytest.mark.exhaustive
 def test_resubmitting_the_form_for_another_partner_creates_another_export(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
@@ -64,6 +67,7 @@ def test_resubmitting_the_form_for_another_partner_creates_another_export(
     assert set(ExportJob.objects.values_list("destination_id", flat=True)) == {approved_destination.id, other.id}
 
 
+@pytest.mark.exhaustive
 def test_previewing_real_contacts_requires_permission(operator: RoleClient, approved_destination: Destination) -> None:
     add_contacts(approved_destination, "mia", "sean", "ingrid", "ali")
     hidden = text_of(submit_form(operator, START, destination=str(approved_destination.id)))
@@ -116,6 +120,7 @@ def test_user_cannot_choose_a_disabled_or_inaccessible_partner(
     assert not ExportJob.objects.exists()
 
 
+@pytest.mark.exhaustive
 def test_starting_an_export_requires_operator_role(approved_destination: Destination) -> None:
     for group in ("Export viewers", "Export administrators", "Export replacement approvers"):
         web_client = sign_in_as(group, approved_destination.tenant)
@@ -150,6 +155,7 @@ def test_rerun_page_suggests_a_replacement_if_the_export_failed(
     )
 
 
+@pytest.mark.exhaustive
 def test_start_time_tooltip_contains_no_html(operator: RoleClient, approved_destination: Destination) -> None:
     submit_form(operator, START, destination=str(approved_destination.id), confirmed="yes")
 

@@ -56,6 +56,7 @@ def test_partner_change_is_recorded_once_even_if_submitted_twice(
     assert OutboxMessage.objects.filter(job_id=job.id).count() == 2
 
 
+@pytest.mark.exhaustive
 def test_user_cannot_choose_a_disabled_or_inaccessible_partner(
     operator: RoleClient, destination: Destination, other_destination: Destination, tenant: Tenant
 ) -> None:
@@ -140,6 +141,7 @@ def test_changing_the_partner_can_be_retried_after_a_lock_timeout(
     assert reload(job).version == 2
 
 
+@pytest.mark.exhaustive
 def test_page_explains_why_the_partner_cannot_be_changed(
     operator: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
@@ -150,6 +152,7 @@ def test_page_explains_why_the_partner_cannot_be_changed(
     assert "The partner can be changed only while the export is waiting." in text_of(started)
 
 
+@pytest.mark.exhaustive
 def test_option_to_change_partner_requires_a_second_partner(operator: RoleClient, destination: Destination) -> None:
     page = f"/admin/exports/exportjob/{ExportFactory.create(destination=destination).id}/change/"
     assert "Change partner" not in text_of(operator.get(page))

@@ -117,6 +117,7 @@ def test_cancellation_returns_a_retryable_503_if_the_export_is_locked(
     assert post_cancellation(api_client, job.id, request_id=request_id).status_code == 201
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     "body",
     [
@@ -153,6 +154,7 @@ def test_empty_cancellation_reason_is_stored_as_null(destination: Destination, a
     assert CancellationRequest.objects.get().reason is None
 
 
+@pytest.mark.exhaustive
 def test_cancellation_requests_are_listed_oldest_first(destination: Destination, api_client: ApiTestClient) -> None:
     job = ExportFactory.create(destination=destination)
     request_ids = [post_cancellation(api_client, job.id).json()["request_id"] for _ in range(3)]

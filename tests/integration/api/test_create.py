@@ -119,6 +119,7 @@ def test_repeated_request_must_name_the_original_destination(
     assert api_client.post(build_body(other, request_id)).status_code == 409
 
 
+@pytest.mark.exhaustive
 def test_repeated_request_returns_the_existing_export_even_after_cancellation(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
@@ -136,6 +137,7 @@ def test_repeated_request_returns_the_existing_export_even_after_cancellation(
     assert again.json()["cancellable"] == "AlreadyCanceled"
 
 
+@pytest.mark.exhaustive
 def test_every_conflicting_use_of_an_export_id_returns_the_same_409_response(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:

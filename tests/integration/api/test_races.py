@@ -130,6 +130,7 @@ def test_client_can_retry_if_the_insert_never_reaches_the_database(
     assert [response.status_code for response in again] == [201, 200]
 
 
+@pytest.mark.exhaustive
 def test_duplicate_request_returns_200_even_if_the_database_response_is_lost(
     api_client: ApiTestClient, destination: Destination, proxy: WireProxy, proxied_api: str
 ) -> None:

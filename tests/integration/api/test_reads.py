@@ -62,12 +62,14 @@ def claim_export(job: ExportJob) -> uuid.UUID:
     return attempt_id
 
 
+@pytest.mark.exhaustive
 def test_exports_are_listed_newest_first(api_client: ApiTestClient, destination: Destination) -> None:
     created = [str(ExportFactory.create(destination=destination).id) for _ in range(3)]
 
     assert ids(api_client.get()) == created[::-1]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("_short_pages")
 def test_pagination_is_stable_while_exports_are_created(api_client: ApiTestClient, destination: Destination) -> None:
     created = [str(ExportFactory.create(destination=destination).id) for _ in range(7)]
@@ -84,6 +86,7 @@ def test_pagination_is_stable_while_exports_are_created(api_client: ApiTestClien
     assert seen == created[::-1]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("_short_pages")
 def test_previous_link_returns_the_previous_page(api_client: ApiTestClient, destination: Destination) -> None:
     for _ in range(5):
@@ -110,6 +113,7 @@ def test_exports_are_ordered_by_id_if_their_timestamps_are_equal(
     assert ids(first) + ids(second) == sorted((str(job.id) for job in created), reverse=True)
 
 
+@pytest.mark.exhaustive
 def test_filters_return_only_matching_exports(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
@@ -126,6 +130,7 @@ def test_filters_return_only_matching_exports(
     assert ids(api_client.get(status="Queued", created_by="client:erp")) == []
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("query", "field"),
     [
@@ -167,6 +172,7 @@ def test_export_id_is_case_insensitive(api_client: ApiTestClient, destination: D
     assert api_client.get(f"{str(job.id).upper()}/").json()["id"] == str(job.id)
 
 
+@pytest.mark.exhaustive
 def test_api_reports_whether_an_export_can_be_canceled(
     api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
@@ -267,6 +273,7 @@ def count_queries(send: Callable[[], Any]) -> int:
     return len(captured)
 
 
+@pytest.mark.exhaustive
 def test_requests_stay_within_query_budget(api_client: ApiTestClient, tenant: Tenant) -> None:
     destination = DestinationFactory.create(approved=True, tenant=tenant)
     waiting = ExportFactory.create(destination=destination)
@@ -278,6 +285,7 @@ def test_requests_stay_within_query_budget(api_client: ApiTestClient, tenant: Te
     assert count_queries(lambda: api_client.post({"destination_id": str(destination.id)})) <= 8  # with the access check
 
 
+@pytest.mark.exhaustive
 def test_export_list_uses_a_constant_number_of_queries(api_client: ApiTestClient, destination: Destination) -> None:
     HoldFactory.create(destination=destination)
     ExportFactory.create(destination=destination)

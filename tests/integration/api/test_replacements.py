@@ -75,6 +75,7 @@ def count_replacements() -> int:
     return ExportJob.objects.exclude(replaces_job_id=None).count()
 
 
+@pytest.mark.exhaustive
 def test_replacement_is_attributed_to_the_issuer_of_the_token(api_client: ApiTestClient, failed: ExportJob) -> None:
     response = post_replacement(api_client, failed)
 
@@ -91,6 +92,7 @@ def test_replacement_is_attributed_to_the_issuer_of_the_token(api_client: ApiTes
     assert "the original may still upload: no (its access was revoked)" in created["replacement_reason"]
 
 
+@pytest.mark.exhaustive
 def test_repeated_request_returns_same_replacement(api_client: ApiTestClient, failed: ExportJob) -> None:
     request_id = str(uuid.uuid4())
 
@@ -101,6 +103,7 @@ def test_repeated_request_returns_same_replacement(api_client: ApiTestClient, fa
     assert count_replacements() == 1
 
 
+@pytest.mark.exhaustive
 def test_rejected_replacement_can_be_retried(api_client: ApiTestClient, failed: ExportJob) -> None:
     first = post_replacement(api_client, failed).json()["id"]
     ExportJob.objects.db_manager("worker").reject(job_id=uuid.UUID(first), checked_version=1, reasons=("no",))
@@ -108,12 +111,14 @@ def test_rejected_replacement_can_be_retried(api_client: ApiTestClient, failed: 
     assert post_replacement(api_client, uuid.UUID(first)).json()["replaces_job_id"] == str(failed.id)
 
 
+@pytest.mark.exhaustive
 def test_token_with_no_approver_cannot_replace_an_export(tenant: Tenant, failed: ExportJob) -> None:
     for scopes in (("replace",), ("add", "view")):
         assert_error(post_replacement(bound_to(None, tenant, scopes=scopes), failed), 403, "PersonRequired")
     assert count_replacements() == 0
 
 
+@pytest.mark.exhaustive
 def test_only_active_approvers_of_the_tenant_can_replace_an_export(tenant: Tenant, failed: ExportJob) -> None:
     inactive = UserFactory.create(tenants=[tenant], role=APPROVERS, is_active=False)
     outsider = UserFactory.create(tenants=[TenantFactory.create()], role=APPROVERS)
@@ -153,6 +158,7 @@ def test_replacing_an_export_of_another_tenant_returns_404(
     assert responses[0].content == responses[1].content
 
 
+@pytest.mark.exhaustive
 def test_not_replaceable_error_includes_the_export_status(api_client: ApiTestClient, destination: Destination) -> None:
     body = assert_error(
         post_replacement(api_client, ExportFactory.create(destination=destination, completed=True)),
@@ -178,6 +184,7 @@ def test_replacement_cannot_reuse_the_id_of_another_export(api_client: ApiTestCl
     assert_error(post_replacement(api_client, failed, id=str(failed.id)), 409, "IdReused")
 
 
+@pytest.mark.exhaustive
 def test_risky_replacement_requires_a_justification(api_client: ApiTestClient, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
 
@@ -188,6 +195,7 @@ def test_risky_replacement_requires_a_justification(api_client: ApiTestClient, d
     assert post_replacement(api_client, job, answers=JUSTIFIED_ANSWERS).status_code == 201
 
 
+@pytest.mark.exhaustive
 def test_replacement_cannot_refer_to_an_unknown_overwrite_agreement(
     api_client: ApiTestClient, failed: ExportJob
 ) -> None:
@@ -199,7 +207,7 @@ def test_replacement_cannot_refer_to_an_unknown_overwrite_agreement(
     assert created["overwrite_agreement_ref"] == "letter 12"
 
 
-@pytest.mark.representative("changes0", "changes3")
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("changes", "field"),
     [
@@ -225,12 +233,14 @@ def test_replacement_endpoint_rejects_get_requests(api_client: ApiTestClient, fa
     assert_error(api_client.get(f"{failed.id}/replacements/"), 405, "MethodNotAllowed")
 
 
+@pytest.mark.exhaustive
 def test_replacing_an_export_does_not_change_its_status(api_client: ApiTestClient, failed: ExportJob) -> None:
     post_replacement(api_client, failed)
 
     assert ExportJob.objects.get(id=failed.id).status == Status.FAILED
 
 
+@pytest.mark.exhaustive
 def test_replacement_requires_a_risk_questionnaire_if_the_original_may_have_arrived(
     api_client: ApiTestClient, failed: ExportJob
 ) -> None:

@@ -66,6 +66,7 @@ def test_editing_an_outdated_version_returns_409(
     assert response.json()["export"]["destination_id"] == str(other_destination.id)
 
 
+@pytest.mark.exhaustive
 def test_repeating_an_edit_returns_the_original_result(
     destination: Destination, other_destination: Destination, api_client: ApiTestClient
 ) -> None:
@@ -93,6 +94,7 @@ def test_editing_a_running_export_returns_409(
     assert (response.status_code, response.json()["export"]["status"]) == (409, "Running")
 
 
+@pytest.mark.exhaustive
 def test_editing_treats_an_inaccessible_destination_as_nonexistent(
     destination: Destination, api_client: ApiTestClient
 ) -> None:
@@ -117,6 +119,7 @@ def test_editing_an_export_of_another_tenant_returns_404(
     assert reload(inaccessible).version == 1
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     "body",
     [{"destination_id": "x"}, {"expected_version": 0}, {"expected_version": 2**31}, {"expected_version": None}],

@@ -42,6 +42,7 @@ def test_audit_command_exits_with_0_if_there_are_no_violations() -> None:
     assert run_command() == (0, "violations: 0\n")
 
 
+@pytest.mark.exhaustive
 def test_audit_command_prints_a_violation_and_exits_with_status_1() -> None:
     job = create_violation()
 
@@ -53,6 +54,7 @@ def test_audit_command_prints_a_violation_and_exits_with_status_1() -> None:
     assert last == "violations: 1"
 
 
+@pytest.mark.exhaustive
 def test_audit_reports_a_duplicate_delivery_after_a_correction() -> None:
     replacement = replaced(DestinationFactory.create(approved=True))
     assert replacement.replaces_job_id is not None

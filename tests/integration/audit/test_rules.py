@@ -478,6 +478,7 @@ def find_violations() -> set[tuple[str, str]]:
     return {(finding.rule.name, finding.subject) for finding in run_audit() if finding.rule.is_violation}
 
 
+@pytest.mark.exhaustive
 def test_valid_export_histories_pass_the_audit(exports: dict[str, ExportJob]) -> None:
     assert {job.status for job in exports.values()} == set(Status)
     assert find_violations() == set()
@@ -488,6 +489,7 @@ def test_every_audit_rule_has_a_test() -> None:
     assert {rule.invariant for rule in RULES} >= {f"I{number}" for number in (*range(1, 13), 14, 15, 16)}
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("rule", "history", "statement"), CASES, ids=lambda part: getattr(part, "__name__", str(part))[:80]
 )
@@ -517,7 +519,7 @@ def changed_schema(admin_url: str, statement: str, undo: str) -> Iterator[None]:
             admin.execute(undo.encode())
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("exports")
 @pytest.mark.parametrize("rule", SCHEMA_VIOLATIONS)
 def test_audit_detects_each_schema_violation(rule: str, admin_url: str) -> None:

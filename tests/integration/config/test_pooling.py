@@ -117,6 +117,7 @@ def test_provisioning_and_migration_work_with_session_pooling(
             manage(scratch, command, **pooled)
 
 
+@pytest.mark.exhaustive
 def test_export_is_delivered_with_session_pooling_and_another_default_isolation_level(
     stack: Stack, spool: Path, recipient: Recipient, pooler_directory: Path, admin_url: str
 ) -> None:

@@ -55,6 +55,7 @@ COMMANDS = [
 ]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "command",
     [each if each == "serve worker" else pytest.param(each, marks=pytest.mark.exhaustive) for each in COMMANDS],
@@ -68,6 +69,7 @@ def test_process_refuses_a_newer_schema(environment: dict[str, str], command: st
     assert "Traceback" not in result.stderr
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("changes", "advice"),
     [

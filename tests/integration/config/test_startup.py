@@ -31,6 +31,7 @@ def assert_refused(command: str, message: str, **variables: str) -> None:
     assert "Traceback" not in result.stderr
 
 
+@pytest.mark.exhaustive
 def test_all_invalid_settings_are_reported_together() -> None:
     result = run_python({"EXPORT_LEASE_SECONDS": "soon", "MAIL_URL": "imap://mail"}, "manage.py", "setup")
     assert result.returncode == EXIT_MISCONFIGURED
@@ -38,7 +39,7 @@ def test_all_invalid_settings_are_reported_together() -> None:
     assert "MAIL_URL" in result.stderr
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "command", [*(f"serve {name}" for name, process in PROCESSES.items() if process.roles), "audit_exports"]
 )
@@ -121,6 +122,7 @@ def test_unsafe_setting_is_refused_on_public_host(
     assert message in capfd.readouterr().err
 
 
+@pytest.mark.exhaustive
 def test_second_factor_is_required_by_default_only_in_production(settings: Any) -> None:
     assert read_environment()[1].second_factor
     assert not settings.EXPORTS.second_factor

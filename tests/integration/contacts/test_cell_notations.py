@@ -55,6 +55,7 @@ def test_exclusion_finds_a_tag_in_any_notation_and_source(centre: CallCentre) ->
         assert centre.receive(centre.create()) == ["ann", "bob", "cy", "donor", "none"]
 
 
+@pytest.mark.exhaustive
 def test_wrappers_and_escapes_are_removed_but_apostrophes_stay(tenant: Tenant) -> None:
     content = 'id,zip,email,city\n\'81,\'02134,p@example.org_x000D_,\'s-Hertogenbosch\n="082",="01067",,\n8.1E+12,,,x\n'
 
@@ -94,6 +95,7 @@ def test_phone_number_in_several_columns_is_joined(tenant: Tenant, columns: str)
     assert "were joined with the codes in" in output
 
 
+@pytest.mark.exhaustive
 def test_put_joins_a_phone_number_with_its_calling_code(centre: CallCentre) -> None:
     ContactFieldFactory.create(tenant=centre.tenant, key="dial_code")
     values = {"phone": "2079460101", "dial_code": "+44"}
@@ -103,6 +105,7 @@ def test_put_joins_a_phone_number_with_its_calling_code(centre: CallCentre) -> N
     assert saved["normalized"]["phone"] == "+442079460101"
 
 
+@pytest.mark.exhaustive
 def test_change_of_only_the_calling_code_is_imported(tenant: Tenant) -> None:
     for code in ("+1", "+44"):
         import_text(tenant, f"id,Dial code,Phone,Exported\n1,{code},2079460101,today\n")
@@ -135,6 +138,7 @@ def test_mapping_page_asks_for_an_ambiguous_number_format(manager: RoleClient, t
     assert read_values(tenant, "gift", normalized=True) == {"1": "1000", "2": "2500", "3": "40"}
 
 
+@pytest.mark.exhaustive
 def test_put_reads_a_json_number_but_asks_for_the_format_of_an_amount(centre: CallCentre) -> None:
     ContactFieldFactory.create(tenant=centre.tenant, key="gift", type="number")
     ContactField.objects.filter(key="gift").update(currency="EUR")

@@ -54,12 +54,14 @@ def test_import_suggests_a_date_format_for_unambiguous_dates(manager: RoleClient
     assert suggest("17/05/1980", "05/17/1990") == "ymd"
 
 
+@pytest.mark.exhaustive
 def test_column_mapping_recognizes_abbreviated_german_headers(manager: RoleClient) -> None:
     url = upload(manager, "Kundennr.;Notiz\nK-1;Stammkunde\n")
     suggested = fields_of(manager.get(f"{url}mapping/"))
     assert (suggested["id_column"], suggested["column_1"]) == ("Kundennr.", "notes")
 
 
+@pytest.mark.exhaustive
 def test_column_mapping_recognizes_british_headers(manager: RoleClient) -> None:
     url = upload(manager, "id,Address 1,Home Tel,Hotel\n1,4 Elm Row,01904 620000,Room 12\n")
     suggested = fields_of(manager.get(f"{url}mapping/"))
@@ -197,6 +199,7 @@ def test_field_can_be_redefined_until_a_contract_uses_it(manager: RoleClient, te
     assert "is used by contracts" in ContactImport.objects.latest("created_at").detail
 
 
+@pytest.mark.exhaustive
 def test_deleting_a_field_removes_its_values_permanently(manager: RoleClient, tenant: Tenant) -> None:
     content = "id,city,nickname\n1,Bonn,bunny\n2,Ulm,\n"
     import_text(tenant, content, "--full", "--add-fields")
@@ -239,6 +242,7 @@ def test_upload_is_rejected_if_the_file_has_no_header_row(manager: RoleClient) -
     assert not ContactImport.objects.exists()
 
 
+@pytest.mark.exhaustive
 def test_contact_search_finds_matches_only_within_the_tenant(manager: RoleClient, tenant: Tenant) -> None:
     def search(text: str) -> list[int]:
         return [contact.id for contact, *_ in manager.post("/admin/contacts/", {"q": text}).context["rows"]]
@@ -289,6 +293,7 @@ def test_viewing_contacts_is_audited_without_their_values(
     assert "zoe" not in str([vars(each) for each in caplog.records])
 
 
+@pytest.mark.exhaustive
 def test_contacts_are_titled_by_name_and_counted(manager: RoleClient, tenant: Tenant) -> None:
     named = ContactFactory.create(tenant=tenant, external_id="C-1", given_name="Ada", family_name="Marsh")
     assert "Contacts 1 in total" in text_of(manager.get("/admin/contacts/"))
@@ -302,6 +307,7 @@ def test_contacts_are_titled_by_name_and_counted(manager: RoleClient, tenant: Te
         assert f"<h1>{title}</h1>" in manager.get(f"/admin/contacts/{contact.id}/").content.decode()
 
 
+@pytest.mark.exhaustive
 def test_contact_pages_reject_unauthorized_users(manager: RoleClient) -> None:
     other = TenantFactory.create()
     administrator = sign_in_as("Export administrators", other)
@@ -398,7 +404,7 @@ def test_preview_offers_its_problem_rows_their_fix_and_the_contacts_to_delete(
     assert "its file has been deleted" in text_of(manager.get(f"{url}problem-rows/"))
 
 
-@pytest.mark.representative("CustNo")
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("content", "suggested"),
     [

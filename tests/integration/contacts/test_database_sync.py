@@ -69,7 +69,7 @@ def run_now(manager: RoleClient) -> ContactImport:
     return ContactImport.objects.latest("created_at")
 
 
-@pytest.mark.representative("mariadb")
+@pytest.mark.exhaustive
 def test_scheduled_database_sync_reuses_the_saved_column_mapping(
     manager: RoleClient, tenant: Tenant, crm: CrmDatabase
 ) -> None:
@@ -208,7 +208,7 @@ def test_user_can_cancel_a_sync_if_the_crm_database_hangs(manager: RoleClient, c
     assert ContactImport.objects.get().status == ImportStatus.CANCELED
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 def test_database_sync_cannot_write_to_the_source_database(manager: RoleClient, crm: CrmDatabase) -> None:
     body = {
         "postgresql": "LANGUAGE sql AS 'DELETE FROM people; SELECT 1'",
@@ -241,7 +241,7 @@ def test_database_sync_errors_do_not_reveal_contact_data(manager: RoleClient, cr
     assert "EXPORT_SYNC_ALLOWED_NETWORKS" in fail()
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 def test_contact_sync_fails_if_tls_is_stripped_from_the_connection(manager: RoleClient, crm: CrmDatabase) -> None:
     class StripTls(TrafficHandler):
         def from_server(self, data: bytes) -> None:

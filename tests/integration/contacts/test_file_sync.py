@@ -100,6 +100,7 @@ def holds_exports() -> bool:
     return ContactImport.objects.filter(holds_exports=True).exists()
 
 
+@pytest.mark.exhaustive
 def test_full_sync_imports_the_newest_file_once_and_reports_a_missing_one(
     manager: RoleClient, tenant: Tenant, partner: PartnerAccount
 ) -> None:
@@ -383,6 +384,7 @@ def test_credential_is_not_stored_while_the_user_confirms_their_identity(
     assert f'action="{NEW}sftp"' in resumed.content.decode()
 
 
+@pytest.mark.exhaustive
 def test_only_a_privacy_officer_sets_up_or_changes_a_sync_of_objections(
     manager: RoleClient, owner: RoleClient, tenant: Tenant, partner: PartnerAccount
 ) -> None:

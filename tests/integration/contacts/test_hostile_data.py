@@ -44,7 +44,7 @@ def memory_below(limit: int) -> Iterator[None]:
     assert peak < limit
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("rows", "message"),
     [
@@ -143,6 +143,7 @@ def test_importing_json_lines_uses_bounded_memory(tenant: Tenant) -> None:
     assert "No ID column" in ContactImport.objects.get().detail
 
 
+@pytest.mark.exhaustive
 def test_large_uploads_require_permission_to_import_contacts(manager: RoleClient, tenant: Tenant) -> None:
     content = b"id,notes\n" + (b"1," + b"x" * 100_000 + b"\n") * 400
     anonymous = RoleClient().post("/admin/", {"file": SimpleUploadedFile("crm", content)})

@@ -137,6 +137,7 @@ def test_same_row_under_another_header_is_not_taken_for_unchanged(tenant: Tenant
     assert read_values(tenant, "city") == {"1": "Ulm"}
 
 
+@pytest.mark.exhaustive
 def test_small_merge_loads_only_the_hashes_of_its_own_contacts(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12345"))
 

@@ -96,6 +96,7 @@ def test_deletion_by_full_import_appears_in_the_delta_file(partner: PartnerAccou
     assert export(recipient, local_worker) == ["4,gone"]
 
 
+@pytest.mark.exhaustive
 def test_erasure_deletes_uploaded_files_and_blocks_reimport(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0, terms={"columns": ["external_id"]})
     content = "id,email\n1,erased@example.org\n2,b@example.org\n"
@@ -132,6 +133,7 @@ def test_disclosure_record_omits_fields_added_after_the_export(
     assert [recipient.file_path(job).read_text().splitlines()[1] for job in (first, second)] == ["1", "1,100"]
 
 
+@pytest.mark.exhaustive
 def test_export_never_contains_a_partially_applied_import(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0, terms={"columns": ["external_id", "city"]})
     import_text(recipient.tenant, "id,city\n1,Bonn\n2,Bonn\n3,Bonn\n")

@@ -141,6 +141,7 @@ def redirect_credential(terms: dict[str, Any], password: str = "guessed") -> Des
     return version
 
 
+@pytest.mark.exhaustive
 def test_tenant_without_access_to_an_account_neither_blocks_nor_detects_its_contracts(destination: Destination) -> None:
     intruder = redirect_credential(ONE_PATH)
     finish_test(intruder, "The password was rejected.")

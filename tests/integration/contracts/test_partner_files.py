@@ -117,6 +117,7 @@ def test_file_only_proposes_and_the_issuer_of_the_token_cannot_approve(api: Api)
     assert "credential_id" not in exported
 
 
+@pytest.mark.exhaustive
 def test_check_and_repetition_change_nothing(api: Api) -> None:
     empty = count_rows()
     checked = api.apply(NARROWED, credential=PASSWORD, check=True)

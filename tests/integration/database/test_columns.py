@@ -69,6 +69,7 @@ def test_sample_values_cover_every_export_column_except_status() -> None:
     assert OTHER_VALUE.keys() | {"status"} == {field.column for field in ExportJob._meta.concrete_fields}
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("status", Status)
 @pytest.mark.parametrize("role", NON_OWNER_ROLES)
 def test_roles_can_update_only_permitted_columns_if_the_status_is_unchanged(
@@ -82,6 +83,7 @@ def test_roles_can_update_only_permitted_columns_if_the_status_is_unchanged(
     assert results == {column: SINGLE_COLUMN_UPDATES.get((status, role, column), other) for column in OTHER_VALUE}
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("transition", STATUS_CHANGES)
 def test_unrelated_columns_cannot_be_updated_during_a_status_change(
     sandbox: Sandbox, transition: tuple[Status, Status]

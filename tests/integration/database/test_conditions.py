@@ -81,6 +81,7 @@ def _role(source: Status, target: Status) -> Role:
     return next(iter(TRANSITIONS[source, target]))
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(("source", "target", "row_overrides", "update_overrides"), BROKEN)
 def test_status_change_is_rejected_if_any_precondition_fails(
     sandbox: Sandbox, source: Status, target: Status, row_overrides: Row, update_overrides: Row

@@ -140,6 +140,7 @@ WRONG = {
 }
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("statement", WRONG)
 def test_missing_or_excess_privilege_is_reported_and_repaired(sandbox: Sandbox, statement: str) -> None:
     assert find_differences(sandbox.connection) == []

@@ -88,6 +88,7 @@ def test_provisioning_supports_sql_ascii_server(urls: ConnectionUrls) -> None:
         execute_as_admin(urls, "ALTER ROLE CURRENT_USER RESET client_encoding")
 
 
+@pytest.mark.exhaustive
 def test_first_provisioning_creates_roles_and_database(urls: ConnectionUrls) -> None:
     output = provision(urls)
     assert [f"role {role} does not exist" for role in Role] == output[: len(Role)]
@@ -98,6 +99,7 @@ def test_first_provisioning_creates_roles_and_database(urls: ConnectionUrls) -> 
     assert value(urls.admin_url, f"{owner} WHERE datname = '{DATABASE}'") == "exports_owner UTF8"
 
 
+@pytest.mark.exhaustive
 def test_provisioning_a_second_time_changes_nothing(provisioned: ConnectionUrls) -> None:
     assert provision(provisioned) == []
     assert check(provisioned) == []
@@ -114,6 +116,7 @@ def test_only_the_owner_role_can_create_tables(provisioned: ConnectionUrls) -> N
                     session.execute("CREATE TABLE theirs (id int)")
 
 
+@pytest.mark.exhaustive
 def test_unrelated_role_cannot_connect(provisioned: ConnectionUrls) -> None:
     execute_as_admin(provisioned, f"CREATE ROLE {MANAGER} LOGIN PASSWORD 'secret'")
     parts = urlsplit(provisioned.admin_url)
@@ -190,6 +193,7 @@ def test_dropped_role_is_recreated_with_privileges(provisioned: ConnectionUrls) 
     assert value(provisioned.role_urls[Role.AUDITOR], "SELECT current_user") == Role.AUDITOR
 
 
+@pytest.mark.exhaustive
 def test_provisioning_restores_the_configured_database_passwords(provisioned: ConnectionUrls) -> None:
     execute_as_admin(provisioned, "ALTER ROLE exports_api PASSWORD 'another'")
     with pytest.raises(psycopg.OperationalError):
@@ -198,6 +202,7 @@ def test_provisioning_restores_the_configured_database_passwords(provisioned: Co
     assert value(provisioned.role_urls[Role.API], "SELECT 1") == 1
 
 
+@pytest.mark.exhaustive
 def test_provisioning_keeps_the_password_of_a_role_omitted_from_settings(provisioned: ConnectionUrls) -> None:
     fewer = replace(
         provisioned, role_urls={role: url for role, url in provisioned.role_urls.items() if role is not Role.RECONCILER}
@@ -325,6 +330,7 @@ def test_provisioning_rejects_a_database_that_belongs_to_another_application(url
         provision(urls)
 
 
+@pytest.mark.exhaustive
 def test_changing_the_owner_password_requires_an_explicit_option(provisioned: ConnectionUrls) -> None:
     changed = replace(
         provisioned, role_urls={role: make_conninfo(url, password="new") for role, url in provisioned.role_urls.items()}
@@ -371,6 +377,7 @@ def test_provisioning_fails_if_the_database_server_is_unreachable(urls: Connecti
         call_command("provision_roles", stdout=io.StringIO())
 
 
+@pytest.mark.exhaustive
 def test_passwords_do_not_appear_in_server_log(server: Stack, provisioned: ConnectionUrls) -> None:
     execute_as_admin(provisioned, "ALTER SYSTEM SET log_statement = 'all'")
     execute_as_admin(provisioned, "SELECT pg_reload_conf()")
@@ -382,6 +389,7 @@ def test_passwords_do_not_appear_in_server_log(server: Stack, provisioned: Conne
     assert not [role for role in Role if provisioned.passwords[role] in log]
 
 
+@pytest.mark.exhaustive
 def test_applying_grants_skips_roles_that_do_not_exist(urls: ConnectionUrls) -> None:
     password = urls.passwords[Role.OWNER]
     execute_as_admin(urls, f"CREATE ROLE exports_owner LOGIN PASSWORD '{password}'; CREATE ROLE exports_worker")

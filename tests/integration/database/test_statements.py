@@ -41,6 +41,7 @@ def is_permitted(shared_connection: Connect, name: str, role: Role) -> bool:
         session.execute("DEALLOCATE tried")
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("name", sorted(STATEMENTS))
 def test_only_the_expected_roles_can_run_each_sql_statement(shared_connection: Connect, name: str) -> None:
     permitted = {role for role in Role if role is not Role.OWNER and is_permitted(shared_connection, name, role)}

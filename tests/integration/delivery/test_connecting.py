@@ -138,7 +138,7 @@ def send_endless_lines(sock: socket.socket) -> None:
         return
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "serve", [lambda _: None, lambda sock: sock.sendall(b"SSH-2.0-Stopped\r\n"), send_endless_lines]
 )
@@ -202,7 +202,7 @@ def run_stuck_server(at: str) -> Iterator[dict[str, Any]]:
             transport.close()
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("at", ["authentication", "channel", "subsystem"])
 def test_opening_a_session_times_out_if_the_server_hangs(partner: TestPartner, at: str) -> None:
     with run_stuck_server(at) as server:
@@ -316,6 +316,7 @@ def test_ssh_client_follows_the_required_order_of_authentication_methods(
             transport.close()
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("algorithm", ["ssh-ed25519", "ecdsa-sha2-nistp384", "ssh-rsa"])
 def test_authentication_succeeds_with_every_supported_ssh_key_type(shared_directory: Path, algorithm: str) -> None:
     own = make_key(algorithm)
@@ -326,6 +327,7 @@ def test_authentication_succeeds_with_every_supported_ssh_key_type(shared_direct
         connections.connect(partner.terms, Secret(private_key=pem, passphrase="open sesame")).close()
 
 
+@pytest.mark.exhaustive
 def test_ssh_certificate_requires_the_matching_private_key(shared_directory: Path) -> None:
     directory = shared_directory / "certificates"
     directory.mkdir()

@@ -23,6 +23,7 @@ def make_partner(tmp_path: Path) -> Iterator[MakePartner]:
         yield make
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "quirk", [Quirk.NONE, Quirk.REORDERS, Quirk.REFUSES_ONE_WRITE, Quirk.QUOTA_STATUS, Quirk.OMITS_TYPE]
 )
@@ -99,6 +100,7 @@ def test_oversized_sftp_file_handle_is_rejected(make_partner: MakePartner) -> No
     assert created.reply is Reply.NO_RESPONSE
 
 
+@pytest.mark.exhaustive
 def test_file_check_gives_up_on_an_endless_directory_listing(make_partner: MakePartner) -> None:
     with make_partner(Quirk.ENDLESS_NAMES).with_terms(existence_check=ExistenceCheck.LIST).session() as session:
         assert session.inspect(NAME).found is Found.NO_RESPONSE

@@ -69,7 +69,7 @@ def test_file_is_delivered_through_the_proxy(tmp_path: Path) -> None:
     assert (partner.root / export.file.name).read_bytes() == export.content
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.django_db(transaction=True, databases="__all__")
 @pytest.mark.usefixtures("proxy_url")
 def test_every_request_to_a_bucket_goes_through_the_proxy(

@@ -121,6 +121,7 @@ def test_control_file_is_retried_without_uploading_the_data_file_again(
     assert seen.count("write") == 1
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("refused", "nth", "conclusion"),
     [
@@ -179,6 +180,7 @@ def test_rename_is_not_repeated_if_the_connection_drops_midway(partner: TestPart
     assert export.delivered == export.content
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(("min_wait", "upload"), [(0.3, 0.0), (0.0, 0.3)])
 def test_worker_waits_for_a_slow_rename_instead_of_repeating_it(
     partner: TestPartner, behaviour: Behaviour, monkeypatch: pytest.MonkeyPatch, min_wait: float, upload: float
@@ -258,6 +260,7 @@ def test_confirmed_rename_is_not_repeated_after_reconnecting(partner: TestPartne
     assert behaviour.requests.count("rename") == 1
 
 
+@pytest.mark.exhaustive
 def test_rename_is_not_repeated_even_if_the_server_keeps_the_temporary_file(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
@@ -338,6 +341,7 @@ def test_deliveries_are_paused_if_the_partner_collects_temporary_files(
     assert not behaviour.published
 
 
+@pytest.mark.exhaustive
 def test_discarded_upload_is_reported_as_a_possible_quota_problem(partner: TestPartner, behaviour: Behaviour) -> None:
     """When a quota is exceeded, some servers accept the whole upload and then delete the file."""
     closes = itertools.count()
@@ -354,6 +358,7 @@ def test_discarded_upload_is_reported_as_a_possible_quota_problem(partner: TestP
     assert "Our quota may be exceeded" in export.recorder.holds[0][1]
 
 
+@pytest.mark.exhaustive
 def test_intent_to_publish_is_recorded_before_a_direct_upload_starts(
     partner: TestPartner, behaviour: Behaviour
 ) -> None:
@@ -369,6 +374,7 @@ def test_intent_to_publish_is_recorded_before_a_direct_upload_starts(
     assert export.delivered == export.content
 
 
+@pytest.mark.exhaustive
 def test_interrupted_direct_write_is_not_repeated(partner: TestPartner, behaviour: Behaviour) -> None:
     async def drop(request: str, files: FlakyFiles) -> None:
         if request == "write":

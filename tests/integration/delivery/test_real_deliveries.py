@@ -18,6 +18,7 @@ MAX_REQUESTS = 10
 """The maximum number of SFTP requests for a delivery that does not download the file to verify it."""
 
 
+@pytest.mark.representative
 def test_delivery_leaves_no_temporary_files(partner: TestPartner) -> None:
     export = DeliveryAttempt(partner)
     export.deliver_completely()
@@ -45,6 +46,7 @@ def test_existing_file_is_not_overwritten(partner: TestPartner, *, may_read: boo
     assert not [name for name in partner.names() if name.endswith(".part")]
 
 
+@pytest.mark.representative
 def test_replacement_detects_that_the_original_was_delivered(partner: TestPartner) -> None:
     original = DeliveryAttempt(partner.with_terms(may_read=True))
     original.deliver_completely()
@@ -78,6 +80,7 @@ def test_delivery_does_not_exceed_the_maximum_number_of_sftp_requests(shared_dir
     assert len(requests) <= MAX_REQUESTS, requests
 
 
+@pytest.mark.exhaustive
 def test_failed_upload_closes_all_handles(shared_directory: Path) -> None:
     """After a failed upload, the client must close its file handles so that the server can free the disk space.
 

@@ -78,6 +78,7 @@ def test_delivery_is_verified_by_download_if_the_server_hides_files(tmp_path: Pa
     assert read_folder(partner) == {export.file.name: export.content}
 
 
+@pytest.mark.exhaustive
 def test_file_is_not_sent_if_the_server_hides_files_and_the_contract_forbids_downloads(tmp_path: Path) -> None:
     with run_openssh(tmp_path, HIDES_FILES) as partner:
         with pytest.raises(PartnerUnavailableError, match="could not be proved"):
@@ -89,6 +90,7 @@ def test_file_is_not_sent_if_the_server_hides_files_and_the_contract_forbids_dow
         }
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("error", [asyncssh.SFTPOpUnsupported, asyncssh.SFTPPermissionDenied])
 def test_agreed_overwrite_falls_back_from_posix_rename_to_standard_rename(
     tmp_path: Path, error: type[Exception]
@@ -118,6 +120,7 @@ def test_partner_is_put_on_hold_if_its_server_cannot_rename_files(tmp_path: Path
     assert [cause for cause, _ in export.recorder.holds] == [HoldCause.PAUSED]
 
 
+@pytest.mark.exhaustive
 def test_connection_test_can_leave_the_delivery_folder_untouched(tmp_path: Path) -> None:
     (tmp_path / "live").mkdir()
     (tmp_path / "test").mkdir()
@@ -133,6 +136,7 @@ def test_connection_test_can_leave_the_delivery_folder_untouched(tmp_path: Path)
     assert (tmp_path / "live").stat().st_mtime_ns == modified_at
 
 
+@pytest.mark.exhaustive
 def test_contract_accepts_ssh_keyscan_output_and_trailing_slashes(openssh: TestPartner) -> None:
     command = [require_program("ssh-keyscan"), "-t", "ed25519", "-p", str(openssh.terms.port), "127.0.0.1"]
     output = subprocess.check_output(command, stderr=subprocess.STDOUT, text=True, timeout=30)

@@ -30,7 +30,7 @@ def kill(action: str, work: Callable[..., None], *arguments: object) -> None:
 
 
 @pytest.mark.usefixtures("spool")
-@pytest.mark.representative("store.before_commit")
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("point", ["build.after", "authorize.before", *UNCOMMITTED, "finished.after"])
 def test_killed_worker_leaves_the_whole_file_or_nothing(shop: PrintShop, local_worker: LocalWorker, point: str) -> None:
     job = shop.start()

@@ -98,7 +98,7 @@ def guarded_or(mutation: Mutation) -> pytest.MarkDecorator:
     return pytest.mark.parametrize(("mutation", "leaks"), cases)
 
 
-@pytest.mark.representative("guarded-Objection")
+@pytest.mark.exhaustive
 @both_kinds
 @guarded_or(without_lock)
 def test_request_waits_for_a_download_that_has_passed_its_checks(

@@ -95,9 +95,7 @@ def test_invariants_hold_after_a_lost_connection(
     )
 
 
-@pytest.mark.representative(
-    "create.after", "dispatch.publish.after", "deliver-claim.after", "deliver-authorize.", "deliver-delivery.after"
-)
+@pytest.mark.exhaustive
 @all_cases
 def test_invariants_hold_after_sigkill(
     case: tuple[Scenario, str], partner: PartnerAccount, spool: Path, increment_counter: IncrementCounter

@@ -151,7 +151,7 @@ def resolve_as_unknown(job: ExportJob) -> None:
     assert written is WriteResult.APPLIED
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "lost", [*product(["record_publishing", "finish_delivery"], [Fault.CUT_REPLY, Fault.DROP_REQUEST])]
 )

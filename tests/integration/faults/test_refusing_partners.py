@@ -60,6 +60,7 @@ def test_export_fails_without_sending_if_its_file_name_already_exists(
     assert_existing_file_unchanged(recipient, job)
 
 
+@pytest.mark.exhaustive
 def test_export_fails_if_a_conflicting_file_appears_just_before_authorization(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
@@ -76,6 +77,7 @@ def test_export_fails_if_a_conflicting_file_appears_just_before_authorization(
     assert_existing_file_unchanged(recipient, job)
 
 
+@pytest.mark.exhaustive
 def test_stop_request_takes_precedence_over_a_file_name_conflict(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
@@ -92,6 +94,7 @@ def test_stop_request_takes_precedence_over_a_file_name_conflict(
     assert_existing_file_unchanged(recipient, job)
 
 
+@pytest.mark.exhaustive
 def test_failed_sftp_login_does_not_count_as_an_attempt(
     tmp_path: Path, partner: PartnerAccount, local_worker: LocalWorker, settings: Any
 ) -> None:

@@ -42,7 +42,7 @@ def restart(stack: Stack) -> Iterator[Callable[[], None]]:
     connections.close_all()
 
 
-@pytest.mark.representative("authorize")
+@pytest.mark.exhaustive
 @each_write
 def test_worker_handles_a_database_restart_while_its_write_is_blocked(
     write: AttemptWrite, restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
@@ -58,7 +58,7 @@ def test_worker_handles_a_database_restart_while_its_write_is_blocked(
     assert context.status() == (write.after if write.retries() else write.before)
 
 
-@pytest.mark.representative("authorize")
+@pytest.mark.exhaustive
 @each_write
 def test_worker_confirms_its_write_after_a_database_restart(
     write: AttemptWrite, restart: Callable[[], None], proxy: WireProxy, proxied_worker: str, recipient: Recipient
@@ -92,6 +92,7 @@ def test_export_is_delivered_once_despite_a_database_restart(
     assert recipient.list_files() == [recipient.file_path(job).name]
 
 
+@pytest.mark.exhaustive
 def test_worker_releases_the_lease_if_a_database_restart_interrupts_the_build(
     restart: Callable[[], None], recipient: Recipient, local_worker: LocalWorker
 ) -> None:

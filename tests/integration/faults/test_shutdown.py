@@ -65,6 +65,7 @@ def test_build_finishes_despite_repeated_sigterm(stack: Stack, spool: Path, reci
     assert reload(late).status == Status.QUEUED
 
 
+@pytest.mark.exhaustive
 def test_shutdown_releases_the_running_export_and_starts_no_other(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:

@@ -16,6 +16,7 @@ from tests.support.factories import ContactFactory, TenantFactory
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker", "api"])
 
 
+@pytest.mark.exhaustive
 def test_special_characters_are_written_exactly_and_reproducibly(tenant: Tenant) -> None:
     rows = list(samples.edge_case_rows(10_000))
     samples.load(tenant, rows)
@@ -29,6 +30,7 @@ def test_special_characters_are_written_exactly_and_reproducibly(tenant: Tenant)
     assert build_file(tenant).sha256 == file.sha256
 
 
+@pytest.mark.exhaustive
 def test_crlf_option_preserves_line_breaks_inside_cells(tenant: Tenant) -> None:
     rows = list(samples.edge_case_rows(5_000))
     samples.load(tenant, rows)
@@ -93,6 +95,7 @@ def test_empty_export_contains_only_the_optional_header_row(tenant: Tenant) -> N
     assert (without.rows, read(without), without.bytes) == (0, b"", 0)
 
 
+@pytest.mark.exhaustive
 def test_file_lists_contacts_from_one_tenant_in_order(tenant: Tenant) -> None:
     for key in ("b", "c", "a"):
         ContactFactory.create(tenant=tenant, external_id=key, country="DE")

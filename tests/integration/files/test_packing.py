@@ -70,6 +70,7 @@ DECOMPRESSORS: dict[Compression, Callable[[bytes], bytes]] = {
 }
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_encrypted", [True, False])
 @pytest.mark.parametrize("compression", Compression)
 def test_compression_and_encryption_preserve_the_content(
@@ -91,6 +92,7 @@ def test_compression_and_encryption_preserve_the_content(
     )
 
 
+@pytest.mark.exhaustive
 def test_encrypted_build_writes_no_plaintext_to_disk(tenant: Tenant, spool: Path, key: str) -> None:
     samples.load(tenant, samples.edge_case_rows(20_000))
     seen: list[bytes] = []
@@ -202,6 +204,7 @@ def test_pgp_key_expires_when_all_its_encryption_subkeys_have_expired(partner: G
     assert find_expiry(partner.run("--armor", "--export", fingerprint).decode()) is None
 
 
+@pytest.mark.exhaustive
 def test_file_is_signed_after_a_signing_key_is_configured(
     tenant: Tenant, partner: GnuPG, key: str, settings: Any
 ) -> None:

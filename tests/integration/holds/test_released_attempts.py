@@ -65,6 +65,7 @@ def test_export_is_requeued_if_a_freeze_starts_during_the_build(
     assert (reload(job).status, count_used_attempts(job), recipient.list_files()) == (Status.QUEUED, 0, [])
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("contacts", "terms", "reason"),
     [
@@ -123,6 +124,7 @@ def test_released_export_is_held_again_for_a_new_problem(local_worker: LocalWork
     assert reload(job).status == Status.COMPLETED
 
 
+@pytest.mark.exhaustive
 def test_safety_checks_run_again_if_an_export_changes_destination(
     local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
@@ -164,6 +166,7 @@ def test_refused_connection_puts_the_destination_on_hold(
     assert reload(job).attempt_count == 1, "no new attempt starts during the hold"
 
 
+@pytest.mark.exhaustive
 def test_export_is_re_enqueued_when_a_concurrency_slot_becomes_free(
     local_worker: LocalWorker, partner: PartnerAccount, spool: Path
 ) -> None:

@@ -17,6 +17,7 @@ from tests.support.worker import LocalWorker
 uses_database = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
 
+@pytest.mark.exhaustive
 @uses_database
 def test_safety_check_compares_the_contact_count_with_the_last_delivery(
     local_worker: LocalWorker, partner: PartnerAccount

@@ -107,6 +107,7 @@ def test_held_exports_are_re_enqueued_once_when_the_hold_ends() -> None:
     assert wake() == WakeResult()
 
 
+@pytest.mark.exhaustive
 def test_concurrency_limit_applies_to_exports_released_from_a_hold() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 2})
     jobs = [create_overdue_export(destination) for _ in range(5)]
@@ -135,6 +136,7 @@ def test_freeing_a_slot_enqueues_nothing_if_the_destination_was_not_full() -> No
     assert were_woken(job) == [False]
 
 
+@pytest.mark.exhaustive
 def test_export_waiting_for_capacity_is_eventually_enqueued() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 1})
     job = ExportFactory.create(destination=destination)
@@ -149,6 +151,7 @@ def test_export_waiting_for_capacity_is_eventually_enqueued() -> None:
     assert Hold.objects.get().ended_by == MAINTENANCE
 
 
+@pytest.mark.exhaustive
 def test_disabling_a_destination_rejects_all_of_its_waiting_exports() -> None:
     destination = DestinationFactory.create(approved=True, terms={"max_running": 1})
     ExportFactory.create(destination=destination, delivering=True)
@@ -159,6 +162,7 @@ def test_disabling_a_destination_rejects_all_of_its_waiting_exports() -> None:
     assert all(isinstance(evaluate_policy(job), Reject) for job in jobs)
 
 
+@pytest.mark.exhaustive
 def test_busy_destination_does_not_delay_other_destinations_after_a_global_hold() -> None:
     busy = DestinationFactory.create(approved=True)
     ExportBatchFactory.create(destination=busy, count=1_000)
@@ -168,6 +172,7 @@ def test_busy_destination_does_not_delay_other_destinations_after_a_global_hold(
     assert were_woken(alone) == [True]
 
 
+@pytest.mark.exhaustive
 def test_other_holds_still_apply_after_a_global_hold_ends() -> None:
     held = DestinationFactory.create(approved=True)
     guarded = DestinationFactory.create(approved=True)
@@ -181,6 +186,7 @@ def test_other_holds_still_apply_after_a_global_hold_ends() -> None:
     assert were_woken(*jobs) == [False, False, True]
 
 
+@pytest.mark.exhaustive
 def test_releasing_a_safety_hold_wakes_only_the_held_export() -> None:
     destination = DestinationFactory.create(approved=True)
     guarded = create_overdue_export(destination)
@@ -191,6 +197,7 @@ def test_releasing_a_safety_hold_wakes_only_the_held_export() -> None:
     assert were_woken(guarded, other) == [True, False]
 
 
+@pytest.mark.exhaustive
 def test_export_is_not_woken_while_it_is_locked() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)

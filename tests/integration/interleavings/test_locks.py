@@ -73,7 +73,7 @@ def test_authorization_fails_if_the_lease_expires_during_a_lock_wait(harness: Ha
     expect_all(harness, _race_with_authorization(state, holder), "expiring")
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("state", "holder", "text"),
     [
@@ -170,11 +170,13 @@ def test_correcting_an_outcome_does_not_deadlock_with_authorizing_a_delivery(har
     assert result == "OriginalCompleted"
 
 
+@pytest.mark.exhaustive
 def test_outcome_correction_deadlocks_if_the_lock_order_is_reversed(harness: Harness) -> None:
     race = CorrectionRace(harness)
     assert DEADLOCK in race.run(race.correct, race.authorize, race.lock)
 
 
+@pytest.mark.exhaustive
 def test_reversing_the_lock_order_would_cause_a_deadlock(
     harness: Harness,
 ) -> None:

@@ -21,7 +21,7 @@ CALLED = {
 US, GB = CALLED
 
 
-@pytest.mark.representative("5550199", "Dial code", "123.0")
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_list", [True, False])
 @pytest.mark.parametrize(
     ("kind", "content", "meant"),

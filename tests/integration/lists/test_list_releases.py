@@ -119,6 +119,7 @@ def test_only_a_contact_manager_releases_and_only_a_near_match(centre: CallCentr
     assert register.send() == {"paula"}
 
 
+@pytest.mark.exhaustive
 def test_entry_without_a_flat_is_reported_instead_of_removing_a_large_building(centre: CallCentre) -> None:
     flats = [f"{floor}A,Tam,Tower,500 S Sample Avenue Apt {floor}A" for floor in range(1, 7)]
     register = Register(centre, "postal", *flats, "north,Nia,North,500 N Sample Avenue")

@@ -50,6 +50,7 @@ def test_each_kind_of_list_matches_other_spellings_and_only_its_own_tenant(centr
         assert centre.receive_where(not_on(name, kind)) == sorted({"ann", "bob", "cy"} - set(listed.split()))
 
 
+@pytest.mark.exhaustive
 def test_any_number_lists_a_contact_and_invalid_values_fail_closed(centre: CallCentre) -> None:
     centre.add_list("Register", "phone", "+49 171 2345678\n+49 171 7654321\n")
     centre.add_list("Returned", "postal", "street,postal_code\nTal 6,80331\n")
@@ -102,6 +103,7 @@ def test_selection_must_name_a_list_of_its_tenant_and_kind(centre: CallCentre) -
     ) == ["bob", "cy"]
 
 
+@pytest.mark.exhaustive
 def test_file_is_rebuilt_if_its_list_changes_before_authorization(centre: CallCentre) -> None:
     centre.add_list("Register", "phone", "+49301111111\n")
     centre.change_contract(filters=[GERMAN, not_on("Register")])

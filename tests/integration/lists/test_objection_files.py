@@ -26,6 +26,7 @@ ann,,030 3333333,,,,
 """
 
 
+@pytest.mark.exhaustive
 def test_each_row_records_a_request_once_and_partners_are_notified(centre: CallCentre) -> None:
     centre.change_contract(notices_to="/privacy", check_size_change=False)
     centre.deliver()
@@ -46,7 +47,7 @@ def test_each_row_records_a_request_once_and_partners_are_notified(centre: CallC
     assert centre.receive(centre.create()) == ["ann"]
 
 
-@pytest.mark.representative("Vorname", "phone,mobile")
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "content",
     [
@@ -96,6 +97,7 @@ def test_failed_addition_holds_exports_until_the_same_file_is_repeated(centre: C
     assert centre.receive(centre.create()) == ["bob", "cy"]
 
 
+@pytest.mark.exhaustive
 def test_file_of_objections_needs_the_privacy_scope(centre: CallCentre) -> None:
     waiting = centre.run_import("objection-files/", "email,name\nann@example.org,\n,Bob\n")
     assert (waiting["status"], waiting["unreadable"], PrivacyRequest.objects.count()) == ("Waiting", 1, 0)
@@ -117,6 +119,7 @@ def test_command_waits_if_the_file_would_exclude_many_contacts() -> None:
     assert "30 added" in import_text(tenant, everyone, "--confirm", command="import_objections")
 
 
+@pytest.mark.exhaustive
 def test_privacy_officer_confirms_a_preview_in_the_console(tenant: Tenant) -> None:
     officer, manager = (sign_in_as(role, tenant) for role in ("Privacy officers", "Contact managers"))
     file = SimpleUploadedFile("letters.csv", b"ann@example.org\nbob@example.org\n")

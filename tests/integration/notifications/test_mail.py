@@ -92,6 +92,7 @@ def test_email_explains_the_event_and_links_to_the_export(
     assert CONSOLE + reverse("admin:exports_exportjob_change", args=[job.id]) in text
 
 
+@pytest.mark.exhaustive
 def test_multiple_events_are_grouped_into_one_email(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
@@ -133,7 +134,7 @@ class RejectingHandler(socketserver.StreamRequestHandler):
         self.wfile.write(b"554 no service\r\n")
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("handler", [EndlessGreetingHandler, RejectingHandler, None])
 def test_email_is_retried_after_server_failure(
     handler: Any,
@@ -157,6 +158,7 @@ def test_email_is_retried_after_server_failure(
         assert len(good.mails) == 1, "email is retried indefinitely"
 
 
+@pytest.mark.exhaustive
 def test_users_receive_no_email_after_losing_access(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
@@ -197,6 +199,7 @@ def test_unsubscribe_link_requires_post(
     assert web_client.post(f"{path[:-2]}{'1' if path[-2] == '0' else '0'}/").status_code == 404
 
 
+@pytest.mark.exhaustive
 def test_reactivated_subscription_does_not_receive_missed_events(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
@@ -315,6 +318,7 @@ def test_overdue_backup_is_mailed_once(configured_server: MailServer, settings: 
     assert mail["Subject"].startswith("Backup overdue")
 
 
+@pytest.mark.exhaustive
 def test_preview_that_a_user_is_watching_sends_no_email(server: MailServer, tenant: Tenant) -> None:
     import_text(tenant, "id\n1\n2\n3\n4\n")
     SubscriptionFactory.create(tenant=tenant, by_email=True, kinds=list(FeedKind))
@@ -331,6 +335,7 @@ def test_preview_that_a_user_is_watching_sends_no_email(server: MailServer, tena
     assert server.mails == []
 
 
+@pytest.mark.exhaustive
 def test_routine_email_does_not_delay_the_first_alarm(server: MailServer, destination: Destination) -> None:
     kinds = [FeedKind.CANCELED, FeedKind.UNREACHABLE]
     SubscriptionFactory.create(tenant=destination.tenant, by_email=True, kinds=kinds)

@@ -64,6 +64,7 @@ def test_viewer_creates_and_edits_email_subscription(
     assert f"{destination.name}: Cancelled before it started Enabled" in text_of(viewer.get(PAGES))
 
 
+@pytest.mark.exhaustive
 def test_administrator_creates_webhook_and_redelivers_event(
     administrator: RoleClient, tenant: Tenant, destination: Destination
 ) -> None:
@@ -115,6 +116,7 @@ def test_invalid_subscription_shows_error_message(administrator: RoleClient, ten
     assert not Subscription.objects.exists()
 
 
+@pytest.mark.exhaustive
 def test_email_subscription_requires_email_address(tenant: Tenant) -> None:
     web_client = sign_in_as("Export viewers", tenant)
     response = send(web_client, f"{PAGES}add/", tenant=str(tenant.id), kinds=[FeedKind.FAILED])
@@ -141,6 +143,7 @@ def test_inaccessible_subscriptions_return_404(viewer: RoleClient, administrator
     assert administrator.get(f"{PAGES}{webhook.pk}/again/2/").status_code == 404, "another tenant's event"
 
 
+@pytest.mark.exhaustive
 def test_password_in_a_webhook_url_is_not_exposed(administrator: RoleClient, destination: Destination) -> None:
     class Handler(BaseHTTPRequestHandler):
         def do_POST(self) -> None:

@@ -41,16 +41,19 @@ def scrape() -> Scrape:
     return scrape_metrics
 
 
+@pytest.mark.exhaustive
 def test_healthy_system_fires_no_alert(scrape: Scrape, tmp_path: Path) -> None:
     check_firing(tmp_path, [(scrape(), 90)], set())
 
 
+@pytest.mark.exhaustive
 def test_database_outage_fires_only_the_database_alert(scrape: Scrape, tmp_path: Path) -> None:
     with database_unavailable():
         text = scrape()
     check_firing(tmp_path, [(text, 5)], {"ExportsDatabaseDown"})
 
 
+@pytest.mark.exhaustive
 def test_broker_outage_suppresses_dependent_alerts(scrape: Scrape, tmp_path: Path, settings: Any) -> None:
     settings.CELERY_BROKER_URL = "redis://127.0.0.1:1/0"
     set_heartbeats(BEAT, *QUEUES, seconds_ago=200)
@@ -64,7 +67,7 @@ def test_alert_fires_if_prometheus_cannot_scrape_the_metrics(scrape: Scrape, tmp
     check_firing(tmp_path, [(down + scrape(), 10)], {"ExportsNotScraped"})
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("row", ALL_COMPONENTS)
 def test_alert_fires_if_a_heartbeat_is_stale(row: str, scrape: Scrape, tmp_path: Path) -> None:
     set_heartbeats(row, seconds_ago=100_000)

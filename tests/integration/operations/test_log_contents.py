@@ -24,6 +24,7 @@ def format_records(caplog: pytest.LogCaptureFixture, *, as_json: bool) -> list[s
     return list(map(options.pop("()")(**options).format, caplog.records))
 
 
+@pytest.mark.representative
 def test_traceback_omits_local_variables(
     tenant: Tenant, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch, *, as_json: bool
 ) -> None:
@@ -37,6 +38,7 @@ def test_traceback_omits_local_variables(
     assert SECRET not in text
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize(
     ("method", "url", "route"),
     [

@@ -46,6 +46,7 @@ def test_metrics_require_token(web_client: RoleClient, settings: Any, token: str
         assert web_client.get("/metrics", headers={"Authorization": authorization}).status_code == status
 
 
+@pytest.mark.exhaustive
 def test_prometheus_gauges_report_the_current_system_state(web_client: RoleClient) -> None:
     started_at = timezone.now()
     for status in (Status.QUEUED, Status.QUEUED, Status.RUNNING, Status.OUTCOME_UNKNOWN, Status.COMPLETED):

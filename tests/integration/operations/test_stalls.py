@@ -94,7 +94,7 @@ def test_work_is_reported_after_two_minutes_and_only_to_its_tenant(
     assert is_all_clear(TenantFactory.create())
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("process", STOPPED_PROCESSES)
 def test_stopped_process_is_named_as_the_cause(process: str, approved_destination: Destination, tmp_path: Path) -> None:
     component, work, reason = STOPPED_PROCESSES[process]
@@ -118,6 +118,7 @@ def test_broker_outage_is_not_blamed_on_the_processes(approved_destination: Dest
     assert "broker is unreachable" in text_of(sign_in_with_all_roles(job.tenant).get(f"{EXPORTS}{job.id}/change/"))
 
 
+@pytest.mark.exhaustive
 def test_export_whose_start_time_has_passed_is_reported_though_its_hold_is_open() -> None:
     ExportFactory.create(window_seconds=600)
     assert read_stalls() == set()
@@ -128,7 +129,7 @@ def test_export_whose_start_time_has_passed_is_reported_though_its_hold_is_open(
     assert read_stalls() == {("maintenance", "exports")}
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("hold", "cause", "alerts"),
     [

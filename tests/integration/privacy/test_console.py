@@ -42,6 +42,7 @@ def officer(recipient: Recipient) -> RoleClient:
     return signed_in(UserFactory.create(tenants=[recipient.tenant], role="Privacy officers"))
 
 
+@pytest.mark.exhaustive
 def test_privacy_search_page_shows_disclosures_and_offers_a_download(
     recipient: Recipient, local_worker: LocalWorker, officer: RoleClient
 ) -> None:
@@ -75,6 +76,7 @@ def test_name_with_a_title_or_an_initial_finds_the_person(recipient: Recipient, 
     assert not any(text in exact for text in ("Peter", "whole name"))
 
 
+@pytest.mark.exhaustive
 def test_match_is_compared_with_a_contact_that_a_merge_deleted(recipient: Recipient, officer: RoleClient) -> None:
     tenant = recipient.tenant
     ada = {"given_name": "Ada", "family_name": "Marsh", "email": "ada@example.org", "phone": "+44 20 7946 0958"}

@@ -132,6 +132,7 @@ def test_disclosure_records_match_the_delivered_files(
         assert received == {job_id for job_id, ids in files.items() if contact.external_id in ids}
 
 
+@pytest.mark.exhaustive
 def test_disclosure_record_is_kept_while_the_partner_has_the_data(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -179,6 +180,7 @@ def test_deleted_contact_is_forgotten_although_its_partner_gets_only_narrowed_ex
     assert "Contact the partner" in PrivacyNotice.objects.get(closed_at=None).problem
 
 
+@pytest.mark.exhaustive
 def test_disclosure_record_is_kept_even_if_exports_finish_out_of_order(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:

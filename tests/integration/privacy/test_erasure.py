@@ -103,6 +103,7 @@ def find_in_dump(stack: Stack) -> set[str]:
     return {value for value in VALUES if value.lower() in dump or value.encode().hex() in dump}
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("check_invariants")
 def test_database_dump_contains_no_personal_data_after_erasure(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
@@ -235,6 +236,7 @@ def test_erasure_waits_for_a_running_build(stack: Stack, partner: PartnerAccount
     assert find_in_dump(stack) == set()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("alias", ["api", "worker"])
 def test_database_refuses_to_erase_a_merely_suppressed_contact(recipient: Recipient, alias: str) -> None:
     objection = suppress(recipient.tenant, external_id=ID)

@@ -35,6 +35,7 @@ def crm(partner: PartnerAccount, local_worker: LocalWorker) -> Crm:
     return Crm.create(partner, local_worker)
 
 
+@pytest.mark.exhaustive
 def test_objection_matches_any_spelling_and_a_second_address(crm: Crm) -> None:
     crm.upload(
         "A,Pat,Lee,p@example.org\u200b",
@@ -203,6 +204,7 @@ def test_postal_notice_does_not_depend_on_field_keys(crm: Crm, partner: PartnerA
     assert crm.named() == [{"surname": "Lee", "street": "1 High St"}]
 
 
+@pytest.mark.exhaustive
 def test_reused_id_leaves_the_stranger_out_until_a_decision_and_never_names_them(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     crm.send()
@@ -230,6 +232,7 @@ def test_contact_that_once_had_the_address_is_listed_but_neither_left_out_nor_er
     assert crm.send() == set()
 
 
+@pytest.mark.exhaustive
 def test_only_match_is_not_erased_if_it_has_another_name_than_was_entered(crm: Crm) -> None:
     crm.upload("S,Sam,Lee,p@example.org")
     crm.post(status=409, kind="Erasure", name="Pat Lee", email="p@example.org")
@@ -350,6 +353,7 @@ def test_possible_match_ends_when_its_deleted_id_returns_with_other_values(crm: 
     assert crm.send() == {"S", "D"}
 
 
+@pytest.mark.exhaustive
 def test_objection_that_races_an_import_neither_waits_nor_misses_a_contact(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     tenant_id = crm.recipient.tenant.id
@@ -362,6 +366,7 @@ def test_objection_that_races_an_import_neither_waits_nor_misses_a_contact(crm: 
     assert crm.send() == set()
 
 
+@pytest.mark.exhaustive
 def test_objection_does_not_wait_for_a_file_of_objections(crm: Crm) -> None:
     crm.upload(f"A,{PAT}", "C,Cy,Cox", "D,Di,Day")
     tenant = crm.recipient.tenant
@@ -373,6 +378,7 @@ def test_objection_does_not_wait_for_a_file_of_objections(crm: Crm) -> None:
     assert crm.send() == {"D"}
 
 
+@pytest.mark.exhaustive
 def test_batch_of_objections_records_the_valid_ones_once(crm: Crm) -> None:
     crm.upload(f"A,{PAT}", "C,Cy,Cox,,,+49301234567", "D,Di,Day")
     crm.send()

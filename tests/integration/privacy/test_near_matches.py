@@ -36,6 +36,7 @@ def get_number(external_id: str) -> int:
     return Contact.objects.get(external_id=external_id).id
 
 
+@pytest.mark.exhaustive
 def test_file_of_objections_leaves_out_other_spellings_and_lists_its_doubts(crm: Crm) -> None:
     people = {
         # The contact, and how its objection is written.
@@ -66,7 +67,7 @@ def test_file_of_objections_leaves_out_other_spellings_and_lists_its_doubts(crm:
     assert "possible match to decide under Privacy requests: 10." in output
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "content",
     [
@@ -86,6 +87,7 @@ def test_letter_finds_a_contact_whose_name_and_address_are_in_other_columns(crm:
     assert crm.send() == {"N"}
 
 
+@pytest.mark.exhaustive
 def test_duplicate_in_another_spelling_is_left_out_but_not_named_or_learned_from(crm: Crm) -> None:
     crm.upload(f"A,{ANN}", "D,Annie,Adler,annie@example.org,,,12 Mill Rd,06457", "E,Eve,Eck,annie@example.org")
     crm.send()
@@ -96,6 +98,7 @@ def test_duplicate_in_another_spelling_is_left_out_but_not_named_or_learned_from
     assert (crm.send(), crm.named()) == ({"E"}, [{"external_id": "A"}])
 
 
+@pytest.mark.exhaustive
 def test_son_is_not_erased_for_his_father_who_is_stored_under_a_nickname(crm: Crm) -> None:
     home = "1 High St,12345"
     crm.upload(
@@ -113,6 +116,7 @@ def test_son_is_not_erased_for_his_father_who_is_stored_under_a_nickname(crm: Cr
     assert list_stored() == {"F", "W"}
 
 
+@pytest.mark.exhaustive
 def test_similar_contact_does_not_keep_an_objection_from_being_confirmed(crm: Crm) -> None:
     crm.upload(f"A,{ANN}", "N,Anna,Adler,,,,14 Mill Road,06457")
 
@@ -133,6 +137,7 @@ def test_disclosure_list_is_not_empty_merely_because_nobody_is_confirmed(crm: Cr
     assert crm.recipient.destination.name in officer.post(page, {"download": "yes"}).content.decode()
 
 
+@pytest.mark.exhaustive
 def test_duplicate_of_an_erased_father_is_not_compared_with_his_son(crm: Crm) -> None:
     home = "1 High St,12345"
     crm.upload(f"F,Robert,Stone,,,,{home}", f"S,Robert,Stone,jr@example.org,,,{home}", f"D,Bob,Stone,,,,{home}")
@@ -219,6 +224,7 @@ def test_id_without_its_zeros_is_a_possible_match(crm: Crm) -> None:
     assert list_states(crm.object(external_id="17")) == {"00017": "Possible"}
 
 
+@pytest.mark.exhaustive
 def test_father_is_not_preselected_and_his_new_record_is_imported(crm: Crm) -> None:
     father, son = "John,Smith,,,,1 High St,12345", "John,Smith,jr@example.org,,,1 High St,12345"
     crm.upload(f"F,{father}", f"S,{son}")
@@ -336,7 +342,7 @@ def test_relative_whose_name_differs_by_a_tone_or_a_title_is_not_erased(crm: Crm
     assert list(PrivacyRequest.objects.values_list("links__state", flat=True)) == ["Possible"]
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "letter",
     [
@@ -431,6 +437,7 @@ def test_confirmed_request_is_not_overdue_because_of_a_relative(crm: Crm) -> Non
     assert "Overdue" not in text_of(officer.get(PAGES))
 
 
+@pytest.mark.exhaustive
 def test_request_that_finds_only_a_namesake_needs_attention_until_it_is_decided(crm: Crm) -> None:
     crm.upload("N,Ann,Adler,,,,40 Sea View,99501")
     request = crm.object(**LETTER, reference="T-1")
@@ -456,6 +463,7 @@ def test_contact_that_a_notice_cannot_name_needs_attention(partner: PartnerAccou
     assert "Contact the partner. This concerns Ann Adler, ID D" in page
 
 
+@pytest.mark.exhaustive
 def test_rejected_relative_who_objects_with_their_own_email_address_is_left_out(crm: Crm) -> None:
     crm.upload("F,John,Smith,,,,12 Mill Road,06457", "S,Johnny,Smith,son@example.org,,,12 Mill Road,06457")
     letter = LETTER | {"name": "John Smith"}
@@ -490,6 +498,7 @@ def test_objector_who_was_merged_into_a_rejected_contact_can_object_again(crm: C
     assert crm.send() == set()
 
 
+@pytest.mark.exhaustive
 def test_objections_that_differ_only_in_the_third_address_line_are_both_recorded(crm: Crm) -> None:
     crm.upload(f"A,{ANN}")
     rows = [f"J Smith,12 Mill Road,Rose Court,Flat {flat},06457\n" for flat in (2, 3)]

@@ -57,6 +57,7 @@ def read_encrypted(message: bytes) -> Any:
     return json.loads(decrypt(message, decryptor=KEY.decryptor()).bytes or b"")["data"]
 
 
+@pytest.mark.exhaustive
 def test_privacy_notice_lists_identifiers_exactly_as_they_were_exported(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -130,6 +131,7 @@ def test_privacy_notice_email_is_encrypted_only_if_a_pgp_key_exists(
         assert read_encrypted(attachment.get_content())["identifiers"] == [{"email": ADDRESS}]
 
 
+@pytest.mark.exhaustive
 def test_webhook_receives_a_signed_and_encrypted_privacy_notice(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -148,6 +150,7 @@ def test_webhook_receives_a_signed_and_encrypted_privacy_notice(
     assert read_encrypted(base64.b64decode(event["data"]["pgp_message"]))["identifiers"] == [{"email": ADDRESS}]
 
 
+@pytest.mark.exhaustive
 def test_expired_pgp_key_blocks_a_privacy_notice(
     partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -186,6 +189,7 @@ def test_privacy_job_calls_a_failing_webhook_only_once_per_run(
 SIGNED_TERMS = {"columns": ["email"], "notices_to": "/privacy", "pgp_keys": PUBLIC_KEY, "signed": True}
 
 
+@pytest.mark.exhaustive
 def test_privacy_notice_is_withheld_if_the_signing_key_is_missing(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:

@@ -54,6 +54,7 @@ def get_left_out(recipient: Recipient, local_worker: LocalWorker) -> set[str]:
     return left_out
 
 
+@pytest.mark.exhaustive
 def test_suppression_covers_both_old_and_new_email_addresses(recipient: Recipient, local_worker: LocalWorker) -> None:
     request = suppress(recipient.tenant, external_id=ID)
     moved = {"email": "moved@example.org"}
@@ -65,6 +66,7 @@ def test_suppression_covers_both_old_and_new_email_addresses(recipient: Recipien
     assert get_left_out(recipient, local_worker) == set()
 
 
+@pytest.mark.exhaustive
 def test_suppressions_still_apply_after_secrets_are_rotated(
     recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
@@ -142,6 +144,7 @@ def test_contact_suppressed_during_the_build_is_not_delivered(
     assert ADDRESS not in recipient.file_path(job).read_text()
 
 
+@pytest.mark.exhaustive
 def test_suppression_matches_an_email_address_inside_a_malformed_value(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:

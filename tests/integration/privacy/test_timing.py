@@ -61,6 +61,7 @@ def read_rows(recipient: Recipient, job: ExportJob) -> list[dict[str, str]]:
     return list(csv.DictReader(recipient.file_path(job).read_text().splitlines()))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("change", ["consent withdrawn", "deleted"])
 def test_file_is_rebuilt_if_a_contact_changes_before_authorization(
     partner: PartnerAccount, local_worker: LocalWorker, change: str
@@ -95,7 +96,7 @@ def test_busy_crm_delays_an_export_by_three_rebuilds(partner: PartnerAccount, lo
     assert {"external_id": ID, "notes": "edit 3"} in read_rows(recipient, job)
 
 
-@pytest.mark.representative("authorize.after-suppress", "after_close-erase")
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("check_invariants")
 @pytest.mark.parametrize("record", [suppress, erase])
 @pytest.mark.parametrize("point", ["authorize.after", "delivery.after_close"])
@@ -136,7 +137,7 @@ def test_notice_waits_for_the_delivery_under_way(
     assert collect_notices(recipient) == [{"identifiers": [{"email": ADDRESS}], "files": files}]
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("may_remove", "point", "is_received"),
     [

@@ -70,6 +70,7 @@ def test_message_is_acknowledged_before_the_build_finishes(
         assert reload(job).status == Status.RUNNING
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "point",
     [

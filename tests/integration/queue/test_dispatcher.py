@@ -54,6 +54,7 @@ def get_queued_ids(broker: redis.Redis) -> list[uuid.UUID]:
     return [message.message_id for message in get_queued_messages(broker)]
 
 
+@pytest.mark.exhaustive
 def test_dispatcher_publishes_each_message_with_its_outbox_id(recipient: Recipient, empty_broker: redis.Redis) -> None:
     jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(3)]
     rows = {row.message_id: row.job_id for row in OutboxMessage.objects.all()}
@@ -93,6 +94,7 @@ def test_broker_outage_leaves_outbox_messages_unpublished(
     assert get_unpublished_ids() == set()
 
 
+@pytest.mark.exhaustive
 def test_outbox_message_is_published_again_after_a_broker_timeout(
     recipient: Recipient, relay: Relay, empty_broker: redis.Redis
 ) -> None:
@@ -127,6 +129,7 @@ def test_export_runs_once_despite_a_duplicate_outbox_message(
     assert reload(job).status == Status.COMPLETED
 
 
+@pytest.mark.exhaustive
 def test_sweeper_re_enqueues_an_export_if_its_message_is_lost(
     recipient: Recipient, empty_broker: redis.Redis, local_worker: LocalWorker
 ) -> None:
@@ -144,6 +147,7 @@ def test_sweeper_re_enqueues_an_export_if_its_message_is_lost(
     assert reload(job).status == Status.COMPLETED
 
 
+@pytest.mark.exhaustive
 def test_concurrent_dispatchers_publish_each_outbox_message_once(
     recipient: Recipient, empty_broker: redis.Redis, local_worker: LocalWorker
 ) -> None:
@@ -160,6 +164,7 @@ def test_concurrent_dispatchers_publish_each_outbox_message_once(
     assert get_unpublished_ids() == set()
 
 
+@pytest.mark.exhaustive
 def test_dispatcher_publishes_messages_committed_out_of_order(recipient: Recipient, empty_broker: redis.Redis) -> None:
     late_id = uuid.uuid4()
     with psycopg.connect(**connections["api"].get_connection_params()) as late:
@@ -190,7 +195,7 @@ def create_export_parameters(recipient: Recipient, job_id: uuid.UUID) -> dict[st
     }
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("point", ["dispatch.publish.before", "dispatch.publish.after", "dispatch.commit.before"])
 def test_dispatcher_republishes_a_batch_after_losing_its_database_session(
     point: str,

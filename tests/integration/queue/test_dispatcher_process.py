@@ -90,6 +90,7 @@ def test_dispatcher_exits_cleanly_after_repeated_sigterm(dispatcher: Process, re
     assert dispatcher.wait() == 0
 
 
+@pytest.mark.exhaustive
 def test_dispatcher_publishes_a_message_again_after_a_crash(
     stack: Stack, spool: Path, recipient: Recipient, empty_broker: redis.Redis
 ) -> None:

@@ -71,6 +71,7 @@ def consume(broker: redis.Redis, count: int) -> None:
         assert broker.rpop("exports") is not None
 
 
+@pytest.mark.exhaustive
 def test_export_is_not_delayed_by_a_backlog_in_another_tenant(recipient: Recipient, empty_broker: redis.Redis) -> None:
     add_wake_ups(uuid.uuid4())
     job = ExportFactory.create(destination=recipient.destination)
@@ -80,6 +81,7 @@ def test_export_is_not_delayed_by_a_backlog_in_another_tenant(recipient: Recipie
     assert job.id in get_queued_job_ids(empty_broker)[:2]
 
 
+@pytest.mark.exhaustive
 def test_dispatcher_alternates_between_tenants_within_a_batch(
     recipient: Recipient, partner: PartnerAccount, empty_broker: redis.Redis
 ) -> None:
@@ -114,6 +116,7 @@ def test_tenant_rotation_continues_from_batch_to_batch(
     assert len(get_queued_job_ids(empty_broker)) == 21
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("batch", [2, 4, 6, 10])
 @pytest.mark.usefixtures("empty_broker")
 def test_partners_of_each_tenant_take_turns_however_many_partners_another_has(batch: int) -> None:

@@ -93,6 +93,7 @@ def test_queue_heartbeat_continues_while_every_worker_thread_is_busy(recipient: 
     wait_until(lambda: reload(job).status == Status.COMPLETED, 40)
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("alias", ["api", "worker", "dispatcher", "acknowledger"])
 def test_each_database_role_can_record_its_heartbeat(alias: str) -> None:
     for _ in range(2):

@@ -85,7 +85,7 @@ def get_responses(job: ExportJob) -> list[tuple[Binding, bool]]:
 # Kinds of response
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("contract", [{}, {"may_read": False}, {"existence_check": ExistenceCheck.LIST}])
 def test_acknowledgment_file_resolves_an_unknown_outcome(server: AcknowledgingServer, contract: dict[str, Any]) -> None:
     job = ExportFactory.create(destination=server.create_destination(**contract), publish_timed_out=True)
@@ -98,6 +98,7 @@ def test_acknowledgment_file_resolves_an_unknown_outcome(server: AcknowledgingSe
     assert f"acknowledgment {job.expected_file_name}.ack" in str(event.detail)
 
 
+@pytest.mark.exhaustive
 def test_partner_can_acknowledge_a_file_by_moving_it(server: AcknowledgingServer) -> None:
     job = ExportFactory.create(
         destination=server.create_destination(acknowledgment_name="done/{name}"), publish_timed_out=True
@@ -129,6 +130,7 @@ def test_removal_of_a_published_marker_counts_as_acknowledgment(
     assert poll(with_marker, without_marker) == [Status.COMPLETED, Status.OUTCOME_UNKNOWN]
 
 
+@pytest.mark.exhaustive
 def test_file_is_not_acknowledged_if_it_disappears_after_the_deadline(
     server: AcknowledgingServer,
 ) -> None:
@@ -166,6 +168,7 @@ def test_missing_remote_folder_does_not_count_as_an_acknowledgment(server: Ackno
     assert get_responses(job) == []
 
 
+@pytest.mark.exhaustive
 def test_rejection_file_leaves_the_outcome_unknown(
     server: AcknowledgingServer,
 ) -> None:
@@ -237,6 +240,7 @@ def test_directory_does_not_count_as_an_acknowledgment_file(server: Acknowledgin
 # An original and its replacement, which share a file name
 
 
+@pytest.mark.exhaustive
 def test_ambiguous_acknowledgment_does_not_complete_any_export(
     server: AcknowledgingServer,
 ) -> None:
@@ -282,6 +286,7 @@ def test_acknowledgment_of_a_failed_original_becomes_its_evidence(server: Acknow
     assert reload(original).status == Status.COMPLETED
 
 
+@pytest.mark.exhaustive
 def test_export_is_not_completed_if_the_acknowledgment_hash_is_wrong(server: AcknowledgingServer) -> None:
     job = ExportFactory.create(destination=server.create_destination(), publish_timed_out=True)
     server.write(f"{job.expected_file_name}.ack", b"sha256=" + b"0" * 64)
@@ -290,6 +295,7 @@ def test_export_is_not_completed_if_the_acknowledgment_hash_is_wrong(server: Ack
     assert get_responses(job) == [(Binding.KEY, True)]
 
 
+@pytest.mark.exhaustive
 def test_next_poll_completes_the_export_if_evidence_arrives_during_polling(
     server: AcknowledgingServer,
 ) -> None:

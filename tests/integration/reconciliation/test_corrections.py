@@ -45,7 +45,7 @@ def replace(original: ExportJob, **changes: str) -> ExportJob:
     return created.job
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("point", ["build.before", "authorize.after"])
 def test_file_that_a_replacement_finds_proves_the_correction_of_the_original(series: ExportSeries, point: str) -> None:
     with series.freeze() as original:
@@ -93,6 +93,7 @@ def test_evidence_that_retention_has_deleted_proves_nothing(series: ExportSeries
     assert "Some evidence was deleted" in verdict.reason
 
 
+@pytest.mark.exhaustive
 def test_replacement_cannot_overwrite_a_file_that_has_control_files(series: ExportSeries) -> None:
     original = ExportFactory.create(destination=series.recipient.destination, unknown=True)
     ref = OverwriteAgreementFactory.create(destination=series.recipient.destination).ref

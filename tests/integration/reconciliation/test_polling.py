@@ -70,7 +70,7 @@ def pass_time(*destinations: Destination, **passed: float) -> None:
 ACKNOWLEDGES = {"acknowledgment_name": "{name}.ack"}
 
 
-@pytest.mark.representative("terms0", "terms3")
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("terms", "state", "minutes"),
     [
@@ -98,6 +98,7 @@ def test_poll_interval_depends_on_what_is_awaited(
     assert find_due() == [destination.id]
 
 
+@pytest.mark.exhaustive
 def test_partner_is_polled_every_minute_only_from_delivery_to_acknowledgment(partner: PartnerAccount) -> None:
     destination = DestinationFactory.create(write_only=True, contract__account=partner, terms=ACKNOWLEDGES)
     ExportFactory.create(destination=destination)
@@ -129,6 +130,7 @@ def test_least_recently_polled_destination_is_polled_first(partner: PartnerAccou
     assert find_due() == [destinations[0].id, destinations[1].id]
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("scope", ["destination", "tenant", "everything"])
 def test_paused_destination_is_not_polled(scope: str) -> None:
     with SilentServer() as silent:
@@ -178,7 +180,7 @@ def test_hold_ends_when_the_server_accepts_files_again(partner: PartnerAccount) 
     assert list((partner.directory / "in").iterdir()) == []
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("user", "expected"), [(None, [15, 45, 45]), ("nobody", [15, 55, 900])])
 def test_reconnection_delay_is_longer_after_an_authentication_failure(
     partner: PartnerAccount, user: str | None, expected: list[int]
@@ -198,6 +200,7 @@ def test_reconnection_delay_is_longer_after_an_authentication_failure(
     assert delays == expected
 
 
+@pytest.mark.exhaustive
 def test_outage_hold_lasts_without_polls_until_the_partner_is_disabled(destination: Destination) -> None:
     start_outage(destination)
     pass_time(destination, days=30)
@@ -208,6 +211,7 @@ def test_outage_hold_lasts_without_polls_until_the_partner_is_disabled(destinati
     assert run_as("worker", holds.run_once).woken == 1
 
 
+@pytest.mark.exhaustive
 def test_polling_writes_nothing_if_the_partner_uses_direct_uploads(partner: PartnerAccount) -> None:
     destination = DestinationFactory.create(
         write_only=True, contract__account=partner, terms={"publishing": Publishing.DIRECT}
@@ -260,6 +264,7 @@ def test_polling_removes_only_abandoned_temporary_files(partner: PartnerAccount)
     assert len(list(partner.directory.iterdir())) == len(names) + 1
 
 
+@pytest.mark.exhaustive
 def test_polling_checks_for_orphaned_files_again_after_a_day(
     partner: PartnerAccount,
 ) -> None:
@@ -294,6 +299,7 @@ def age_events(seconds: int) -> None:
         )
 
 
+@pytest.mark.exhaustive
 def test_temporary_file_is_kept_until_the_delivery_deadline_passes(
     reachable: Destination, partner: PartnerAccount
 ) -> None:
@@ -320,6 +326,7 @@ def read_problem(test: ConnectionTest) -> str:
     return SftpReport.model_validate(test.report).problem
 
 
+@pytest.mark.exhaustive
 def test_connection_can_be_tested_without_an_active_contract(reachable: Destination) -> None:
     Destination.objects.update(active_contract=None)
     test = request_test(reachable)
@@ -346,6 +353,7 @@ def test_credentials_are_not_tested_against_an_unapproved_server(reachable: Dest
     assert "belongs to another server" in read_problem(test)
 
 
+@pytest.mark.exhaustive
 def test_connection_test_uses_the_stored_credential_once_the_host_is_approved(
     reachable: Destination,
 ) -> None:

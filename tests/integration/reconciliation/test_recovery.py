@@ -129,6 +129,7 @@ def test_recovery_does_not_mistake_the_original_file_for_the_replacement_file(
     assert recover().outcome_unknown == 1
 
 
+@pytest.mark.exhaustive
 def test_recovery_skips_existence_checks_if_the_contract_forbids_them(
     reachable: Destination,
 ) -> None:
@@ -143,6 +144,7 @@ def test_recovery_skips_existence_checks_if_the_contract_forbids_them(
     assert (recover().outcome_unknown, get_check_results(job)) == (1, [])
 
 
+@pytest.mark.exhaustive
 def test_recovery_uses_the_contract_that_was_active_at_claim_time(
     reachable: Destination, partner: PartnerAccount
 ) -> None:
@@ -167,6 +169,7 @@ def test_recovery_reports_an_unknown_outcome_if_the_contract_is_invalid(destinat
 # Unresponsive servers
 
 
+@pytest.mark.exhaustive
 def test_recovery_waits_a_limited_time_for_an_unreachable_server(destination: Destination, settings: Any) -> None:
     waiting = crash_before_publish(destination)
     overdue = crash_before_publish(destination)
@@ -179,6 +182,7 @@ def test_recovery_waits_a_limited_time_for_an_unreachable_server(destination: De
     assert (reload(waiting).status, reload(overdue).status) == (Status.DELIVERING, Status.OUTCOME_UNKNOWN)
 
 
+@pytest.mark.exhaustive
 def test_recovery_checks_the_server_even_if_the_lease_expired_long_ago(
     reachable: Destination, partner: PartnerAccount
 ) -> None:
@@ -216,6 +220,7 @@ def hanging(silent: SilentServer, monkeypatch: pytest.MonkeyPatch) -> Destinatio
     )
 
 
+@pytest.mark.exhaustive
 def test_unresponsive_server_does_not_block_recovery_of_other_exports(
     reachable: Destination, partner: PartnerAccount, hanging: Destination, silent: SilentServer
 ) -> None:
@@ -233,6 +238,7 @@ def test_unresponsive_server_does_not_block_recovery_of_other_exports(
     assert len(silent.connections) == 1
 
 
+@pytest.mark.exhaustive
 def test_no_transaction_is_open_while_recovery_checks_the_partner_server(
     hanging: Destination, silent: SilentServer
 ) -> None:
@@ -277,6 +283,7 @@ def test_concurrent_recovery_jobs_requeue_each_expired_attempt_only_once(destina
     assert {len(get_wake_up_ids(job)) for job in jobs} == {2}
 
 
+@pytest.mark.exhaustive
 def test_recovery_skips_exports_while_they_are_locked(destination: Destination) -> None:
     held = ExportFactory.create_batch(3, destination=destination, running=True)
     free = ExportFactory.create(destination=destination, running=True)
@@ -291,6 +298,7 @@ def test_recovery_skips_exports_while_they_are_locked(destination: Destination) 
     assert recover().requeued == len(held)
 
 
+@pytest.mark.exhaustive
 def test_recovery_continues_with_the_next_export_after_a_transient_error(
     destination: Destination, admin_url: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -364,6 +372,7 @@ def test_recovery_counts_an_export_as_unfinished_after_reaching_the_time_limit(
     assert (recover().requeued, recover().unfinished) == (0, 1)
 
 
+@pytest.mark.exhaustive
 def test_recover_command_prints_result_counts(destination: Destination) -> None:
     expire_lease(
         ExportFactory.create(destination=destination, running=True),

@@ -209,6 +209,7 @@ def test_replacement_requires_a_justification_if_it_risks_a_duplicate() -> None:
     )
 
 
+@pytest.mark.exhaustive
 def test_replacement_export_may_overwrite_a_file_only_if_the_partner_agreed() -> None:
     destination = DestinationFactory.create(approved=True)
     original = ExportFactory.create(destination=destination, unknown=True)
@@ -217,6 +218,7 @@ def test_replacement_export_may_overwrite_a_file_only_if_the_partner_agreed() ->
     assert replace_export(original, overwrite_agreement_ref="A-1").overwrite_agreement_ref == "A-1"
 
 
+@pytest.mark.exhaustive
 def test_another_user_cannot_repeat_a_replacement_request() -> None:
     original = ExportFactory.create(unknown=True)
     request = decisions.build_replacement_request(original)
@@ -253,6 +255,7 @@ def _complete_directly(original: ExportJob) -> None:
         assert run_statement(correcting, "correct", **_correction(original))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("by", ["reconcile", "acknowledgment rule"])
 def test_replacement_is_blocked_once_the_original_is_reconciled_as_completed(by: str) -> None:
     destination = DestinationFactory.create(approved=True)
@@ -311,6 +314,7 @@ def test_correction_waits_for_a_concurrent_delivery_authorization() -> None:
     assert reload(job).status == Status.DELIVERING
 
 
+@pytest.mark.exhaustive
 def test_failed_replacement_cannot_be_marked_delivered_while_another_is_active() -> None:
     destination = DestinationFactory.create(approved=True, terms={"acknowledgment_name": "{name}.ack"})
     original = ExportFactory.create(destination=destination, reconciled_to_failed=True)

@@ -85,6 +85,7 @@ def test_worker_cannot_authorize_delivery_if_recovery_requeues_the_export(destin
     assert (reload(job).status, get_event_kinds(job)) == (Status.QUEUED, ["Claimed", "RequeuedByRecovery"])
 
 
+@pytest.mark.exhaustive
 def test_lease_stays_expired_after_a_requeue_is_rolled_back(
     destination: Destination,
 ) -> None:
@@ -190,6 +191,7 @@ def test_recovery_marks_an_export_as_failed_if_publishing_never_started(
     assert len(get_wake_up_ids(job)) == 1
 
 
+@pytest.mark.exhaustive
 def test_recovery_skips_an_export_that_starts_publishing_concurrently(
     destination: Destination,
 ) -> None:
@@ -281,6 +283,7 @@ def test_export_fails_when_the_lease_of_its_final_attempt_expires(destination: D
     assert get_event_kinds(job)[-2:] == ["Claimed", "AttemptsExhausted"]
 
 
+@pytest.mark.exhaustive
 def test_export_fails_after_five_crashed_attempts(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     attempts = 0

@@ -80,6 +80,7 @@ def export_page(client: RoleClient, job: ExportJob) -> str:
 # Older data
 
 
+@pytest.mark.exhaustive
 def test_every_document_is_stored_with_its_version(german: GermanPartner) -> None:
     job = german.deliver(german.create(selection=IN_BERLIN))
     ContractDraftFactory.create(destination=german.destination)
@@ -122,6 +123,7 @@ def test_later_release_applies_its_upgrades_in_order(german: GermanPartner, monk
     assert german.receive(german.create(selection=IN_BERLIN)) == ["ann", "cy"]  # saved in the new version
 
 
+@pytest.mark.exhaustive
 def test_recovery_reads_older_evidence(german: GermanPartner, monkeypatch: pytest.MonkeyPatch) -> None:
     job = ExportFactory.create(destination=german.destination, delivering=True)
     for record in (transitions.about_to_publish(job), transitions.published(job)):
@@ -150,7 +152,7 @@ def test_contract_that_breaks_todays_rules_still_delivers_and_can_be_corrected(g
 # Newer data
 
 
-@pytest.mark.representative("version", "nested option")
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "changes",
     [NEWER, {"watermark": True}, {"compression": "zstd"}, {"columns": [{"field": "email", "mask": "*"}]}],
@@ -236,6 +238,7 @@ def test_editor_does_not_overwrite_a_newer_draft(german: GermanPartner, changes:
     assert (response.status_code, f"This draft {ADVICE}" in text_of(response)) == (409, True)
 
 
+@pytest.mark.exhaustive
 def test_api_explains_a_newer_selection_and_still_cancels(german: GermanPartner) -> None:
     job = german.create(selection=IN_BERLIN)
     merge(Selection, "rules", NEWER)
@@ -247,6 +250,7 @@ def test_api_explains_a_newer_selection_and_still_cancels(german: GermanPartner)
     assert reload(job).status == Status.CANCELED
 
 
+@pytest.mark.exhaustive
 def test_field_is_not_renamed_while_a_selection_cannot_be_read(german: GermanPartner) -> None:
     german.deliver(german.create(selection=IN_BERLIN))
     merge(Selection, "rules", NEWER)
@@ -272,6 +276,7 @@ def test_notice_waits_for_a_newer_contract(partner: PartnerAccount, local_worker
     assert len(collect_notices(recipient)) == 1
 
 
+@pytest.mark.exhaustive
 def test_import_is_not_checked_without_a_newer_contract(german: GermanPartner) -> None:
     merge(DestinationContract, "terms", NEWER)
     file = BytesIO(b"external_id,country\ndee,DE\n")
@@ -282,6 +287,7 @@ def test_import_is_not_checked_without_a_newer_contract(german: GermanPartner) -
     assert (record.status, "newer release" in record.detail) == (ImportStatus.FAILED, True)
 
 
+@pytest.mark.exhaustive
 def test_review_does_not_skip_the_baseline_of_a_newer_contract(german: GermanPartner) -> None:
     rewind = rewind_database()
     run_as("acknowledger", poll_due_destinations)

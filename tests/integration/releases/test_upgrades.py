@@ -172,6 +172,7 @@ def test_database_of_this_version_can_be_recorded(
         dumps.CHECKSUMS.write_text("\n".join(dumps.list_checksums()) + "\n")
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("version", RELEASED)
 def test_released_database_is_upgraded_audited_and_delivers(stack: Stack, admin_url: str, version: str) -> None:
     check_upgrade(admin_url, dumps.add_account(stack), dumps.RELEASES / f"{version}.sql")
@@ -231,6 +232,7 @@ def send_heartbeats(session: psycopg.Connection) -> Iterator[None]:
             stopped.set()
 
 
+@pytest.mark.exhaustive
 def test_setup_changes_nothing_while_the_earlier_release_is_running(stack: Stack, admin_url: str) -> None:
     with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "1.1.0.sql") as database:
         schema = describe_schema()

@@ -36,6 +36,7 @@ def run(work: Callable[[], object], job: BackgroundTask = JOB) -> float | None:
     return run_as("worker", jobs.run, job, work)
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("job", [job for job in settings.BACKGROUND_JOBS if job.queue], ids=lambda job: job.name)
 @pytest.mark.usefixtures("empty_broker")
 def test_idle_job_succeeds_under_its_role_and_sets_no_timer(job: BackgroundTask) -> None:

@@ -96,6 +96,7 @@ def test_database_rewind_holds_unfinished_exports_for_review(
     assert administrator.get("/healthz/ready").json()["checks"]["database_history"] == "ok"
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("predates_rewind", [True, False])
 def test_cancellation_warns_if_the_export_predates_a_database_rewind(
     recipient: Recipient, administrator: RoleClient, *, predates_rewind: bool
@@ -136,6 +137,7 @@ def test_administrator_chooses_which_missed_runs_start_after_a_database_rewind(
     assert schedule.runs.filter(outcome=RunOutcome.MISSED).count() == 2
 
 
+@pytest.mark.exhaustive
 def test_export_recreated_after_a_database_rewind_is_not_delivered_twice(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
@@ -216,6 +218,7 @@ def test_reviewer_can_set_the_next_file_number_for_a_past_date(
     assert recipient.list_files() == [f"{lost_time.date()}_008.csv"]
 
 
+@pytest.mark.exhaustive
 def test_rewind_scan_infers_deliveries_from_acknowledgments_rejections_and_control_files(
     partner: PartnerAccount,
 ) -> None:
@@ -237,6 +240,7 @@ def test_rewind_scan_infers_deliveries_from_acknowledgments_rejections_and_contr
     assert scan.error == ""
 
 
+@pytest.mark.exhaustive
 def test_scan_after_a_restore_ignores_old_unused_contracts(recipient: Recipient, partner: PartnerAccount) -> None:
     running = ExportFactory.create(destination=recipient.destination, running=True)
     for name, is_active in (("unused", True), ("active", True), ("proposed", False)):
@@ -344,6 +348,7 @@ def test_second_database_rewind_invalidates_earlier_review_decisions(administrat
     assert "1 undecided" in text_of(finish_review(administrator))
 
 
+@pytest.mark.exhaustive
 def test_rewind_review_requires_an_administrator_of_all_tenants() -> None:
     tenants = TenantFactory.create_batch(2)
     form = {"rewind": rewind_database().pk, "step": "finish"}

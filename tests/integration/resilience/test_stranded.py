@@ -81,6 +81,7 @@ def test_export_starts_within_two_minutes_after_its_message_died_with_a_worker(
     wait_until(recipient.file_path(job).exists, 110)
 
 
+@pytest.mark.exhaustive
 def test_exports_that_cannot_start_cost_a_few_wake_ups_per_minute() -> None:
     strand(DestinationFactory.create(approved=True, terms={"max_running": 4}), 30)
 
@@ -91,6 +92,7 @@ def test_exports_that_cannot_start_cost_a_few_wake_ups_per_minute() -> None:
     assert wake() == 4
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("reason", ["recent", "unpublished", "paused", "full", "unapproved"])
 def test_export_that_waits_for_a_known_reason_is_not_woken(reason: str) -> None:
     destination = DestinationFactory.create(approved=reason != "unapproved", terms={"max_running": 1})
@@ -105,6 +107,7 @@ def test_export_that_waits_for_a_known_reason_is_not_woken(reason: str) -> None:
     assert wake() == 0
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("waits_in_minutes", "alerts"),
     [

@@ -82,6 +82,7 @@ def test_botocore_is_imported_only_when_a_bucket_is_used() -> None:
     assert subprocess.run([sys.executable, "-c", code], cwd=PROJECT, check=False, timeout=60).returncode == 0
 
 
+@pytest.mark.exhaustive
 @ONLY_MOTO
 def test_role_signs_every_request_to_the_bucket(amazon: BucketPartner, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(bucket, "ROLE_RENEWAL_SECONDS", 0)
@@ -117,6 +118,7 @@ def test_role_is_not_assumed_unless_an_administrator_has_enabled_roles(amazon: B
     assert ("EXPORT_AWS_ROLE_ARN" in read_hold(amazon), amazon.gateway.calls) == (True, [])
 
 
+@pytest.mark.representative
 @ONLY_MOTO
 @pytest.mark.parametrize("secret", [None, AccessKey()])
 def test_own_credentials_never_replace_a_missing_key(
@@ -128,6 +130,7 @@ def test_own_credentials_never_replace_a_missing_key(
     assert ("key is stored" in read_hold(partner), partner.gateway.calls) == (True, [])
 
 
+@pytest.mark.exhaustive
 @ONLY_MOTO
 def test_private_address_is_refused(make_bucket_partner: MakePartner, settings: Any) -> None:
     partner = make_bucket_partner(has_gateway=True)
@@ -253,7 +256,7 @@ KMS_DENIAL = (
 )
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @ONLY_MOTO
 @pytest.mark.parametrize(
     ("operation", "message", "permission"),

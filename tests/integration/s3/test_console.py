@@ -29,6 +29,7 @@ def add_partner(tenant: Tenant) -> tuple[Any, str]:
     return ann, f"{ROOT}/destination/{Destination.objects.get(name='Acme').id}/contract/"
 
 
+@pytest.mark.exhaustive
 def test_access_key_is_required_stored_and_never_shown(tenant: Tenant) -> None:
     ann, step = add_partner(tenant)
     assert "Enter both parts of the access key" in text_of(submit_form(ann, step, **AMAZON, access_key_id="AKIA1"))

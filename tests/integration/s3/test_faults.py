@@ -99,7 +99,7 @@ def test_no_faulty_response_causes_a_duplicate_or_a_false_outcome(
                 assert job.status == (Status.OUTCOME_UNKNOWN if operation == "complete" else Status.COMPLETED), name
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("fault", ["lost_response", "false_412"])
 def test_metadata_proves_a_delivery_whose_response_is_lost(make_bucket_partner: MakePartner, fault: str) -> None:
     partner = make_bucket_partner(has_gateway=True)
@@ -108,6 +108,7 @@ def test_metadata_proves_a_delivery_whose_response_is_lost(make_bucket_partner: 
     assert (partner.run().status, list(partner.read_files().values())) == (Status.COMPLETED, [FILE])
 
 
+@pytest.mark.exhaustive
 def test_empty_response_does_not_show_that_a_name_is_free(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True, file_name="c_{n}.csv", conditional_writes=False)
     partner.put("c_1.csv", b"theirs")
@@ -216,6 +217,7 @@ def test_confirmation_after_a_fence_proves_nothing(make_bucket_partner: MakePart
     assert evaluate(case, Evaluator.USER).conclusion is Conclusion.OUTCOME_UNKNOWN
 
 
+@pytest.mark.exhaustive
 def test_worker_that_wakes_after_its_timeout_sends_no_complete(
     make_bucket_partner: MakePartner, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -267,6 +269,7 @@ def test_upload_of_an_unknown_outcome_stays_until_it_is_reconciled(
     assert (partner.list_upload_sizes(), is_cleaned_up(job)) == ([], True)
 
 
+@pytest.mark.exhaustive
 def test_upload_that_someone_aborted_is_not_restarted(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True)
     partner.gateway.inject("part", lambda _: make_error(404, "NoSuchUpload"))
@@ -306,6 +309,7 @@ def test_shutdown_interrupts_a_part_but_not_a_complete(
     assert (partner.run().status, len(partner.read_files())) == (status, int(status is Status.COMPLETED))
 
 
+@pytest.mark.exhaustive
 def test_refusal_to_publish_pauses_the_partner(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True)
     partner.gateway.inject("complete", lambda _: make_error(403, "AccessDenied"))

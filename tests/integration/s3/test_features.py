@@ -32,7 +32,7 @@ def list_responses(job: ExportJob) -> list[tuple[Binding, bool]]:
     return [(each.binding, each.accepted) for each in load_evidence(job) if isinstance(each, Acknowledged)]
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_write_only", [False, True])
 def test_file_arrives_with_its_control_files(make_bucket_partner: MakePartner, *, is_write_only: bool) -> None:
     controls = [{"suffix": ".sha256", "content": "checksum"}, {"suffix": ".done"}]
@@ -45,6 +45,7 @@ def test_file_arrives_with_its_control_files(make_bucket_partner: MakePartner, *
     assert (job.status, partner.list_upload_sizes()) == (Status.COMPLETED, [])
 
 
+@pytest.mark.exhaustive
 def test_large_file_arrives_in_several_parts(make_bucket_partner: MakePartner, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(publishing, "MIN_PART_BYTES", 5 * 1024 * 1024)
     constants = [{"format": "constant", "header": f"c{each}", "value": f"{each}" * 200} for each in range(10)]
@@ -181,6 +182,7 @@ def test_connection_test_passes_and_leaves_nothing(make_bucket_partner: MakePart
     assert (partner.read_files(), partner.list_upload_sizes()) == ({}, [])
 
 
+@pytest.mark.exhaustive
 def test_folder_is_listed_and_streamed(make_bucket_partner: MakePartner, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(session, "READ_BYTES", 1_000)
     partner = make_bucket_partner()

@@ -102,6 +102,7 @@ def test_notice_repeats_joined_and_cut_cells_as_they_were_sent(german_partner: G
     assert "von" not in str(list(FormerIdentifiers.objects.values_list("originals")))
 
 
+@pytest.mark.exhaustive
 def test_spreadsheet_error_is_counted_and_reaches_no_column(german_partner: GermanPartner) -> None:
     delete(german_partner.tenant)
     errors = {"given_name": "Ann", "family_name": "#N/A", "street": "#REF!", "phone": "#N/A", "country": "DE"}

@@ -77,6 +77,7 @@ def test_role_moves_to_another_field_and_then_identifies_people(
     assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy", "other"]
 
 
+@pytest.mark.exhaustive
 def test_suppression_applies_to_email_addresses_used_as_contact_ids(german_partner: GermanPartner) -> None:
     suppress(german_partner.tenant, email="eve@example.org")
     erase(german_partner.tenant, email="fay@example.org")
@@ -116,6 +117,7 @@ def test_deleting_a_field_erases_its_values_from_saved_filters(
     )
 
 
+@pytest.mark.exhaustive
 def test_erasing_a_deleted_contact_removes_its_data_from_filters(
     german_partner: GermanPartner,
 ) -> None:

@@ -50,6 +50,7 @@ def run_schedule() -> Any:
     return ExportJob.objects.latest("created_at")
 
 
+@pytest.mark.exhaustive
 def test_one_off_selection_cannot_override_the_contract_filter(german_partner: GermanPartner) -> None:
     both = {"conditions": [BERLIN], "external_ids": ["bob", "cy", "dee"]}
 
@@ -60,6 +61,7 @@ def test_one_off_selection_cannot_override_the_contract_filter(german_partner: G
     assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy"]
 
 
+@pytest.mark.exhaustive
 def test_unknown_contact_ids_are_listed_in_the_response(german_partner: GermanPartner) -> None:
     ContactFactory.create(external_id="of-another-tenant", country="DE")
     german_partner.change_contract(send_empty=True)
@@ -89,6 +91,7 @@ def test_empty_or_invalid_selection_creates_nothing(german_partner: GermanPartne
     assert (ExportJob.objects.count(), Selection.objects.count()) == (0, 0)
 
 
+@pytest.mark.exhaustive
 def test_client_must_send_the_same_selection_when_it_retries(german_partner: GermanPartner) -> None:
     job_id = str(german_partner.create(selection={"external_ids": ["ann", "bob"]}).id)
     delete(german_partner.tenant, "bob")
@@ -134,6 +137,7 @@ def test_sequential_destination_rejects_one_off_selections(
     assert german_partner.recipient.list_files() == []
 
 
+@pytest.mark.exhaustive
 def test_operator_can_review_and_export_a_contact_selection(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
@@ -152,6 +156,7 @@ def test_operator_can_review_and_export_a_contact_selection(
     assert german_partner.receive(ExportJob.objects.get()) == ["ann"]
 
 
+@pytest.mark.exhaustive
 def test_export_form_rejects_an_incomplete_management_form(
     operator: RoleClient,
 ) -> None:

@@ -53,6 +53,7 @@ def read_waterfall(body: dict[str, Any]) -> list[tuple[str, int | None, int]]:
     return [(line["label"], line["change"], line["remaining"]) for line in body["waterfall"]]
 
 
+@pytest.mark.exhaustive
 def test_preferred_member_of_each_household_is_sent_and_disclosed(shop: GermanPartner) -> None:
     shop.change_contract(one_row_per=BY_ADDRESS, max_invalid_percent=100, columns=["external_id", "total"])
     job = shop.create()
@@ -66,6 +67,7 @@ def test_preferred_member_of_each_household_is_sent_and_disclosed(shop: GermanPa
     assert shop.api_client.get(f"{job.id}/receipt/").json()["file"]["counts"]["invalid"] == {"total": 1}
 
 
+@pytest.mark.exhaustive
 def test_waterfall_adds_up_and_is_kept_with_the_file(shop: GermanPartner) -> None:
     has_street = {
         "any_of": [
@@ -106,6 +108,7 @@ def test_waterfall_of_a_contract_without_conditions_counts_all_contacts(shop: Ge
     ]
 
 
+@pytest.mark.exhaustive
 def test_contacts_with_an_empty_or_invalid_key_are_not_merged(german_partner: GermanPartner) -> None:
     emails = {"e1": "ANN@example.org", "e2": "none", "e3": "none", "e4": "", "e5": ""}
     save_contacts(german_partner.tenant.id, {key: {"email": text, "country": "DE"} for key, text in emails.items()})
@@ -146,6 +149,7 @@ def test_fields_of_a_rule_are_protected_and_follow_a_rename(shop: GermanPartner)
         rename_field(total, "total")
 
 
+@pytest.mark.exhaustive
 def test_explanations_agree_with_the_delivered_file(shop: GermanPartner) -> None:
     shop.change_contract(one_row_per=BY_ADDRESS)
     received = shop.receive(shop.create())

@@ -110,6 +110,7 @@ def test_delta_without_removals_counts_those_whom_the_partner_keeps(
     assert "0 removed" not in shown
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("german_partner")
 def test_review_names_an_unfinished_condition_instead_of_ignoring_it(reviewer: RoleClient) -> None:
     page = submit_form(

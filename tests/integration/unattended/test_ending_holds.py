@@ -129,7 +129,7 @@ def dealer(partner: PartnerAccount, local_worker: LocalWorker) -> Dealer:
     return Dealer(partner, local_worker)
 
 
-@pytest.mark.representative("import_waiting", "many_removals", "few_excluded")
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("check", Check)
 def test_hold_lasts_as_long_as_its_cause(check: Check, dealer: Dealer) -> None:
     repair = cause(check, dealer)
@@ -147,6 +147,7 @@ def test_hold_lasts_as_long_as_its_cause(check: Check, dealer: Dealer) -> None:
     assert dealer.receive(job) == expected
 
 
+@pytest.mark.exhaustive
 def test_hold_that_ended_by_itself_accepts_nothing(dealer: Dealer) -> None:
     repair = cause(Check.SIZE_CHANGED, dealer)
     job = dealer.hold()
@@ -178,7 +179,7 @@ def test_hold_waits_for_a_person_once_another_export_was_sent_instead(released: 
     assert dealer.receive(job) == IDS[30:]
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(("created_by", "expected"), [("user:olga", [Check.NO_CONTACTS]), ("client:crm", [])])
 def test_hold_waits_for_a_person_who_started_another_export(
     created_by: str, expected: list[Check], dealer: Dealer
@@ -193,6 +194,7 @@ def test_hold_waits_for_a_person_who_started_another_export(
     assert list_checks(job) == expected
 
 
+@pytest.mark.exhaustive
 def test_hold_ends_by_itself_again_once_the_other_export_is_cancelled(dealer: Dealer) -> None:
     repair = cause(Check.NO_CONTACTS, dealer)
     job = dealer.hold()

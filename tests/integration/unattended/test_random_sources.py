@@ -156,7 +156,7 @@ class History:
         return "\n".join([problem, *self.story, *runs])
 
 
-@pytest.mark.representative("changes-dated")
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("content", "naming"),
     [("changes", "dated"), ("objections", "overwritten"), ("full", "numbered"), ("list", "https")],

@@ -55,6 +55,7 @@ def without(*days: int) -> list[str]:
 # An export waits until its sources have caught up.
 
 
+@pytest.mark.exhaustive
 def test_export_waits_for_the_due_run_and_its_files_but_for_no_later_one(make_office: MakeOffice) -> None:
     office = make_office("objections", "dated")
     for day in (1, 2):  # The machine is off.
@@ -215,7 +216,7 @@ def test_merge_of_one_contact_does_not_make_old_data_current(content: str, make_
 # A harmless event needs no person.
 
 
-@pytest.mark.representative("https")
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("naming", ["https", "overwritten"])
 def test_short_outage_is_tried_again_while_other_imports_pass(naming: str, make_office: MakeOffice) -> None:
     office = make_office("objections", naming)

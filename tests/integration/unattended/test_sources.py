@@ -45,6 +45,7 @@ def is_shown(tenant: Tenant) -> bool:
     return "Source stalled" in text_of(sign_in_with_all_roles(tenant).get("/admin/attention/"))
 
 
+@pytest.mark.exhaustive
 def test_source_that_repeats_its_file_is_reported_once_until_it_changes(tenant: Tenant) -> None:
     add_history(tenant, range(1, 10))
     post(tenant, range(5))
@@ -114,7 +115,7 @@ def test_sync_and_list_are_reported_by_name_while_they_are_in_use(tenant: Tenant
     assert sum("No later import from this source" in page for page in pages) == len(names)
 
 
-@pytest.mark.representative("14%", "ordinary")
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("history", "deleted", "waits"),
     [

@@ -89,6 +89,7 @@ def erase_keys(number: int, *dismissed: UUID) -> list[UUID]:
         return [destination_id for (destination_id,) in cursor.fetchall()]
 
 
+@pytest.mark.exhaustive
 def test_delta_includes_contacts_that_were_removed_changed_or_added(series: ExportSeries) -> None:
     assert export(series) == []
     save(series, ZERO, email="new@example.org")
@@ -100,6 +101,7 @@ def test_delta_includes_contacts_that_were_removed_changed_or_added(series: Expo
     assert find_violations() == []
 
 
+@pytest.mark.exhaustive
 def test_suppressed_contact_is_sent_once_as_a_removal_row(series: ExportSeries) -> None:
     suppress(series.recipient.tenant, external_id=ONE)
 
@@ -123,6 +125,7 @@ def test_delta_identifies_a_removed_contact_only_by_its_key(series: ExportSeries
     assert series.path(series.deliver()).read_bytes() == b'1\r\n"acme","","+49301234567","-%"\r\n'
 
 
+@pytest.mark.exhaustive
 def test_delta_omits_removals_if_the_contract_says_so(series: ExportSeries) -> None:
     series.change_contract(columns=("external_id", "email"), omit_removals=True)
     delete(series.recipient.tenant, ONE)
@@ -130,6 +133,7 @@ def test_delta_omits_removals_if_the_contract_says_so(series: ExportSeries) -> N
     assert export(series) == ["000000,person0@example.org"]
 
 
+@pytest.mark.exhaustive
 def test_delta_resolves_duplicate_keys_by_lowest_contact_number(
     series: ExportSeries,
 ) -> None:
@@ -145,6 +149,7 @@ def test_delta_resolves_duplicate_keys_by_lowest_contact_number(
     assert export(series) == ["000001,person0@example.org,changed"]
 
 
+@pytest.mark.exhaustive
 def test_delta_is_held_if_it_would_remove_all_contacts(series: ExportSeries) -> None:
     series.change_contract(send_empty=False, max_removed_percent=20)
     assert export(series) == []
@@ -196,6 +201,7 @@ def test_rows_of_an_unsuccessful_delta_are_sent_again(series: ExportSeries, caus
     assert export(series) == []
 
 
+@pytest.mark.exhaustive
 def test_correcting_a_failed_delta_to_completed_updates_the_baseline(series: ExportSeries) -> None:
     save(series, TWO)
     failed = series.run_and_lose_file()
@@ -247,6 +253,7 @@ def test_delta_contains_all_contacts_after_the_folder_is_changed(
     assert [file.read_text() for file in live.iterdir()] == [expected]
 
 
+@pytest.mark.exhaustive
 def test_full_resend_is_repeated_after_a_failure(series: ExportSeries) -> None:
     run_as("api", resend_all, series.recipient.destination.id)
     assert decisions.reconcile(series.run_and_lose_file(), Status.FAILED) is DecisionResult.RECORDED

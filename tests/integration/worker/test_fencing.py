@@ -56,6 +56,7 @@ def test_fencing_uses_the_contract_of_the_earlier_attempt(
     )
 
 
+@pytest.mark.exhaustive
 def test_delivered_replacement_does_not_prove_that_the_original_arrived(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:

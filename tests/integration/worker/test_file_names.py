@@ -62,6 +62,7 @@ def replace_export(job: ExportJob) -> ExportJob:
     return result.job
 
 
+@pytest.mark.exhaustive
 def test_file_name_uses_the_configured_pattern_and_time_zone(series: ExportSeries) -> None:
     names = {
         "people.csv": "people.csv",
@@ -76,6 +77,7 @@ def test_file_name_uses_the_configured_pattern_and_time_zone(series: ExportSerie
     assert find_violations() == []
 
 
+@pytest.mark.exhaustive
 def test_numbering_restarts_daily_if_file_names_include_the_date(series: ExportSeries) -> None:
     tomorrow = CREATED_AT + timedelta(days=1)
     assert [deliver_created_at(series, at) for at in (CREATED_AT, tomorrow)] == ["c_01.csv", "c_02.csv"]
@@ -148,6 +150,7 @@ def test_destinations_use_distinct_file_names_in_a_shared_folder(series: ExportS
     assert series.recipient.list_files() == ["c_02.csv"]
 
 
+@pytest.mark.exhaustive
 def test_name_of_a_delivered_file_stays_reserved(series: ExportSeries) -> None:
     series.deliver()
     names = FileName.objects.using("worker")
@@ -158,6 +161,7 @@ def test_name_of_a_delivered_file_stays_reserved(series: ExportSeries) -> None:
             FileName.objects.create(**taken | change)
 
 
+@pytest.mark.exhaustive
 def test_export_keeps_its_reserved_sequence_number_after_a_takeover(series: ExportSeries) -> None:
     job = ExportFactory.create(destination=series.recipient.destination, running=True)
     contract = Contract.model_validate(series.recipient.contract.terms)

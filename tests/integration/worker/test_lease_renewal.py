@@ -117,6 +117,7 @@ def test_losing_one_lease_does_not_stop_the_renewal_of_others(recipient: Recipie
     assert holder.lost == [lost]
 
 
+@pytest.mark.exhaustive
 def test_lease_renewer_survives_a_database_outage(proxy: WireProxy, proxied_worker: str, recipient: Recipient) -> None:
     holder = LeaseHolder(proxied_worker)
     job = ExportFactory.create(destination=recipient.destination, running=True)

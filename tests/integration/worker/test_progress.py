@@ -48,6 +48,7 @@ def add_contacts(recipient: Recipient, count: int) -> None:
     save_contacts(recipient.tenant.id, {f"more-{at}": {"notes": "n" * 500} for at in range(count)})
 
 
+@pytest.mark.exhaustive
 def test_reported_progress_matches_the_rows_and_bytes_written(recipient: Recipient, spool: Path) -> None:
     spool.mkdir(exist_ok=True, mode=0o700)
     add_contacts(recipient, 2_000)
@@ -69,6 +70,7 @@ def test_reported_progress_matches_the_rows_and_bytes_written(recipient: Recipie
     file.delete()
 
 
+@pytest.mark.exhaustive
 def test_export_page_shows_build_and_upload_progress(
     recipient: Recipient, spool: Path, local_worker: LocalWorker
 ) -> None:

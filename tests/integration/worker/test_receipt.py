@@ -109,6 +109,7 @@ def test_export_page_shows_that_the_host_key_changed(
     assert "On hold: Host key changed" in text_of(page)
 
 
+@pytest.mark.exhaustive
 def test_export_page_shows_which_temporary_file_the_partner_collected(
     recipient: Recipient, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -76,6 +76,7 @@ def test_lease_starts_when_the_worker_sends_the_claim(
         running.result()
 
 
+@pytest.mark.representative
 @pytest.mark.parametrize("status", [status for status in Status if status is not Status.QUEUED])
 def test_worker_discards_the_message_if_the_export_is_not_queued(
     status: Status, recipient: Recipient, local_worker: LocalWorker

@@ -80,6 +80,7 @@ def test_export_waits_until_its_file_name_is_free(series: ExportSeries) -> None:
     assert find_violations() == []
 
 
+@pytest.mark.exhaustive
 def test_export_is_held_if_a_conflicting_file_appears_before_delivery(series: ExportSeries) -> None:
     with paused_at("build.after") as pause:
         worker = series.local_worker.start(job := ExportFactory.create(destination=series.recipient.destination))
@@ -105,6 +106,7 @@ def test_file_name_conflict_does_not_block_exports_with_other_names(series: Expo
     assert (list_waiting(), len(series.recipient.list_files())) == ([second.id], 2)
 
 
+@pytest.mark.exhaustive
 def test_agreed_overwrite_replaces_the_previous_file(series: ExportSeries) -> None:
     series.change_contract(**OVERWRITE)
     series.deliver()
@@ -167,6 +169,7 @@ def test_concurrent_deltas_are_published_in_numerical_order(series: ExportSeries
     assert find_violations() == []
 
 
+@pytest.mark.exhaustive
 def test_delta_file_names_sort_in_delivery_order(series: ExportSeries) -> None:
     series.change_contract(**DELTAS | {"file_name": "d_{yyyy}{mm}{dd}_{n}.csv"})
     overtaken = ExportFactory.create(destination=series.recipient.destination)
@@ -177,7 +180,7 @@ def test_delta_file_names_sort_in_delivery_order(series: ExportSeries) -> None:
     assert names == series.recipient.list_files()
 
 
-@pytest.mark.representative("wait-False", "overwrite-True")
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_reconciled", [False, True])
 @pytest.mark.parametrize("terms", [{"immediate_pickup": True}, OVERWRITE, DELTAS], ids=["wait", "overwrite", "deltas"])
 def test_fencing_stops_a_suspended_worker_from_renaming_its_file(
@@ -213,6 +216,7 @@ def test_suspended_worker_would_deliver_out_of_order_without_fencing(
     assert find_violations() == [f"I12 sequence_out_of_order: {later.id} did not fence {frozen.id}"]
 
 
+@pytest.mark.exhaustive
 def test_fencing_works_after_the_delivery_folder_changes(series: ExportSeries) -> None:
     (series.recipient.inbox / "new").mkdir()
     with series.freeze():
@@ -238,6 +242,7 @@ def test_export_waits_if_an_earlier_attempt_cannot_be_fenced(series: ExportSerie
         series.deliver()
 
 
+@pytest.mark.exhaustive
 def test_identical_file_from_another_export_does_not_prove_delivery(
     series: ExportSeries,
 ) -> None:
@@ -266,6 +271,7 @@ def test_fenced_attempt_never_publishes_its_marker_file(series: ExportSeries, mo
     assert sorted(file.name for file in series.recipient.inbox.glob("d_*")) == ["d_1.csv", "d_2.csv", "d_2.csv.ready"]
 
 
+@pytest.mark.exhaustive
 def test_delta_export_cannot_be_replaced_even_after_switching_to_full_files(
     series: ExportSeries,
 ) -> None:
@@ -317,6 +323,7 @@ def test_acknowledgment_completes_an_export_that_overwrote_an_existing_file(seri
         assert (job.status, reload(job).status) == (status, Status.COMPLETED)
 
 
+@pytest.mark.exhaustive
 def test_acknowledgment_is_ignored_if_it_is_in_another_folder(series: ExportSeries) -> None:
     series.change_contract(**ACKNOWLEDGED)
     job = series.run_and_lose_file()

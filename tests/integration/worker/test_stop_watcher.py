@@ -80,6 +80,7 @@ def test_watcher_ignores_an_attempt_after_it_is_unregistered(recipient: Recipien
     assert not forgotten_stop.is_set()
 
 
+@pytest.mark.exhaustive
 def test_watcher_detects_a_stop_request_after_a_database_outage(
     proxy: WireProxy, proxied_worker: str, recipient: Recipient
 ) -> None:
@@ -104,6 +105,7 @@ def test_watcher_closes_its_database_connection_when_idle(recipient: Recipient) 
     wait_until(lambda: not any(role_name == "exports_worker" for _, role_name, _ in other_sessions()))
 
 
+@pytest.mark.exhaustive
 def test_stop_request_interrupts_a_build_during_a_lock_wait(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     with lock_contacts():

@@ -19,6 +19,7 @@ pytestmark = [
 ]
 
 
+@pytest.mark.exhaustive
 def test_short_drain_time_does_not_limit_the_retries_of_a_running_worker(
     recipient: Recipient, local_worker: LocalWorker, proxy: WireProxy, proxied_worker: str, settings: Any
 ) -> None:

@@ -86,6 +86,7 @@ def test_damaged_workbook_gives_a_table_or_a_clear_error(depth: int) -> None:
     check()
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("depth", DEPTHS)
 def test_csv_is_read_back_unchanged_in_any_dialect_and_encoding(depth: int) -> None:
     @settings(max_examples=150 * depth, deadline=None)
