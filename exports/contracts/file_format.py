@@ -54,12 +54,17 @@ _EXTENSIONS: Final[dict[str, str]] = {Compression.GZIP: ".gz", Compression.ZIP: 
 _PACKED_NAME: Final = re.compile(r"(.*?)(\.gz|\.zip|)(\.pgp|\.gpg|\.asc|)", re.IGNORECASE | re.DOTALL)
 
 
+def _split_name(file_name: str) -> tuple[str, ...]:
+    """Split `x.csv.gz.pgp` into `x.csv`, `.gz` and `.pgp`. The last two parts may be empty."""
+    return _PACKED_NAME.fullmatch(file_name).groups()  # type: ignore[union-attr] # always matches
+
+
 def match_extension(file_name: str, *, compression: str, is_encrypted: bool) -> str:
     """Return a file name pattern whose extensions say how the file is packed, such as `x.csv.gz.pgp`.
 
     A name with an unknown extension or none, such as `FEED.DAT`, is taken to be required by the partner.
     """
-    stem, packed, encrypted = _PACKED_NAME.fullmatch(file_name).groups()  # type: ignore[union-attr] # always matches
+    stem, packed, encrypted = _split_name(file_name)
     if not (packed or encrypted or stem.lower().endswith((".csv", ".tsv", ".txt"))):
         return file_name
 
@@ -133,3 +138,11 @@ class FileTerms(Terms):
                 yield name, f"{self.encoding} has no {missing}. Choose another encoding or text."
         if self.signed and not self.pgp_keys:
             yield "signed", "Only encrypted files are signed. Enter the partner's key."
+
+        # The editor corrects the extensions, but a partner file states the name as it is.
+        _, packed, encrypted = _split_name(self.file_name)
+        if packed and packed.lower() != _EXTENSIONS.get(self.compression):
+            yield "file_name", f"The file is not compressed as {packed}. Set that compression, or change the name."
+        # .asc is also a traditional extension of plain text.
+        if encrypted.lower() in {".pgp", ".gpg"} and not self.pgp_keys:
+            yield "file_name", f"The file is not encrypted, although it is named {encrypted}. Add the partner's key."

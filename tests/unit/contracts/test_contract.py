@@ -10,6 +10,7 @@ from hypothesis import strategies as st
 from pydantic import ValidationError
 
 from exports.contracts.contract import Contract, list_groups, list_problems
+from exports.contracts.stored import restore_contract
 from exports.transports.sftp.terms import Publishing, get_terms
 
 HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJDbUOXyb0lPTjZBnsfRXL9B6nFLKIbKUzLhUmRGQ1p2"
@@ -38,6 +39,23 @@ def test_minimal_contract_has_safe_defaults() -> None:
     assert contract.final_name("0b5e") == "contacts-0b5e.csv"
     assert not get_terms(contract).accepted_is_delivered
     assert not get_terms(contract).size_identifies
+
+
+@pytest.mark.parametrize(
+    ("name", "compression", "problem"),
+    [
+        ("calls.csv.gz", "none", "not compressed"),
+        ("CALLS.ZIP", "gzip", "not compressed"),
+        ("calls.csv.pgp", "none", "not encrypted"),
+        ("calls.csv.gz.gpg", "gzip", "not encrypted"),
+    ],
+)
+def test_only_a_stored_name_may_misstate_how_the_file_is_packed(name: str, compression: str, problem: str) -> None:
+    terms = {"file_name": name, "compression": compression}
+    stored = Contract.from_flat(MINIMAL).model_dump(mode="json") | terms
+
+    assert problem in get_errors(**terms)["file_name"][0]
+    assert restore_contract(stored).file_name == name
 
 
 def test_every_contract_field_has_a_description() -> None:
