@@ -75,6 +75,9 @@ def _find_settings_problems(process: str) -> Iterator[str]:
         yield "BROKER_URL is not set."
     if settings.DEBUG and is_public:
         yield "DEBUG may only be on while PUBLIC_URL and ALLOWED_HOSTS are loopback addresses."
+    kills_processes = get_settings().failpoints or "config.dev.demo" in settings.INSTALLED_APPS
+    if kills_processes and is_public:
+        yield "EXPORT_FAILPOINTS and the demo's settings kill processes on purpose, so they work only on loopback."
     if process == "web":
         yield from _find_web_problems(is_public=is_public)
     if process == "worker" and settings.EXPORT_ROLE == "worker":

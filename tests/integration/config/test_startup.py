@@ -106,6 +106,7 @@ def test_startup_checks_are_deferred_until_the_database_is_reachable(
     [
         ("beat", {}, "DEBUG may only be on"),
         ("worker", {"spool_dir": Path(__file__) / "spool"}, "EXPORT_SPOOL_DIR"),
+        ("beat", {"failpoints": "build.after=kill"}, "kill processes on purpose"),
         ("web", {"second_factor": False}, "EXPORT_SECOND_FACTOR may only be off"),
         ("web", {"public_url": "http://localhost"}, "PUBLIC_URL must use https"),
     ],
@@ -120,6 +121,12 @@ def test_unsafe_setting_is_refused_on_public_host(
     with pytest.raises(SystemExit):
         startup.check(process)
     assert message in capfd.readouterr().err
+
+
+@pytest.mark.exhaustive
+def test_demo_settings_are_refused_on_public_host() -> None:
+    variables = {"DJANGO_SETTINGS_MODULE": "config.settings.demo", "PUBLIC_URL": "https://exports.example.org"}
+    assert_refused("serve worker", "kill processes on purpose", **variables)
 
 
 @pytest.mark.exhaustive
