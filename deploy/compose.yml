@@ -30,7 +30,8 @@ services:
       redis: {condition: service_healthy}
 
   postgres:
-    image: postgres:18
+    # start.sh pulls updates. Another Debian release could sort text differently, which would corrupt the indexes.
+    image: postgres:18-trixie
     restart: unless-stopped
     command: [postgres, -c, max_connections=200]
     shm_size: 256mb
