@@ -97,17 +97,22 @@ def get_backup_directory(parent: Path = BASE_DIR) -> Path:
     return parent.resolve() / BACKUPS_DIRECTORY
 
 
-def load_run_settings(directory: Path) -> None:
-    """Load the settings of `make run` and their defaults, if the directory has any."""
+def load_run_settings(directory: Path) -> dict[str, str]:
+    """Load the settings of `make run` and their defaults, if the directory has any. Return those of its file."""
     file = directory / SETTINGS_FILE
     if not file.exists():
-        return
+        return {}
     settings = read_env_file(file)
     unknown = [name for name in settings if name.removesuffix("_FILE") not in VARIABLES and not is_passed_on(name)]
     if unknown:
         raise ImproperlyConfigured(f"Unknown settings in {file}: {', '.join(unknown)}. See docs/settings.md.")
+
     load_defaults(settings)
+    for name, value in settings.items():
+        if os.environ.get(name) != value:
+            sys.stderr.write(f"Warning: {name} in {file} has no effect, because the environment sets it too.\n")
     load_defaults({"EXPORT_SPOOL_DIR": str(directory.resolve() / "spool"), "EXPORT_DAILY_BACKUPS": "7"})
+    return settings
 
 
 def _load_service_settings() -> bool:
@@ -115,9 +120,10 @@ def _load_service_settings() -> bool:
     if any(os.environ.get(name) for name in DIRECTORIES):
         return False
     try:
-        unit = dict(re.findall(r"^(\w+)=(.+)$", SYSTEMD_UNIT.read_text(), re.MULTILINE))
+        directives = re.findall(r"^(\w+)=(.+)$", SYSTEMD_UNIT.read_text(), re.MULTILINE)
     except OSError:
         return False
+    unit = dict(directives)
     if "EnvironmentFile" not in unit or Path(unit.get("WorkingDirectory", "/")).resolve() != BASE_DIR:
         return False
 
@@ -128,6 +134,12 @@ def _load_service_settings() -> bool:
         raise ImproperlyConfigured(f"You may not read the settings in {file}. Run this command as root.") from None
     except FileNotFoundError:
         raise ImproperlyConfigured(f"{file} is missing. Put it back, with the same MASTER_SECRET.") from None
+
+    # As in systemd, the file takes precedence over the unit's own lines.
+    assignments = " ".join(value for name, value in directives if name == "Environment")
+    defaults = parse_env_file(assignments)
+    defaults.pop("EXPORT_SPOOL_DIR", None)  # If root created the spool, the service could not use it.
+    load_defaults(defaults)
     return True
 
 

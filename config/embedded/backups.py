@@ -19,6 +19,7 @@ from config.embedded.postgres import ADMIN, DATABASE, Postgres, read_data_versio
 from config.embedded.processes import Process, write_private
 from config.env import Environment, read_environment
 from config.local_installation import (
+    BACKUPS_DIRECTORY,
     RESTORING_FILE,
     SETTINGS_FILE,
     format_env_file,
@@ -116,6 +117,7 @@ class DailyBackups:
         if is_database_configured(shell_environment):
             # The command would not look for a directory.
             self._environment = os.environ | {"BACKUP_DIR": str(self.path)}
+            (directory.path / BACKUPS_DIRECTORY).mkdir(mode=0o700, exist_ok=True)
         self._is_encrypted = bool(environment.backup_pgp_key)
         self._run_directory = directory.path
         self._processes = directory.processes

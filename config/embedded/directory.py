@@ -120,7 +120,7 @@ class StackDirectory:
             fcntl.flock(self._lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             self._lock.close()
-            message = f"{self.path} is in use by another devstack; stop that one or choose another directory."
+            message = f"{self.path} is in use by a running installation, demo or backup. Stop that first."
             raise DevstackError(message) from None
         self.env_file.unlink(missing_ok=True)
         self.processes = Processes(self.path)

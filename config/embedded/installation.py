@@ -5,6 +5,7 @@ The installation uses embedded servers for the database and the broker.
 
 import os
 import secrets
+import shlex
 import socket
 import sys
 from collections.abc import Callable
@@ -18,12 +19,13 @@ from config.embedded.broker import Broker
 from config.embedded.builds import Build, announce_builds
 from config.embedded.directory import StackDirectory, find_console_port
 from config.embedded.high_water_mark import keep_high_water_mark
-from config.embedded.integrity import check_installation, remember_disk
+from config.embedded.integrity import check_installation, has_been_used, remember_disk
 from config.embedded.postgres import DATABASE, Postgres
 from config.embedded.processes import DevstackError, write_private
 from config.embedded.service import run_service
 from config.env import URL_VARIABLE, VARIABLES, Environment, read_environment, read_variable
 from config.local_installation import SETTINGS_FILE, format_env_file, load_defaults, load_run_settings
+from config.processes import is_passed_on
 
 Report = Callable[[str], None]
 
@@ -48,14 +50,13 @@ def run_installation(path: Path, report: Report) -> NoReturn:
     signal.
     """
     shell_environment = dict(os.environ)
-    _load_settings(path)
+    own_settings = _load_settings(path)
     check_installation(path)
     with closing(StackDirectory(path)) as directory, ExitStack() as cleanup:
         remember_disk(path)
-        is_new = not (path / SETTINGS_FILE).exists()
+        is_new = not has_been_used(path)
         if is_new:
-            write_private(path / SETTINGS_FILE, SETTINGS_TEMPLATE.format(secret=secrets.token_hex(32)))
-            load_run_settings(path)
+            _create_settings(path)
         _, export_settings = read_environment()
         backups = DailyBackups(directory, shell_environment, report)
         host, port = _choose_address()
@@ -65,6 +66,8 @@ def run_installation(path: Path, report: Report) -> NoReturn:
         if is_new:
             os.sync()  # The secrets and the new cluster must survive a power failure.
         settings = {name: value for name in VARIABLES if (value := read_variable(name))}
+        # Management commands read this file, and need variables such as TMPDIR and PGSSLROOTCERT too.
+        settings |= {name: value for name, value in own_settings.items() if is_passed_on(name)}
         write_private(directory.env_file, format_env_file(settings))
 
         processes = directory.processes
@@ -84,11 +87,29 @@ def run_installation(path: Path, report: Report) -> NoReturn:
                 backups.poll()
 
 
-def _load_settings(path: Path) -> None:
+def _load_settings(path: Path) -> dict[str, str]:
     if inherited := [name for name in URL_VARIABLE.values() if read_variable(name)]:
         raise DevstackError(f"{inherited[0]} is set and points to another installation. Unset it, or use a new shell.")
-    load_run_settings(path)
     os.environ["DJANGO_SETTINGS_MODULE"] = "config.settings.base"
+    return load_run_settings(path)
+
+
+def _create_settings(path: Path) -> None:
+    """Give a new installation its master secret, and keep any settings that an administrator has prepared."""
+    file = path / SETTINGS_FILE
+    prepared = ""
+    if file.exists():
+        # An external database may already depend on a secret.
+        if read_variable("MASTER_SECRET") or read_variable("DATABASE_URL"):
+            return
+        prepared = file.read_text(encoding="utf-8")
+
+    # A secret in the shell overrides the file's, so any other one in the file would decrypt nothing.
+    secret = read_variable("MASTER_SECRET")
+    if not secret:
+        secret = secrets.token_hex(32)
+    write_private(file, SETTINGS_TEMPLATE.format(secret=shlex.quote(secret)) + prepared)
+    load_run_settings(path)
 
 
 def _choose_address() -> tuple[str, int]:

@@ -66,7 +66,7 @@ def check_data(path: Path) -> None:
     check_disk(path)
     if (path / RESTORING_FILE).exists():
         raise DevstackError(f"The restore into {path} did not finish. Run `make restore` again.")
-    if not _has_been_used(path):
+    if not has_been_used(path):
         return
 
     if not (path / SETTINGS_FILE).exists():
@@ -81,7 +81,7 @@ def _has_database(path: Path) -> bool:
     return read_data_version(path / "postgres/data") is not None
 
 
-def _has_been_used(path: Path) -> bool:
+def has_been_used(path: Path) -> bool:
     """Return whether a database ever existed. Several traces count, because any of them may be what was lost."""
     if _has_database(path) or list_daily_backups(path / BACKUPS_DIRECTORY):
         return True

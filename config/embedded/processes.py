@@ -221,7 +221,8 @@ class Processes:
         The process's start time is checked too, because its PID may since have been reused. So is the
         directory's inode, because a copy of the directory has the records of the original's processes.
         """
-        with contextlib.suppress(FileNotFoundError, psutil.NoSuchProcess):
+        # A power failure can leave the record empty.
+        with contextlib.suppress(FileNotFoundError, json.JSONDecodeError, psutil.NoSuchProcess):
             record = json.loads(self._get_record(name).read_text())
             process = psutil.Process(record["pid"])
             is_ours = (_get_start_time(process), self._get_inode()) == (record["started"], record.get("inode"))

@@ -10,7 +10,7 @@ from django.core.management.base import CommandError
 
 from config.backups import database
 from config.backups.archive import DAILY_PREFIX, ENCRYPTED_SUFFIX, PREFIX, describe_plain_archives, list_daily_backups
-from config.env import BASE_DIR, read_environment
+from config.env import BASE_DIR, read_environment, read_variable
 from config.local_installation import (
     BACKUPS_DIRECTORY,
     get_backup_directory,
@@ -88,6 +88,9 @@ def _prepare_directory(run_directory: Path | None, *, is_daily: bool) -> Path:
     """Return the directory for an archive if the command names none, and create it if necessary."""
     if run_directory is None:
         directory = get_backup_directory()
+        # Created below an empty mount point, it would quietly collect the backups on the wrong disk.
+        if read_variable("BACKUP_DIR") and not directory.exists():
+            raise CommandError(f"BACKUP_DIR, {directory}, does not exist. Mount its disk, or create it if it is new.")
         directory.mkdir(mode=0o700, exist_ok=True)
         return directory
 

@@ -18,6 +18,7 @@ Later changes are missing: exports that were sent or cancelled since are unfinis
 are back, and newer objections are unknown. See docs/guides/restore-a-backup.md.
 
 Make sure that the old installation is stopped. Then start this one {start}, and follow the console's banner."""
+NO_BACKUP_DIR = "If your backups were on another disk, add BACKUP_DIR to {file} again.\n"
 RESTORED_KEY = """\
 New backups are encrypted with the same key as this one, whose text is now in {file}.
 To use a key from a file, add BACKUP_PGP_KEY_FILE at the end of those settings.
@@ -43,6 +44,7 @@ class Command(ArchiveCommand):
                 from config.embedded.backups import restore_directory  # noqa: PLC0415 - only `make run` has these servers
 
                 restore_directory(directory, archive)
+                self.report(NO_BACKUP_DIR.format(file=directory / SETTINGS_FILE))
                 if "BACKUP_PGP_KEY" in archive.settings:
                     self.report(RESTORED_KEY.format(file=directory / SETTINGS_FILE))
 

@@ -40,6 +40,13 @@ def test_unrelated_process_with_a_reused_pid_keeps_running(
     assert list((tmp_path / "processes").iterdir()) == []
 
 
+def test_record_emptied_by_a_power_failure_is_discarded(tmp_path: Path) -> None:
+    (tmp_path / "processes").mkdir()
+    (tmp_path / "processes/backup.json").touch()
+    Processes(tmp_path).stop_all()
+    assert list((tmp_path / "processes").iterdir()) == []
+
+
 def test_copy_of_a_directory_does_not_stop_the_processes_of_the_original(tmp_path: Path) -> None:
     (tmp_path / "original").mkdir()
     process = Processes(tmp_path / "original").start("worker", ["/bin/sleep", "600"])

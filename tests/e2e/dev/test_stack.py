@@ -94,7 +94,7 @@ def test_two_devstacks_cannot_share_a_directory(directory: Path) -> None:
     with run_stack(directory):
         second = RunningCommand(*SERVERS, directory)
         assert second.wait() == 1
-        assert second.output.startswith(f"{directory} is in use by another devstack")
+        assert second.output.startswith(f"{directory} is in use by a running installation")
         write_row(directory)
 
 

@@ -9,10 +9,11 @@ from urllib.parse import quote, unquote, urlsplit
 
 import pytest
 from django.core.exceptions import ImproperlyConfigured
-from django.core.management import call_command
+from django.core.management import CommandError, call_command
 
 from config import local_installation
 from config.env import BASE_DIR, URL_VARIABLE, read_environment
+from config.management.commands import backup
 from config.processes import build_environment, resolve_variables
 from config.service_urls import parse_database_url
 from tests.support.installation import run_python
@@ -190,3 +191,25 @@ def test_commands_use_the_settings_of_the_systemd_unit_only_in_its_directory(
         monkeypatch.setattr(local_installation, "BASE_DIR", tmp_path / project)
         getattr(local_installation, load)()
         assert os.environ.get("DATABASE_URL") == expected
+    assert f"\nEnvironment=TMPDIR={os.environ['TMPDIR']}\n" in unit
+    assert read_environment()[1].proxy_count == 1
+
+
+def test_overridden_setting_is_named_without_its_value(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    (tmp_path / "settings.env").write_text("MAIL_URL=smtps://ann:hunter2@new\nMAIL_FROM=ann@example.org\n")
+    os.environ["MAIL_URL"] = "smtps://ann:hunter2@old"
+
+    local_installation.load_run_settings(tmp_path)
+
+    (warning,) = capsys.readouterr().err.splitlines()
+    assert "MAIL_URL" in warning
+    assert "hunter2" not in warning
+
+
+def test_backup_does_not_create_its_directory_below_an_empty_mount_point(tmp_path: Path) -> None:
+    os.environ.update(REQUIRED, BACKUP_DIR=str(tmp_path / "contact-exports"))
+
+    with pytest.raises(CommandError, match="Mount its disk"):
+        backup.Command().handle(path=None, daily=False)
+
+    assert list(tmp_path.iterdir()) == []

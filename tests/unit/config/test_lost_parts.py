@@ -10,7 +10,8 @@ import pytest
 
 from config.embedded.installation import run_installation
 from config.embedded.integrity import check_installation, remember_disk
-from config.embedded.processes import DevstackError
+from config.embedded.processes import DevstackError, Processes
+from config.local_installation import read_env_file
 
 ARCHIVE = "backups/contact-exports-daily-20270131T020000Z.zip"
 FILES = {
@@ -95,3 +96,35 @@ def test_interrupted_first_start_can_be_repeated(directory: Path) -> None:
     (directory / "passwords-and-ports.json").write_text('{"postgres": "secret"}')
 
     check_installation(directory)
+
+
+def start_until_setup(directory: Path) -> None:
+    with (
+        mock.patch("config.embedded.installation._start_servers", return_value=[]),
+        mock.patch("os.sync"),
+        mock.patch.object(Processes, "run", side_effect=InterruptedError),
+        pytest.raises(InterruptedError),
+    ):
+        run_installation(directory, print)
+
+
+def test_settings_written_before_the_first_start_get_a_secret_and_reach_commands(directory: Path) -> None:
+    shutil.rmtree(directory)
+    directory.mkdir()
+    (directory / "settings.env").write_text("PGSSLROOTCERT=/etc/ssl/db.pem")
+
+    start_until_setup(directory)
+
+    settings = read_env_file(directory / "settings.env")
+    assert settings.keys() == {"MASTER_SECRET", "PGSSLROOTCERT"}
+    assert settings.items() <= read_env_file(directory / "env").items()
+
+
+def test_first_start_stores_the_secret_that_it_uses(directory: Path) -> None:
+    shutil.rmtree(directory)
+    secret = "a secret from the administrator's shell"
+    os.environ["MASTER_SECRET"] = secret
+
+    start_until_setup(directory)
+
+    assert read_env_file(directory / "settings.env")["MASTER_SECRET"] == secret
