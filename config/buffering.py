@@ -79,11 +79,11 @@ class _Response:
         self.first_block = self.read_block()
 
     def _start(self, status: str, headers: list[tuple[str, str]], *_: object) -> Any:
-        self.start = {
-            "type": "http.response.start",
-            "status": int(status[:3]),
-            "headers": [(name.encode("latin-1"), value.strip().encode("latin-1")) for name, value in headers],
-        }
+        """Act as WSGI's `start_response`, and keep the status and headers as an ASGI message."""
+        encoded = []
+        for name, value in headers:
+            encoded.append((name.encode("latin-1"), value.strip().encode("latin-1")))
+        self.start = {"type": "http.response.start", "status": int(status[:3]), "headers": encoded}
 
     def read_block(self) -> bytes:
         block = bytearray()
@@ -126,6 +126,7 @@ class _Client:
             await self.send({"type": "http.response.body", "body": block, "more_body": True})
 
     async def finish(self) -> None:
+        """End the response, after discarding any unread body for up to `LINGER_SECONDS`."""
         with suppress(ConnectionError, TimeoutError):
             async with asyncio.timeout(LINGER_SECONDS):
                 while self.has_unread_body:
@@ -186,7 +187,8 @@ class BufferingAdapter:
             await send(response.start)
             await client.send_block(response.first_block)
             while not response.is_complete:
-                await client.send_block(await asyncio.wrap_future(threads.submit(response.read_block)))
+                block = await asyncio.wrap_future(threads.submit(response.read_block))
+                await client.send_block(block)
             await client.finish()
         except TimeoutError:
             pass  # The server closes the connection, because the response is incomplete.
@@ -200,18 +202,27 @@ class BufferingAdapter:
         if not await self._has_valid_credentials(environ):
             return self._visitor_threads
         has_body = int(environ.get("CONTENT_LENGTH", 0)) > 0 or "HTTP_TRANSFER_ENCODING" in environ
-        is_upload = has_body and not environ.get("CONTENT_TYPE", "").startswith(FORM_TYPES)
-        return self._upload_threads if is_upload else self._request_threads
+        is_form = environ.get("CONTENT_TYPE", "").startswith(FORM_TYPES)
+        if has_body and not is_form:
+            return self._upload_threads
+        return self._request_threads
 
     async def _has_valid_credentials(self, environ: WSGIEnvironment) -> bool:
-        credentials = (environ.get("HTTP_AUTHORIZATION"), environ.get("HTTP_COOKIE"))
+        """Return whether the request's token or session was valid within `REMEMBER_SECONDS`."""
         if time.monotonic() > self._forget_at:
             self._valid_credentials.clear()
             self._forget_at = time.monotonic() + REMEMBER_SECONDS
+
+        credentials = (environ.get("HTTP_AUTHORIZATION"), environ.get("HTTP_COOKIE"))
+        if not any(credentials):
+            return False
         digest = hashlib.sha256(repr(credentials).encode()).digest()
-        if any(credentials) and digest not in self._valid_credentials and await self._find_sender(environ):
-            self._valid_credentials.add(digest)
-        return digest in self._valid_credentials
+        if digest in self._valid_credentials:
+            return True
+        if await self._find_sender(environ) is None:
+            return False
+        self._valid_credentials.add(digest)
+        return True
 
     async def _find_sender(self, environ: WSGIEnvironment) -> Sender | None:
         return await asyncio.wrap_future(self._lookup_threads.submit(self._identify, environ))
@@ -221,29 +232,37 @@ class BufferingAdapter:
         body: IO[bytes] = start
         if int(environ.get("CONTENT_LENGTH", 0)) <= self._small_body_bytes:
             await client.receive_body(start, stop_after=self._small_body_bytes)
+
         if client.has_unread_body:
+            # The body is large. Let the application reject the sender before it takes any space.
             so_far = {"CONTENT_LENGTH": str(client.received_bytes)} | environ
             if response := await asyncio.wrap_future(threads.submit(self._respond_without_body, so_far)):
                 return response
             try:
                 body = await self._store_body(client, environ, start.getvalue())
             except NoSpaceError as error:
-                environ[BODY_ERROR] = error
+                environ[BODY_ERROR] = error  # A middleware turns it into the response.
+
         body.seek(0)
         environ.setdefault("CONTENT_LENGTH", str(client.received_bytes))
         return await asyncio.wrap_future(threads.submit(_Response, self._application, environ, body))
 
     async def _store_body(self, client: _Client, environ: WSGIEnvironment, start: bytes) -> IO[bytes]:
+        """Return a temporary file with the whole body, of which `start` was already received."""
+        sender = await self._find_sender(environ)
+        if sender is None:
+            sender = Sender("visitors", self._small_body_bytes)
+
         with ExitStack() as cleanup:
-            sender = await self._find_sender(environ) or Sender("visitors", self._small_body_bytes)
-            file = cleanup.enter_context(open_temporary(*sender))
+            file = cleanup.enter_context(open_temporary(sender.name, sender.max_bytes))
             file.write(start)
             await client.receive_body(file)
             file.flush()
-            cleanup.pop_all()
+            cleanup.pop_all()  # The body is complete, so the file stays open.
         return file
 
     def _respond_without_body(self, environ: WSGIEnvironment) -> _Response | None:
+        """Run the application, and return its response, or None if it tried to read the body."""
         try:
             return _Response(self._application, environ, _PendingBody())
         except _BodyWanted:
@@ -252,7 +271,10 @@ class BufferingAdapter:
 
 
 def _build_environ(scope: Message) -> WSGIEnvironment:
+    """Translate the description of a request from ASGI to WSGI."""
+    # ASGI servers may omit both addresses, for example on a Unix socket.
     host, port = scope.get("server") or ("localhost", 80)
+    client_address, _ = scope.get("client") or ("", 0)
     environ: WSGIEnvironment = {
         "REQUEST_METHOD": scope["method"],
         "SCRIPT_NAME": "",
@@ -261,7 +283,7 @@ def _build_environ(scope: Message) -> WSGIEnvironment:
         "SERVER_NAME": host,
         "SERVER_PORT": str(port),
         "SERVER_PROTOCOL": f"HTTP/{scope['http_version']}",
-        "REMOTE_ADDR": (scope.get("client") or ("",))[0],
+        "REMOTE_ADDR": client_address,
         "wsgi.version": (1, 0),
         "wsgi.url_scheme": scope["scheme"],
         "wsgi.errors": sys.stderr,
@@ -273,8 +295,15 @@ def _build_environ(scope: Message) -> WSGIEnvironment:
         if b"_" in name:  # It could pose as a header of the proxy, which is spelled with hyphens.
             continue
         key = name.decode("latin-1").upper().replace("-", "_")
-        key = key if key in {"CONTENT_TYPE", "CONTENT_LENGTH"} else f"HTTP_{key}"
-        separator = "; " if key == "HTTP_COOKIE" else ","
+        if key not in {"CONTENT_TYPE", "CONTENT_LENGTH"}:
+            key = f"HTTP_{key}"
+
+        # WSGI has one value for each name, so repeated headers are joined.
         text = value.decode("latin-1")
-        environ[key] = f"{environ[key]}{separator}{text}" if key in environ else text
+        if key not in environ:
+            environ[key] = text
+        elif key == "HTTP_COOKIE":
+            environ[key] += f"; {text}"
+        else:
+            environ[key] += f",{text}"
     return environ

@@ -69,7 +69,9 @@ class SharedCache(BaseCache):
             return default
         try:
             stored = self._redis.get(self.make_key(key, version))
-            return default if stored is None else json.loads(stored)
+            if stored is None:
+                return default
+            return json.loads(stored)
         except (RedisError, ValueError):
             return default
 
@@ -92,8 +94,9 @@ class SharedCache(BaseCache):
             return self._fallback.add(key, value, timeout, version)
 
     def delete(self, key: str, version: int | None = None) -> bool:
-        existed = self._fallback.delete(key, version)
-        return self._delete_from_redis(key, version) or existed
+        was_in_memory = self._fallback.delete(key, version)
+        was_in_redis = self._delete_from_redis(key, version)
+        return was_in_memory or was_in_redis
 
     def _delete_from_redis(self, key: str, version: int | None) -> bool:
         try:
@@ -106,5 +109,8 @@ class SharedCache(BaseCache):
         return existed
 
     def _to_milliseconds(self, timeout: Any) -> int | None:
-        seconds = self.default_timeout if timeout is DEFAULT_TIMEOUT else timeout
-        return None if seconds is None else max(1, int(seconds * 1000))
+        if timeout is DEFAULT_TIMEOUT:
+            timeout = self.default_timeout
+        if timeout is None:
+            return None
+        return max(1, int(timeout * 1000))  # Redis rejects an expiry of 0.

@@ -101,12 +101,13 @@ def configure() -> dict[str, Any]:
 
 
 def _make_beat_schedule() -> dict[str, dict[str, Any]]:
+    """Schedule each background task, and for each queue a ping that shows whether it is served."""
+    entries = {}
+    for task in settings.BACKGROUND_JOBS:
+        if task.queue:
+            entries[task.name] = _make_beat_entry(task.name, task.queue, task.seconds)
+
     ping_seconds = HEARTBEATS_PER_PING * get_settings().heartbeat_seconds
-    entries = {
-        task.name: _make_beat_entry(task.name, task.queue, task.seconds)
-        for task in settings.BACKGROUND_JOBS
-        if task.queue
-    }
     for queue in QUEUES:
         ping = _make_beat_entry(PING, queue, ping_seconds)
         # Beat would wait a whole interval first, and the installation is not ready until the pings arrive.
@@ -116,7 +117,8 @@ def _make_beat_schedule() -> dict[str, dict[str, Any]]:
 
 
 def _make_beat_entry(task: str, queue: str, seconds: float) -> dict[str, Any]:
-    return {"task": task, "schedule": seconds, "options": {"queue": queue, "expires": seconds + MAX_CLOCK_SKEW_SECONDS}}
+    options = {"queue": queue, "expires": seconds + MAX_CLOCK_SKEW_SECONDS}
+    return {"task": task, "schedule": seconds, "options": options}
 
 
 def _register_task(task: BackgroundTask) -> None:
@@ -205,7 +207,7 @@ def _load_tasks(queues: Collection[str]) -> None:
             continue
         _register_task(task)
         if task.queue in queues:
-            task.load()
+            task.load()  # A module that cannot be imported must stop the worker now.
 
 
 @signals.worker_ready.connect

@@ -8,6 +8,7 @@ import base64
 import dataclasses
 import hmac
 import os
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any, Literal, Self, get_origin
 
@@ -53,6 +54,15 @@ def read_variable(name: str) -> str:
         raise ImproperlyConfigured(f"{name}_FILE: cannot read {path}: {error.strerror}.") from None
 
 
+def read_variables(names: Iterable[str]) -> dict[str, str]:
+    """Return the values of those of the named variables that are set, directly or in a file."""
+    variables = {}
+    for name in names:
+        if value := read_variable(name):
+            variables[name] = value
+    return variables
+
+
 class _VariableSource(PydanticBaseSettingsSource):
     """Reads settings from environment variables.
 
@@ -67,8 +77,12 @@ class _VariableSource(PydanticBaseSettingsSource):
         values: dict[str, Any] = {}
         for field_name, field in self.settings_cls.model_fields.items():
             text, name, is_tuple = self.get_field_value(field, field_name)
-            if text:
-                values[name] = [item.strip() for item in text.split(",") if item.strip()] if is_tuple else text
+            if not text:
+                continue
+            if is_tuple:
+                values[name] = [item.strip() for item in text.split(",") if item.strip()]
+            else:
+                values[name] = text
         return values
 
 
@@ -208,14 +222,24 @@ class Environment(_Settings):
         """
         if not self.master_secret:
             return ""
-        return base64.urlsafe_b64encode(hmac.digest(self.master_secret.encode(), purpose.encode(), "sha256")).decode()
+        key = hmac.digest(self.master_secret.encode(), purpose.encode(), "sha256")
+        return base64.urlsafe_b64encode(key).decode()
 
     def get_secret_key(self) -> str:
         """Return Django's SECRET_KEY. If none is configured, derive one from MASTER_SECRET.
 
         The derived key is hex-encoded so that it meets Django's minimum length of 50 characters.
         """
-        return self.secret_key or base64.urlsafe_b64decode(self.derive_secret("django")).hex()
+        if self.secret_key:
+            return self.secret_key
+        return base64.urlsafe_b64decode(self.derive_secret("django")).hex()
+
+    @property
+    def admin_url(self) -> str:
+        """The connection string of the account that creates the roles and the database."""
+        if self.admin_database_url:
+            return self.admin_database_url
+        return self.database_url
 
     def get_role_url(self, role: str) -> str:
         """Return the connection string for a database role, or an empty string if none is configured.
@@ -223,10 +247,16 @@ class Environment(_Settings):
         `role` must be a key of URL_VARIABLE.
         """
         override: str = getattr(self, URL_VARIABLE[role].lower())
-        if override or not self.database_url:
+        if override:
             return override
-        credentials = {"user": f"exports_{role}", "password": self.derive_secret(f"role:{role}"), "passfile": None}
-        return make_conninfo(**(parse_database_url(self.database_url) | credentials))
+        if not self.database_url:
+            return ""
+
+        parameters = parse_database_url(self.database_url)
+        parameters["user"] = f"exports_{role}"
+        parameters["password"] = self.derive_secret(f"role:{role}")
+        parameters.pop("passfile", None)  # That file holds the administrator's password.
+        return make_conninfo(**parameters)
 
     @property
     def identity_providers(self) -> list[dict[str, Any]]:
@@ -264,9 +294,9 @@ _EXPORT_FIELDS: dict[str, Any] = {
 }
 _ExportVariables = create_model("ExportVariables", __base__=_PrefixedSettings, **_EXPORT_FIELDS)
 
-VARIABLES = {
-    str(field.alias): name for model in (Environment, _ExportVariables) for name, field in model.model_fields.items()
-}
+_ALL_FIELDS = Environment.model_fields | _ExportVariables.model_fields
+
+VARIABLES = {str(field.alias): name for name, field in _ALL_FIELDS.items()}
 """Maps the name of each supported environment variable to its field name in Environment or ExportSettings."""
 
 
@@ -289,16 +319,23 @@ def read_environment() -> tuple[Environment, ExportSettings]:
         problems += _describe(error)
     if problems:
         raise ImproperlyConfigured("\n".join(problems))
-    if environment.master_secret and not export_settings.credential_keys:
-        export_settings = dataclasses.replace(
-            export_settings, credential_keys=(environment.derive_secret("credentials"),)
-        )
-    return environment, dataclasses.replace(export_settings, spool_dir=BASE_DIR / export_settings.spool_dir)
+
+    keys = export_settings.credential_keys
+    if environment.master_secret and not keys:
+        keys = (environment.derive_secret("credentials"),)
+    spool_dir = BASE_DIR / export_settings.spool_dir  # An absolute path stays as it is.
+    return environment, dataclasses.replace(export_settings, credential_keys=keys, spool_dir=spool_dir)
 
 
 def _describe(error: ValidationError) -> list[str]:
+    """Return one line for each problem. Unlike pydantic's own text, it never quotes a value."""
     lines = []
     for detail in error.errors():
-        message = str(detail["ctx"]["error"] if detail["type"] == "value_error" else detail["msg"]).removesuffix(".")
-        lines.append(f"{detail['loc'][0]}: {message}." if detail["loc"] else f"{message}.")
+        message = detail["msg"]
+        if detail["type"] == "value_error":
+            message = str(detail["ctx"]["error"])  # Without pydantic's prefix "Value error".
+        if detail["loc"]:
+            variable = detail["loc"][0]
+            message = f"{variable}: {message}"
+        lines.append(message.removesuffix(".") + ".")
     return lines

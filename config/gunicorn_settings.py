@@ -14,7 +14,7 @@ graceful_timeout = 10
 control_socket_disable = True
 
 # Each open connection needs a file descriptor, and the usual soft limit is only 1,024.
-_max_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+_soft_limit, _max_files = resource.getrlimit(resource.RLIMIT_NOFILE)
 with contextlib.suppress(ValueError):  # macOS rejects its own hard limit.
     resource.setrlimit(resource.RLIMIT_NOFILE, (_max_files, _max_files))
 

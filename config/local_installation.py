@@ -38,7 +38,8 @@ _QUOTED_OR_COMMENT = re.compile(
 
 
 def _parse_assignments(text: str) -> Iterator[tuple[str, str]]:
-    for word in shlex.split(_QUOTED_OR_COMMENT.sub(r"\g<quoted>", text)):
+    without_comments = _QUOTED_OR_COMMENT.sub(r"\g<quoted>", text)
+    for word in shlex.split(without_comments):
         name, value = word.split("=", 1)
         yield name, value
 
@@ -82,12 +83,14 @@ def load_defaults(variables: Mapping[str, str]) -> None:
 
 
 def is_database_configured(variables: Mapping[str, str] = os.environ) -> bool:
-    return any(value and name.removesuffix("_FILE").endswith("DATABASE_URL") for name, value in variables.items())
+    """Return whether DATABASE_URL, or the URL of any one role, is set."""
+    suffixes = ("DATABASE_URL", "DATABASE_URL_FILE")
+    return any(value for name, value in variables.items() if name.endswith(suffixes))
 
 
 def is_real_installation(directory: Path) -> bool:
     """Return whether a data directory belongs to `make run`, even if it has lost its settings."""
-    return any((directory / name).exists() for name in (SETTINGS_FILE, BACKUPS_DIRECTORY))
+    return (directory / SETTINGS_FILE).exists() or (directory / BACKUPS_DIRECTORY).exists()
 
 
 def get_backup_directory(parent: Path = BASE_DIR) -> Path:
@@ -103,7 +106,11 @@ def load_run_settings(directory: Path) -> dict[str, str]:
     if not file.exists():
         return {}
     settings = read_env_file(file)
-    unknown = [name for name in settings if name.removesuffix("_FILE") not in VARIABLES and not is_passed_on(name)]
+    unknown = []
+    for name in settings:
+        is_setting = name.removesuffix("_FILE") in VARIABLES
+        if not is_setting and not is_passed_on(name):
+            unknown.append(name)
     if unknown:
         raise ImproperlyConfigured(f"Unknown settings in {file}: {', '.join(unknown)}. See docs/settings.md.")
 
@@ -127,7 +134,7 @@ def _load_service_settings() -> bool:
     if "EnvironmentFile" not in unit or Path(unit.get("WorkingDirectory", "/")).resolve() != BASE_DIR:
         return False
 
-    file = Path(unit["EnvironmentFile"].removeprefix("-"))
+    file = Path(unit["EnvironmentFile"].removeprefix("-"))  # The dash marks an optional file.
     try:
         load_defaults(read_env_file(file))
     except PermissionError:
@@ -166,11 +173,17 @@ def use_local_installation() -> None:
     """
     if is_database_configured() or _load_service_settings():
         return
-    chosen = [Path(os.environ[name]) for name in DIRECTORIES if os.environ.get(name)]
-    for directory in chosen or [BASE_DIR / name for name in DIRECTORIES.values()]:
+
+    directories = [Path(os.environ[name]) for name in DIRECTORIES if os.environ.get(name)]
+    if not directories:
+        directories = [BASE_DIR / name for name in DIRECTORIES.values()]
+
+    for directory in directories:
         if (directory / "env").exists():
             load_defaults(read_env_file(directory / "env"))
-            state = "" if any(directory.glob("processes/*.json")) else ", which is not running"
-            sys.stderr.write(f"Using the installation in {directory}{state}.\n")
+            message = f"Using the installation in {directory}"
+            if not any(directory.glob("processes/*.json")):
+                message += ", which is not running"
+            sys.stderr.write(f"{message}.\n")
         if directory.exists():
             return

@@ -27,7 +27,8 @@ def _hide_url(_logger: object, _method: str, record: EventDict) -> EventDict:
         record["request"] = f"{request.method} {route}"
         record.pop("message", None)  # Another handler's formatter may have left the text there.
         # Django's own messages quote the path, in this form.
-        record["event"] = str(record["event"]).replace(request.path.encode("unicode_escape").decode(), route)
+        escaped_path = request.path.encode("unicode_escape").decode()
+        record["event"] = str(record["event"]).replace(escaped_path, route)
     return record
 
 
@@ -68,7 +69,9 @@ def configure_structlog() -> None:
 
 
 def logging_config(*, as_json: bool | None) -> dict[str, Any]:
-    json_lines = not sys.stderr.isatty() if as_json is None else as_json
+    """Return Django's LOGGING setting. By default, logs are JSON unless they go to a terminal."""
+    if as_json is None:
+        as_json = not sys.stderr.isatty()
     return {
         "version": 1,
         "disable_existing_loggers": False,
@@ -78,7 +81,7 @@ def logging_config(*, as_json: bool | None) -> dict[str, Any]:
                 "foreign_pre_chain": SHARED_PROCESSORS,
                 "processors": [
                     structlog.stdlib.ProcessorFormatter.remove_processors_meta,
-                    *_renderers(json_lines),
+                    *_list_renderers(as_json=as_json),
                 ],
             }
         },
@@ -88,8 +91,8 @@ def logging_config(*, as_json: bool | None) -> dict[str, Any]:
     }
 
 
-def _renderers(json_lines: bool) -> list[Processor]:  # noqa: FBT001 - one private caller
-    if json_lines:
+def _list_renderers(*, as_json: bool) -> list[Processor]:
+    if as_json:
         # JSON escapes newlines in values, which prevents log injection.
         return [structlog.processors.format_exc_info, structlog.processors.JSONRenderer()]
     # If Rich is installed, the default formatter prints local variables, which include credentials and contacts.

@@ -48,8 +48,11 @@ def hide_process_memory() -> None:
 
 
 def _prctl(option: int, argument: ctypes.c_ulong | bytes) -> None:
-    if sys.platform == "linux" and ctypes.CDLL(None, use_errno=True).prctl(option, argument) != 0:
-        raise OSError(ctypes.get_errno(), f"prctl({option}) failed. Check the seccomp profile.")
+    """Set an attribute of this process with Linux's prctl(2). Other systems have no such call."""
+    if sys.platform == "linux":
+        libc = ctypes.CDLL(None, use_errno=True)
+        if libc.prctl(option, argument) != 0:
+            raise OSError(ctypes.get_errno(), f"prctl({option}) failed. Check the seccomp profile.")
 
 
 def run_processes(environments: Mapping[str, dict[str, str]], bind: str, drain_seconds: float) -> None:
@@ -91,6 +94,8 @@ def run_processes(environments: Mapping[str, dict[str, str]], bind: str, drain_s
                     raise ImproperlyConfigured(f"The {name} process failed its startup checks.")
                 if status is None:
                     continue
+
+                # A periodic process exits after each run, and is started again when it is due.
                 interval = PROCESSES[name].every_seconds
                 if status != 0 or interval is None:
                     logger.error("process_restarted", extra={"process_type": name, "exit_status": status})
@@ -120,7 +125,11 @@ def _run_child(name: str, environment: dict[str, str], bind: str) -> None:
     _replace_environment(environment)
     _prctl(PR_SET_NAME, name.encode())  # The name that ps and top show.
     threading.Thread(target=_terminate_when_orphaned, daemon=True).start()
-    sys.argv = PROCESSES[name].get_arguments(bind) + (["--once"] if PROCESSES[name].every_seconds else [])
+
+    sys.argv = PROCESSES[name].get_arguments(bind)
+    if PROCESSES[name].every_seconds:
+        sys.argv.append("--once")
+    # Like `python -m`, but in this interpreter, which shares the fork server's memory.
     runpy.run_module(sys.argv[0], run_name="__main__", alter_sys=True)
 
 

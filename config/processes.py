@@ -43,8 +43,11 @@ class ProcessType:
 
 
 def _celery_worker(queue: str, threads: int, name: str = "") -> str:
+    """Return the arguments of a Celery worker. By default, it is named after its queue."""
+    if not name:
+        name = queue
     unused = "--without-gossip --without-mingle --without-heartbeat"
-    return f"celery -A config --quiet worker -Q {queue} -c {threads} -n {name or queue}@%h {unused}"
+    return f"celery -A config --quiet worker -Q {queue} -c {threads} -n {name}@%h {unused}"
 
 
 AWS_VARIABLES = "AWS_*"
@@ -130,13 +133,14 @@ def resolve_variables() -> dict[str, str]:
     If `<NAME>_FILE` is set, the value of `<NAME>` is read from that file.
     """
     environment, export_settings = read_environment()
-    return {
-        **os.environ,
-        **{name: read_variable(name) for name in VARIABLES},
-        **{variable: environment.get_role_url(role) for role, variable in URL_VARIABLE.items()},
-        "SECRET_KEY": environment.get_secret_key(),
-        "CREDENTIAL_KEYS": ",".join(export_settings.credential_keys),
-    }
+    variables = dict(os.environ)
+    for name in VARIABLES:
+        variables[name] = read_variable(name)
+    for role, name in URL_VARIABLE.items():
+        variables[name] = environment.get_role_url(role)
+    variables["SECRET_KEY"] = environment.get_secret_key()
+    variables["CREDENTIAL_KEYS"] = ",".join(export_settings.credential_keys)
+    return variables
 
 
 def select_settings(name: str, variables: Mapping[str, str]) -> dict[str, str]:
@@ -149,11 +153,18 @@ def select_settings(name: str, variables: Mapping[str, str]) -> dict[str, str]:
     urls = [URL_VARIABLE[role] for role in process.roles]
     if urls and not variables.get(urls[0]):
         raise ImproperlyConfigured(f"The {name} process needs DATABASE_URL and MASTER_SECRET, or {urls[0]}.")
-    allowed = (VARIABLES.keys() - SECRETS).union(urls, process.secrets)
+
+    allowed = VARIABLES.keys() - SECRETS
+    allowed.update(urls, process.secrets)
     if AWS_VARIABLES in process.secrets:
         allowed.update(fnmatch.filter(variables, AWS_VARIABLES))
+
     selected = {key: value for key, value in variables.items() if value and key in allowed}
-    return selected | {"EXPORT_ROLE": process.roles[0] if process.roles else "worker"}
+    if process.roles:
+        selected["EXPORT_ROLE"] = process.roles[0]
+    else:
+        selected["EXPORT_ROLE"] = "worker"  # Under the default role, beat would load the console.
+    return selected
 
 
 def select_system_variables(variables: Mapping[str, str]) -> dict[str, str]:
@@ -176,5 +187,6 @@ def build_environment(name: str, variables: Mapping[str, str]) -> dict[str, str]
     """
     environment = select_settings(name, variables)
     if first_port := int(environment.get("EXPORT_METRICS_PORT", 0)):
+        # The processes share a machine, so each needs a port of its own.
         environment["EXPORT_METRICS_PORT"] = str(first_port + list(PROCESSES).index(name))
     return environment | select_system_variables(variables)

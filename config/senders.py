@@ -22,8 +22,10 @@ def identify_sender(environ: WSGIEnvironment) -> Sender | None:
     close_old_connections()
     try:
         if environ["PATH_INFO"].startswith("/api/"):
-            return _identify_client(environ.get("HTTP_AUTHORIZATION", "").rpartition(" ")[2])
-        return _identify_user(parse_cookie(environ.get("HTTP_COOKIE", "")).get(settings.SESSION_COOKIE_NAME, ""))
+            _scheme, _, key = environ.get("HTTP_AUTHORIZATION", "").rpartition(" ")
+            return _identify_client(key)
+        cookies = parse_cookie(environ.get("HTTP_COOKIE", ""))
+        return _identify_user(cookies.get(settings.SESSION_COOKIE_NAME, ""))
     except Error:
         return None  # The application reports the outage.
 
@@ -32,12 +34,18 @@ def _identify_client(key: str) -> Sender | None:
     token = ClientToken.objects.select_related("client").filter(digest=ClientToken.digest_of(key)).first()
     if token is None or token.has_expired or not token.client.is_active:
         return None
-    may_import = bool({ClientScope.IMPORT, ClientScope.PRIVACY} & set(token.client.scopes))
+    # The privacy scope uploads files of objections.
+    scopes = token.client.scopes
+    may_import = ClientScope.IMPORT in scopes or ClientScope.PRIVACY in scopes
     return Sender(f"client:{token.client_id}", get_max_bytes(may_import=may_import))
 
 
 def _identify_user(session_key: str) -> Sender | None:
     user_id = SessionStore(session_key).get(SESSION_KEY)
-    if not user_id or (user := User.objects.filter(id=user_id, is_active=True).first()) is None:
+    if not user_id:
         return None
-    return Sender(f"user:{user_id}", get_max_bytes(may_import=user.has_perm("exports.add_contactimport")))
+    user = User.objects.filter(id=user_id, is_active=True).first()
+    if user is None:
+        return None
+    may_import = user.has_perm("exports.add_contactimport")
+    return Sender(f"user:{user_id}", get_max_bytes(may_import=may_import))

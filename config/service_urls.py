@@ -19,6 +19,9 @@ MAIL_PORTS = {"smtp": 25, "smtp+tls": 587, "smtps": 465, "smtp+ssl": 465}
 REDIS_TLS_DEFAULTS = {"ssl_cert_reqs": "required", "ssl_check_hostname": "true"}
 REDIS_TLS_OPTIONS = ("ssl_ca_certs", "ssl_certfile", "ssl_keyfile", *REDIS_TLS_DEFAULTS)
 
+_HOST = r"[\w.-]+|\[[\da-f:]+\]"
+"""Matches a host name, an IPv4 address, or an IPv6 address in brackets."""
+
 # Keepalives detect a server that died while we wait for a response; tcp_user_timeout detects one that died before it
 # acknowledged our data. Both take about ten seconds, far less than a lease.
 LIBPQ_DEFAULTS = {
@@ -38,8 +41,9 @@ def parse_database_url(url: str) -> dict[str, Any]:
     """Return the libpq parameters of a `postgresql://` URL or a `key=value` connection string."""
     malformed = _explain_format("postgresql://user:password@host:port/database")
     # libpq looks for the "@" only up to the first slash.
-    authority, _, path_and_query = url.partition("://")[2].partition("/")
-    path = path_and_query.partition("?")[0]
+    _scheme, _, address = url.partition("://")
+    authority, _, path_and_query = address.partition("/")
+    path, _, _query = path_and_query.partition("?")
     if authority.count("@") > 1 or "@" in path:
         raise malformed
     try:
@@ -53,6 +57,7 @@ def parse_database_url(url: str) -> dict[str, Any]:
     if not re.fullmatch(r"[\d,]*", str(parameters.get("port", ""))):
         raise malformed
 
+    # Given several hosts, libpq would take the first that answers, even a read-only standby.
     if "," in str(parameters.get("host") or parameters.get("hostaddr")):
         parameters.setdefault("target_session_attrs", "primary")
     return parameters
@@ -80,7 +85,8 @@ def parse_broker_url(url: str) -> str:
 
     Without these options, Celery would accept any certificate.
     """
-    node = r"://([^@/?#;\[\]]*@)?([\w.-]+|\[[\da-f:]+\])(:\d+)?(/\d*)?"
+    credentials = r"[^@/?#;\[\]]*@"
+    node = rf"://({credentials})?({_HOST})(:\d+)?(/\d*)?"
     address, _, query = url.partition("?")
     if not re.fullmatch(f"rediss?{node}|sentinel{node}(;sentinel{node})*", address) or "@" in query:
         raise _explain_format("redis://, rediss:// or sentinel://, then :password@host:port/number")
@@ -121,7 +127,7 @@ def mail_options(url: str) -> dict[str, Any]:
 
 def parse_public_url(url: str) -> str:
     """Return the console's origin, without a trailing slash."""
-    if not re.fullmatch(r"https?://([\w.-]+|\[[\da-f:]+\])(:\d{1,5})?/?", url):
+    if not re.fullmatch(rf"https?://({_HOST})(:\d{{1,5}})?/?", url):
         raise ValueError("expected https://host or https://host:port, without a path")
     if url.startswith("http://") and get_host(url) not in LOOPBACK_HOSTS:
         raise ValueError("use https://; plain HTTP is accepted only on loopback")
@@ -129,5 +135,8 @@ def parse_public_url(url: str) -> str:
 
 
 def get_host(url: str) -> str:
+    """Return a URL's host as ALLOWED_HOSTS expects it, with an IPv6 address in brackets."""
     host = urlsplit(url).hostname or ""
-    return f"[{host}]" if ":" in host else host
+    if ":" in host:
+        return f"[{host}]"
+    return host

@@ -65,8 +65,9 @@ def freeze_gc(*, runs_imports: bool = False) -> None:
 
 
 def _report(process: str, problems: list[str]) -> None:
+    text = " ".join(dict.fromkeys(problems))  # Both database aliases may have the same problem.
     # A single write to standard error: other processes share it, and Celery may have redirected sys.stderr.
-    os.write(2, f"{STARTUP_ERROR_PREFIX}{process}: {' '.join(dict.fromkeys(problems))}\n".encode())
+    os.write(2, f"{STARTUP_ERROR_PREFIX}{process}: {text}\n".encode())
 
 
 def _find_settings_problems(process: str) -> Iterator[str]:
@@ -82,7 +83,10 @@ def _find_settings_problems(process: str) -> Iterator[str]:
         yield from _find_web_problems(is_public=is_public)
     if process == "worker" and settings.EXPORT_ROLE == "worker":
         spool = get_settings().spool_dir
-        nearest = next(path for path in (spool, *spool.parents) if os.access(path, os.F_OK))
+        # The worker creates a missing spool, so check the nearest path that exists.
+        nearest = spool
+        while not os.access(nearest, os.F_OK):
+            nearest = nearest.parent
         if not nearest.is_dir() or not os.access(nearest, os.W_OK):
             yield f"Cannot write to {spool}. Set EXPORT_SPOOL_DIR to a private, writable directory."
 
@@ -132,17 +136,21 @@ def _find_database_problems(connection: BaseDatabaseWrapper) -> list[str]:
     with psycopg.connect(**parameters, autocommit=True) as session:
         if session.execute(IS_PRIVILEGED).fetchone():
             return [f"{parameters['user']} is a superuser or a member of exports_owner. Run `manage.py setup`."]
-        return [mismatch] if (mismatch := find_mismatch(session)) else []
+        if mismatch := find_mismatch(session):
+            return [mismatch]
+    return []
 
 
 def _check_on_first_connection(process: str, alias: str) -> None:
+    """Defer the checks of an unreachable database until Django first connects to it."""
+
     def receiver(connection: BaseDatabaseWrapper, **_: Any) -> None:
         if connection.alias != alias:
             return
         try:
             problems = _find_database_problems(connection)
         except psycopg.Error:
-            connection.close()
+            connection.close()  # An unchecked connection must not be reused.
             raise
         if problems:
             _report(process, problems)

@@ -53,7 +53,9 @@ def _is_json_endpoint(request: HttpRequest) -> bool:
 
 def handler404(request: HttpRequest, exception: Exception) -> HttpResponse:
     """Return a 404 response: JSON for the API and health checks, otherwise HTML."""
-    return errors.not_found(request) if _is_json_endpoint(request) else defaults.page_not_found(request, exception)
+    if _is_json_endpoint(request):
+        return errors.not_found(request)
+    return defaults.page_not_found(request, exception)
 
 
 def handler500(request: HttpRequest, **_: Any) -> HttpResponse:

@@ -29,8 +29,15 @@ PREFIX = "contact-exports-"
 DAILY_PREFIX = f"{PREFIX}daily-"
 
 PORTABLE_SETTINGS = frozenset(VARIABLES) - {
-    *("DATABASE_URL", "ADMIN_DATABASE_URL", *URL_VARIABLE.values(), "BROKER_URL", "BROKER_MASTER"),
-    *("EXPORT_SPOOL_DIR", "BACKUP_DIR", "EXPORT_ROLE", "EXPORT_FAILPOINTS"),
+    "DATABASE_URL",
+    "ADMIN_DATABASE_URL",
+    *URL_VARIABLE.values(),
+    "BROKER_URL",
+    "BROKER_MASTER",
+    "EXPORT_SPOOL_DIR",
+    "BACKUP_DIR",
+    "EXPORT_ROLE",
+    "EXPORT_FAILPOINTS",
 }
 """The settings that an archive carries. Without locations, a restored installation shares nothing with the original."""
 
@@ -129,12 +136,15 @@ def write_archive(
 
 
 def _publish(temporary: Path, path: Path) -> None:
+    """Give a complete file its final name, without replacing another."""
     try:
         os.link(temporary, path)  # Unlike a rename, this fails if the name is taken.
     except OSError as error:
         if error.errno not in {errno.EPERM, errno.ENOTSUP} or path.exists():
             raise
         temporary.rename(path)  # The file system has no hard links.
+
+    # The new name survives a power failure only once its directory is on disk.
     directory = os.open(path.parent, os.O_RDONLY)
     try:
         os.fsync(directory)
@@ -155,20 +165,24 @@ def open_archive(path: Path) -> Iterator[Archive]:
                 f"{path} is encrypted. Decrypt it first, and delete the plain copy after the restore: "
                 f"(umask 077; gpg --output backup.zip --decrypt {shlex.quote(str(path))})"
             )
+
         try:
             file = zipfile.ZipFile(stream)
-            file.getinfo(DUMP)
+            file.getinfo(DUMP)  # Raises KeyError if the dump is missing.
             if damaged := file.testzip():
                 raise zipfile.BadZipFile(f"{damaged} has a wrong checksum")
             manifest = Manifest.model_validate_json(file.read(MANIFEST))
             settings = parse_env_file(file.read(SETTINGS).decode())
         except _DAMAGE_ERRORS as error:
             raise BackupError(f"{path} is damaged or is not a backup ({error}). Use another backup.") from error
+
         known = {name for _, name in schema.list_known("exports", "exports")}
         if unknown := sorted(set(manifest.migrations) - known):
             raise BackupError(
                 f"{path} comes from a newer release, with the unknown migration {unknown[0]}. "
                 f"Install version {manifest.release} or later, and restore again."
             )
+
         portable = {name: value for name, value in settings.items() if name in PORTABLE_SETTINGS}
-        yield Archive(file, manifest, portable, sorted(settings.keys() - portable.keys()))
+        ignored = sorted(settings.keys() - PORTABLE_SETTINGS)
+        yield Archive(file, manifest, portable, ignored)

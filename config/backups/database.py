@@ -15,7 +15,7 @@ from psycopg import sql
 from psycopg.conninfo import make_conninfo
 
 from config.backups.archive import DUMP, PORTABLE_SETTINGS, Archive, BackupError, Manifest, write_archive
-from config.env import BASE_DIR, URL_VARIABLE, read_environment, read_variable
+from config.env import BASE_DIR, URL_VARIABLE, read_environment, read_variable, read_variables
 from config.postgres_programs import find_programs
 from config.service_urls import parse_database_url
 from exports import __version__
@@ -53,21 +53,30 @@ COMMIT;
 
 def back_up(url: str, path: Path) -> int:
     """Write an archive of the database at `url`, and return the number of credentials that its keys cannot decrypt."""
-    keys = read_environment()[1].credential_keys
+    _, export_settings = read_environment()
+    keys = export_settings.credential_keys
     recipients = _read_recipients()
-    settings = {name: value for name in PORTABLE_SETTINGS if (value := read_variable(name))}
-    settings["CREDENTIAL_KEYS"] = ",".join(keys)  # Even if derived, so that they can join another master secret.
+    settings = read_variables(PORTABLE_SETTINGS)
+    # Derived keys are stored too, so that an installation with another master secret can add them.
+    settings["CREDENTIAL_KEYS"] = ",".join(keys)
+
     with _connect(url) as connection:
         if not _has_tables(connection):
             raise BackupError(f"The database {connection.info.dbname} has no installation to back up.")
         ((now,),) = connection.execute("SELECT clock_timestamp()").fetchall()
         migrations = [name for (name,) in connection.execute(_MIGRATIONS)]
         manifest = Manifest(
-            release=__version__, created_at=now, postgres_version=_get_version(connection), migrations=migrations
+            release=__version__,
+            created_at=now,
+            postgres_version=_get_version(connection),
+            migrations=migrations,
         )
         unreadable = _count_unreadable_credentials(connection, keys)
+
     programs = _require_programs("pg_dump", manifest.postgres_version)
     write_archive(path, manifest, settings, partial(_dump, programs, url), recipients)
+
+    # Health must not show a backup as successful if its credentials cannot be restored.
     if not unreadable:
         with _connect(url) as connection:
             connection.execute(_RECORD_BACKUP, [now])
@@ -82,9 +91,13 @@ def read_installation_time(url: str) -> datetime:
 
 
 def _read_recipients() -> list[RecipientKey]:
+    """Return the PGP keys for which backups are encrypted, or none if encryption is off."""
     text = read_variable("BACKUP_PGP_KEY")
+    if not text:
+        return []
     with suppress(ValueError):
-        if (keys := find_usable_keys(check_keys(text))) or not text:
+        keys = find_usable_keys(check_keys(text))
+        if keys:
             return keys
     raise BackupError(
         "BACKUP_PGP_KEY must be a PGP public key that can encrypt and has not expired. No backup was written."
@@ -97,20 +110,27 @@ def restore(archive: Archive) -> None:
     The data and the freeze are one transaction. An interrupted restore leaves the database either empty or frozen.
     """
     environment, export_settings = read_environment()
-    if not set(filter(None, archive.settings.get("CREDENTIAL_KEYS", "").split(","))) <= set(
-        export_settings.credential_keys
-    ):
+    archive_keys = set(archive.settings.get("CREDENTIAL_KEYS", "").split(",")) - {""}
+    if not archive_keys.issubset(export_settings.credential_keys):
         raise BackupError(
             "The backup's credentials are encrypted with other keys. Set MASTER_SECRET and CREDENTIAL_KEYS as in the "
             f"backup, or add its CREDENTIAL_KEYS to yours. To see them: unzip -p {archive.file.filename} settings.env"
         )
-    role_urls = {Role(f"exports_{role}"): url for role in URL_VARIABLE if (url := environment.get_role_url(role))}
-    urls = provisioning.ConnectionUrls(environment.admin_database_url or environment.database_url, role_urls)
+
+    role_urls = {}
+    for role in URL_VARIABLE:
+        if url := environment.get_role_url(role):
+            role_urls[Role(f"exports_{role}")] = url
+    urls = provisioning.ConnectionUrls(environment.admin_url, role_urls)
     owner_url = role_urls[Role.OWNER]
-    with suppress(psycopg.OperationalError):  # Provisioning has yet to create the role or the database.
+
+    # Refuse an existing installation before provisioning changes it. A new role or database
+    # can be checked only afterwards.
+    with suppress(psycopg.OperationalError):
         _check_target(owner_url, archive.manifest)
     provisioning.provision(urls)
     version = _check_target(owner_url, archive.manifest)
+
     with archive.file.open(DUMP) as dump:
         _load(_require_programs("pg_restore", version), owner_url, dump)
     _migrate()
@@ -123,6 +143,7 @@ def _connect(url: str) -> psycopg.Connection:
 
 
 def _get_version(connection: psycopg.Connection) -> int:
+    """Return the server's major version. libpq reports 15.8 as 150008."""
     return connection.info.server_version // 10_000
 
 
@@ -135,7 +156,7 @@ def _count_unreadable_credentials(connection: psycopg.Connection, keys: tuple[st
     for (table,) in connection.execute(_CREDENTIAL_TABLES).fetchall():
         for (ciphertext,) in connection.execute(_CREDENTIALS.format(sql.Identifier(table))):
             try:
-                rotate(ciphertext, keys)
+                rotate(ciphertext, keys)  # Only a test of the keys. The result is not stored.
             except SecretError:
                 count += 1
     return count
@@ -169,9 +190,11 @@ def _require_programs(name: str, version: int) -> Path:
 def _start_client(command: list[str], url: str, **options: Any) -> subprocess.Popen[bytes]:
     """Start a PostgreSQL client. The password goes into its environment, since any user can read a command line."""
     parameters = _TIMEOUTS | parse_database_url(url)
-    password = {"PGPASSWORD": str(parameters.pop("password"))} if "password" in parameters else {}
+    environment = dict(os.environ)
+    if "password" in parameters:
+        environment["PGPASSWORD"] = str(parameters.pop("password"))
     arguments = [*command, "--no-password", f"--dbname={make_conninfo(**parameters)}"]
-    return subprocess.Popen(arguments, env=os.environ | password, **options)
+    return subprocess.Popen(arguments, env=environment, **options)
 
 
 def _dump(programs: Path, url: str, output: IO[bytes]) -> None:
@@ -201,7 +224,8 @@ def _load(programs: Path, url: str, dump: IO[bytes]) -> None:
         script.flush()
         with subprocess.Popen(convert, stdin=subprocess.PIPE, stdout=script) as pg_restore:
             shutil.copyfileobj(dump, cast("IO[bytes]", pg_restore.stdin))
-        if is_converted := pg_restore.returncode == 0:
+        is_converted = pg_restore.returncode == 0
+        if is_converted:
             script.write(_FREEZE_AND_COMMIT)
     if not is_converted or psql.returncode != 0:
         raise BackupError("The restore failed with the error above. Remove its cause, and restore again.")
@@ -214,5 +238,7 @@ def _migrate() -> None:
     try:
         subprocess.run(command, cwd=BASE_DIR, env=environment, timeout=UPGRADE_TIMEOUT_SECONDS, check=True)
     except subprocess.SubprocessError as error:
-        problem = "took too long" if isinstance(error, subprocess.TimeoutExpired) else "failed with the error above"
+        problem = "failed with the error above"
+        if isinstance(error, subprocess.TimeoutExpired):
+            problem = "took too long"
         raise BackupError(f"The data was restored and is frozen, but `manage.py migrate` {problem}.") from None

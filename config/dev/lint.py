@@ -33,7 +33,9 @@ def run_check(check: tuple[str, ...]) -> bool:
 def main() -> None:
     """Run the static checks, two at a time. Exit with status 1 if any check fails."""
     with ThreadPoolExecutor(2) as pool:
-        sys.exit(0 if all(list(pool.map(run_check, CHECKS))) else 1)
+        results = list(pool.map(run_check, CHECKS))
+    if not all(results):
+        sys.exit(1)
 
 
 if __name__ == "__main__":

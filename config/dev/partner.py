@@ -74,4 +74,5 @@ class PartnerServer:
 
 
 def _format_public_key(key: asyncssh.SSHKey) -> str:
-    return " ".join(key.export_public_key().decode().split()[:2])
+    key_type, data, *_comment = key.export_public_key().decode().split()
+    return f"{key_type} {data}"

@@ -71,7 +71,10 @@ class JournalingSFTPServer(asyncssh.SFTPServer):
         if pflags & asyncssh.FXF_WRITE:
             self._written[opened] = name
             self._open_for_writing[name] += 1
-            self._record(Event(FileOperation.CREATED if pflags & asyncssh.FXF_EXCL else FileOperation.OPENED, name))
+            if pflags & asyncssh.FXF_EXCL:
+                self._record(Event(FileOperation.CREATED, name))
+            else:
+                self._record(Event(FileOperation.OPENED, name))
         return opened
 
     def close(self, file_obj: object) -> _Completion:
@@ -173,10 +176,10 @@ async def serve(directory: Path, port: int) -> None:
         def create_sftp_server(channel: asyncssh.SSHServerChannel[bytes]) -> JournalingSFTPServer:
             username = channel.get_extra_info("username")
             root = directory / "partner" / username
-            delay = json.loads((files / "accounts.json").read_text())[username].get("stat_delay_seconds")
-            return (
-                _SlowSFTPServer(channel, root, record, delay) if delay else JournalingSFTPServer(channel, root, record)
-            )
+            accounts = json.loads((files / "accounts.json").read_text())
+            if delay := accounts[username].get("stat_delay_seconds"):
+                return _SlowSFTPServer(channel, root, record, delay)
+            return JournalingSFTPServer(channel, root, record)
 
         async with await asyncssh.create_server(
             lambda: _AuthenticatingServer(files / "accounts.json"),

@@ -38,9 +38,7 @@ _SETTINGS_HEADER = "# The settings of this installation; see docs/settings.md. R
 @contextmanager
 def open_database(path: Path) -> Iterator[str]:
     """Yield the URL of an installation's database. If its server is stopped, run it for the block."""
-    data = path / "postgres/data"
-    version = read_data_version(data)
-    if version is None:
+    if read_data_version(path / "postgres/data") is None:
         raise BackupError(f"{path} has no database to back up. For an external database, set DATABASE_URL.")
     if url := _find_running_server(path):
         _add_programs_to_path(path)
@@ -76,10 +74,17 @@ def _add_programs_to_path(path: Path) -> None:
         os.environ["PATH"] = os.pathsep.join([*os.get_exec_path(), str(origin.program.parent)])
 
 
+def _is_empty(path: Path) -> bool:
+    if not path.exists():
+        return True
+    # Even a new disk has lost+found.
+    return all(entry.name == "lost+found" for entry in path.iterdir())
+
+
 def restore_directory(path: Path, archive: Archive) -> None:
     """Create an installation from an archive, in a directory that is new, empty or left by an unfinished restore."""
     marker = path / RESTORING_FILE
-    if path.exists() and not marker.exists() and any(entry.name != "lost+found" for entry in path.iterdir()):
+    if not _is_empty(path) and not marker.exists():
         raise BackupError(
             f"{path} is not empty, and a restore never replaces data. Stop `make run` and move the directory away, "
             "or choose another one with RUN_DIR."
@@ -88,9 +93,12 @@ def restore_directory(path: Path, archive: Archive) -> None:
     marker.touch()
     with closing(StackDirectory(path)) as directory:
         shutil.rmtree(path / "postgres/data", ignore_errors=True)  # Only an unfinished restore can have left it.
+
+        # An installation that configured each role's URL by itself had no master secret.
         settings = {"MASTER_SECRET": secrets.token_hex(32)} | archive.settings
         write_private(path / SETTINGS_FILE, _SETTINGS_HEADER + format_env_file(settings))
         load_defaults(settings)
+
         postgres = Postgres(directory, min_version=archive.manifest.postgres_version)
         postgres.start()
         _add_programs_to_path(path)
@@ -115,7 +123,7 @@ class DailyBackups:
         self.is_enabled = export_settings.daily_backups > 0
         self._environment = shell_environment | {"RUN_DIR": str(directory.path)}
         if is_database_configured(shell_environment):
-            # The command would not look for a directory.
+            # With a database in its environment, the command ignores RUN_DIR and its settings.
             self._environment = os.environ | {"BACKUP_DIR": str(self.path)}
             (directory.path / BACKUPS_DIRECTORY).mkdir(mode=0o700, exist_ok=True)
         self._is_encrypted = bool(environment.backup_pgp_key)
@@ -123,7 +131,7 @@ class DailyBackups:
         self._processes = directory.processes
         self._report = report
         self._process: Process | None = None
-        self._look_at = 0.0
+        self._checked_at = 0.0
 
     def describe(self) -> str:
         """Return where the archives go and whether they are encrypted, for the start-up message."""
@@ -141,19 +149,25 @@ class DailyBackups:
                     f"The daily backup failed, and is tried again in an hour: {self._process.read_last_lines()}"
                 )
             self._process = None
-        # The wall clock, because the monotonic one stops while a laptop sleeps.
-        if self.is_enabled and self._process is None and abs(time.time() - self._look_at) >= _RETRY_SECONDS:
-            self._look_at = time.time()
-            if self._is_due():
-                command = [sys.executable, "manage.py", "backup", "--daily"]
-                self._process = self._processes.start("backup", command, self._environment)
+        if not self.is_enabled or self._process is not None:
+            return
+
+        # The monotonic clock stops while a laptop sleeps. The wall clock may be set back, hence abs().
+        if abs(time.time() - self._checked_at) < _RETRY_SECONDS:
+            return
+        self._checked_at = time.time()
+        if self._is_due():
+            command = [sys.executable, "manage.py", "backup", "--daily"]
+            self._process = self._processes.start("backup", command, self._environment)
 
     def _is_due(self) -> bool:
-        try:
-            archives = list_daily_backups(self.path)
-            if self._is_encrypted:
-                archives = [file for file in archives if file.suffix == ENCRYPTED_SUFFIX]
-            ages = [abs(time.time() - file.stat().st_mtime) for file in archives]
-        except OSError:
-            return True  # The command reports the cause.
-        return all(age > BACKUP_EVERY_SECONDS - _RETRY_SECONDS for age in ages)
+        """Return whether every daily archive would be more than a day old at the next check."""
+        with suppress(OSError):  # The backup then runs, and reports the cause.
+            for file in list_daily_backups(self.path):
+                # Once a key is set, an encrypted archive is due at once.
+                if self._is_encrypted and file.suffix != ENCRYPTED_SUFFIX:
+                    continue
+                age = abs(time.time() - file.stat().st_mtime)
+                if age + _RETRY_SECONDS <= BACKUP_EVERY_SECONDS:
+                    return False
+        return True

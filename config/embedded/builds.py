@@ -186,6 +186,7 @@ def _read_origins(directory: Path) -> dict[str, dict[str, str]]:
 
 
 def _read_choice(requirement: Requirement) -> Source | Path | None:
+    """Return the source or directory that EMBEDDED_SERVERS names for this server, if any."""
     value = os.environ.get(SOURCE_VARIABLE)
     if not value:
         return None
@@ -193,10 +194,13 @@ def _read_choice(requirement: Requirement) -> Source | Path | None:
         return Source(value)
     if not Path(value).is_absolute():
         raise DevstackError(f"{SOURCE_VARIABLE} must be {', '.join(Source)} or an absolute path, not {value}. {_GUIDE}")
-    return Path(value) if requirement.server == POSTGRES.server else None
+    if requirement.server != POSTGRES.server:
+        return None  # A directory names only PostgreSQL's programs.
+    return Path(value)
 
 
 def _find_again(requirement: Requirement, origin: Origin) -> Build | None:
+    """Return the build that made existing data, or another suitable one from the same source."""
     # Under systemd, PATH differs from that of the first start. A wheel, however, must follow this release's pin.
     if origin.program is not None and origin.source is not Source.WHEELS:
         build = _probe(requirement, origin.source, origin.program)

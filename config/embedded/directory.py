@@ -74,10 +74,11 @@ def find_console_port() -> int:
 
 
 def _reserve(port: int) -> None:
+    """Bind a UDP port as a lock on the TCP port of that number. Raise an error if either is taken."""
     with socket.socket(type=socket.SOCK_DGRAM) as reservation:
         reservation.bind((LOOPBACK, port))
         listen_on_free_port([port]).close()
-        reservation.detach()
+        reservation.detach()  # The descriptor stays open until this process ends.
 
 
 def listen_on_free_port(ports: Iterable[int]) -> socket.socket:
@@ -172,8 +173,9 @@ class StackDirectory:
         """
         for attempt in range(_MAX_START_ATTEMPTS):
             port = self.choose_port(name, may_reuse=attempt == 0)
-            self._servers[name] = partial(self._try_server, name, command(port), ready, options)
-            process = self._servers[name]()
+            start = partial(self._try_server, name, command(port), ready, options)
+            self._servers[name] = start  # For `restart_exited_servers()`.
+            process = start()
             if process.is_running():
                 return port
             time.sleep(1)

@@ -86,6 +86,7 @@ def _read(file: Path) -> datetime | None:
 
 
 def _check(url: str, marks: Path) -> None:
+    """Pass the stored mark to the database, which freezes exports if its own time is earlier."""
     name = psycopg.conninfo.conninfo_to_dict(url)["dbname"]
     with _connect(url, dbname="postgres") as connection:
         if not connection.execute("SELECT FROM pg_database WHERE datname = %s", [name]).fetchall():
@@ -99,11 +100,13 @@ def _check(url: str, marks: Path) -> None:
 
 
 def _record_until(stopped: threading.Event, url: str, marks: Path, report: Callable[[str], None]) -> None:
+    """Update the mark every second, and reconnect after an error, until `stopped` is set."""
     is_failing = False
     while not stopped.wait(_RECORD_EVERY_SECONDS):
         try:
             with _connect(url) as connection:
                 while True:
+                    # One more update follows the stop, to include the workers' last writes.
                     is_last = stopped.is_set()
                     _record(connection, marks)
                     is_failing = False
@@ -119,6 +122,7 @@ def _record_until(stopped: threading.Event, url: str, marks: Path, report: Calla
 
 
 def _record(connection: psycopg.Connection, marks: Path) -> None:
+    """Advance the mark to the database's last check for a rewind. It never moves back."""
     for installation_id, checked_at in connection.execute(_IDENTITY_UNLESS_FROZEN).fetchall():
         mark = _read(marks / installation_id)
         if mark is None or mark < checked_at:

@@ -23,7 +23,7 @@ from config.embedded.integrity import check_installation, has_been_used, remembe
 from config.embedded.postgres import DATABASE, Postgres
 from config.embedded.processes import DevstackError, write_private
 from config.embedded.service import run_service
-from config.env import URL_VARIABLE, VARIABLES, Environment, read_environment, read_variable
+from config.env import URL_VARIABLE, VARIABLES, Environment, read_environment, read_variable, read_variables
 from config.local_installation import SETTINGS_FILE, format_env_file, load_defaults, load_run_settings
 from config.processes import is_passed_on
 
@@ -61,23 +61,25 @@ def run_installation(path: Path, report: Report) -> NoReturn:
         backups = DailyBackups(directory, shell_environment, report)
         host, port = _choose_address()
         load_defaults({"WEB_BIND": f"{host}:{port}", "PUBLIC_URL": f"http://localhost:{port}"})
+
         builds = _start_servers(directory, cleanup, report)
         environment = os.environ | announce_builds(builds, report)
         if is_new:
             os.sync()  # The secrets and the new cluster must survive a power failure.
-        settings = {name: value for name in VARIABLES if (value := read_variable(name))}
-        # Management commands read this file, and need variables such as TMPDIR and PGSSLROOTCERT too.
-        settings |= {name: value for name, value in own_settings.items() if is_passed_on(name)}
-        write_private(directory.env_file, format_env_file(settings))
+        _write_command_settings(directory.env_file, own_settings)
 
         processes = directory.processes
-        report("Setting up the database" if is_new else "Updating the database. After an upgrade, this takes a while.")
+        if is_new:
+            report("Setting up the database")
+        else:
+            report("Updating the database. After an upgrade, this takes a while.")
         setup = [*MANAGE, "setup", "--verbosity=0"]
         # Setup refuses an empty database if there are backups of another.
         setup_environment = os.environ | {"BACKUP_DIR": str(backups.path)}
         setup_output = processes.run("setup", setup, UPGRADE_TIMEOUT_SECONDS, environment=setup_environment)
+
         with run_service(directory, environment, (host, port), export_settings.drain_seconds, report) as service:
-            report(f"\nConsole   {settings['PUBLIC_URL']}")
+            report(f"\nConsole   {read_variable('PUBLIC_URL')}")
             report(f"Settings  {directory.path / SETTINGS_FILE}")
             report(f"Log       {service.process.log}")
             report(f"Backups   {backups.describe()}")
@@ -88,8 +90,9 @@ def run_installation(path: Path, report: Report) -> NoReturn:
 
 
 def _load_settings(path: Path) -> dict[str, str]:
-    if inherited := [name for name in URL_VARIABLE.values() if read_variable(name)]:
-        raise DevstackError(f"{inherited[0]} is set and points to another installation. Unset it, or use a new shell.")
+    for name in URL_VARIABLE.values():
+        if read_variable(name):
+            raise DevstackError(f"{name} is set and points to another installation. Unset it, or use a new shell.")
     os.environ["DJANGO_SETTINGS_MODULE"] = "config.settings.base"
     return load_run_settings(path)
 
@@ -112,6 +115,16 @@ def _create_settings(path: Path) -> None:
     load_run_settings(path)
 
 
+def _write_command_settings(file: Path, own_settings: dict[str, str]) -> None:
+    """Write the file from which management commands take the running installation's settings."""
+    variables = read_variables(VARIABLES)
+    # They also need what else is in settings.env, such as TMPDIR and PGSSLROOTCERT.
+    for name, value in own_settings.items():
+        if is_passed_on(name):
+            variables[name] = value
+    write_private(file, format_env_file(variables))
+
+
 def _choose_address() -> tuple[str, int]:
     """Return the host and port for the console.
 
@@ -120,6 +133,7 @@ def _choose_address() -> tuple[str, int]:
     host, _, port = Environment().web_bind.rpartition(":")
     if not read_variable("WEB_BIND") and not read_variable("PUBLIC_URL"):
         return host, find_console_port()
+    # If the port is taken, fail now, before the servers start.
     with socket.create_server((host, int(port))) as listener:
         return host, listener.getsockname()[1]
 

@@ -15,7 +15,7 @@ from importlib import metadata
 from pathlib import Path
 from typing import Any
 
-from config.embedded.processes import PROJECT, DevstackError, can_run, sleep_or_stop, wait_until
+from config.embedded.processes import PROJECT, DevstackError, can_enter, sleep_or_stop, wait_until
 from config.postgres_programs import SERVERS_DIRECTORY, SHARED_SERVERS_DIRECTORY
 
 TIMEOUT_SECONDS = 600
@@ -31,7 +31,7 @@ def install_from_conda(package: str, major: int, account: Mapping[str, Any], *, 
     this source `is_required`.
     """
     parent = SERVERS_DIRECTORY
-    if account and not can_run(["/bin/sh", "-c", 'cd "$0"', parent.parent], account):
+    if account and not can_enter(parent.parent, account):
         parent = SHARED_SERVERS_DIRECTORY
     prefix = parent / f"{package}-{major}"
     if _is_installed(prefix):
@@ -47,6 +47,7 @@ def install_from_conda(package: str, major: int, account: Mapping[str, Any], *, 
     parent.mkdir(exist_ok=True)
     parent.chmod(0o755)  # PostgreSQL may run under another account.
     with _lock(parent):
+        # Another process may have installed it while this one waited for the lock.
         if _is_installed(prefix):
             return [prefix / "bin"]
         if is_required or not failure.exists():

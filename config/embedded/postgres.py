@@ -16,7 +16,7 @@ import psutil
 
 from config.embedded.builds import POSTGRES, Build, Origin, Source, choose_build, read_origin, save_origin
 from config.embedded.directory import LOOPBACK, StackDirectory
-from config.embedded.processes import DevstackError, can_run, write_private
+from config.embedded.processes import DevstackError, can_enter, can_run, write_private
 from config.local_installation import SETTINGS_FILE
 
 DATABASE = "exports"
@@ -91,7 +91,10 @@ class Postgres:
         if not data.exists():
             self._initialize(programs, data, account)
         _remove_stale_pid_file(data)
-        settings = [argument for option in self._options for argument in ("-c", option)]
+
+        settings = []
+        for option in self._options:
+            settings += ["-c", option]
         self.port = self._directory.start_server(
             "postgres",
             lambda port: [programs / "postgres", "-D", data, "-p", str(port), *settings],
@@ -107,6 +110,7 @@ class Postgres:
 
     @cached_property
     def build(self) -> Build:
+        """The build to run. An existing cluster keeps its source and its major version."""
         data = self._directory.path / "postgres/data"
         requirement = replace(POSTGRES, major=self._min_version, account=get_server_account(data))
         if self._programs is not None:
@@ -154,13 +158,18 @@ class Postgres:
         if root.exists():
             return
         root.mkdir(mode=0o700)
-        if account:
-            os.chown(root, account["user"], account["group"])
-            if not can_run(["/bin/sh", "-c", 'cd "$0"', root], account):
-                root.rmdir()
-                parent = "/var/lib" if (self._directory.path / SETTINGS_FILE).exists() else "/var/tmp"  # noqa: S108
-                root.symlink_to(tempfile.mkdtemp(prefix="contact-exports-", dir=parent))
-                os.chown(root, account["user"], account["group"])
+        if not account:
+            return
+        os.chown(root, account["user"], account["group"])
+        if can_enter(root, account):
+            return
+
+        root.rmdir()
+        parent = "/var/tmp"  # noqa: S108 - mkdtemp() creates a private directory
+        if (self._directory.path / SETTINGS_FILE).exists():
+            parent = "/var/lib"
+        root.symlink_to(tempfile.mkdtemp(prefix="contact-exports-", dir=parent))
+        os.chown(root, account["user"], account["group"])
 
     def _find_runnable_programs(self, root: Path, account: dict[str, Any]) -> Path:
         """Return the directory that contains the PostgreSQL executables.
@@ -203,5 +212,6 @@ def _remove_stale_pid_file(data: Path) -> None:
     """
     file = data / "postmaster.pid"
     with contextlib.suppress(FileNotFoundError, psutil.NoSuchProcess):
-        if "postgres" not in psutil.Process(int(file.read_text().split()[0])).name():
+        pid = int(file.read_text().split()[0])
+        if "postgres" not in psutil.Process(pid).name():
             file.unlink()

@@ -15,7 +15,7 @@ import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import IO, Any, cast
+from typing import IO, Any, NamedTuple, cast
 
 import psutil
 
@@ -92,13 +92,23 @@ def can_run(command: Sequence[str | Path], account: Mapping[str, Any]) -> bool:
     return True
 
 
+def can_enter(directory: Path, account: Mapping[str, Any]) -> bool:
+    return can_run(["/bin/sh", "-c", 'cd "$0"', directory], account)
+
+
 def write_private(file: Path, text: str) -> None:
     """Atomically write a file that only the current user can read."""
     temporary = file.with_name(f".{file.name}.new")
     temporary.unlink(missing_ok=True)
-    with os.fdopen(os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="utf-8") as stream:
+    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
+    with os.fdopen(descriptor, "w", encoding="utf-8") as stream:
         stream.write(text)
     temporary.replace(file)
+
+
+class _RunningProcess(NamedTuple):
+    pid: int
+    stop_signal: signal.Signals
 
 
 @dataclass(frozen=True)
@@ -150,6 +160,8 @@ class Processes:
                 **{"cwd": PROJECT, **options},
             )
         self._started[name] = Process(popen, log)
+
+        # The command waits at the gate until its record is written.
         with cast("IO[bytes]", popen.stdin) as gate:
             started = _get_start_time(psutil.Process(popen.pid))
             record = {"pid": popen.pid, "started": started, "signal": stop_signal, "inode": self._get_inode()}
@@ -172,14 +184,20 @@ class Processes:
         return process.read_output()
 
     def stop(self, names: Iterable[str], grace_seconds: float | None = None) -> None:
+        """Ask the named processes to stop, and kill whatever is left after `grace_seconds`."""
         names = list(names)
-        running = {name: found for name in names if (found := self._find(name))}
-        for pid, stop_signal in running.values():
-            _send(os.kill, pid, stop_signal)
+        running = {}
+        for name in names:
+            if found := self._find(name):
+                running[name] = found
+                _send(os.kill, found.pid, found.stop_signal)
         self._wait_for_exit(running, grace_seconds or _GRACE_SECONDS)
-        for pid, _ in running.values():
-            _send(os.killpg, pid, signal.SIGKILL)
+
+        # Even a process that has exited may have left children in its group.
+        for found in running.values():
+            _send(os.killpg, found.pid, signal.SIGKILL)
         self._wait_for_exit(running, _KILL_TIMEOUT_SECONDS)
+
         for name in names:
             if process := self._started.pop(name, None):
                 process.popen.wait()
@@ -199,7 +217,9 @@ class Processes:
     def find_exited(self, name: str) -> Process | None:
         """Return the process called `name` if it has exited without being stopped."""
         process = self._started.get(name)
-        return process if process and not process.is_running() else None
+        if process is None or process.is_running():
+            return None
+        return process
 
     def rotate_logs(self) -> None:
         """Move the content of each log that exceeds `MAX_LOG_BYTES` to an old log.
@@ -215,7 +235,7 @@ class Processes:
                         source.truncate(0)
                     _keep_old_log(copy, process.log)
 
-    def _find(self, name: str) -> tuple[int, signal.Signals] | None:
+    def _find(self, name: str) -> _RunningProcess | None:
         """Return the PID and stop signal of the process that was started as `name`, or None if it has exited.
 
         The process's start time is checked too, because its PID may since have been reused. So is the
@@ -225,9 +245,10 @@ class Processes:
         with contextlib.suppress(FileNotFoundError, json.JSONDecodeError, psutil.NoSuchProcess):
             record = json.loads(self._get_record(name).read_text())
             process = psutil.Process(record["pid"])
-            is_ours = (_get_start_time(process), self._get_inode()) == (record["started"], record.get("inode"))
-            if is_ours and process.status() != psutil.STATUS_ZOMBIE:
-                return record["pid"], signal.Signals(record["signal"])
+            is_same_process = _get_start_time(process) == record["started"]
+            is_same_directory = self._get_inode() == record.get("inode")
+            if is_same_process and is_same_directory and process.status() != psutil.STATUS_ZOMBIE:
+                return _RunningProcess(record["pid"], signal.Signals(record["signal"]))
         return None
 
     def _wait_for_exit(self, names: Iterable[str], seconds: float) -> None:
@@ -260,8 +281,10 @@ def _get_start_time(process: psutil.Process) -> float:
 
     On Linux, the value is measured from boot, so clock changes do not affect it.
     """
-    since = psutil.boot_time() if psutil.LINUX else 0.0
-    return round(float(process.create_time() - since), 2)
+    started_at = float(process.create_time())
+    if psutil.LINUX:
+        started_at -= psutil.boot_time()
+    return round(started_at, 2)
 
 
 def _send(kill: Callable[[int, int], None], pid: int, number: signal.Signals) -> None:

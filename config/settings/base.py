@@ -12,7 +12,7 @@ from config.service_urls import database_options, get_host, mail_options
 ENVIRONMENT, EXPORTS = read_environment()
 
 EXPORT_ROLE: str = ENVIRONMENT.export_role
-ADMIN_DATABASE_URL = ENVIRONMENT.admin_database_url or ENVIRONMENT.database_url
+ADMIN_DATABASE_URL = ENVIRONMENT.admin_url
 ROLE_DATABASE_URLS = {role: ENVIRONMENT.get_role_url(role) for role in URL_VARIABLE}
 
 DEBUG = ENVIRONMENT.debug
@@ -179,7 +179,7 @@ SPECTACULAR_SETTINGS = {
     "SERVE_INCLUDE_SCHEMA": False,
 }
 
-globals().update(mail_options(ENVIRONMENT.mail_url))
+globals().update(mail_options(ENVIRONMENT.mail_url))  # EMAIL_HOST, EMAIL_PORT and the like.
 EMAIL_BACKEND = "exports.compat.smtp_timeout.TimeoutEmailBackend"
 EMAIL_TIMEOUT = 10
 HAS_MAIL_SERVER = "mail_url" in ENVIRONMENT.model_fields_set

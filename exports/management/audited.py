@@ -12,6 +12,8 @@ from exports.models import AuditEntry
 
 @contextmanager
 def audit_saved_users(command: str, action: str) -> Iterator[None]:
+    """Write an audit entry for each user who is saved during the block."""
+
     def record(instance: User, **_: Any) -> None:
         AuditEntry.objects.record(f"command:{command}", action, instance)
 

@@ -21,6 +21,9 @@ from exports.models import ContactImport, ImportSource, ImportStatus, Tenant
 
 EXIT_WAITING = 3
 
+# A tab is hard to type in a shell.
+_DELIMITERS_BY_NAME = {delimiter.replace("\t", "tab"): delimiter for delimiter in DELIMITERS}
+
 
 class ImportCommand(BaseCommand):
     """Exits with 1 on failure, and with 3 if confirmation is needed."""
@@ -39,10 +42,10 @@ class ImportCommand(BaseCommand):
         layout = parser.add_argument_group("file format (detected by default)")
         layout.add_argument("--sheet", metavar="NAME", help="default: the workbook's first visible sheet")
         layout.add_argument("--encoding", type=_parse_encoding, help="for example, windows-1250")
-        layout.add_argument("--delimiter", choices=[each.replace("\t", "tab") for each in DELIMITERS])
+        layout.add_argument("--delimiter", choices=list(_DELIMITERS_BY_NAME))
         layout.add_argument("--header-line", type=int, metavar="NUMBER")
 
-    def get_destination(self, tenant: Tenant, options: dict[str, Any]) -> dict[str, Any]:
+    def get_target(self, tenant: Tenant, options: dict[str, Any]) -> dict[str, Any]:
         """Return the import's `mode`, `target` and `target_list`, as far as they differ from the defaults."""
         raise NotImplementedError
 
@@ -60,7 +63,9 @@ class ImportCommand(BaseCommand):
         )
 
     def describe_columns(self, record: ContactImport) -> Iterator[str]:
-        yield from (f"{name} -> {part}" for name, part in record.settings.get("columns", {}).items() if part)
+        for header, part in record.settings.get("columns", {}).items():
+            if part:
+                yield f"{header} -> {part}"
         if record.ignored_columns:
             yield f"Ignored columns: {', '.join(record.ignored_columns)}. See --map."
 
@@ -76,23 +81,30 @@ class ImportCommand(BaseCommand):
             raise CommandError(str(error)) from None
         if record.status in {ImportStatus.FAILED, ImportStatus.CANCELED}:
             raise CommandError(f"{record.detail} Nothing was changed.")
-        self._print_report(
-            record, "Preview" if options["check"] or record.status == ImportStatus.WAITING else "Imported"
-        )
-        if record.status == ImportStatus.WAITING:
+
+        is_waiting = record.status == ImportStatus.WAITING
+        if options["check"] or is_waiting:
+            self._print_report(record, "Preview")
+        else:
+            self._print_report(record, "Imported")
+        if is_waiting:
             advice = "Nothing was changed. Confirm the import in the console, or repeat it with --confirm."
             if options["check"]:
                 advice = "This import would wait for confirmation."
             raise CommandError(advice, returncode=EXIT_WAITING)
 
     def _import(self, tenant: Tenant, path: Path, options: dict[str, Any]) -> ContactImport:
+        unpacked_name = path.name.lower().removesuffix(".gz").removesuffix(".zip")
         layout = ImportSettings(
-            is_json_lines=path.name.lower().removesuffix(".gz").removesuffix(".zip").endswith((".jsonl", ".ndjson")),
-            delimiter="\t" if options["delimiter"] == "tab" else options["delimiter"],
-            **{name: options[name] for name in ("sheet", "encoding", "header_line", "default_country")},
+            is_json_lines=unpacked_name.endswith((".jsonl", ".ndjson")),
+            delimiter=_DELIMITERS_BY_NAME.get(options["delimiter"]),
+            sheet=options["sheet"],
+            encoding=options["encoding"],
+            header_line=options["header_line"],
+            default_country=options["default_country"],
         )
         settings = self.read_settings(layout, options)
-        destination = self.get_destination(tenant, options) | {"as_of": options["as_of"]}
+        target = self.get_target(tenant, options) | {"as_of": options["as_of"]}
         # disable=None shows the bar only on a terminal.
         bar = tqdm(total=100, disable=None, leave=False, bar_format="{l_bar}{bar}| {elapsed}<{remaining}")
 
@@ -108,7 +120,7 @@ class ImportCommand(BaseCommand):
                     source=ImportSource.COMMAND,
                     settings=settings.as_json(),
                     confirmed_by=confirmed_by,
-                    **destination,
+                    **target,
                 )
                 return check_file(record, file, show_progress)
             return import_file(
@@ -119,7 +131,7 @@ class ImportCommand(BaseCommand):
                 settings=settings,
                 is_confirmed=options["confirm"],
                 on_progress=show_progress,
-                **destination,
+                **target,
             )
 
     def _print_report(self, record: ContactImport, label: str) -> None:
@@ -153,7 +165,9 @@ def _parse_encoding(text: str) -> str:
 
 
 def _parse_country(text: str) -> str:
-    code = normalize_country(text) if text else ""
+    if not text:
+        return ""
+    code = normalize_country(text)
     if code is None:
         raise ArgumentTypeError("expected a country name or code, such as DE")
     return code

@@ -1,7 +1,6 @@
 """The base class of the commands that run a background job without Celery."""
 
 import json
-import threading
 from dataclasses import asdict
 from typing import Any
 
@@ -30,12 +29,19 @@ class JobCommand(BaseCommand):
         parser.add_argument("--once", action="store_true", help="run once and exit")
 
     def handle(self, *_: Any, once: bool, **__: Any) -> None:
-        stopped = threading.Event() if once else stop_on_signal()
-        while True:
-            close_old_connections()
-            try:
-                self.stdout.write(json.dumps(run_and_record(self.task.name, self.work), default=asdict))
-            except ExportError as error:
-                raise CommandError(str(error)) from error
-            if once or stopped.wait(self.task.seconds):
-                return
+        if once:
+            self._run_once()
+            return
+
+        stopped = stop_on_signal()
+        self._run_once()
+        while not stopped.wait(self.task.seconds):
+            self._run_once()
+
+    def _run_once(self) -> None:
+        close_old_connections()
+        try:
+            counters = run_and_record(self.task.name, self.work)
+        except ExportError as error:
+            raise CommandError(str(error)) from error
+        self.stdout.write(json.dumps(counters, default=asdict))

@@ -57,4 +57,6 @@ def make_contacts(tenant_slug: str, count: int) -> Iterator[dict[str, str]]:
             "email_consent": rng.choice(("yes", "yes", "no")),
             "notes": "",
         }
-        yield row if number % _EDGE_CASE_INTERVAL else row | rng.choice(_EDGE_CASES)
+        if number % _EDGE_CASE_INTERVAL == 0:
+            row |= rng.choice(_EDGE_CASES)
+        yield row

@@ -208,6 +208,11 @@ def wait_for_notifications(mail_server: MailServer, receiver: WebhookReceiver, r
 
 
 def format_table(*rows: Sequence[str]) -> str:
+    """Align the rows in columns, and underline the first."""
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
-    header, *lines = ("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
-    return "\n".join([header, "  ".join("-" * width for width in widths), *lines])
+    lines = []
+    for row in rows:
+        cells = [cell.ljust(width) for cell, width in zip(row, widths, strict=True)]
+        lines.append("  ".join(cells).rstrip())
+    lines.insert(1, "  ".join("-" * width for width in widths))
+    return "\n".join(lines)

@@ -185,11 +185,22 @@ def find_problem(sample: Sample, row: Mapping[str, Any], directory: Path) -> str
     """Verify a sample export's status and delivered files. Return a description of any mismatch, or None."""
     if row["status"] != sample.status:
         return f"should be {sample.status}; {row['failure_reason'] or 'no failure recorded'}"
-    names = (row["delivery_key"], row["expected_file_name"] or row["delivery_key"])
-    found = [file for file in directory.iterdir() if any(name in file.name for name in names)]
-    expected = [row["expected_file_name"]] if sample.status in _SENT_STATUSES else []
-    if [file.name for file in found] != expected:
-        return f"should have left {expected or 'nothing'}, found {[file.name for file in found]}"
-    if any(hashlib.sha256(file.read_bytes()).hexdigest() != row["expected_file_sha256"] for file in found):
+
+    # A part of a name is enough, so that leftover temporary files are found too.
+    file_name = row["expected_file_name"]
+    found = []
+    for file in directory.iterdir():
+        has_name = bool(file_name) and file_name in file.name
+        if has_name or row["delivery_key"] in file.name:
+            found.append(file.name)
+
+    if sample.status not in _SENT_STATUSES:
+        if found:
+            return f"should have left nothing, found {found}"
+        return None
+    if found != [file_name]:
+        return f"should have left {[file_name]}, found {found}"
+    content = (directory / file_name).read_bytes()
+    if hashlib.sha256(content).hexdigest() != row["expected_file_sha256"]:
         return "the file's content is not what was recorded"
     return None

@@ -63,21 +63,27 @@ def seed(plan: Mapping[str, Any]) -> dict[str, Any]:
     `manage.py seed_demo --help` describes the formats of the plan and the result.
     """
     with transaction.atomic():
-        tenants = {
-            slug: Tenant.objects.get_or_create(slug=slug, defaults={"name": name})[0]
-            for slug, name in plan["tenants"].items()
-        }
+        tenants = {}
+        for slug, name in plan["tenants"].items():
+            tenant, _ = Tenant.objects.get_or_create(slug=slug, defaults={"name": name})
+            tenants[slug] = tenant
         for spec in plan["people"]:
             seed_user(spec, tenants.values())
     for tenant in tenants.values():
         seed_contacts(tenant, plan["contacts_per_tenant"])
     for spec in plan.get("lists", ()):
         seed_list(spec, tenants[spec["tenant"]], plan["contacts_per_tenant"])
+
     # Proposing and approving a contract manage their own transactions.
-    destinations = {each["name"]: seed_destination(each, tenants[each["tenant"]]) for each in plan["destinations"]}
-    tokens = {each["name"]: seed_client(each["name"], tenants[each["tenant"]]) for each in plan["clients"]}
-    subscriptions = [(each["to"], tenants[each["tenant"]]) for each in plan.get("subscriptions", ())]
-    secrets = {to: seed_subscription(to, tenant) for to, tenant in subscriptions}
+    destinations = {}
+    for spec in plan["destinations"]:
+        destinations[spec["name"]] = seed_destination(spec, tenants[spec["tenant"]])
+    tokens = {}
+    for spec in plan["clients"]:
+        tokens[spec["name"]] = seed_client(spec["name"], tenants[spec["tenant"]])
+    secrets = {}
+    for spec in plan.get("subscriptions", ()):
+        secrets[spec["to"]] = seed_subscription(spec["to"], tenants[spec["tenant"]])
     scheduled = {name: seed_schedule(destinations[name]) for name in plan.get("schedules", ())}
     return {"destinations": destinations, "tokens": tokens, "secrets": secrets, "scheduled": scheduled}
 
@@ -163,7 +169,13 @@ def seed_subscription(to: str, tenant: Tenant) -> str | None:
     for a user.
     """
     user = User.objects.filter(username=to).first()
-    channel, url = (Channel.MAIL, "") if user else (Channel.WEBHOOK, to)
+    if user:
+        channel = Channel.MAIL
+        url = ""
+    else:
+        channel = Channel.WEBHOOK
+        url = to
+
     subscription = Subscription.objects.filter(tenant=tenant, channel=channel).first()
     if subscription is None:
         kinds = [f"export.{status}" for status in sorted(TERMINAL)]
@@ -171,7 +183,9 @@ def seed_subscription(to: str, tenant: Tenant) -> str | None:
         subscribe(subscription)
     # The receiver of an earlier run used another port.
     Subscription.objects.filter(id=subscription.id).update(url=url, due_at=ClockTimestamp())
-    return None if user else issue_secret(subscription)
+    if user:
+        return None
+    return issue_secret(subscription)
 
 
 def seed_destination(spec: Mapping[str, Any], tenant: Tenant) -> str:
@@ -222,10 +236,11 @@ def _choose_secret(spec: Mapping[str, Any]) -> Credential:
     """Return `spec["credential"]`, or else the password, the private key or both, depending on `spec["method"]`."""
     if "credential" in spec:
         return get_remote_class(spec["kind"]).credential_class(**spec["credential"])
-    return Secret(
-        password="" if spec["method"] == "key" else spec["password"],
-        private_key="" if spec["method"] == "password" else spec["private_key"],
-    )
+    if spec["method"] == "key":
+        return Secret(private_key=spec["private_key"])
+    if spec["method"] == "password":
+        return Secret(password=spec["password"])
+    return Secret(password=spec["password"], private_key=spec["private_key"])
 
 
 def make_contract(spec: Mapping[str, Any], credential_id: UUID | None) -> Contract:

@@ -39,6 +39,7 @@ class Command(ArchiveCommand):
 
     def handle(self, *_: Any, path: Path | None, daily: bool, **__: Any) -> None:
         run_directory = load_installation_settings()
+        # This checks the installation at once, but a stopped server starts only in the `with` block.
         opening = _open_database(run_directory)
         environment, export_settings = read_environment()
         if daily and not export_settings.daily_backups:
@@ -71,6 +72,7 @@ class Command(ArchiveCommand):
             self.report(warning)
 
     def _delete_old_backups(self, directories: list[Path], newest: Path, keep: int, installed_at: datetime) -> None:
+        """Delete all but `keep` daily archives. The one just written stays, even if the clock was wrong."""
         earlier = [file for file in list_daily_backups(*directories) if not file.samefile(newest)]
         for file in earlier[keep - 1 :]:
             if file.stat().st_mtime < installed_at.timestamp():
@@ -123,7 +125,8 @@ def _choose_file(path: Path, name: str) -> Path:
 
 def _open_database(run_directory: Path | None) -> AbstractContextManager[str]:
     if run_directory is None or is_database_configured():
-        if url := read_environment()[0].get_role_url("owner"):
+        environment, _ = read_environment()
+        if url := environment.get_role_url("owner"):
             return nullcontext(url)
         raise CommandError("Set DATABASE_URL and MASTER_SECRET, or MIGRATION_DATABASE_URL.")
     if not run_directory.exists():

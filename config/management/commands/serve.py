@@ -28,11 +28,16 @@ class Command(BaseCommand):
         If only one process is named, start it with `execve`, so that no parent process keeps the master
         secret in memory.
         """
-        if not set(names) <= PROCESSES.keys() or len(set(names)) < len(names):
+        if not names:
+            names = list(PROCESSES)
+        unknown = set(names) - PROCESSES.keys()
+        has_duplicates = len(set(names)) < len(names)
+        if unknown or has_duplicates:
             raise CommandError(f"Choose from these processes, each at most once: {', '.join(PROCESSES)}.")
+
         environment, export_settings = read_environment()
         variables = resolve_variables()
-        environments = {name: build_environment(name, variables) for name in names or PROCESSES}
+        environments = {name: build_environment(name, variables) for name in names}
         os.chdir(BASE_DIR)
 
         if len(names) == 1:

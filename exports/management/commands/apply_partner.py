@@ -50,6 +50,7 @@ class Command(BaseCommand):
             )
         except (ExportError, OSError, UnicodeDecodeError, json.JSONDecodeError) as error:
             raise CommandError(f"Nothing was changed.\n{error}") from error
+
         if not proposal.is_changed:
             outcome = "No differences."
         elif proposal.version:
@@ -58,4 +59,6 @@ class Command(BaseCommand):
             )
         else:
             outcome = "This was a check. Nothing was changed."
-        self.stdout.write("\n".join(filter(None, (proposal.difference, outcome, *proposal.notes))))
+        for text in (proposal.difference, outcome, *proposal.notes):
+            if text:
+                self.stdout.write(f"{text}\n")

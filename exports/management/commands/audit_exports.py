@@ -21,29 +21,32 @@ class Command(BaseCommand):
 
     def handle(self, *_: Any, **options: Any) -> None:
         """Print the audit's findings, and exit with status 1 if an invariant is violated."""
-        found = audit()
-        violations = self._print_json(found) if options["json"] else self._print_lines(found)
+        print_findings = self._print_json if options["json"] else self._print_lines
+        violations = print_findings(audit())
         if violations:
             sys.exit(1)
 
     def _print_lines(self, found: Iterable[Finding]) -> int:
         violations = 0
         for finding in found:
-            violations += finding.rule.is_violation
-            self.stdout.write(str(finding) if finding.rule.is_violation else f"notice: {finding}")
+            if finding.rule.is_violation:
+                violations += 1
+                self.stdout.write(str(finding))
+            else:
+                self.stdout.write(f"notice: {finding}")
         self.stdout.write(f"violations: {violations}")
         return violations
 
     def _print_json(self, found: Iterable[Finding]) -> int:
-        findings = list(found)
-        violations = sum(finding.rule.is_violation for finding in findings)
-        report = {
-            "violations": violations,
-            "findings": [_serialize(finding) for finding in findings],
-            "rules": [
-                {"rule": rule.name, "invariant": rule.invariant, "description": rule.description} for rule in RULES
-            ],
-        }
+        violations = 0
+        findings = []
+        for finding in found:
+            findings.append(_serialize(finding))
+            if finding.rule.is_violation:
+                violations += 1
+
+        rules = [{"rule": rule.name, "invariant": rule.invariant, "description": rule.description} for rule in RULES]
+        report = {"violations": violations, "findings": findings, "rules": rules}
         self.stdout.write(json.dumps(report, indent=2))
         return violations
 

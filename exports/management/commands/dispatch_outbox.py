@@ -22,7 +22,8 @@ class Command(BaseCommand):
 
     def handle(self, *_: Any, once: bool, **__: Any) -> None:
         if once:
-            self.stdout.write(json.dumps({"published": dispatcher.run_once(get_settings().dispatch_batch).published}))
+            batch = dispatcher.run_once(get_settings().dispatch_batch)
+            self.stdout.write(json.dumps({"published": batch.published}))
             return
         serve_counters()
         dispatcher.run(stop_on_signal())

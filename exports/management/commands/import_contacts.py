@@ -2,7 +2,7 @@
 
 from argparse import ArgumentParser, ArgumentTypeError
 from collections.abc import Iterator
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.core.management.base import CommandError
 
@@ -14,6 +14,14 @@ from exports.imports.reading.import_settings import REMEMBERED_SETTINGS, ImportS
 from exports.imports.report import EFFECTS, format_lines
 from exports.management.import_command import ImportCommand
 from exports.models import ContactImport, ImportMode, Tenant
+
+
+class ColumnMapping(NamedTuple):
+    """One --map option. An empty `key` ignores the column, and a `field_type` adds a new field."""
+
+    header: str
+    key: str
+    field_type: str
 
 
 class Command(ImportCommand):
@@ -43,17 +51,31 @@ class Command(ImportCommand):
         mapping.add_argument("--tag-separator", choices=TAG_SEPARATORS, metavar="CHARACTER", help="default: any of ,;|")
         mapping.add_argument("--null-marker", metavar="TEXT", help="the text of a cell that is empty, such as NULL")
 
-    def get_destination(self, _tenant: Tenant, options: dict[str, Any]) -> dict[str, Any]:
+    def get_target(self, _tenant: Tenant, options: dict[str, Any]) -> dict[str, Any]:
         return {"mode": ImportMode.FULL if options["full"] else ImportMode.MERGE}
 
     def read_settings(self, settings: ImportSettings, options: dict[str, Any]) -> ImportSettings:
         if options["allow_deletions"] and not options["full"]:
             raise CommandError("--allow-deletions requires --full.")
-        mappings = options["map"]
+
+        id_column = options["id_column"]
+        id_headers = []
+        columns = {}
+        field_types = {}
+        for mapping in options["map"]:
+            if mapping.key == EXTERNAL_ID:
+                id_headers.append(mapping.header)
+            else:
+                columns[mapping.header] = mapping.key
+            if mapping.field_type:
+                field_types[mapping.key] = mapping.field_type
+        if id_headers:
+            id_column = id_headers[0]
+
         return settings.replace(
-            id_column=next((name for name, key, _ in mappings if key == EXTERNAL_ID), options["id_column"]),
-            columns={name: key for name, key, _ in mappings if key != EXTERNAL_ID},
-            field_types={key: field_type for _, key, field_type in mappings if field_type},
+            id_column=id_column,
+            columns=columns,
+            field_types=field_types,
             unknown_columns=UnknownColumns.ADD if options["add_fields"] else UnknownColumns.IGNORE,
             allows_deletions=options["allow_deletions"],
             **{name: options[name] for name in REMEMBERED_SETTINGS},
@@ -75,9 +97,10 @@ class Command(ImportCommand):
             yield f"Ignored columns: {', '.join(record.ignored_columns)}. See --map and --add-fields."
 
 
-def _parse_mapping(text: str) -> tuple[str, str, str]:
-    name, _, target = text.rpartition("=")
+def _parse_mapping(text: str) -> ColumnMapping:
+    header, _, target = text.rpartition("=")
     key, _, field_type = target.strip().partition(":")
-    if not name or (field_type and (not key or field_type not in list(FieldType))):
+    is_valid_new_field = bool(key) and field_type in list(FieldType)
+    if not header or (field_type and not is_valid_new_field):
         raise ArgumentTypeError(f"expected HEADER=FIELD or HEADER=FIELD:TYPE, with a type of {', '.join(FieldType)}")
-    return name.strip(), key, field_type
+    return ColumnMapping(header.strip(), key, field_type)

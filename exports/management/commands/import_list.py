@@ -21,7 +21,7 @@ class Command(ImportCommand):
         parser.add_argument("--replace", action="store_true", help="also remove the entries that the file lacks")
         self.add_map_argument(parser)
 
-    def get_destination(self, tenant: Tenant, options: dict[str, Any]) -> dict[str, Any]:
+    def get_target(self, tenant: Tenant, options: dict[str, Any]) -> dict[str, Any]:
         target = IdentifierList.objects.filter(tenant=tenant, name=options["list"]).first()
         if target is None:
             raise CommandError(f"There is no list {options['list']!r}. Create it in the console or with the API.")

@@ -17,5 +17,5 @@ class Command(ImportCommand):
         super().add_arguments(parser)
         self.add_map_argument(parser)
 
-    def get_destination(self, _tenant: Tenant, _options: dict[str, Any]) -> dict[str, Any]:
+    def get_target(self, _tenant: Tenant, _options: dict[str, Any]) -> dict[str, Any]:
         return {"target": ImportTarget.OBJECTIONS}

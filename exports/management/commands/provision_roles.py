@@ -25,7 +25,11 @@ class Command(BaseCommand):
         )
 
     def handle(self, *_: Any, check: bool, reset_passwords: bool, print_owner: bool, verbosity: int, **__: Any) -> None:
-        urls = {Role(f"exports_{role}"): url for role, url in settings.ROLE_DATABASE_URLS.items() if url}
+        urls = {}
+        for role, url in settings.ROLE_DATABASE_URLS.items():
+            if url:
+                urls[Role(f"exports_{role}")] = url
+
         try:
             connection_urls = provisioning.ConnectionUrls(settings.ADMIN_DATABASE_URL, urls)
             if print_owner:
