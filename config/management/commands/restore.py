@@ -18,7 +18,10 @@ Later changes are missing: exports that were sent or cancelled since are unfinis
 are back, and newer objections are unknown. See docs/guides/restore-a-backup.md.
 
 Make sure that the old installation is stopped. Then start this one {start}, and follow the console's banner."""
-NO_BACKUP_DIR = "If your backups were on another disk, add BACKUP_DIR to {file} again.\n"
+NO_BACKUP_DIR = """\
+If this replaces an installation that had BACKUP_DIR, add that to {file} again.
+Never add it to a trial copy, whose daily backups would replace the real ones.
+"""
 RESTORED_KEY = """\
 New backups are encrypted with the same key as this one, whose text is now in {file}.
 To use a key from a file, add BACKUP_PGP_KEY_FILE at the end of those settings.
