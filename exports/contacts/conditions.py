@@ -126,7 +126,10 @@ class OneRowPer(BaseModel):
 def walk(entries: Iterable[Entry]) -> Iterator[Condition]:
     """Yield every condition in order, including those in groups."""
     for entry in entries:
-        yield from entry.any_of if isinstance(entry, Group) else (entry,)
+        if isinstance(entry, Group):
+            yield from entry.any_of
+        else:
+            yield entry
 
 
 def list_field_keys(entries: Iterable[Entry]) -> set[str]:
@@ -145,22 +148,33 @@ def read_stored(stored: Stored) -> list[Entry]:
     """Return stored entries without validating them. They are fit for inspection, but not for selecting contacts."""
 
     def read(condition: dict[str, Any]) -> Condition:
-        return Condition.model_construct(**{"field": ""} | condition)
+        attributes: dict[str, Any] = {"field": "", **condition}  # A draft may lack the field.
+        return Condition.model_construct(**attributes)
 
-    return [
-        Group.model_construct(any_of=tuple(map(read, entry["any_of"]))) if is_group(entry) else read(entry)
-        for entry in stored
-    ]
+    entries: list[Entry] = []
+    for entry in stored:
+        if is_group(entry):
+            entries.append(Group.model_construct(any_of=tuple(map(read, entry["any_of"]))))
+        else:
+            entries.append(read(entry))
+    return entries
 
 
 def rewrite_stored(stored: Stored, change: Callable[[Condition], Mapping[str, object]]) -> Stored:
     """Return a copy of stored entries, in which each condition has the attributes that `change` returns for it."""
-    entries = read_stored(stored)
-    changed = iter([each.model_dump(exclude_unset=True, warnings=False) | dict(change(each)) for each in walk(entries)])
-    return [
-        {"any_of": [next(changed) for _ in entry.any_of]} if isinstance(entry, Group) else next(changed)
-        for entry in entries
-    ]
+
+    def rewrite(condition: Condition) -> dict[str, Any]:
+        attributes = condition.model_dump(exclude_unset=True, warnings=False)
+        attributes.update(change(condition))
+        return attributes
+
+    rewritten: Stored = []
+    for entry in read_stored(stored):
+        if isinstance(entry, Group):
+            rewritten.append({"any_of": [rewrite(condition) for condition in entry.any_of]})
+        else:
+            rewritten.append(rewrite(entry))
+    return rewritten
 
 
 def _check_count(entries: tuple[Entry, ...]) -> tuple[Entry, ...]:

@@ -41,7 +41,7 @@ _AFTER: Final = re.compile(rf"(?P<sign>)(?P<number>.*\d)\s*(?P<mark>{_MARK}\.?)"
 @cache
 def list_currencies() -> dict[str, str]:
     """Return the names of all currencies by ISO 4217 code."""
-    return {each.alpha_3: each.name for each in pycountry.currencies}
+    return {currency.alpha_3: currency.name for currency in pycountry.currencies}
 
 
 def split_currency(text: str) -> tuple[str, tuple[str, ...]]:
@@ -50,11 +50,18 @@ def split_currency(text: str) -> tuple[str, tuple[str, ...]]:
     match = _BEFORE.fullmatch(amount) or _AFTER.fullmatch(amount)
     if match is None or not any(map(str.isdigit, amount)):
         return text, ()
+
+    number = match["sign"] + match["number"]
     mark = match["mark"]
-    return match["sign"] + match["number"], (mark,) if mark in list_currencies() else _SIGNS.get(mark, ())
+    if mark in list_currencies():
+        return number, (mark,)
+    return number, _SIGNS.get(mark, ())
 
 
 def suggest_currency(values: Iterable[str]) -> str:
     """Return the code of the currency that fits the most values, or "" if none of them names a currency."""
-    votes = Counter(code for value in values for code in split_currency(value)[1])
-    return max(votes, key=votes.__getitem__, default="")
+    votes: Counter[str] = Counter()
+    for value in values:
+        _, codes = split_currency(value)
+        votes.update(codes)
+    return max(votes, key=lambda code: votes[code], default="")

@@ -47,8 +47,13 @@ def get_roles(fields: Mapping[str, ContactField]) -> dict[FieldRole, ContactFiel
 
 def get_summary_fields(fields: Mapping[str, ContactField], *wanted: FieldRole | FieldType) -> list[ContactField]:
     """Return the first field with each of the given roles or types, omitting those that the tenant lacks."""
-    found = (next((field for field in fields.values() if each in {field.role, field.type}), None) for each in wanted)
-    return [field for field in found if field]
+    found = []
+    for role_or_type in wanted:
+        for field in fields.values():
+            if role_or_type in {field.role, field.type}:
+                found.append(field)
+                break
+    return found
 
 
 def validate_key(key: str) -> None:

@@ -93,51 +93,62 @@ def set_max_age(target: IdentifierList, days: int | None, actor: str) -> None:
 
 
 def _describe_age(days: int | None) -> str:
-    return "No maximum age." if days is None else f"Maximum age in days: {days}."
+    if days is None:
+        return "No maximum age."
+    return f"Maximum age in days: {days}."
 
 
 def find_contracts(lists: Collection[IdentifierList]) -> dict[UUID, list[DestinationContract]]:
     """Return the active and proposed contracts that use each list, by the list's ID."""
-    versions = DestinationContract.objects.filter(destination__tenant_id__in={each.tenant_id for each in lists})
+    tenant_ids = {target.tenant_id for target in lists}
+    versions = DestinationContract.objects.filter(destination__tenant_id__in=tenant_ids)
     later = versions.filter(destination_id=OuterRef("destination_id"), version__gt=OuterRef("version"))
-    is_current = Q(destination__active_contract_id=F("id")) | (Q(decision=None) & ~Exists(later))
+    is_active = Q(destination__active_contract_id=F("id"))
+    is_proposed = Q(decision=None) & ~Exists(later)
     current = (
-        versions.filter(is_current, destination__archived_at=None)
+        versions.filter(is_active | is_proposed, destination__archived_at=None)
         .select_related("destination")
         .order_by("destination__name", "version")
     )
-    return {
-        target.id: [
-            each
-            for each in current
-            if each.destination.tenant_id == target.tenant_id and _is_tested(target, each.terms.get("filters", []))
-        ]
-        for target in lists
-    }
+
+    contracts: dict[UUID, list[DestinationContract]] = {}
+    for target in lists:
+        contracts[target.id] = []
+        for version in current:
+            # Conditions name a list, and another tenant may have one with the same name.
+            has_same_tenant = version.destination.tenant_id == target.tenant_id
+            if has_same_tenant and _is_tested(target, version.terms.get("filters", [])):
+                contracts[target.id].append(version)
+    return contracts
 
 
 def find_schedules(target: IdentifierList) -> list[Schedule]:
     schedules = Schedule.objects.filter(
         selection__tenant_id=target.tenant_id, destination__archived_at=None
     ).select_related("selection", "destination")
-    return [each for each in schedules if each.selection and _is_tested(target, each.selection.conditions)]
+    return [
+        schedule for schedule in schedules if schedule.selection and _is_tested(target, schedule.selection.conditions)
+    ]
 
 
 def _is_tested(target: IdentifierList, stored: Stored) -> bool:
-    return any(target.name in each.values for each in find_list_conditions(read_stored(stored)))
+    conditions = find_list_conditions(read_stored(stored))
+    return any(target.name in condition.values for condition in conditions)
 
 
 def _require_unused(target: IdentifierList) -> None:
-    if partners := ", ".join(dict.fromkeys(each.destination.name for each in find_contracts([target])[target.id])):
+    if contracts := find_contracts([target])[target.id]:
+        partners = ", ".join(dict.fromkeys(contract.destination.name for contract in contracts))
         raise ContactDataError(f"The list is used by contracts with: {partners}. Change them first.")
     if find_schedules(target):
         raise ContactDataError("The list is used by a schedule. Change its conditions first.")
     if sync := target.syncs.first():
         raise ContactDataError(f"The list is filled by the sync “{sync}”. Delete that first, under Imports.")
+
     unfinished = ExportJob.objects.filter(tenant_id=target.tenant_id, status__in=UNFINISHED)
     requests = CreationRequest.objects.filter(job_id__in=unfinished.values("id"), selection__isnull=False)
     selections = Selection.objects.filter(id__in=requests.values("selection_id")).defer("numbers")
-    if any(_is_tested(target, each.conditions) for each in selections):
+    if any(_is_tested(target, selection.conditions) for selection in selections):
         raise ContactDataError("The list is used by an unfinished export. Wait for it or cancel it.")
 
 

@@ -12,7 +12,8 @@ from exports.models import Contact
 ROUNDED_ID: Final = "a spreadsheet has rounded the ID, as in 8.1E+12; export the column as text"
 
 _WRAPPED: Final = re.compile(r"""="(?P<formula>[^"]*)"|['`](?P<code>[+-]?\d[\d ()./-]*|\d[\dA-Z-]*)'?""")
-_WRAPPERS: Final = ("'{}", "`{}", '="{}"')
+_WRAPPERS: Final = {"'": "", "`": "", '="': '"'}
+"""The text before a wrapped code, and the text that then follows it."""
 _ESCAPED_SPACE: Final = re.compile(r"_x(000[9AD])_")
 _ROUNDED: Final = re.compile(r"\d([.,]\d+)?E\+\d\d?")
 _WHOLE_NUMBER: Final = re.compile(r"(\d+)(?:\.0)?", re.ASCII)
@@ -33,7 +34,11 @@ def unwrap(cell: str) -> str:
     if _ESCAPED_SPACE.search(cell):
         cell = _ESCAPED_SPACE.sub(lambda escape: chr(int(escape[1], 16)), cell).strip()
     match = _WRAPPED.fullmatch(cell.strip())
-    return match["code"] or match["formula"] if match else cell
+    if match is None:
+        return cell
+    if match["code"]:
+        return match["code"]
+    return match["formula"]
 
 
 def unwrap_cells(cells: Iterable[str]) -> list[str]:
@@ -53,23 +58,41 @@ class IdSpellings:
 
     def respell(self, external_ids: Iterable[str]) -> dict[str, str]:
         """Map each ID that no contact has, live or deleted, to the only other spelling of it that one has."""
-        others = {each: spellings for each in external_ids if (spellings := self.list_others(each))}
-        held = self.find_held(set(others).union(*others.values()))
-        found = {each: spellings & held for each, spellings in others.items() if each not in held}
-        return {each: spellings.pop() for each, spellings in found.items() if len(spellings) == 1}
+        other_spellings = {}
+        wanted = set()
+        for external_id in external_ids:
+            if spellings := self.list_others(external_id):
+                other_spellings[external_id] = spellings
+                wanted |= {external_id, *spellings}
+        held = self.find_held(wanted)
+
+        respelled = {}
+        for external_id, spellings in other_spellings.items():
+            held_spellings = spellings & held
+            if external_id not in held and len(held_spellings) == 1:
+                respelled[external_id] = held_spellings.pop()
+        return respelled
 
     def list_others(self, external_id: str) -> set[str]:
         """Return the other spellings of an ID that this tenant's contacts could have."""
-        spellings = {unwrap(external_id)}
-        if number := _WHOLE_NUMBER.fullmatch(unwrap(external_id)):
-            spellings |= {number[1].lstrip("0").zfill(width) for width in self._widths}
-        spellings.update([wrapper.format(each) for wrapper in self._wrappers for each in spellings])
+        unwrapped = unwrap(external_id)
+        bare_spellings = {unwrapped}
+        if number := _WHOLE_NUMBER.fullmatch(unwrapped):
+            digits = number[1].lstrip("0")
+            bare_spellings.update(digits.zfill(width) for width in self._widths)
+
+        spellings = set(bare_spellings)
+        for prefix in self._wrapper_prefixes:
+            for bare in bare_spellings:
+                spellings.add(prefix + bare + _WRAPPERS[prefix])
         return spellings - {external_id}
 
     def find_held(self, external_ids: Iterable[str]) -> set[str]:
-        ids = {self._hasher.hash_id(each): each for each in external_ids}
-        # The hashes are keyed by tenant.
-        return {ids[each] for each in Contact.all_objects.filter(id_hash__in=ids).values_list("id_hash", flat=True)}
+        """Return those of the IDs that a contact has, live or deleted."""
+        by_hash = {self._hasher.hash_id(external_id): external_id for external_id in external_ids}
+        # The hashes are keyed by tenant, so they cannot find another tenant's contacts.
+        contacts = Contact.all_objects.filter(id_hash__in=by_hash)
+        return {by_hash[id_hash] for id_hash in contacts.values_list("id_hash", flat=True)}
 
     @cached_property
     def _hasher(self) -> Hasher:
@@ -78,13 +101,16 @@ class IdSpellings:
     @cached_property
     def _widths(self) -> set[int]:
         """The lengths to which the tenant's IDs are padded with zeros, and 1 for an ID without padding."""
-        prefixes = ["0", *(wrapper.partition("{")[0] + "0" for wrapper in self._wrappers)]
-        return {1, *(len(unwrap(each)) for prefix in prefixes for each in self._sample(prefix))}
+        widths = {1}
+        for prefix in ("", *self._wrapper_prefixes):
+            for external_id in self._sample(f"{prefix}0"):
+                widths.add(len(unwrap(external_id)))
+        return widths
 
     @cached_property
-    def _wrappers(self) -> list[str]:
+    def _wrapper_prefixes(self) -> list[str]:
         """The wrappers that stored IDs have. Version 1.0 imported them as part of the ID."""
-        return [wrapper for wrapper in _WRAPPERS if self._sample(wrapper.partition("{")[0])]
+        return [prefix for prefix in _WRAPPERS if self._sample(prefix)]
 
     def _sample(self, prefix: str) -> list[str]:
         contacts = Contact.objects.filter(tenant_id=self._tenant_id, external_id__startswith=prefix)

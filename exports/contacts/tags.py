@@ -2,6 +2,7 @@
 
 import json
 import re
+from collections.abc import Iterable
 from functools import cache
 from typing import Final
 
@@ -32,20 +33,33 @@ def split_tags(text: str, separator: str = "") -> list[str] | None:
     text = text.strip().replace(" ::: ", "\n").replace("\x01", "\n")  # Google Contacts and CiviCRM
     if not text.startswith("#"):
         text = text.replace(";#", "\n")  # SharePoint
-    separators = separator or "".join(TAG_SEPARATORS) + _OTHER_SEPARATORS
+
+    separators = separator
+    if not separators:
+        separators = "".join(TAG_SEPARATORS) + _OTHER_SEPARATORS
     if not _NOTATION.search(text):
         return re.split(f"[{separators}\n]", text)
     if _SERIALIZED.match(text):
         return None
+
     if match := _BRACKETED.fullmatch(text):
         inner = "".join(match.groups(""))
-        if not any(re.search(r"[\[\]{}]", each["bare"] or "") for each in _compile_item(",").finditer(inner)):
-            text, separators = inner, f"{separators},"  # otherwise, the brackets belong to the tags: [VIP], [Gold]
+        unquoted = "".join(_list_unquoted(_compile_item(",").finditer(inner)))
+        # Otherwise, the brackets belong to the tags, as in "[VIP], [Gold]".
+        if not re.search(r"[\[\]{}]", unquoted):
+            text = inner
+            separators += ","
+
     items = list(_compile_item(separators).finditer(text))
-    if any(_UNPARSED.match(each["bare"] or "") for each in items):
+    if any(map(_UNPARSED.match, _list_unquoted(items))):
         return None
     tags = list(map(_read_item, items))
-    return tags if is_readable("".join(tags)) and UNREADABLE not in "".join(tags) else None
+
+    # An escape sequence can stand for a character that cannot be stored.
+    all_text = "".join(tags)
+    if UNREADABLE in all_text or not is_readable(all_text):
+        return None
+    return tags
 
 
 def has_list_notation(text: str) -> bool:
@@ -60,17 +74,26 @@ def strip_notation(tag: str) -> str:
 
 @cache
 def _compile_item(separators: str) -> re.Pattern[str]:
+    """Return the pattern of one tag: a quoted one, or else the `bare` text up to the next separator."""
     quoted = rf"""(?:{_QUOTED})(?=\s*+(?:[|,;{separators}]|$)|\s++["'])"""
     return re.compile(rf"{quoted}|(?P<bare>[^,;|\s{separators}][^{separators}\n]*)")
 
 
+def _list_unquoted(items: Iterable[re.Match[str]]) -> list[str]:
+    return [item["bare"] for item in items if item["bare"]]
+
+
 def _read_item(item: re.Match[str]) -> str:
     if item["double"] is not None:
-        text = item["double"].replace('""', '\\"') if "\\" not in item["double"] else item["double"]
+        text = item["double"]
+        if "\\" not in text:  # CSV doubles a quotation mark, whereas JSON escapes it.
+            text = text.replace('""', '\\"')
         try:
             return str(json.loads(f'"{text}"', strict=False))
         except ValueError:
             return text
     if item["single"] is not None:
         return item["single"].replace("''", "'").replace("\\'", "'")
-    return item["bare"] or item["caret"]
+    if item["caret"] is not None:
+        return item["caret"]
+    return item["bare"]

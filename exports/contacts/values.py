@@ -40,7 +40,9 @@ def describe_unreadable(cells: Iterable[str]) -> str:
     text = "".join(cells)
     if NO_RESULT in text:
         return "a formula has no saved result; open the workbook in a spreadsheet and save it again"
-    return "a value is not plain text" if NOT_TEXT in text else "the row is not in the file's encoding"
+    if NOT_TEXT in text:
+        return "a value is not plain text"
+    return "the row is not in the file's encoding"
 
 
 def to_text(value: object) -> str:
@@ -57,7 +59,7 @@ def to_text(value: object) -> str:
             return "true" if value else "false"
         case float():
             return format(Decimal(repr(value)).normalize(), "f")
-        case list() if all(isinstance(each, str) for each in value):
+        case list() if all(isinstance(element, str) for element in value):
             return UNREADABLE + json.dumps(value, ensure_ascii=False)
         case dict() | list():
             return UNREADABLE
@@ -66,4 +68,6 @@ def to_text(value: object) -> str:
 
 def read_array(text: str) -> str:
     """Return a value of a tags field, which unlike other fields can hold an array from `to_text()`."""
-    return text[1:] if text.startswith((f"{UNREADABLE}[", f"{NOT_TEXT}[")) else text
+    if text.startswith((f"{UNREADABLE}[", f"{NOT_TEXT}[")):
+        return text[1:]
+    return text

@@ -11,7 +11,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from contextlib import contextmanager
-from itertools import islice, product
+from itertools import chain, islice, product
 from typing import Final, TypeVar
 from uuid import UUID
 
@@ -35,6 +35,7 @@ from exports.contacts.matching.rules import (
     Person,
     Record,
     count_names,
+    select,
 )
 from exports.models import Contact, PrivacyLink, PrivacyRequest, RequestKind
 from exports.sql import Row, execute
@@ -120,19 +121,21 @@ WHERE request_id = ANY (%(0)s::uuid[])
 def make_record(stored: Identifiers) -> Record:
     """Turn a contact's hash columns into the `Record` that the rules work with."""
     exact = {(IdentifierKind.ID, stored.id_hash)}
-    exact.update((IdentifierKind.EMAIL, value) for value in stored.email_hashes)
-    exact.update((IdentifierKind.PHONE, value) for value in stored.phone_hashes)
+    exact |= _tag(IdentifierKind.EMAIL, stored.email_hashes)
+    exact |= _tag(IdentifierKind.PHONE, stored.phone_hashes)
     optional = {
         IdentifierKind.NAME: stored.full_name_hash,
         IdentifierKind.INITIALS: stored.initials_hash,
         IdentifierKind.POSTAL: stored.address_hash,
         IdentifierKind.FLAT: stored.flat_hash,
     }
-    exact.update((kind, value) for kind, value in optional.items() if value is not None)
+    for kind, value in optional.items():
+        if value is not None:
+            exact.add((kind, value))
 
     near = stored.near_hashes + stored.near_phone_hashes
-    held = exact | {(IdentifierKind.NEAR, value) for value in near}
-    taught = exact | {(IdentifierKind.NEAR, value) for value in list_near_matches(near)}
+    held = exact | _tag(IdentifierKind.NEAR, near)
+    taught = exact | _tag(IdentifierKind.NEAR, list_near_matches(near))
     # Someone whose address names no flat may live in any.
     if stored.flat_hash is not None:
         held.add((IdentifierKind.FLAT, NO_FLAT))
@@ -141,6 +144,10 @@ def make_record(stored: Identifiers) -> Record:
 
     record = Record(stored.id_hash, held, taught, stored.full_name_hash)
     return release_1_0.extend_record(record, stored.name_hash, stored.postal_hash)
+
+
+def _tag(kind: IdentifierKind, hashes: Iterable[int]) -> set[Identifier]:
+    return {(kind, value) for value in hashes}
 
 
 class StoredDirectory(Directory):
@@ -154,37 +161,52 @@ class StoredDirectory(Directory):
         """Apply the rules until no one learns anything more. Nothing is saved."""
         pending = list(people)
         while pending:
-            self.load(
-                (lookup for each in pending for lookup in each.list_lookups()),
-                ids=(id_hash for each in pending for id_hash in each.get_hashes(IdentifierKind.ID)),
-                numbers=(number for each in pending for number in each.links),
-            )
-            pending = [each for each in pending if each.advance(self, is_new)]
+            lookups: set[Lookup] = set()
+            ids: set[int] = set()
+            numbers: set[int] = set()
+            for person in pending:
+                lookups.update(person.list_lookups())
+                ids.update(person.get_hashes(IdentifierKind.ID))
+                numbers.update(person.links)
+            self.load(lookups, ids, numbers)
 
-    def load(self, lookups: Iterable[Lookup], ids: Iterable[int] = (), numbers: Iterable[int] = ()) -> None:
-        wanted = set(numbers)
-        if missing := list(set(lookups) - self.holders.keys()):
-            hashes, entered = map(list, zip(*missing, strict=True))
-            found = _query(_FIND_HOLDERS, hashes=hashes, entered=entered, min_names=MIN_SHARING_NAMES)
-            for value, is_entered, is_shared, holders in found:
-                self.holders[Lookup(value, is_entered)] = holders
-                wanted.update(holders)
-                if is_shared:
-                    self.shared.add(value)
-        wanted -= self.records.keys()
+            pending = [person for person in pending if person.advance(self, is_new)]
+
+    def load(self, lookups: Iterable[Lookup] = (), ids: Iterable[int] = (), numbers: Iterable[int] = ()) -> None:
+        """Load the contacts with the given hashes, ID hashes or numbers, unless they are loaded already."""
+        wanted = set(numbers) | self._find_holders(set(lookups) - self.holders.keys())
+        new_numbers = list(wanted - self.records.keys())
         new_ids = list(set(ids) - self.numbers.keys())
-        self.numbers |= dict.fromkeys(new_ids)
-        if wanted or new_ids:
-            for row in _query(_FIND_RECORDS, tenant_id=self.tenant_id, numbers=list(wanted), ids=new_ids):
-                number, former, first_revision, is_live, *hashes = row
-                record = make_record(Identifiers(*hashes))._replace(
-                    number=number,
-                    former_emails={(IdentifierKind.EMAIL, each) for each in former},
-                    first_revision=first_revision,
-                    is_live=is_live,
-                )
-                self.numbers[record.id_hash] = number
-                self.records[number] = record
+        if not (new_numbers or new_ids):
+            return
+
+        self.numbers |= dict.fromkeys(new_ids)  # An ID that nobody has is not looked up again.
+        rows = _query(_FIND_RECORDS, tenant_id=self.tenant_id, numbers=new_numbers, ids=new_ids)
+        for number, former_emails, first_revision, is_live, *hashes in rows:
+            record = make_record(Identifiers(*hashes))._replace(
+                number=number,
+                former_emails=_tag(IdentifierKind.EMAIL, former_emails),
+                first_revision=first_revision,
+                is_live=is_live,
+            )
+            self.numbers[record.id_hash] = number
+            self.records[number] = record
+
+    def _find_holders(self, lookups: set[Lookup]) -> set[int]:
+        """Note which contacts have each hash and which hashes are shared, and return the contacts' numbers."""
+        if not lookups:
+            return set()
+        hashes = [lookup.hash for lookup in lookups]
+        entered = [lookup.is_entered for lookup in lookups]
+        rows = _query(_FIND_HOLDERS, hashes=hashes, entered=entered, min_names=MIN_SHARING_NAMES)
+
+        numbers = set()
+        for value, is_entered, is_shared, holders in rows:
+            self.holders[Lookup(value, is_entered)] = holders
+            numbers.update(holders)
+            if is_shared:
+                self.shared.add(value)
+        return numbers
 
 
 def add_namesakes(people: Iterable[Person], directory: StoredDirectory) -> None:
@@ -196,11 +218,14 @@ def add_namesakes(people: Iterable[Person], directory: StoredDirectory) -> None:
                 unmatched[name].append(person)
     if not unmatched:
         return
-    found = _query(_FIND_NAMESAKES, tenant_id=directory.tenant_id, names=list(unmatched), limit=MAX_NAMESAKES)
-    directory.load((), numbers=(number for _, numbers in found for number in numbers))
-    for name, numbers in found:
-        for person, number in product(unmatched[name], numbers):
-            person.links.setdefault(number, Link(LinkState.NAMESAKE, directory.records[number].first_revision))
+
+    rows = _query(_FIND_NAMESAKES, tenant_id=directory.tenant_id, names=list(unmatched), limit=MAX_NAMESAKES)
+    numbers_by_name: dict[int, list[int]] = dict(rows)
+    directory.load(numbers=chain.from_iterable(numbers_by_name.values()))
+    for name, numbers in numbers_by_name.items():
+        for person, record in product(unmatched[name], directory.get_records(numbers)):
+            # A namesake who was rejected stays so.
+            person.links.setdefault(record.number, Link(LinkState.NAMESAKE, record.first_revision))
 
 
 def adopt_rejections(people: Collection[Person], directory: StoredDirectory) -> None:
@@ -228,7 +253,7 @@ def adopt_rejections(people: Collection[Person], directory: StoredDirectory) -> 
 
 
 def load_people(request_ids: Collection[UUID]) -> dict[UUID, Person]:
-    people = {each: Person({ENTERED: set()}) for each in request_ids}
+    people = {request_id: Person({ENTERED: set()}) for request_id in request_ids}
     for request_id, source, kind, value in _query(_LOAD_IDENTIFIERS, ids=list(people)):
         people[request_id].sources.setdefault(source, set()).add((IdentifierKind(kind), value))
     for request_id, number, state, *rest in _query(_LOAD_LINKS, ids=list(people)):
@@ -238,23 +263,34 @@ def load_people(request_ids: Collection[UUID]) -> dict[UUID, Person]:
 
 def save_people(people: Mapping[UUID, Person], stored: Mapping[UUID, Person]) -> None:
     """Write what differs between `people` and their `stored` state. Stored requests need `lock_links`."""
-    rows: dict[str, list[Row]] = {each: [] for each in (_DROP_SOURCES, _ADD_IDENTIFIERS, _DROP_LINKS, _SAVE_LINKS)}
+    dropped_sources, added_identifiers, dropped_links, changed_links = [], [], [], []
     for request_id, person in people.items():
         old = stored.get(request_id, Person({}))
         for source in old.sources.keys() | person.sources.keys():
-            before, after = old.sources.get(source, set()), person.sources.get(source, set())
-            if not before <= after:
-                rows[_DROP_SOURCES].append((request_id, source))
+            before = old.sources.get(source, set())
+            after = person.sources.get(source, set())
+            if before - after:  # A source that has lost anything is written again.
+                dropped_sources.append((request_id, source))
                 before = set()
-            rows[_ADD_IDENTIFIERS] += [(request_id, source, kind.value, value) for kind, value in after - before]
-        rows[_DROP_LINKS] += [(request_id, number) for number in old.links.keys() - person.links.keys()]
-        rows[_SAVE_LINKS] += [
-            (request_id, number, link.state.value, *link[1:])
-            for number, link in person.links.items() - old.links.items()
-        ]
-    for statement, values in rows.items():
-        if values:
-            _query(statement, **{str(index): list(column) for index, column in enumerate(zip(*values, strict=True))})
+            for kind, value in after - before:
+                added_identifiers.append((request_id, source, kind.value, value))
+
+        dropped_links += [(request_id, number) for number in old.links.keys() - person.links.keys()]
+        for number, (state, *other_columns) in person.links.items() - old.links.items():
+            changed_links.append((request_id, number, state.value, *other_columns))
+
+    _write_rows(_DROP_SOURCES, dropped_sources)
+    _write_rows(_ADD_IDENTIFIERS, added_identifiers)
+    _write_rows(_DROP_LINKS, dropped_links)
+    _write_rows(_SAVE_LINKS, changed_links)
+
+
+def _write_rows(statement: str, rows: Sequence[Row]) -> None:
+    """Run a statement that takes each column of `rows` as an array, in the parameters "0", "1" and so on."""
+    if rows:
+        columns = zip(*rows, strict=True)
+        arrays = {str(index): list(column) for index, column in enumerate(columns)}
+        _query(statement, **arrays)
 
 
 @contextmanager
@@ -297,11 +333,12 @@ class Linker:
         self._tenant_id = tenant_id
         self._in_force = PrivacyRequest.objects.filter(tenant_id=tenant_id, lifted_at=None)
         self._has_requests = self._in_force.exists()
-        self._last_number = Contact.all_objects.aggregate(last=Max("id"))["last"] or 0
+        self._last_number = Contact.all_objects.aggregate(last=Max("id", default=0))["last"]
         self._touched: set[Identifier] = set()  # changed identifiers that some request knows
         self._created: set[int] = set()  # ID hashes, because a revived tombstone has an old number
         self._revived: set[int] = set()  # contact numbers
         self._shared: set[int] = set()
+        # What each erasure has learned from the records that were skipped, by their ID hashes.
         self._skipped: dict[UUID, dict[int, AbstractSet[Identifier]]] = defaultdict(dict)
 
     def screen(self, changes: Sequence[tuple[Identifiers | None, Identifiers]]) -> set[int]:
@@ -311,21 +348,31 @@ class Linker:
         """
         if not self._has_requests:
             return set()
-        changed = [(before, after) for before, after in changes if before != after]
-        known = self._find_known(each for pair in changed for each in pair if each)
-        hashes = {value for _, value in known}
-        new = {
-            after.id_hash: make_record(after)
-            for before, after in changed
-            if before is None and not hashes.isdisjoint(_list_hashes(after))
-        }
-        erased = self._find_erased(new, known) if new else set()
-        self._created |= new.keys() - erased
+
+        updated: list[Identifiers] = []  # both versions, because a change can start or end a match
+        created: list[Identifiers] = []
+        for before, after in changes:
+            if before is None:
+                created.append(after)
+            elif before != after:
+                updated += [before, after]
+
+        known = self._find_known(updated + created)
+        known_hashes = {value for _, value in known}
+        candidates = {}
+        for contact in created:
+            if not known_hashes.isdisjoint(_list_hashes(contact)):
+                candidates[contact.id_hash] = make_record(contact)
+        erased = self._find_erased(candidates, known)
+        self._created |= candidates.keys() - erased
+
         if erased:  # They may be in every daily file, and need no further work.
-            written = (each for before, after in changed if after.id_hash not in erased for each in (before, after))
-            known &= {each for stored in written if stored for each in make_record(stored).identifiers}
-        self._touched |= known
-        self._note_revivals([after.id_hash for before, after in changed if not before and after.id_hash not in erased])
+            created = [contact for contact in created if contact.id_hash not in erased]
+            for contact in updated + created:
+                self._touched |= known & make_record(contact).identifiers
+        else:
+            self._touched |= known
+        self._note_revivals([contact.id_hash for contact in created])
         return erased
 
     def note_deletions(self, deleted: Iterable[Identifiers]) -> None:
@@ -345,75 +392,118 @@ class Linker:
             directory = StoredDirectory(self._tenant_id)
             directory.load(Lookup(value) for kind, value in touched if kind in SHAREABLE)
             request_ids |= self._find_requests(touched, directory, RequestKind.values)
+
         for batch in _split(request_ids):
-            stored = load_people(batch)
-            people = {request_id: person.copy() for request_id, person in stored.items()}
-            for request_id, person in people.items():
-                for id_hash, identifiers in self._skipped.get(request_id, {}).items():
-                    person.learn(id_hash, identifiers)
-            directory = StoredDirectory(self._tenant_id)
-            if self._revived:
-                for erasure in self._in_force.filter(id__in=batch, kind=RequestKind.ERASURE).only("id"):
-                    people[erasure.id].doubt(self._revived, directory.revision)
-            directory.link(people.values(), self._is_new)
-            save_people(people, stored)
+            self._relink(batch)
+
+    def _relink(self, request_ids: list[UUID]) -> None:
+        stored = load_people(request_ids)
+        people = {request_id: person.copy() for request_id, person in stored.items()}
+        self._learn_from_skipped(people)
+
+        directory = StoredDirectory(self._tenant_id)
+        if self._revived:
+            erasures = self._in_force.filter(id__in=request_ids, kind=RequestKind.ERASURE)
+            for request_id in erasures.values_list("id", flat=True):
+                people[request_id].doubt(self._revived, directory.revision)
+        directory.link(people.values(), self._is_new)
+        save_people(people, stored)
+
+    def _learn_from_skipped(self, people: Mapping[UUID, Person]) -> None:
+        for request_id, person in people.items():
+            for id_hash, identifiers in self._skipped.get(request_id, {}).items():
+                person.learn(id_hash, identifiers)
 
     def _note_revivals(self, id_hashes: list[int]) -> None:
         """Note the identifiers of the deleted contacts whose IDs return. A match through one of them may end."""
-        if id_hashes:
-            rows = _query(_FIND_RECORDS, tenant_id=self._tenant_id, numbers=[], ids=id_hashes)
-            self._revived.update(number for number, *_ in rows)
-            self.note_deletions(Identifiers(*hashes) for _number, _former, _revision, _is_live, *hashes in rows)
+        if not id_hashes:
+            return
+        rows = _query(_FIND_RECORDS, tenant_id=self._tenant_id, numbers=[], ids=id_hashes)
+        tombstones = []
+        for number, _former_emails, _first_revision, _is_live, *hashes in rows:
+            self._revived.add(number)
+            tombstones.append(Identifiers(*hashes))
+        self.note_deletions(tombstones)
 
     def _is_new(self, record: Record) -> bool:
         return record.number > self._last_number or record.id_hash in self._created
 
     def _find_known(self, changed: Iterable[Identifiers]) -> set[Identifier]:
-        hashes = list({value for each in changed for value in _list_hashes(each)})
-        return (
-            {(IdentifierKind(kind), value) for kind, value in _query(_FIND_KNOWN, hashes=hashes)} if hashes else set()
-        )
+        """Return the identifiers of these contacts that any privacy request knows."""
+        hashes = set()
+        for contact in changed:
+            hashes.update(_list_hashes(contact))
+        if not hashes:
+            return set()
+        rows = _query(_FIND_KNOWN, hashes=list(hashes))
+        return {(IdentifierKind(kind), value) for kind, value in rows}
 
     def _find_requests(self, identifiers: Iterable[Identifier], directory: Directory, kinds: list[str]) -> set[UUID]:
-        hashes = [value for _, value in identifiers]
-        parameters = {"hashes": hashes, "shared": list(directory.shared), "kinds": kinds, "entered": ENTERED}
-        return {request_id for (request_id,) in _query(_FIND_REQUESTS, tenant_id=self._tenant_id, **parameters)}
+        """Return the requests of the given kinds that are in force and know one of the identifiers."""
+        rows = _query(
+            _FIND_REQUESTS,
+            tenant_id=self._tenant_id,
+            hashes=[value for _, value in identifiers],
+            shared=list(directory.shared),
+            kinds=kinds,
+            entered=ENTERED,
+        )
+        return {request_id for (request_id,) in rows}
 
     def _find_erased(self, new: Mapping[int, Record], known: set[Identifier]) -> set[int]:
         """Return the new records that would be linked to an erasure, and note what the erasures learn from them."""
-        holders: dict[Identifier, list[int]] = defaultdict(list)
+        if not new:
+            return set()
+        holders: dict[Identifier, set[int]] = defaultdict(set)  # ID hashes
         for id_hash, record in new.items():
-            for each in record.identifiers & known:
-                holders[each].append(id_hash)
-        directory = StoredDirectory(self._tenant_id)
-        directory.shared = self._shared
-        shareable = [(kind, value) for kind, value in holders if kind in SHAREABLE and value not in self._shared]
-        directory.load((Lookup(value) for _, value in shareable), ids=new)
-        for kind, value in shareable:
-            stored = (directory.records[number] for number in directory.holders[Lookup(value)])
-            live = (each for each in stored if each.is_live)
-            if count_names([*live, *(new[each] for each in holders[kind, value])]) >= MIN_SHARING_NAMES:
-                self._shared.add(value)
+            for identifier in record.identifiers & known:
+                holders[identifier].add(id_hash)
+
+        directory = self._load_directory(new, holders)
+        people = load_people(self._find_requests(holders, directory, [RequestKind.ERASURE]))
+        directory.load(numbers=chain.from_iterable(person.links for person in people.values()))
+        self._learn_from_skipped(people)
 
         erased = set()
-        people = load_people(self._find_requests(holders, directory, [RequestKind.ERASURE]))
-        directory.load((), numbers=(number for each in people.values() for number in each.links))
         for request_id, person in people.items():
-            for id_hash, identifiers in self._skipped.get(request_id, {}).items():
-                person.learn(id_hash, identifiers)
-            candidates = {id_hash for each in person.get_known(self._shared) for id_hash in holders.get(each, ())}
+            candidates: set[int] = set()
+            for identifier in person.get_known(self._shared):
+                candidates.update(holders.get(identifier, ()))
             for id_hash in sorted(candidates):
-                if person.would_link(new[id_hash], directory):
+                record = new[id_hash]
+                if person.would_link(record, directory):
                     erased.add(id_hash)
-                    if person.learn(id_hash, new[id_hash].taught):
-                        self._skipped[request_id][id_hash] = new[id_hash].taught
+                    if person.learn(id_hash, record.taught):
+                        self._skipped[request_id][id_hash] = record.taught
         return erased
+
+    def _load_directory(self, new: Mapping[int, Record], holders: Mapping[Identifier, set[int]]) -> StoredDirectory:
+        """Return a directory in which a value is shared if it will be once the `new` records are written.
+
+        `holders` has the ID hashes of the new records with each identifier.
+        """
+        directory = StoredDirectory(self._tenant_id)
+        directory.shared = self._shared  # The same set, so that later batches know them too.
+        unshared = [(kind, value) for kind, value in select(holders, SHAREABLE) if value not in self._shared]
+        directory.load([Lookup(value) for _, value in unshared], ids=new)
+
+        for kind, value in unshared:
+            stored = directory.get_records(directory.holders[Lookup(value)])
+            records = [record for record in stored if record.is_live]
+            records += [new[id_hash] for id_hash in holders[kind, value]]
+            if count_names(records) >= MIN_SHARING_NAMES:
+                self._shared.add(value)
+        return directory
 
 
 def _list_hashes(stored: Identifiers) -> list[int]:
     """Return the hashes through which a contact can match. A name matches nothing alone."""
-    optional = (each for each in (stored.postal_hash, stored.address_hash) if each is not None)
-    return [stored.id_hash, *stored.email_hashes, *stored.phone_hashes, *stored.near_hashes, *optional]
+    hashes = [stored.id_hash, *stored.email_hashes, *stored.phone_hashes, *stored.near_hashes]
+    if stored.address_hash is not None:
+        hashes.append(stored.address_hash)
+    if stored.postal_hash is not None:
+        hashes.append(stored.postal_hash)
+    return hashes
 
 
 def _split(items: Iterable[ItemT]) -> Iterator[list[ItemT]]:

@@ -31,14 +31,18 @@ _STROKED_LETTERS: Final = str.maketrans("øłđħ\u0131", "oldhi")
 
 def read_name(full_name: str, given_name: str, family_name: str) -> str:
     """Return the text of `name_hash`, which may be empty."""
-    return _squeeze(given_name + family_name or full_name)
+    if given_name or family_name:
+        return _squeeze(given_name + family_name)
+    return _squeeze(full_name)
 
 
 def read_address(street: str, postal_code: str) -> str:
     """Return the text of `postal_hash`, which is empty unless the address has both parts."""
     postal_code = _squeeze(postal_code)
     street = " ".join(map(_squeeze, _BETWEEN_DIGITS.split(street)))
-    return f"{postal_code} {street}" if postal_code and street else ""
+    if not (postal_code and street):
+        return ""
+    return f"{postal_code} {street}"
 
 
 def _squeeze(text: str) -> str:
@@ -56,17 +60,21 @@ def extend_record(record: Record, name_hash: int | None, postal_hash: int | None
         if as_written is None:
             continue
         held.add((kind, as_written))
+        # Only a record without a standardized hash holds the counterpart, so two that have one never match here.
         if record.get(kind):
             taught.add((kind, counterpart(as_written)))
         else:
             held.add((kind, counterpart(as_written)))
             taught.add((kind, as_written))
-    name = name_hash if record.name is None else record.name
-    return record._replace(identifiers=held, taught=taught, name=name)
+
+    if record.name is None:
+        record = record._replace(name=name_hash)
+    return record._replace(identifiers=held, taught=taught)
 
 
 def is_same_entry(stored: set[Identifier], entered: set[Identifier]) -> bool:
     """Return whether a request of release 1.0 was recorded with the details that have now been entered again."""
+    # That release stored the hashes themselves, whereas `extend_record()` teaches their counterparts.
     as_written = {(kind, counterpart(value)) for kind, value in entered}
     is_older = not stored.isdisjoint(as_written - entered) and stored <= entered | as_written
     return is_older and get_kinds(stored) == get_kinds(entered)

@@ -35,6 +35,7 @@ NO_FLAT: Final = -1
 """Stands for `Contact.flat_hash` if an address names no flat."""
 
 Identifier = tuple[IdentifierKind, int]
+"""A kind and a hash. It is a plain tuple, because a file of objections makes millions."""
 
 
 class Lookup(NamedTuple):
@@ -63,7 +64,7 @@ class Record(NamedTuple):
     is_live: bool = True
 
     def get(self, kind: IdentifierKind) -> set[Identifier]:
-        return {each for each in self.identifiers if each[0] is kind}
+        return select(self.identifiers, {kind})
 
 
 class Link(NamedTuple):
@@ -94,7 +95,12 @@ class Directory:
     numbers: dict[int, int | None] = field(default_factory=dict)
     """The contact number for each ID hash, or None if no contact has had the ID."""
     holders: dict[Lookup, list[int]] = field(default_factory=dict)
+    """The numbers of the contacts that each lookup has found."""
     shared: set[int] = field(default_factory=set)
+    """The email addresses and phone numbers that too many people hold. See MIN_SHARING_NAMES."""
+
+    def get_records(self, numbers: Iterable[int]) -> list[Record]:
+        return [self.records[number] for number in numbers]
 
 
 def get_kinds(identifiers: Iterable[Identifier]) -> set[IdentifierKind]:
@@ -118,7 +124,10 @@ def find_common_kinds(known: AbstractSet[Identifier], other: AbstractSet[Identif
 
 
 def _has_other_initials(known: AbstractSet[Identifier], other: AbstractSet[Identifier]) -> bool:
-    """Return whether a name is known only with another number of initials. Hashes from before 1.2 do not tell."""
+    """Return whether two names have the same letters but other initials, as Paul A. Webb and Paula Webb do.
+
+    Hashes from before release 1.2 do not tell.
+    """
     own = select(other, {IdentifierKind.INITIALS})
     if not own.isdisjoint(known):
         return False
@@ -128,7 +137,13 @@ def _has_other_initials(known: AbstractSet[Identifier], other: AbstractSet[Ident
 
 def count_names(records: Iterable[Record]) -> int:
     """Count the different names of records. Each nameless record counts as a name."""
-    return len({each.id_hash if each.name is None else each.name for each in records})
+    names = set()
+    for record in records:
+        if record.name is None:
+            names.add(record.id_hash)
+        else:
+            names.add(record.name)
+    return len(names)
 
 
 def is_linked(known: AbstractSet[Identifier], other: AbstractSet[Identifier], *, is_new: bool) -> bool:
@@ -138,7 +153,7 @@ def is_linked(known: AbstractSet[Identifier], other: AbstractSet[Identifier], *,
     """
     common = find_common_kinds(known, other) - {IdentifierKind.NEAR}
     are_named = IdentifierKind.NAME in get_kinds(known) & get_kinds(other)
-    if IdentifierKind.ID in common:
+    if IdentifierKind.ID in common:  # A CRM can give an ID to someone else.
         return len(common) > 1 or not are_named
     if IdentifierKind.NAME in common:
         return len(common) > 1
@@ -155,15 +170,30 @@ class Person:
     """By contact number."""
 
     def copy(self) -> "Person":
-        return Person({source: set(each) for source, each in self.sources.items()}, dict(self.links))
+        sources = {source: set(identifiers) for source, identifiers in self.sources.items()}
+        return Person(sources, dict(self.links))
 
     def get_known(self, shared: AbstractSet[int], sources: Iterable[int] | None = None) -> set[Identifier]:
         """Return the identifiers that can match: those that were entered, and the learned ones that are not shared."""
-        learned = (each for source in (self.sources if sources is None else sources) for each in self.sources[source])
-        return self.sources[ENTERED] | {each for each in learned if each[1] not in shared or each[0] not in SHAREABLE}
+        if sources is None:
+            sources = self.sources
+        known = set(self.sources[ENTERED])
+        for source in sources:
+            known |= self.sources[source]
+
+        # A switchboard's number would lead to all colleagues.
+        for kind, value in known - self.sources[ENTERED]:
+            if value in shared and kind in SHAREABLE:
+                known.remove((kind, value))
+        return known
 
     def get_hashes(self, kind: IdentifierKind) -> set[int]:
-        return {value for identifiers in self.sources.values() for each, value in identifiers if each is kind}
+        hashes = set()
+        for identifiers in self.sources.values():
+            for known_kind, value in identifiers:
+                if known_kind is kind:
+                    hashes.add(value)
+        return hashes
 
     def get_numbers(self, state: LinkState) -> set[int]:
         return {number for number, link in self.links.items() if link.state is state}
@@ -173,13 +203,20 @@ class Person:
         return not any(link.state.is_match for link in self.links.values())
 
     def list_lookups(self) -> Iterator[Lookup]:
+        """Yield the hashes by which the person's contacts can be found, apart from their IDs."""
         for kind in SHAREABLE:
             for value in self.get_hashes(kind):
-                yield Lookup(value, (kind, value) in self.sources[ENTERED])
+                yield Lookup(value, is_entered=(kind, value) in self.sources[ENTERED])
+
         # However many people are similar, each of them is a possible match.
-        yield from (Lookup(value, is_entered=True) for value in self.get_hashes(IdentifierKind.NEAR))
-        for name, postal in product(self.get_hashes(IdentifierKind.NAME), self.get_hashes(IdentifierKind.POSTAL)):
-            yield Lookup(name ^ postal)
+        for value in self.get_hashes(IdentifierKind.NEAR):
+            yield Lookup(value, is_entered=True)
+
+        # A name and an address are indexed together, as the XOR of their hashes.
+        names = self.get_hashes(IdentifierKind.NAME)
+        addresses = self.get_hashes(IdentifierKind.POSTAL)
+        for name, address in product(names, addresses):
+            yield Lookup(name ^ address)
 
     def learn(self, source: int, identifiers: AbstractSet[Identifier]) -> bool:
         """Add a record's identifiers (rule 1), and return whether any of them is new for that record."""
@@ -196,23 +233,38 @@ class Person:
         known = self.get_known(directory.shared)
         self._reopen_rejections(directory, known)
         candidates = self._list_candidates(directory)
-        # A linked contact's ID is learned, so this finds all earlier links. Their names tell later matches apart.
-        linked = {
-            each.number: each
-            for each in candidates
-            if (IdentifierKind.ID, each.id_hash) in known and self._is_linked(each, known, is_new=False)
-        }
-        if sum(self.learn(each.id_hash, each.taught) for each in linked.values()):
+
+        # A linked contact's ID is learned, so this finds all earlier links. They come first,
+        # because their names tell later matches apart.
+        linked = {}
+        for record in candidates:
+            has_known_id = (IdentifierKind.ID, record.id_hash) in known
+            if has_known_id and self._is_linked(record, known, is_new=False):
+                linked[record.number] = record
+        if self._learn_from(linked.values()):
             return True
-        room = MAX_AUTOMATIC_LINKS - sum(not self._is(number, LinkState.CONFIRMED) for number in linked)
-        others = (each for each in candidates if each.number not in linked)
-        found = [each for each in others if self._is_linked(each, known, is_new=is_new(each))]
-        if sum(self.learn(each.id_hash, each.taught) for each in found[: max(room, 0)]):
+
+        others = [record for record in candidates if record.number not in linked]
+        found = [record for record in others if self._is_linked(record, known, is_new=is_new(record))]
+        unconfirmed = linked.keys() - self.get_numbers(LinkState.CONFIRMED)
+        room = max(MAX_AUTOMATIC_LINKS - len(unconfirmed), 0)
+        if self._learn_from(found[:room]):
             return True
-        for each in candidates:
-            state = LinkState.LINKED if each.number in linked else self._classify_unlinked(each, known)
-            self._set_state(each, state, directory.revision)
+
+        for record in candidates:
+            if record.number in linked:
+                self._set_state(record, LinkState.LINKED, directory.revision)
+            else:
+                self._set_state(record, self._classify_unlinked(record, known), directory.revision)
         return False
+
+    def _learn_from(self, records: Iterable[Record]) -> bool:
+        """Learn from all of the records, and return whether anything was new."""
+        has_learned = False
+        for record in records:
+            if self.learn(record.id_hash, record.taught):
+                has_learned = True
+        return has_learned
 
     def would_link(self, record: Record, directory: Directory) -> bool:
         """Return whether a record that is about to be created is certainly the person (rule 8).
@@ -221,14 +273,19 @@ class Person:
         """
         if self._is(directory.numbers[record.id_hash], LinkState.REJECTED):
             return False
+
         known = self.get_known(directory.shared)
-        for rejected in (directory.records[number] for number in self.links if self._is(number, LinkState.REJECTED)):
+        for rejected in directory.get_records(self.get_numbers(LinkState.REJECTED)):
             if names := known & rejected.get(IdentifierKind.NAME):
                 known -= rejected.identifiers - names
-        records = self.sources.keys() - GIVEN_SOURCES
-        unconfirmed = len(records) - sum(link.was_confirmed for link in self.links.values())
-        may_link = (IdentifierKind.ID, record.id_hash) in known or unconfirmed < MAX_AUTOMATIC_LINKS
-        return may_link and self._is_linked(record, known, is_new=True)
+
+        # A skipped record has no link, so the limit counts the records that were learned from.
+        learned_from = self.sources.keys() - GIVEN_SOURCES
+        confirmed = [link for link in self.links.values() if link.was_confirmed]
+        is_full = len(learned_from) - len(confirmed) >= MAX_AUTOMATIC_LINKS
+        if is_full and (IdentifierKind.ID, record.id_hash) not in known:
+            return False
+        return self._is_linked(record, known, is_new=True)
 
     def list_exact_matches(self, directory: Directory) -> list[Record]:
         """Return the listed contacts, except rejected ones and those that are merely similar."""
@@ -245,10 +302,17 @@ class Person:
     def find_only_match(self, directory: Directory) -> Record | None:
         """Return the contact that can be confirmed without asking, if there is one (rule 4)."""
         matches = self.list_exact_matches(directory)
-        if len(matches) != 1 or self.is_contradicted(matches[0], directory):
+        if len(matches) != 1:
             return None
+        (match,) = matches
+        if self.is_contradicted(match, directory):
+            return None
+
+        # A phone number alone never links a contact, but it may be all that a caller gives.
         is_phone_alone = get_kinds(self.sources[ENTERED]) == {IdentifierKind.PHONE}
-        return matches[0] if self._is(matches[0].number, LinkState.LINKED) or is_phone_alone else None
+        if is_phone_alone or self._is(match.number, LinkState.LINKED):
+            return match
+        return None
 
     def may_be_namesake(self, record: Record, directory: Directory) -> bool:
         """Return whether an only match is too uncertain to be erased without asking (rule 4).
@@ -260,7 +324,7 @@ class Person:
             return True
         if get_kinds(entered & record.identifiers) & PERSONAL:
             return False
-        others = (directory.records[number] for number in self.links if number != record.number)
+        others = directory.get_records(self.links.keys() - {record.number})
         return any(IdentifierKind.NEAR in find_common_kinds(entered, other.identifiers) for other in others)
 
     def list_likely_matches(self, directory: Directory) -> set[int]:
@@ -268,25 +332,25 @@ class Person:
 
         A father and his son share a name, an address and a landline, so these do not tell several matches apart.
         """
-        likely = {number for number in self.links if self._is(number, LinkState.CONFIRMED)}
+        likely = self.get_numbers(LinkState.CONFIRMED)
         if only := self.find_only_match(directory):
             likely.add(only.number)
-        linked = [directory.records[number] for number in self.links if self._is(number, LinkState.LINKED)]
-        likely_ids = {directory.records[number].id_hash for number in likely}
-        sources = self.sources.keys() & (GIVEN_SOURCES | likely_ids)
+
+        # A likely contact's email addresses can make further contacts likely.
         while True:
-            known = self.get_known(directory.shared, sources)
-            found = [
-                record
-                for record in linked
-                if record.number not in likely
-                and get_kinds(known & record.identifiers) & PERSONAL
-                and (likely or not self.is_contradicted(record, directory))
-            ]
+            likely_ids = {record.id_hash for record in directory.get_records(likely)}
+            trusted_sources = self.sources.keys() & (GIVEN_SOURCES | likely_ids)
+            personal = select(self.get_known(directory.shared, trusted_sources), PERSONAL)
+            found = set()
+            for record in directory.get_records(self.get_numbers(LinkState.LINKED) - likely):
+                if personal.isdisjoint(record.identifiers):
+                    continue
+                # A duplicate of a likely contact need not have everything that was entered.
+                if likely or not self.is_contradicted(record, directory):
+                    found.add(record.number)
             if not found:
                 return likely
-            likely.update(record.number for record in found)
-            sources.update(record.id_hash for record in found)
+            likely |= found
 
     def is_contradicted(self, record: Record, directory: Directory) -> bool:
         """Return whether an entered ID, email address or phone number points to someone else instead (rule 4)."""
@@ -295,20 +359,23 @@ class Person:
         missing = select(entered - record.identifiers, DISTINCTIVE)
 
         # Beside the right name and email address, an ID that no contact has is just another system's.
-        if IdentifierKind.ID in get_kinds(missing) and not common >= {IdentifierKind.NAME, IdentifierKind.EMAIL}:
+        has_name_and_email = common >= {IdentifierKind.NAME, IdentifierKind.EMAIL}
+        if IdentifierKind.ID in get_kinds(missing) and not has_name_and_email:
             return True
+
         # A relative has the same name and address, but an email address or a number of their own.
         different = (get_kinds(missing) & get_kinds(record.identifiers)) - common
         if different and common.isdisjoint(PERSONAL):
             return True
-        others = (directory.records[number] for number in self.links if not self._is(number, LinkState.REJECTED))
+
+        others = directory.get_records(self.links.keys() - self.get_numbers(LinkState.REJECTED))
         return any(missing & other.identifiers for other in others)
 
     def adopt_rejections(self, earlier: "Person", directory: Directory) -> None:
         """Reject the undecided contacts that an earlier request rejected, if it was the same person's (rule 6)."""
         own = self._find_own_contacts(directory)
         rejected = earlier.get_numbers(LinkState.REJECTED)
-        if own & rejected:
+        if own & rejected:  # Now the relative is writing.
             return
         if own and self._may_be_from_relative(own, rejected, directory):
             return
@@ -340,7 +407,7 @@ class Person:
 
         A son can sign with his father's name, and only his email address or phone number gives him away.
         """
-        own_records = [directory.records[number] for number in own]
+        own_records = directory.get_records(own)
         is_confirmed = bool(self.get_numbers(LinkState.CONFIRMED))
         if not is_confirmed and all(self.is_contradicted(record, directory) for record in own_records):
             return True
@@ -355,17 +422,20 @@ class Person:
     def _repeats_letter(self, earlier: "Person") -> bool:
         """Return whether the same details were entered, with a name that cannot stand for several, as "J Smith" can."""
         entered = self.sources[ENTERED]
-        is_spelled_out = any(value & INITIALS_BITS == 0 for _, value in select(entered, {IdentifierKind.INITIALS}))
+        initials = select(entered, {IdentifierKind.INITIALS})
+        is_spelled_out = any(value & INITIALS_BITS == 0 for _, value in initials)
         return is_spelled_out and entered == earlier.sources[ENTERED]
 
     def confirm(self, record: Record) -> None:
         """Record that a contact is the person (rule 4)."""
         link = self.links.get(record.number, Link(LinkState.POSSIBLE, record.first_revision))
-        # If the ID has come back from someone else, the files in between contain that stranger.
-        has_returned = link.last_revision is not None and (
-            link.state is LinkState.LINKED or record.first_revision > link.last_revision + 1
-        )
-        first_revision = record.first_revision if has_returned else link.first_revision
+        first_revision = link.first_revision
+        if link.last_revision is not None:
+            # If the ID has come back from someone else, the files in between contain that stranger.
+            has_changed_hands_again = record.first_revision > link.last_revision + 1
+            if has_changed_hands_again or link.state is LinkState.LINKED:
+                first_revision = record.first_revision
+
         self.links[record.number] = Link(LinkState.CONFIRMED, first_revision, was_confirmed=True)
         self.learn(record.id_hash, record.taught)
 
@@ -374,49 +444,62 @@ class Person:
 
         If the contact's ID was reused, the decision is about its new holder. What the earlier holder taught stays.
         """
-        self.links[record.number] = self.links[record.number]._replace(
-            state=LinkState.REJECTED, rejected_name=record.name
-        )
-        links = {directory.records[number].id_hash: link for number, link in self.links.items()}
-        confirmed = {source for source, link in links.items() if link.was_confirmed}
-        rejected = {
-            source for source, link in links.items() if link.state is LinkState.REJECTED and link.last_revision is None
-        }
-        kept: set[int] = set()
-        added = self.sources.keys() & GIVEN_SOURCES
-        while added:
-            kept |= added
+        link = self.links[record.number]
+        self.links[record.number] = link._replace(state=LinkState.REJECTED, rejected_name=record.name)
+
+        strangers = set()
+        for number in self.get_numbers(LinkState.REJECTED):
+            if self.links[number].last_revision is None:
+                strangers.add(directory.records[number].id_hash)
+
+        # Start again from what is certain, and keep what can be reached without the strangers.
+        kept = self.sources.keys() & GIVEN_SOURCES
+        confirmed = self._find_confirmed_sources(directory)
+        while True:
             known = self.get_known(directory.shared, kept)
-            added = {
-                source
-                for source in self.sources.keys() - kept
-                if source in confirmed
-                or (source not in rejected and is_linked(known, self.sources[source], is_new=True))
-            }
+            reached = confirmed - kept
+            for source in self.sources.keys() - kept - strangers:
+                if is_linked(known, self.sources[source], is_new=True):
+                    reached.add(source)
+            if not reached:
+                break
+            kept |= reached
         self.sources = {source: self.sources[source] for source in kept}
+
+    def _find_confirmed_sources(self, directory: Directory) -> set[int]:
+        """Return the sources that are confirmed contacts, or were until their ID was reused."""
+        id_hashes = set()
+        for number, link in self.links.items():
+            if link.was_confirmed:
+                id_hashes.add(directory.records[number].id_hash)
+        return id_hashes & self.sources.keys()
 
     def doubt(self, numbers: AbstractSet[int], revision: int) -> None:
         """Withdraw the confirmation of erased contacts that have values again, so that a user decides (rule 8)."""
-        for number in numbers & self.links.keys():
-            if self._is(number, LinkState.CONFIRMED):
-                self.links[number] = self.links[number]._replace(state=LinkState.POSSIBLE, last_revision=revision)
+        for number in self.get_numbers(LinkState.CONFIRMED) & numbers:
+            link = self.links[number]
+            self.links[number] = link._replace(state=LinkState.POSSIBLE, last_revision=revision)
 
     def compare(self, record: Record, directory: Directory) -> Comparison:
         """Compare a contact with what is known about the person from other sources.
 
         A common value is credited to its most reliable source: what was entered, then a confirmed link.
         """
-        confirmed = {directory.records[number].id_hash for number, link in self.links.items() if link.was_confirmed}
         others = self.sources.keys() - {record.id_hash}
         usable = self.get_known(directory.shared, others)
         common = select(usable & record.identifiers, find_common_kinds(usable, record.identifiers))
+
+        confirmed = others & self._find_confirmed_sources(directory)
         same: dict[IdentifierKind, int] = {}
-        for source in sorted(others, key=lambda source: (source != ENTERED, source not in confirmed, source)):
+        for source in (ENTERED, *sorted(confirmed), *sorted(others - confirmed)):
             for kind in get_kinds(common & self.sources[source]):
                 same.setdefault(kind, source)
-        if IdentifierKind.NAME in same and not same.keys().isdisjoint({IdentifierKind.POSTAL, IdentifierKind.PHONE}):
+        # Equal details are also similar, which is not worth saying.
+        has_same_place = IdentifierKind.POSTAL in same or IdentifierKind.PHONE in same
+        if has_same_place and IdentifierKind.NAME in same:
             same.pop(IdentifierKind.NEAR, None)
 
+        # A shared value is no evidence of a match, but it is no difference either.
         known = self.get_known(frozenset(), others)
         comparable = get_kinds(known) & get_kinds(record.identifiers) & EXACT
         different = comparable - find_common_kinds(known, record.identifiers) - {IdentifierKind.ID}
@@ -434,15 +517,21 @@ class Person:
                     self.links[number] = link._replace(state=LinkState.FORMER, rejected_name=None)
 
     def _list_candidates(self, directory: Directory) -> list[Record]:
-        numbers = {number for lookup in self.list_lookups() for number in directory.holders[lookup]}
-        numbers |= {number for each in self.get_hashes(IdentifierKind.ID) if (number := directory.numbers[each])}
-        numbers |= self.links.keys()
-        return [directory.records[number] for number in sorted(numbers) if not self._is(number, LinkState.REJECTED)]
+        numbers = set(self.links)
+        for lookup in self.list_lookups():
+            numbers.update(directory.holders[lookup])
+        for id_hash in self.get_hashes(IdentifierKind.ID):
+            if number := directory.numbers[id_hash]:
+                numbers.add(number)
+        numbers -= self.get_numbers(LinkState.REJECTED)
+        return directory.get_records(sorted(numbers))
 
     def _is_linked(self, record: Record, known: AbstractSet[Identifier], *, is_new: bool) -> bool:
         """Apply rule 2. An ID that nothing else that was entered supports may be another system's."""
         entered = self.sources[ENTERED]
-        if (IdentifierKind.ID, record.id_hash) in entered and record.id_hash not in self.sources and len(entered) > 1:
+        has_entered_id = (IdentifierKind.ID, record.id_hash) in entered
+        was_linked = record.id_hash in self.sources
+        if has_entered_id and len(entered) > 1 and not was_linked:
             held = record.identifiers | record.former_emails
             if find_common_kinds(known, held) <= {IdentifierKind.ID, IdentifierKind.NEAR}:
                 return False
@@ -450,16 +539,20 @@ class Person:
 
     def _classify_unlinked(self, record: Record, known: AbstractSet[Identifier]) -> LinkState | None:
         """Return the state of a contact that is not linked (rule 3), or None if it does not match."""
+        common = find_common_kinds(known, record.identifiers)
+        if common & {IdentifierKind.ID, IdentifierKind.EMAIL, IdentifierKind.NEAR}:
+            return LinkState.POSSIBLE
+
+        # A number that was only learned does not count: it may be the whole family's landline.
         entered = self.sources[ENTERED]
         given = entered | (self.sources.get(ELSEWHERE, set()) & known)
-        common = find_common_kinds(known, record.identifiers)
-        if (
-            common & {IdentifierKind.ID, IdentifierKind.EMAIL, IdentifierKind.NEAR}
-            or IdentifierKind.PHONE in get_kinds(given & record.identifiers)
-            # It would be linked, but for MAX_AUTOMATIC_LINKS or its initials.
-            or is_linked(select(known, EXACT), record.identifiers, is_new=False)
-        ):
+        if IdentifierKind.PHONE in get_kinds(given & record.identifiers):
             return LinkState.POSSIBLE
+
+        # It would be linked, but for MAX_AUTOMATIC_LINKS or its initials.
+        if is_linked(select(known, EXACT), record.identifiers, is_new=False):
+            return LinkState.POSSIBLE
+
         if entered & record.former_emails:
             return LinkState.FORMER
         if self._is(record.number, LinkState.NAMESAKE) and not self.get_numbers(LinkState.CONFIRMED):
@@ -467,17 +560,24 @@ class Person:
         return None
 
     def _set_state(self, record: Record, state: LinkState | None, revision: int) -> None:
-        link = self.links.get(record.number)
-        was_person = state is LinkState.FORMER or (state is LinkState.POSSIBLE and record.id_hash in self.sources)
+        """Update a contact's link, but remember in which revisions it was the person. None removes the link."""
         if state is None:
             self.links.pop(record.number, None)
-        elif link is None or not (was_person or link.was_confirmed):
+            return
+
+        link = self.links.get(record.number)
+        was_linked = state is LinkState.POSSIBLE and record.id_hash in self.sources
+        was_person = was_linked or state is LinkState.FORMER
+        if link is None or not (was_person or link.was_confirmed):
             self.links[record.number] = Link(state, record.first_revision)
-        elif link.state not in {LinkState.CONFIRMED, LinkState.LINKED}:
-            self.links[record.number] = link._replace(state=state)
-        elif state is not LinkState.LINKED:
-            last_revision = revision if link.last_revision is None else link.last_revision
-            self.links[record.number] = link._replace(state=state, last_revision=last_revision)
+            return
+
+        if link.state in {LinkState.CONFIRMED, LinkState.LINKED}:
+            if state is LinkState.LINKED:  # It is still the person, and keeps any confirmation.
+                return
+            if link.last_revision is None:  # From now on, the ID may be someone else's.
+                link = link._replace(last_revision=revision)
+        self.links[record.number] = link._replace(state=state)
 
     def _is(self, number: int | None, state: LinkState) -> bool:
         return number in self.links and self.links[number].state is state
