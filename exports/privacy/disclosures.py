@@ -5,7 +5,7 @@ See invariant I14 and GDPR article 15.
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
-from typing import Final
+from typing import Final, NamedTuple
 from uuid import UUID
 
 from exports.contracts.selection import Column
@@ -29,6 +29,19 @@ JOIN export_attempt_events claim ON (claim.job_id, claim.attempt_id, claim.kind)
 GROUP BY f.attempt_id, claim.contract_id, j.id
 ORDER BY j.delivery_authorized_at DESC
 """
+
+
+class _File(NamedTuple):
+    """A row of `_FILES`."""
+
+    job_id: UUID
+    contract_id: UUID
+    revision: int
+    contact_ids: list[int]
+    is_not_downloaded: bool
+    is_download_presumed: bool
+    failed_but_arrived: bool
+    lacks_clean_up: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,7 +75,9 @@ class Disclosure:
     @property
     def columns(self) -> list[Column]:
         contract = read_contract(self.contract.id)
-        return [each for each in contract.columns if each.has_contact_data] if contract else []
+        if contract is None:
+            return []
+        return [column for column in contract.columns if column.has_contact_data]
 
 
 def find_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> list[Disclosure]:
@@ -71,21 +86,21 @@ def find_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> list[Disclo
     An export is included once its delivery has been authorized, even if the export later failed.
     """
     parameters = {"tenant_id": tenant_id, "contact_ids": list(contact_ids)}
-    files = execute(_FILES, parameters, prepare=False)
-    exports = ExportJob.objects.select_related("destination").in_bulk([job_id for job_id, *_ in files])
-    contracts = DestinationContract.objects.in_bulk({contract_id for _, contract_id, *_ in files})
+    files = [_File(*row) for row in execute(_FILES, parameters, prepare=False)]
+    exports = ExportJob.objects.select_related("destination").in_bulk([file.job_id for file in files])
+    contracts = DestinationContract.objects.in_bulk({file.contract_id for file in files})
     return [
         Disclosure(
-            exports[job_id],
-            contracts[contract_id],
-            revision,
-            contacts,
-            failed_but_arrived=arrived,
-            is_left_behind=lacks_clean_up and _may_leave_files(contract_id),
-            is_not_downloaded=never_left,
-            is_download_presumed=is_presumed,
+            exports[file.job_id],
+            contracts[file.contract_id],
+            file.revision,
+            file.contact_ids,
+            failed_but_arrived=file.failed_but_arrived,
+            is_left_behind=file.lacks_clean_up and _may_leave_files(file.contract_id),
+            is_not_downloaded=file.is_not_downloaded,
+            is_download_presumed=file.is_download_presumed,
         )
-        for job_id, contract_id, revision, contacts, never_left, is_presumed, arrived, lacks_clean_up in files
+        for file in files
     ]
 
 
@@ -99,11 +114,16 @@ def find_confirmed_disclosures(request: PrivacyRequest, numbers: Collection[int]
 
     If `numbers` is given, only those contacts count.
     """
-    confirmed = (each for each in request.links.all() if each.confirmed_at)
-    links = {each.contact_id: each for each in confirmed if numbers is None or each.contact_id in numbers}
-    found = find_disclosures(request.tenant_id, list(links)) if links else []
-    narrowed = (
-        replace(each, contact_ids=[number for number in each.contact_ids if links[number].covers(each.revision)])
-        for each in found
-    )
-    return [each for each in narrowed if each.contact_ids]
+    links = {}
+    for link in request.links.all():
+        if link.confirmed_at and (numbers is None or link.contact_id in numbers):
+            links[link.contact_id] = link
+    if not links:
+        return []
+
+    disclosures = []
+    for disclosure in find_disclosures(request.tenant_id, list(links)):
+        own = [number for number in disclosure.contact_ids if links[number].covers(disclosure.revision)]
+        if own:
+            disclosures.append(replace(disclosure, contact_ids=own))
+    return disclosures

@@ -35,7 +35,7 @@ def erasing(tenant_id: UUID) -> Iterator[None]:
     with transaction.atomic():
         wait_for_lock(lock_store, tenant_id, MAX_LOCK_WAIT_SECONDS)
         yield
-        imports.fail_open(reason)
+        imports.fail_open(reason)  # those that were submitted meanwhile
 
 
 def erase_contacts(request: PrivacyRequest) -> None:
@@ -70,4 +70,5 @@ def find_pending_removals(request: PrivacyRequest) -> list[Destination]:
         return []
     query = "SELECT exports_pending_removals(%(contact_ids)s::bigint[])"
     rows = execute(query, {"contact_ids": request.ever_confirmed_ids})
-    return list(Destination.objects.filter(id__in={row[0] for row in rows} - set(request.dismissed_removals)))
+    pending = {destination_id for (destination_id,) in rows}
+    return list(Destination.objects.filter(id__in=pending - set(request.dismissed_removals)))

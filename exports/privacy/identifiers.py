@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
-from typing import Final
+from typing import Final, NamedTuple
 from uuid import UUID
 
 from psycopg import sql
@@ -20,8 +20,11 @@ from exports.sql import execute
 Identifiers = dict[str, str]
 """The values that identify a person in one exported row, keyed by column header."""
 
+_IDENTIFYING_FIELDS: Final = """
+SELECT key, is_postal FROM exports_identifying_fields(%(id)s) WHERE is_postal IS NOT NULL
+"""
 _CELLS: Final = sql.SQL("""
-SELECT DISTINCT {cells}
+SELECT DISTINCT ARRAY[{values}], ARRAY[{cells}]
 FROM unnest({contact_ids}::bigint[], {revisions}::bigint[]) sent (contact_id, revision),
 LATERAL (SELECT last_revision, external_id, originals, normalized, true AS has_invalid FROM former_identifiers
          WHERE contact_id = sent.contact_id AND last_revision >= sent.revision
@@ -29,6 +32,13 @@ LATERAL (SELECT last_revision, external_id, originals, normalized, true AS has_i
          SELECT NULL, external_id, originals, normalized, has_invalid FROM contacts WHERE id = sent.contact_id
          ORDER BY last_revision NULLS LAST LIMIT 1) contact
 """)
+
+
+class _SentRow(NamedTuple):
+    """A contact, and the revision of the contacts from which its file was built."""
+
+    contact_id: int
+    revision: int
 
 
 def find_identifiers(request: PrivacyRequest, disclosures: Iterable[Disclosure]) -> list[Identifiers]:
@@ -39,9 +49,11 @@ def find_identifiers(request: PrivacyRequest, disclosures: Iterable[Disclosure])
 
     The list is empty if the files contained no valid identifier, or if the contact's data has been erased.
     """
-    rows_by_contract: dict[UUID, list[tuple[int, int]]] = defaultdict(list)
-    for each in disclosures:
-        rows_by_contract[each.contract.id] += [(contact_id, each.revision) for contact_id in each.contact_ids]
+    rows_by_contract: dict[UUID, list[_SentRow]] = defaultdict(list)
+    for disclosure in disclosures:
+        for number in disclosure.contact_ids:
+            rows_by_contract[disclosure.contract.id].append(_SentRow(number, disclosure.revision))
+
     found: list[Identifiers] = []
     for contract_id, rows in rows_by_contract.items():
         for identifiers in _read_identifiers(request, contract_id, rows):
@@ -50,51 +62,57 @@ def find_identifiers(request: PrivacyRequest, disclosures: Iterable[Disclosure])
     return found
 
 
-def _read_identifiers(request: PrivacyRequest, contract_id: UUID, rows: list[tuple[int, int]]) -> Iterator[Identifiers]:
-    """Yield the identifiers of the contacts in `rows`, formatted according to the given contract version.
-
-    Each item in `rows` is a pair `(contact number, revision)`. The contact's values are read as they were at
-    that revision.
-    """
+def _read_identifiers(request: PrivacyRequest, contract_id: UUID, rows: list[_SentRow]) -> Iterator[Identifiers]:
+    """Yield the identifying cells of each row, as one contract version formatted them at the time."""
     contract = read_contract(contract_id)
     fields = get_fields(request.tenant_id)
-    is_postal: dict[str, bool | None] = dict(
-        execute("SELECT key, is_postal FROM exports_identifying_fields(%(id)s)", {"id": contract_id})
-    )
+    is_postal: dict[str, bool] = dict(execute(_IDENTIFYING_FIELDS, {"id": contract_id}))
     if contract is None or not is_postal:
         return
-    keys = [key for key, postal in is_postal.items() if postal is not None]
-    columns = [each for each in contract.columns if not set(each.field_keys).isdisjoint(keys)]
+
+    identifying = [fields[key] for key in is_postal]
+    columns = [column for column in contract.columns if is_postal.keys() & column.field_keys]
     query = _CELLS.format(
-        cells=sql.SQL("ARRAY[{}], ARRAY[{}]").format(
-            sql.SQL(", ").join(normalized_sql(fields[key]) for key in keys),
-            sql.SQL(", ").join(compose_cell(each, fields, contract) for each in columns),
-        ),
-        contact_ids=[contact_id for contact_id, _ in rows],
-        revisions=[revision for _, revision in rows],
+        values=sql.SQL(", ").join(map(normalized_sql, identifying)),
+        cells=sql.SQL(", ").join(compose_cell(column, fields, contract) for column in columns),
+        contact_ids=[row.contact_id for row in rows],
+        revisions=[row.revision for row in rows],
     )
+
     hasher = get_hasher(request.tenant_id)
     for values, cells in execute(query.as_string(), prepare=False):
-        personal = {
-            key for key, value in zip(keys, values, strict=True) if _is_personal(fields[key], value, hasher, request)
-        }
-        direct = {key for key in personal if not is_postal[key]}
-        names = {key for key in personal if fields[key].role in NAME_ROLES}
-        roles = {fields[key].role for key in personal}
-        # With less than a family name and a street, an address could be someone else's.
-        if direct or (FieldRole.STREET in roles and roles & {FieldRole.FAMILY_NAME, FieldRole.FULL_NAME}):
-            # The name keeps a partner from removing a relative who has the same phone number or email address.
-            named = direct | names if direct else personal
-            yield {
-                column.title: cell
-                for column, cell in zip(columns, cells, strict=True)
-                if cell and named.intersection(column.field_keys)
-            }
+        personal = []
+        for field, value in zip(identifying, values, strict=True):
+            if _is_personal(field, value, hasher, request):
+                personal.append(field)
+
+        if keys := _choose_keys(personal, is_postal):
+            identifiers = {}
+            for column, cell in zip(columns, cells, strict=True):
+                if cell and keys.intersection(column.field_keys):
+                    identifiers[column.title] = cell
+            yield identifiers
+
+
+def _choose_keys(personal: list[ContactField], is_postal: dict[str, bool]) -> set[str]:
+    """Return the keys of the fields by which a notice names the person, or none if they could name someone else."""
+    direct = {field.key for field in personal if not is_postal[field.key]}
+    if direct:
+        # The name keeps a partner from removing a relative with the same phone number or email address.
+        return direct | {field.key for field in personal if field.role in NAME_ROLES}
+
+    roles = {field.role for field in personal}
+    if FieldRole.STREET in roles and roles & {FieldRole.FAMILY_NAME, FieldRole.FULL_NAME}:
+        return {field.key for field in personal}
+    return set()
 
 
 def _is_personal(field: ContactField, value: str | None, hasher: Hasher, request: PrivacyRequest) -> bool:
     """Return whether a normalized value identifies the person. An invalid or shared value could name strangers."""
     if value is None:
         return False
-    hash_all = {FieldType.EMAIL: hasher.hash_emails, FieldType.PHONE: hasher.hash_phones}.get(FieldType(field.type))
-    return hash_all is None or not find_shared(request, hash_all(value))
+    if field.type == FieldType.EMAIL:
+        return not find_shared(request, hasher.hash_emails(value))
+    if field.type == FieldType.PHONE:
+        return not find_shared(request, hasher.hash_phones(value))
+    return True

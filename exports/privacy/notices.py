@@ -67,6 +67,12 @@ class Content:
     The IDs are for internal use and are not included in the message to the partner.
     """
 
+    def list_values(self) -> list[str]:
+        values: list[str] = []
+        for row in self.identifiers:
+            values += row.values()
+        return values
+
 
 def get_content(notice: PrivacyNotice) -> Content:
     """Return the content of a privacy notice.
@@ -122,7 +128,7 @@ def close_notice(notice: PrivacyNotice, content: Content, **values: str) -> bool
     partner gets a new notice if a failed export is later corrected to `Completed`.
     """
     # The partner deletes these rows, so deltas must resend them if the request is lifted or a key is reused (I12).
-    resend_keys(notice.destination_id, (value for each in content.identifiers for value in each.values()))
+    resend_keys(notice.destination_id, content.list_values())
     unsent = PrivacyNotice.objects.filter(id=notice.id, closed_at=None)
     return bool(unsent.update(closed_at=ClockTimestamp(), export_ids=content.export_ids, **values))
 
@@ -173,9 +179,8 @@ def _redact(message: str, content: Content) -> str:
 
     This is necessary because the message stays in the database even after the person's data has been erased.
     """
-    for identifiers in content.identifiers:
-        for value in identifiers.values():
-            message = message.replace(value, "…")
+    for value in content.list_values():
+        message = message.replace(value, "…")
     return make_printable(message)
 
 
@@ -187,6 +192,7 @@ def _send(notice: PrivacyNotice, content: Content) -> str:
         raise NoticeError("No export with this person counts as received any more. You can dismiss the notice.")
     if not content.identifiers:
         raise NoticeError("No stored value identifies the person to this partner. Contact the partner.")
+
     contract = _find_contract(notice)
     name = f"person-{notice.id}.json"
     body = _serialize(notice, {"identifiers": content.identifiers, "files": content.files})
@@ -196,18 +202,21 @@ def _send(notice: PrivacyNotice, content: Content) -> str:
             stream.write(body)
         name = f"{name}.pgp"
         body = encrypted.getvalue()
+
+    # The address is a folder, a URL or an email address.
     if contract.notices_to.startswith("/"):
         if notice.destination.archived_at:
             raise NoticeError("The partner is archived, so the notice cannot be uploaded. Contact the partner.")
         get_transport(contract, notice.destination).put_notice(name, body)
     elif "://" in contract.notices_to:
         _post(notice, contract, body)
-    else:
-        details = "The encrypted attachment identifies the person." if contract.pgp_keys else _describe(content)
+    elif contract.pgp_keys:
+        details = "The encrypted attachment identifies the person."
         message = _compose_email(notice.request, contract.notices_to, details)
-        if contract.pgp_keys:
-            message.attach(name, body, "application/octet-stream")
+        message.attach(name, body, "application/octet-stream")
         message.send()
+    else:
+        _compose_email(notice.request, contract.notices_to, _describe(content)).send()
     return contract.notices_to
 
 
@@ -216,13 +225,18 @@ def _find_contract(notice: PrivacyNotice) -> Contract:
 
     A later account may belong to someone who never had the person, so its terms are not used (invariant I11).
     """
-    approved = [read_contract(each.id) for each in load_versions(notice.destination).approved]
-    contract = next((each for each in approved if each and each.connection.account == notice.account), None)
-    if contract is not None and contract.notices_to:
-        return contract
-    if contract is not None and contract is approved[0]:
-        remedy = "Contact the partner." if notice.destination.archived_at else "Add one, or contact the partner."
-        raise NoticeError(f"The contract has no address for notices. {remedy}")
+    approved = load_versions(notice.destination).approved  # newest first
+    for version in approved:
+        contract = read_contract(version.id)
+        if contract is None or contract.connection.account != notice.account:
+            continue
+        if contract.notices_to:
+            return contract
+        if version != approved[0]:
+            break
+        if notice.destination.archived_at:
+            raise NoticeError("The contract has no address for notices. Contact the partner.")
+        raise NoticeError("The contract has no address for notices. Add one, or contact the partner.")
     raise NoticeError(f"The former account {notice.account} had no address for notices. Contact the partner.")
 
 
@@ -239,13 +253,20 @@ def _post(notice: PrivacyNotice, contract: Contract, body: bytes) -> None:
     if contract.pgp_keys:
         body = _serialize(notice, {"pgp_message": base64.b64encode(body).decode()})
     webhooks = Subscription.objects.filter(tenant=notice.request.tenant_id, channel=Channel.WEBHOOK)
-    webhook = webhooks.filter(url=contract.notices_to).first()
-    post(contract.notices_to, body, sign(webhook, f"person-{notice.id}", body) if webhook else {})
+    headers = {}
+    if webhook := webhooks.filter(url=contract.notices_to).first():
+        headers = sign(webhook, f"person-{notice.id}", body)
+    post(contract.notices_to, body, headers)
 
 
 def _describe(content: Content) -> str:
-    people = ["\n".join(f"{header}: {value}" for header, value in each.items()) for each in content.identifiers]
-    return "\n\n".join([*people, "\n".join(["Latest files that contained this person:", *content.files])])
+    lines = []
+    for row in content.identifiers:
+        for header, value in row.items():
+            lines.append(f"{header}: {value}")
+        lines.append("")
+    lines.append("Latest files that contained this person:")
+    return "\n".join(lines + content.files)
 
 
 def _compose_email(request: PrivacyRequest, address: str, details: str) -> EmailMessage:

@@ -4,8 +4,7 @@ import logging
 from collections import defaultdict
 from dataclasses import replace
 from datetime import timedelta
-from itertools import product
-from typing import Final
+from typing import Final, NamedTuple
 from uuid import UUID
 
 from django.db import transaction
@@ -47,18 +46,30 @@ BACKLOGS: Final = (REQUESTS, NOTICES, STORED_FILES)
 _threads = TenantThreads()
 
 
+class _Account(NamedTuple):
+    """Where a partner received files. Its accounts may belong to different people, so each gets its own notice."""
+
+    destination_id: UUID
+    name: str
+
+
 def run() -> None:
     """Process all privacy requests that are due, send pending notices to partners, and delete expired files.
 
     Several workers can safely run this function at the same time.
     """
-    _threads.run(_find_due_tenants, lambda id_: _process_next_request(id_) or send_next_notice(id_), MAX_RUN_SECONDS)
+    _threads.run(_find_due_tenants, _take_next_step, MAX_RUN_SECONDS)
     StoredFile.objects.filter(pk__in=STORED_FILES.find_due()).delete_content(DeletionCause.EXPIRY)
 
 
 def _find_due_tenants() -> list[UUID]:
     requests = list_tenants(REQUESTS.find_due(), "tenant_id", "process_at")
     return requests + list_tenants(find_due_notices(), "destination__tenant_id", "due_at")
+
+
+def _take_next_step(tenant_id: UUID) -> bool:
+    """Process one request, or else send one notice. Return False if nothing is due."""
+    return _process_next_request(tenant_id) or send_next_notice(tenant_id)
 
 
 def _process_next_request(tenant_id: UUID) -> bool:
@@ -79,12 +90,16 @@ def _process_next_request(tenant_id: UUID) -> bool:
             )
             problem = describe_internal_error(error)
             is_finished = False
-        again_at = None if is_finished else ClockTimestamp() + get_retry_delay(age, MIN_DELAY, MAX_DELAY)
+
+        again_at = None
+        if not is_finished:
+            again_at = ClockTimestamp() + get_retry_delay(age, MIN_DELAY, MAX_DELAY)
         PrivacyRequest.objects.filter(id=request.id).update(process_at=again_at, problem=problem)
     return True
 
 
 def _process(request: PrivacyRequest) -> bool:
+    """Plan a request's notices and continue its erasure. Return whether nothing is left to do."""
     # Checked before planning: an export that is authorized in between is then seen by one of the two queries.
     may_be_in_flight = ExportAttemptEvent.objects.filter(
         job__tenant_id=request.tenant_id,
@@ -96,7 +111,9 @@ def _process(request: PrivacyRequest) -> bool:
     if not _plan_notices(request) or may_be_in_flight:
         return False
     PrivacyRequest.objects.filter(id=request.id, planned_at=None).update(planned_at=ClockTimestamp())
-    return request.kind != RequestKind.ERASURE or continue_erasure(request)
+    if request.kind == RequestKind.ERASURE:
+        return continue_erasure(request)
+    return True
 
 
 def _plan_notices(request: PrivacyRequest) -> bool:
@@ -105,28 +122,44 @@ def _plan_notices(request: PrivacyRequest) -> bool:
     An account's notice is postponed while a file with the person is on its way there. Otherwise the partner could
     delete the person, and then load them again. Return False if a notice was postponed.
     """
-    covered = {pair for notice in request.notices.all() for pair in product(notice.export_ids, notice.contact_ids)}
-    uncovered: dict[tuple[UUID, str], list[Disclosure]] = defaultdict(list)
-    for each in find_confirmed_disclosures(request):
-        numbers = [number for number in each.contact_ids if (each.export.id, number) not in covered]
-        if numbers and each.may_have_arrived:
-            uncovered[each.export.destination_id, each.contract.account].append(replace(each, contact_ids=numbers))
-    for destination_id in _find_possible_recipients(request) - {destination_id for destination_id, _ in uncovered}:
-        uncovered[destination_id, ""] = []
-    ended = {
-        key: sent for key, sent in uncovered.items() if all(each.export.status != Status.DELIVERING for each in sent)
-    }
-    PrivacyNotice.objects.bulk_create(
-        PrivacyNotice(
+    uncovered = _find_uncovered(request)
+    known_recipients = {account.destination_id for account in uncovered}
+    for destination_id in _find_possible_recipients(request) - known_recipients:
+        uncovered[_Account(destination_id, name="")] = []
+
+    notices = []
+    for account, disclosures in uncovered.items():
+        if any(disclosure.export.status == Status.DELIVERING for disclosure in disclosures):
+            continue
+        numbers = set()
+        for disclosure in disclosures:
+            numbers.update(disclosure.contact_ids)
+        notice = PrivacyNotice(
             request=request,
-            destination_id=destination_id,
-            account=account,
-            export_ids=[each.export.id for each in sent],
-            contact_ids=sorted({number for each in sent for number in each.contact_ids}),
+            destination_id=account.destination_id,
+            account=account.name,
+            export_ids=[disclosure.export.id for disclosure in disclosures],
+            contact_ids=sorted(numbers),
         )
-        for (destination_id, account), sent in ended.items()
-    )
-    return len(ended) == len(uncovered)
+        notices.append(notice)
+    PrivacyNotice.objects.bulk_create(notices)
+    return len(notices) == len(uncovered)
+
+
+def _find_uncovered(request: PrivacyRequest) -> dict[_Account, list[Disclosure]]:
+    """Return the files that may have arrived, each with only the contacts that no notice names for it yet."""
+    covered: dict[UUID, set[int]] = defaultdict(set)
+    for notice in request.notices.all():
+        for export_id in notice.export_ids:
+            covered[export_id].update(notice.contact_ids)
+
+    uncovered = defaultdict(list)
+    for disclosure in find_confirmed_disclosures(request):
+        numbers = set(disclosure.contact_ids) - covered[disclosure.export.id]
+        if numbers and disclosure.may_have_arrived:
+            account = _Account(disclosure.export.destination_id, disclosure.contract.account)
+            uncovered[account].append(replace(disclosure, contact_ids=sorted(numbers)))
+    return uncovered
 
 
 def _find_possible_recipients(request: PrivacyRequest) -> set[UUID]:
@@ -139,6 +172,8 @@ def _find_possible_recipients(request: PrivacyRequest) -> set[UUID]:
     Partners that already have a notice for this privacy request are omitted.
     """
     # This includes requests that match no contact, because the contact may have been lost too.
-    gaps = find_disclosure_gaps(request.tenant_id)
+    recipients: set[UUID] = set()
+    for gap in find_disclosure_gaps(request.tenant_id):
+        recipients.update(scan.destination_id for scan in gap.scans)
     notified = {notice.destination_id for notice in request.notices.all()}
-    return {scan.destination_id for gap in gaps for scan in gap.scans} - notified
+    return recipients - notified

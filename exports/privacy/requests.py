@@ -3,8 +3,8 @@
 The caller must first check that the user has the required permission and can access the tenant.
 """
 
-from collections.abc import Callable, Collection, Iterable, Sequence
-from contextlib import nullcontext, suppress
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from uuid import UUID
 
@@ -120,30 +120,38 @@ def record_objections(
     request_ids = [request.id for request, _ in objections]
     with adding_requests(tenant_id) as directory:
         recorded = set(PrivacyRequest.objects.filter(id__in=request_ids).values_list("id", flat=True))
-        new = {request.id: (request, subject) for request, subject in objections if request.id not in recorded}
-        respelled = IdSpellings(tenant_id).respell(each.external_id for _, each in new.values() if each.external_id)
-        for request, subject in new.values():
-            other_ids = [respelled[subject.external_id]] if subject.external_id in respelled else []
+        requests, subjects = {}, {}
+        for request, subject in objections:
+            if request.id not in recorded:
+                requests[request.id] = request
+                subjects[request.id] = subject
+
+        external_ids = [subject.external_id for subject in subjects.values() if subject.external_id]
+        respelled = IdSpellings(tenant_id).respell(external_ids)
+        for request_id, subject in subjects.items():
             try:
-                people[request.id] = subject.identify(hasher, directory, other_ids)
+                people[request_id] = subject.identify(hasher, directory, respelled.get(subject.external_id))
             except SubjectError as error:
-                errors[request.id] = error
+                errors[request_id] = error
+
         _link(directory, people.values())
         adopt_rejections(people.values(), directory)
         for request_id, person in list(people.items()):
-            request, subject = new[request_id]
             try:
-                subject.check(person, directory)
+                subjects[request_id].check(person, directory)
             except SubjectError as error:
                 errors[request_id] = error
                 del people[request_id]
             else:
-                _apply(_decide_automatically(request, person, directory), person, directory)
+                decisions = _decide_automatically(requests[request_id], person, directory)
+                _apply(decisions, person, directory)
+
+        # What was learned from a confirmed contact may lead to further ones.
         _link(directory, people.values())
         _settle_questions(people.values(), directory)
-        PrivacyRequest.objects.bulk_create(new[request_id][0] for request_id in people)
+        PrivacyRequest.objects.bulk_create(requests[request_id] for request_id in people)
         save_people(people, stored={})
-    return [errors.get(each) for each in request_ids]
+    return [errors.get(request_id) for request_id in request_ids]
 
 
 def escalate_to_erasure(objection: PrivacyRequest, actor: str, decisions: Decisions) -> PrivacyRequest:
@@ -195,44 +203,59 @@ def decide_match(request: PrivacyRequest, number: int, actor: str, *, is_same_pe
     """
     state = LinkState.CONFIRMED if is_same_person else LinkState.REJECTED
     erases = is_same_person and request.kind == RequestKind.ERASURE
-
-    def is_open() -> bool:
-        link = request.links.select_related("request").filter(contact_id=number).first()
-        if link is None:
-            current = PrivacyRequest.objects.get(id=request.id)
-            if is_same_person and number in {each.id for each in find_similar(current)}:
-                return True
-            raise SubjectError("This contact is no longer listed on the request.")
-        if link.state != state and (link.request.lifted_at or not LinkState(link.state).is_undecided):
-            raise DecidedError
-        return link.state != state
-
-    if not is_open():  # before an erasure cancels imports
+    if not _awaits_decision(request, number, state):  # before an erasure cancels imports
         return
-    with (
-        erasing(request.tenant_id) if erases else nullcontext(),
-        changing_requests(request.tenant_id, [request.id]) as directory,
-    ):
+
+    with _changing(request, erases=erases) as directory:
         row = PrivacyRequest.objects.filter(id=request.id)
         row.select_for_update(no_key=True).get()  # waits for a worker that is processing the request
-        if not is_open():
+        if not _awaits_decision(request, number, state):
             return
+
         stored = load_people([request.id])
         person = stored[request.id].copy()
         directory.load(person.list_lookups(), numbers=[number, *person.links])
         if is_same_person:
             person.confirm(directory.records[number])
+            action = "Confirmed match"
         else:
             person.reject(directory.records[number], directory)
+            action = "Rejected match"
         directory.link([person], is_new=lambda _: False)
         _settle_questions([person], directory)
         save_people({request.id: person}, stored)
-        action = "Confirmed match" if is_same_person else "Rejected match"
         AuditEntry.objects.record(actor, action, request, detail=f"Contact number {number}")
-        if is_same_person:
+
+        if is_same_person:  # A worker must now plan this contact's notices.
             row.update(process_at=ClockTimestamp(), planned_at=None, erased_at=None)
         if erases:
             erase_contacts(row.get())
+
+
+def _awaits_decision(request: PrivacyRequest, number: int, state: LinkState) -> bool:
+    """Return False if a contact already has `state`. Raise the errors of `decide_match()` if it cannot get it."""
+    link = request.links.select_related("request").filter(contact_id=number).first()
+    if link is None:
+        if state is LinkState.CONFIRMED:
+            similar = find_similar(PrivacyRequest.objects.get(id=request.id))
+            if any(contact.id == number for contact in similar):
+                return True
+        raise SubjectError("This contact is no longer listed on the request.")
+
+    if link.state == state:
+        return False
+    if link.request.lifted_at or not LinkState(link.state).is_undecided:
+        raise DecidedError
+    return True
+
+
+@contextmanager
+def _changing(request: PrivacyRequest, *, erases: bool) -> Iterator[StoredDirectory]:
+    """Run a block in one transaction, with the locks for changing a request's links and, if it `erases`, contacts."""
+    with ExitStack() as stack:
+        if erases:
+            stack.enter_context(erasing(request.tenant_id))
+        yield stack.enter_context(changing_requests(request.tenant_id, [request.id]))
 
 
 def get_erasure_id(objection: PrivacyRequest) -> UUID:
@@ -244,16 +267,20 @@ def get_erasure_id(objection: PrivacyRequest) -> UUID:
 
 
 def _is_replay(request: PrivacyRequest, entered: Person, decisions: Decisions | None) -> bool:
+    """Return whether the request is already recorded. Raise RequestIdReusedError if another one has its ID."""
     recorded = PrivacyRequest.objects.filter(id=request.id).first()
     if recorded is None:
         return False
+    for name in ("tenant_id", "kind", "reference", "created_by"):
+        if getattr(recorded, name) != getattr(request, name):
+            raise RequestIdReusedError
+
     person = load_people([request.id])[request.id]
-    confirmed = {number for number, link in person.links.items() if link.was_confirmed}
-    is_same = all(
-        getattr(recorded, name) == getattr(request, name) for name in ("tenant_id", "kind", "reference", "created_by")
-    )
-    if not (is_same and _is_same_entry(person.sources[ENTERED], entered.sources[ENTERED])):
+    if not _is_same_entry(person.sources[ENTERED], entered.sources[ENTERED]):
         raise RequestIdReusedError
+
+    # More contacts may have been confirmed since.
+    confirmed = {number for number, link in person.links.items() if link.was_confirmed}
     if decisions and not confirmed.issuperset(decisions.confirmed):
         raise RequestIdReusedError
     return True
@@ -295,13 +322,15 @@ def _apply(decisions: Decisions, person: Person, directory: StoredDirectory) -> 
     confirmed, rejected = set(decisions.confirmed), set(decisions.rejected)
     if confirmed & rejected:
         raise SubjectError("A contact cannot be both confirmed and rejected.")
-    if not confirmed | rejected <= person.links.keys():
+    if not (confirmed | rejected).issubset(person.links):
         raise SubjectError("A selected contact does not match the person. Search again.")
+
     if decisions.confirms_id:
-        entered = person.sources[ENTERED]
-        linked = (directory.records[number] for number, link in person.links.items() if link.state is LinkState.LINKED)
-        with_id = (each for each in linked if (IdentifierKind.ID, each.id_hash) in entered)
-        confirmed |= {each.number for each in with_id if not person.is_contradicted(each, directory)}
+        for record in directory.get_records(person.get_numbers(LinkState.LINKED)):
+            has_entered_id = (IdentifierKind.ID, record.id_hash) in person.sources[ENTERED]
+            if has_entered_id and not person.is_contradicted(record, directory):
+                confirmed.add(record.number)
+
     for number in confirmed - rejected:
         person.confirm(directory.records[number])
     for number in rejected:
@@ -313,10 +342,8 @@ def _save(request: PrivacyRequest, prepare: Callable[[StoredDirectory], Person])
     is_erasure = request.kind == RequestKind.ERASURE
     if is_erasure:
         prepare(StoredDirectory(request.tenant_id))  # A refused erasure must not cancel imports.
-    with (
-        erasing(request.tenant_id) if is_erasure else nullcontext(),
-        changing_requests(request.tenant_id, [request.id]) as directory,
-    ):
+
+    with _changing(request, erases=is_erasure) as directory:
         person = prepare(directory)
         _link(directory, [person])
         _settle_questions([person], directory)

@@ -1,5 +1,6 @@
 """Finds and erases a person's data in saved filter conditions and in saved lists of contact IDs."""
 
+from collections import defaultdict
 from functools import cache
 from typing import Final
 from uuid import UUID
@@ -32,17 +33,12 @@ class PersonalValues:
 
     def __init__(self, request: PrivacyRequest) -> None:
         self.tenant_id = request.tenant_id
-        self.numbers = numbers = request.contact_ids
+        self.numbers = request.contact_ids
         self._fields = get_fields(self.tenant_id)
         self._hasher = get_hasher(self.tenant_id)
-        contacts = list(Contact.all_objects.filter(id__in=numbers))
-        held = {each for c in contacts for each in (*c.email_hashes, *c.former_email_hashes, *c.phone_hashes)}
-        self._hashes = held - find_shared(request, held)
-        self._hashes.update(contact.id_hash for contact in contacts)
-        self._hashes.update(request.identifiers.filter(source=ENTERED).values_list("hash", flat=True))
-        versions = [contact.normalized for contact in contacts]
-        versions += FormerIdentifiers.objects.filter(contact_id__in=numbers).values_list("normalized", flat=True)
-        self._values = {(position, value) for each in versions for position, value in enumerate(each, start=1) if value}
+        contacts = list(Contact.all_objects.filter(id__in=self.numbers))
+        self._hashes = _find_hashes(request, contacts)
+        self._values = _find_field_values(contacts)
         self._is_shared = cache(self._query_is_shared)
 
     def count_in(self, stored: Stored) -> int:
@@ -59,8 +55,9 @@ class PersonalValues:
         def remove(condition: Condition) -> dict[str, list[str]]:
             if not (found := self._find_values(condition)):
                 return {}
-            would_widen = condition.operator == Operator.NONE_OF and condition.field != EXTERNAL_ID
-            return {"values": [] if would_widen else [text for text in condition.values if text not in found]}
+            if condition.operator == Operator.NONE_OF and condition.field != EXTERNAL_ID:
+                return {"values": []}
+            return {"values": [text for text in condition.values if text not in found]}
 
         return rewrite_stored(stored, remove)
 
@@ -78,11 +75,34 @@ class PersonalValues:
         if field is None or TYPES[field.type].is_category:
             return False
         value = normalize(field.type, text, ParseOptions(currency=field.currency))
-        return (field.position, value) in self._values and not self._is_shared(field.position, value)
+        return value in self._values.get(field.position, ()) and not self._is_shared(field.position, value)
 
     def _query_is_shared(self, position: int, value: str) -> bool:
         others = Contact.objects.filter(tenant_id=self.tenant_id).exclude(id__in=self.numbers)
         return others.filter(**{f"normalized__{position - 1}": value}).exists()
+
+
+def _find_hashes(request: PrivacyRequest, contacts: list[Contact]) -> set[int]:
+    """Return the hashes of what was entered, and of the contacts' IDs, email addresses and phone numbers."""
+    hashes = set(request.identifiers.filter(source=ENTERED).values_list("hash", flat=True))
+    shareable = set()
+    for contact in contacts:
+        hashes.add(contact.id_hash)
+        shareable.update(contact.email_hashes + contact.former_email_hashes + contact.phone_hashes)
+    return hashes | (shareable - find_shared(request, shareable))
+
+
+def _find_field_values(contacts: list[Contact]) -> dict[int, set[str]]:
+    """Return the contacts' current and former normalized values, by the position of their field."""
+    versions = [contact.normalized for contact in contacts]
+    versions += FormerIdentifiers.objects.filter(contact__in=contacts).values_list("normalized", flat=True)
+
+    values = defaultdict(set)
+    for version in versions:
+        for position, value in enumerate(version, start=1):
+            if value:
+                values[position].add(value)
+    return values
 
 
 def erase_from_selections(person: PersonalValues) -> None:

@@ -3,7 +3,7 @@
 The search compares keyed hashes, so it also finds contacts that have been deleted or erased.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any, Final, NamedTuple
 from uuid import UUID
@@ -14,7 +14,7 @@ from django.db.models.functions import Coalesce
 
 from exports.choices import FieldRole, FieldType, IdentifierKind, LinkState
 from exports.contacts.fields import get_fields, get_roles
-from exports.contacts.matching.identifiers import ADDRESS_PARTS, Details, Hasher, get_hasher, remove_invisible
+from exports.contacts.matching.identifiers import Details, Hasher, get_hasher, remove_invisible
 from exports.contacts.matching.links import StoredDirectory, adopt_rejections, load_people, make_record
 from exports.contacts.matching.rules import (
     DISTINCTIVE,
@@ -84,19 +84,25 @@ class Subject(NamedTuple):
         address = self.street, self.house_number, self.address_line_2, self.address_line_3, self.postal_code
         return Details(self.name, self.given_name, self.family_name, *address)
 
-    def identify(self, hasher: Hasher, directory: StoredDirectory, other_ids: Iterable[str] = ()) -> Person:
+    def identify(self, hasher: Hasher, directory: StoredDirectory, other_id: str | None = None) -> Person:
         """Return a person with the entered identifiers and no links yet.
 
-        `other_ids` are other spellings of the ID. A contact that has one is a possible match.
+        `other_id` is another spelling of the ID. A contact that has it is a possible match.
 
         Raises:
             SubjectError: A value is invalid, or the values cannot identify anyone.
         """
         person = Person({ENTERED: self._hash(hasher, directory)})
-        person.learn(ENTERED, {(IdentifierKind.ID, hasher.hash_id(each)) for each in other_ids})
-        for each in self.elsewhere:
-            hashes = hasher.identify(each.details, 0, hasher.hash_emails(each.email), hasher.hash_phones(each.phone))
-            person.learn(ELSEWHERE, make_record(hashes).taught - {(IdentifierKind.ID, 0)})
+        if other_id is not None:
+            person.learn(ENTERED, {(IdentifierKind.ID, hasher.hash_id(other_id))})
+
+        for contact in self.elsewhere:
+            emails = hasher.hash_emails(contact.email)
+            phones = hasher.hash_phones(contact.phone)
+            record = make_record(hasher.identify(contact.details, emails=emails, phones=phones))
+            # Another tenant's contact has no ID here.
+            person.learn(ELSEWHERE, record.taught - record.get(IdentifierKind.ID))
+
         kinds = get_kinds(person.get_known(frozenset())) & MATCHING
         if kinds in (set(), {IdentifierKind.NAME}, {IdentifierKind.POSTAL}):
             raise SubjectError("Enter a contact ID, an email address, a phone number, or a name with a postal address.")
@@ -118,6 +124,7 @@ class Subject(NamedTuple):
         phones = hasher.hash_phones(self.phone, self.country)
         if self.phone and not phones:
             phones = self._guess_phone(hasher, directory)
+
         id_hash = hasher.hash_id(normalize_id(external_id))
         hashes = hasher.identify(self.details, id_hash, emails, phones)
         if (self.street or self.postal_code) and not hashes.has_usable_address:
@@ -130,13 +137,18 @@ class Subject(NamedTuple):
     def _guess_phone(self, hasher: Hasher, directory: StoredDirectory) -> list[int]:
         """Return the hash of a number without a country code, if contacts have it in exactly one country."""
         text = remove_invisible(self.phone)
-        numbers = {normalize_phone(text, country) for country in phonenumbers.SUPPORTED_REGIONS}
-        lookups = [Lookup(hasher.hash(IdentifierKind.PHONE, each), is_entered=True) for each in numbers if each]
+        lookups = set()
+        for country in phonenumbers.SUPPORTED_REGIONS:
+            if number := normalize_phone(text, country):
+                lookups.add(Lookup(hasher.hash(IdentifierKind.PHONE, number), is_entered=True))
         directory.load(lookups)
-        held = [each.hash for each in lookups if directory.holders[each]]
-        if len(held) != 1:
-            found = "Contacts in several countries have" if held else "No contact has"
-            raise SubjectError(f"{found} this phone number. Enter it with its country code, as in +44 20 7946 0958.")
+
+        held = [lookup.hash for lookup in lookups if directory.holders[lookup]]
+        advice = "Enter it with its country code, as in +44 20 7946 0958."
+        if not held:
+            raise SubjectError(f"No contact has this phone number. {advice}")
+        if len(held) > 1:
+            raise SubjectError(f"Contacts in several countries have this phone number. {advice}")
         return held
 
 
@@ -162,8 +174,10 @@ class Match:
 
 def identify_entered(subject: Subject, directory: StoredDirectory) -> Person:
     """Identify what a user or a client entered. A spreadsheet may have changed the ID, such as by dropping zeros."""
-    respelled = IdSpellings(directory.tenant_id).respell(filter(None, [subject.external_id.strip()]))
-    return subject.identify(get_hasher(directory.tenant_id), directory, respelled.values())
+    other_id = None
+    if external_id := subject.external_id.strip():
+        other_id = IdSpellings(directory.tenant_id).respell([external_id]).get(external_id)
+    return subject.identify(get_hasher(directory.tenant_id), directory, other_id)
 
 
 def search_person(tenant_id: UUID, subject: Subject) -> tuple[list[Match], QuerySet[PrivacyRequest]]:
@@ -177,6 +191,8 @@ def search_person(tenant_id: UUID, subject: Subject) -> tuple[list[Match], Query
     directory.link([person], is_new=lambda _: True)
     subject.check(person, directory)
     adopt_rejections([person], directory)
+
+    # An earlier request may know an entered value, or list one of the contacts.
     hashes = [value for kind, value in person.sources[ENTERED] if kind in DISTINCTIVE]
     knowing = PrivacyIdentifier.objects.filter(hash__in=hashes)
     matching_states = [state for state in LinkState if state.is_match]
@@ -192,19 +208,25 @@ def read_contact(contact: Contact) -> Subject:
     The ID is left out, and so is a shared email address or phone number.
     """
     fields = get_fields(contact.tenant_id)
-    details = {role.value: contact.get_original(each) or "" for role, each in get_roles(fields).items()}
-    parts: dict[str, Any] = {part: details.get(part, "") for part in ("given_name", "family_name", *ADDRESS_PARTS)}
+    parts: dict[str, Any] = {}
+    for role, field in get_roles(fields).items():
+        part = "name" if role is FieldRole.FULL_NAME else role.value
+        if part in Subject._fields and (text := contact.get_original(field)):
+            parts[part] = text
+
     hasher = get_hasher(contact.tenant_id)
     directory = StoredDirectory(contact.tenant_id)
     directory.load(map(Lookup, contact.email_hashes + contact.phone_hashes))
-
-    def list_unshared(field_type: FieldType, hash_all: Callable[[str], list[int]]) -> str:
-        values = (contact.get_normalized(each) for each in fields.values() if each.type == field_type)
-        return "; ".join(each for each in values if each and directory.shared.isdisjoint(hash_all(each)))
-
-    email = list_unshared(FieldType.EMAIL, hasher.hash_emails)
-    phone = list_unshared(FieldType.PHONE, hasher.hash_phones)
-    return Subject(email=email, phone=phone, name=details.get(FieldRole.FULL_NAME, ""), **parts)
+    emails, phones = [], []
+    for field in fields.values():
+        value = contact.get_normalized(field)
+        if not value:
+            continue
+        if field.type == FieldType.EMAIL and directory.shared.isdisjoint(hasher.hash_emails(value)):
+            emails.append(value)
+        if field.type == FieldType.PHONE and directory.shared.isdisjoint(hasher.hash_phones(value)):
+            phones.append(value)
+    return Subject(email="; ".join(emails), phone="; ".join(phones), **parts)
 
 
 def find_matches(request: PrivacyRequest) -> list[Match]:
@@ -230,19 +252,24 @@ def find_similar(request: PrivacyRequest) -> list[Contact]:
 
 
 def list_matches(person: Person, directory: StoredDirectory) -> list[Match]:
+    """Return the contacts that are listed for a person, oldest first. `directory` must have loaded them."""
     emails = {value for kind, value in person.sources[ENTERED] if kind is IdentifierKind.EMAIL}
+    known_ids = person.get_hashes(IdentifierKind.ID)
     likely = person.list_likely_matches(directory)
-    return [
-        Match(
+
+    matches = []
+    for contact in Contact.all_objects.filter(id__in=person.links).order_by("id"):
+        has_entered_email = not emails.isdisjoint(contact.email_hashes)
+        match = Match(
             contact,
             person.links[contact.id].state,
             person.compare(directory.records[contact.id], directory),
-            has_known_id=contact.id_hash in person.get_hashes(IdentifierKind.ID),
-            has_address=not (contact.deleted_at or emails.isdisjoint(contact.email_hashes)),
+            has_known_id=contact.id_hash in known_ids,
+            has_address=has_entered_email and not contact.deleted_at,
             is_likely=contact.id in likely,
         )
-        for contact in Contact.all_objects.filter(id__in=person.links).order_by("id")
-    ]
+        matches.append(match)
+    return matches
 
 
 def find_suppressing_requests(contact: Contact) -> QuerySet[PrivacyRequest]:
@@ -260,8 +287,11 @@ def find_shared(request: PrivacyRequest, hashes: Iterable[int]) -> set[int]:
     entered = request.identifiers.filter(source=ENTERED).values_list("hash", flat=True)
     contacts = Contact.all_objects.exclude(id__in=request.ever_confirmed_ids)
     names = Count(Coalesce("full_name_hash", "name_hash", "id"), distinct=True)
-    return {
-        each
-        for each in set(hashes) - set(entered)
-        if 1 + contacts.filter(lookup__hashes__overlap=[each]).aggregate(names=names)["names"] >= MIN_SHARING_NAMES
-    }
+
+    shared = set()
+    for value in set(hashes) - set(entered):
+        holders = contacts.filter(lookup__hashes__overlap=[value])
+        other_names = holders.aggregate(names=names)["names"]
+        if other_names + 1 >= MIN_SHARING_NAMES:
+            shared.add(value)
+    return shared

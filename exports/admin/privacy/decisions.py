@@ -46,8 +46,9 @@ _SHORTEST_MONTH: Final = timedelta(days=28)
 
 
 def filter_undecided(scope: TenantScope) -> QuerySet[PrivacyRequest]:
-    undecided = PrivacyLink.objects.filter(state__in=[each for each in LinkState if each.is_undecided])
-    return scope.narrow(PrivacyRequest.objects.filter(lifted_at=None, id__in=undecided.values("request_id")))
+    states = [state for state in LinkState if state.is_undecided]
+    request_ids = PrivacyLink.objects.filter(state__in=states).values("request_id")
+    return scope.narrow(PrivacyRequest.objects.filter(lifted_at=None, id__in=request_ids))
 
 
 def list_waiting_requests(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
@@ -56,40 +57,44 @@ def list_waiting_requests(request: HttpRequest, scope: TenantScope) -> Iterator[
         return
     undecided = filter_undecided(scope)
     overdue = _find_overdue(scope)
-    for each in overdue:
-        summary = f"It was due on {format_day(each.due_on)}, and is not finished."
-        url = reverse("admin:privacy_request", args=[each.id])
-        yield AttentionItem("red", "Overdue", each.title, summary, each.created_at, "Review", url)
-    waiting = list(
-        undecided.exclude(id__in=[each.id for each in overdue]).order_by("created_at")[: MAX_SEPARATE_ITEMS + 1]
-    )
+    for shown in overdue:
+        summary = f"It was due on {format_day(shown.due_on)}, and is not finished."
+        url = reverse("admin:privacy_request", args=[shown.id])
+        yield AttentionItem("red", "Overdue", shown.title, summary, shown.created_at, "Review", url)
+
+    not_overdue = undecided.exclude(id__in=[shown.id for shown in overdue])
+    waiting = list(not_overdue.order_by("created_at")[: MAX_SEPARATE_ITEMS + 1])
     if len(waiting) > MAX_SEPARATE_ITEMS:
         subject = f"{undecided.count():,} privacy requests"
         summary = "Some contacts may be the people who made them."
         url = reverse("admin:privacy_decisions")
         yield AttentionItem("amber", "Same person?", subject, summary, waiting[0].created_at, "Review", url)
         return
-    for each in waiting:
-        count = sum(LinkState(link.state).is_undecided for link in each.links.all())
+
+    for shown in waiting:
+        count = len([link for link in shown.links.all() if LinkState(link.state).is_undecided])
         summary = f"{count} contact{pluralize(count)} may be the person who made this request."
-        url = reverse("admin:privacy_request", args=[each.id])
-        yield AttentionItem("amber", "Same person?", each.title, summary, each.created_at, "Review", url)
+        url = reverse("admin:privacy_request", args=[shown.id])
+        yield AttentionItem("amber", "Same person?", shown.title, summary, shown.created_at, "Review", url)
 
 
 def _find_overdue(scope: TenantScope) -> list[PrivacyRequest]:
+    # The query only narrows down the candidates. `is_overdue` has the rule.
     unsent = PrivacyNotice.objects.filter(closed_at=None).values("request_id")
     unprocessed = PrivacyRequest.objects.filter(process_at__isnull=False).values("id")
     unconfirmed = filter_undecided(scope).exclude(links__state=LinkState.CONFIRMED)
     unfinished = unconfirmed.values("id").union(unsent, unprocessed)
     is_old = Q(received_on__lt=timezone.localdate() - _SHORTEST_MONTH)
     old = scope.narrow(PrivacyRequest.objects.filter(is_old, id__in=unfinished)).order_by("received_on")
-    return [each for each in old.prefetch_related("links", "notices")[:MAX_ATTENTION_ITEMS] if each.is_overdue]
+    candidates = old.prefetch_related("links", "notices")[:MAX_ATTENTION_ITEMS]
+    return [candidate for candidate in candidates if candidate.is_overdue]
 
 
 def view_matches(request: HttpRequest, shown: PrivacyRequest) -> list[Match]:
     """Return a request's contacts, and record in the audit log that the user saw their values."""
     matches = find_matches(shown)
-    audit_viewing(request, shown, [each.contact.id for each in matches if not each.contact.deleted_at])
+    with_values = [match.contact.id for match in matches if not match.contact.deleted_at]
+    audit_viewing(request, shown, with_values)
     return matches
 
 
@@ -118,8 +123,11 @@ class DecisionForm(forms.Form):
             require_permission(request, "add_privacyrequest")
         try:
             decide_match(shown, self.cleaned_data["contact"], actor_name(request.user), is_same_person=is_same_person)
-        except (SubjectError, DecidedError, OperationalError) as error:
-            messages.error(request, f"{shown.title}: {BUSY if isinstance(error, OperationalError) else error}")
+        except (SubjectError, DecidedError) as error:
+            messages.error(request, f"{shown.title}: {error}")
+            return False
+        except OperationalError:
+            messages.error(request, f"{shown.title}: {BUSY}")
             return False
         return True
 
@@ -144,17 +152,25 @@ class DecisionsView(Page[Any]):
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
         require_permission(request, "change_privacyrequest")
         visible = tenant_scope(request).narrow(PrivacyRequest.objects.all())
+        # All answers are checked before the first is saved.
         answers = [(get_object_or_404(visible, id=id_), form) for id_, form in _read_answers(request)]
-        if count := sum(form.apply(request, shown) for shown, form in answers):
+
+        count = 0
+        for shown, form in answers:
+            if form.apply(request, shown):
+                count += 1
+        if count:
             messages.success(request, f"Saved {count} decision{pluralize(count)}.")
         return redirect(request.get_full_path())
 
 
 def _read_answers(request: HttpRequest) -> Iterator[tuple[UUID, DecisionForm]]:
     for name, decision in request.POST.items():
-        if name.startswith("decision:") and decision:
-            request_id, _, number = name.removeprefix("decision:").partition(":")
-            form = DecisionForm({"contact": number, "decision": decision})
-            if (id_ := as_uuid(request_id)) is None or not form.is_valid():
-                raise BadRequest("Invalid decision.")
-            yield id_, form
+        if not (name.startswith("decision:") and decision):
+            continue
+        id_text, _, number = name.removeprefix("decision:").partition(":")
+        request_id = as_uuid(id_text)
+        form = DecisionForm({"contact": number, "decision": decision})
+        if request_id is None or not form.is_valid():
+            raise BadRequest("Invalid decision.")
+        yield request_id, form

@@ -43,10 +43,11 @@ def get_disclosure_context(tenant_id: UUID, disclosures: Sequence[Disclosure]) -
     """Return the context of the template admin/exports/privacy/disclosures.html."""
     counts: Counter[UUID] = Counter()
     rows = []
-    for each in disclosures:
-        counts[each.export.destination_id] += 1
-        if counts[each.export.destination_id] <= MAX_SHOWN:
-            rows.append((each, *_get_badge(each)))
+    for disclosure in disclosures:
+        counts[disclosure.export.destination_id] += 1
+        if counts[disclosure.export.destination_id] <= MAX_SHOWN:
+            label, tone = _get_badge(disclosure)
+            rows.append((disclosure, label, tone))
     return {
         "disclosures": rows,
         "older_disclosures": len(disclosures) - len(rows),
@@ -56,11 +57,13 @@ def get_disclosure_context(tenant_id: UUID, disclosures: Sequence[Disclosure]) -
 
 def download_disclosures(tenant_id: UUID, disclosures: Sequence[Disclosure]) -> HttpResponse:
     rows = [("Time (UTC)", "Recipient", "Delivery", "Data")]
-    for each in disclosures:
-        export = each.export
-        columns = ", ".join(column.title for column in each.columns)
+    for disclosure in disclosures:
+        export = disclosure.export
+        columns = ", ".join(column.title for column in disclosure.columns)
         sent_at = f"{export.delivery_authorized_at:%Y-%m-%d %H:%M}"
-        rows.append((sent_at, export.destination.name, _get_badge(each)[0], columns))
+        delivery, _tone = _get_badge(disclosure)
+        rows.append((sent_at, export.destination.name, delivery, columns))
+
     for gap in find_disclosure_gaps(tenant_id):
         period = f"{gap.start:%Y-%m-%d %H:%M} - {gap.end:%Y-%m-%d %H:%M}"
         rows.append((period, "Unknown", "Records of this period may be incomplete", "Unknown"))

@@ -1,8 +1,9 @@
 """Shows contacts with enough detail to tell namesakes apart."""
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 from uuid import UUID
 
 from django import forms
@@ -49,18 +50,24 @@ class ContactRow:
     """Whether it has the person's name, but neither an ID nor an email address that tells it from a relative."""
 
 
+class Difference(NamedTuple):
+    label: str
+    value: str
+    known_value: str
+
+
 @dataclass(frozen=True, slots=True)
 class Question:
     """An undecided match, for the template admin/exports/privacy/question.html.
 
     Attributes:
         known: The contact that is most certainly the person, if one still has its values.
-        values: The label of each field in which the two differ, and their values.
+        values: The fields in which the two differ.
     """
 
     row: ContactRow
     known: ContactRow | None
-    values: list[tuple[str, str, str]]
+    values: list[Difference]
 
 
 class ContactNumbersField(forms.TypedMultipleChoiceField):
@@ -78,40 +85,56 @@ class ContactNumbersField(forms.TypedMultipleChoiceField):
 
 def describe_contacts(tenant_id: UUID, contacts: Iterable[Contact]) -> list[ContactRow]:
     fields = get_fields(tenant_id)
-    return [ContactRow(each, each.get_name(fields.values()), _list_details(each, fields)) for each in contacts]
+    rows = []
+    for contact in contacts:
+        name = contact.get_name(fields.values())
+        rows.append(ContactRow(contact, name, _list_details(contact, fields)))
+    return rows
 
 
 def describe_matches(tenant_id: UUID, matches: list[Match]) -> list[ContactRow]:
-    rows = describe_contacts(tenant_id, (each.contact for each in matches))
-    rows = [replace(row, state=match.state) for row, match in zip(rows, matches, strict=True)]
+    """Describe the contacts of one request, each with the reasons why it matches."""
     sources = {ENTERED: "entered", ELSEWHERE: "a contact of another organization"}
-    sources |= {row.contact.id_hash: _name_source(row) for row in rows}
-    return [
-        replace(row, reasons=list(_explain(match, sources)), is_by_name=_is_by_name(match))
-        for row, match in zip(rows, matches, strict=True)
-    ]
+    for match in matches:
+        sources[match.contact.id_hash] = _name_source(match)
+
+    rows = describe_contacts(tenant_id, [match.contact for match in matches])
+    explained = []
+    for row, match in zip(rows, matches, strict=True):
+        reasons = list(_explain(match, sources))
+        explained.append(replace(row, state=match.state, reasons=reasons, is_by_name=_is_by_name(match)))
+    return explained
 
 
 def ask_about(tenant_id: UUID, rows: Sequence[ContactRow]) -> list[Question]:
     """Return a question for each undecided row of one request, which sets it beside the person's own contact."""
-    fields = [each for each in get_fields(tenant_id).values() if each.role or each.type in _TELLING_TYPES]
-    live = [each for each in rows if not each.contact.deleted_at]
-    # Once the person's own contact is known, a linked one may be a relative, even if the former has been erased.
-    state = LinkState.CONFIRMED if any(each.state is LinkState.CONFIRMED for each in rows) else LinkState.LINKED
-    certain = [each for each in live if each.state is state]
+    fields = get_fields(tenant_id).values()
+    telling_fields = [field for field in fields if field.role or field.type in _TELLING_TYPES]
+
+    # Once the person's own contact is known, a linked one may be a relative, even if the former
+    # has been erased.
+    certain = [row for row in rows if row.state is LinkState.CONFIRMED]
+    if not certain:
+        certain = [row for row in rows if row.state is LinkState.LINKED]
+
     questions = []
     for row in rows:
-        if row.state and row.state.is_undecided:
-            known = next((each for each in certain if each is not row), None) if row in live else None
-            values = _list_differences(row.contact, known.contact, fields) if known else []
-            questions.append(Question(row, known, values))
+        if not (row.state and row.state.is_undecided):
+            continue
+        others = [other for other in certain if other is not row and not other.contact.deleted_at]
+        if others and not row.contact.deleted_at:
+            differences = _list_differences(row.contact, others[0].contact, telling_fields)
+            questions.append(Question(row, others[0], differences))
+        else:
+            questions.append(Question(row, known=None, values=[]))
     return questions
 
 
 def describe_origin(request: PrivacyRequest) -> str:
     """Say where a user can read what the person wrote. The request itself keeps only hashes."""
     if request.import_id and request.line:
-        return describe_line(ContactImport.objects.only("name", "created_at").get(id=request.import_id), request.line)
+        source = ContactImport.objects.only("name", "created_at").get(id=request.import_id)
+        return describe_line(source, request.line)
     received = f"received on {format_day(request.received_on)}"
     if request.reference:
         return f"the letter or message “{request.reference}”, {received}"
@@ -119,16 +142,31 @@ def describe_origin(request: PrivacyRequest) -> str:
 
 
 def describe_line(source: ContactImport, line: int) -> str:
-    return f"line {line:,} of {source.name or source}, imported on {format_day(timezone.localdate(source.created_at))}"
+    day = format_day(timezone.localdate(source.created_at))
+    return f"line {line:,} of {source.name or source}, imported on {day}"
 
 
 def preselect(matches: list[Match]) -> list[int]:
     """Return the numbers of the contacts that are probably the person. Different birthdays leave that to the user."""
-    likely = [each for each in matches if each.is_likely]
-    fields = _find_birthdays(get_fields(likely[0].contact.tenant_id)) if likely else []
-    if any(len({each.contact.get_normalized(field) for each in likely} - {None}) > 1 for field in fields):
-        likely = [each for each in likely if each.state is LinkState.CONFIRMED or IdentifierKind.ID in each.matched_by]
-    return [each.contact.id for each in likely]
+    likely = [match for match in matches if match.is_likely]
+    may_be_several_people = _have_different_birthdays([match.contact for match in likely])
+
+    numbers = []
+    for match in likely:
+        is_certain = match.state is LinkState.CONFIRMED or IdentifierKind.ID in match.matched_by
+        if is_certain or not may_be_several_people:
+            numbers.append(match.contact.id)
+    return numbers
+
+
+def _have_different_birthdays(contacts: list[Contact]) -> bool:
+    if not contacts:
+        return False
+    for field in _find_birthdays(get_fields(contacts[0].tenant_id)):
+        days = {contact.get_normalized(field) for contact in contacts}
+        if len(days - {None}) > 1:
+            return True
+    return False
 
 
 def _is_by_name(match: Match) -> bool:
@@ -137,22 +175,40 @@ def _is_by_name(match: Match) -> bool:
 
 
 def _find_birthdays(fields: Mapping[str, ContactField]) -> list[ContactField]:
-    return [each for each in fields.values() if {simplify(each.key), simplify(each.label)} & set(ALIASES["birthday"])]
+    """Return the fields that are named like a birthday. There is no role for it."""
+    birthdays = []
+    for field in fields.values():
+        names = {simplify(field.key), simplify(field.label)}
+        if names.intersection(ALIASES["birthday"]):
+            birthdays.append(field)
+    return birthdays
 
 
-def _list_differences(first: Contact, second: Contact, fields: Iterable[ContactField]) -> list[tuple[str, str, str]]:
-    values = ((field.label, first.get_original(field) or "", second.get_original(field) or "") for field in fields)
-    return [(label, one, other) for label, one, other in values if one != other]
+def _list_differences(contact: Contact, known: Contact, fields: Iterable[ContactField]) -> list[Difference]:
+    differences = []
+    for field in fields:
+        value = contact.get_original(field) or ""
+        known_value = known.get_original(field) or ""
+        if value != known_value:
+            differences.append(Difference(field.label, value, known_value))
+    return differences
 
 
 def _list_details(contact: Contact, fields: dict[str, ContactField]) -> list[str]:
-    lines = (
-        get_summary_fields(fields, *_ADDRESS_ROLES),
-        [field for field in fields.values() if field.type in {FieldType.EMAIL, FieldType.PHONE}],
-    )
-    texts = [", ".join(filter(None, map(contact.get_original, line))) for line in lines]
-    texts += [f"{each.label}: {day}" for each in _find_birthdays(fields) if (day := contact.get_original(each))]
-    return list(filter(None, texts))
+    """Return a line for the postal address, one for email addresses and phone numbers, and one for the birthday."""
+    address = get_summary_fields(fields, *_ADDRESS_ROLES)
+    channels = [field for field in fields.values() if field.type in {FieldType.EMAIL, FieldType.PHONE}]
+
+    lines = []
+    for line_fields in (address, channels):
+        values = [contact.get_original(field) for field in line_fields]
+        if any(values):
+            lines.append(", ".join(filter(None, values)))
+    for field in _find_birthdays(fields):
+        day = contact.get_original(field)
+        if day:
+            lines.append(f"{field.label}: {day}")
+    return lines
 
 
 def _explain(match: Match, sources: Mapping[int, str]) -> Iterator[str]:
@@ -167,17 +223,33 @@ def _explain(match: Match, sources: Mapping[int, str]) -> Iterator[str]:
         yield "Once had the email address that was entered"
     elif match.has_known_id and match.state is LinkState.POSSIBLE and IdentifierKind.ID not in same:
         yield "Has the person's ID"
-    for source in dict.fromkeys(same.values()):
-        origin = sources.get(source, "an earlier record of the person")
-        if kinds := [kind for kind, each in same.items() if each == source and kind is not IdentifierKind.NEAR]:
-            yield f"Same {_list_kinds(kinds)} as {origin}"
-        if same.get(IdentifierKind.NEAR) == source:
-            yield f"Similar to {'what was entered' if source == ENTERED else origin}"
-    if different:
-        is_spelled = IdentifierKind.NAME in different or IdentifierKind.POSTAL in different
-        yield f"Different {_list_kinds(different)}{' (or spelling)' if is_spelled else ''}"
-    if match.state.is_undecided and {IdentifierKind.NAME, IdentifierKind.ID}.isdisjoint([*same, *different]):
+
+    yield from _explain_common(same, sources)
+
+    if IdentifierKind.NAME in different or IdentifierKind.POSTAL in different:
+        yield f"Different {_list_kinds(different)} (or spelling)"
+    elif different:
+        yield f"Different {_list_kinds(different)}"
+
+    compared = {*same, *different}
+    if match.state.is_undecided and compared.isdisjoint({IdentifierKind.NAME, IdentifierKind.ID}):
         yield "No name to compare"
+
+
+def _explain_common(same: Mapping[IdentifierKind, int], sources: Mapping[int, str]) -> Iterator[str]:
+    """Yield lines such as "Same name and phone number as contact 17", for `Comparison.same`."""
+    kinds_by_source = defaultdict(list)
+    for kind, source in same.items():
+        kinds_by_source[source].append(kind)
+
+    for source, kinds in kinds_by_source.items():
+        origin = sources.get(source, "an earlier record of the person")
+        if exact_kinds := [kind for kind in kinds if kind is not IdentifierKind.NEAR]:
+            yield f"Same {_list_kinds(exact_kinds)} as {origin}"
+        if IdentifierKind.NEAR in kinds and source == ENTERED:
+            yield "Similar to what was entered"
+        elif IdentifierKind.NEAR in kinds:
+            yield f"Similar to {origin}"
 
 
 def _list_kinds(kinds: Iterable[IdentifierKind]) -> str:
@@ -185,6 +257,10 @@ def _list_kinds(kinds: Iterable[IdentifierKind]) -> str:
     return str(get_text_list(labels, "and"))
 
 
-def _name_source(row: ContactRow) -> str:
-    contact = f"deleted contact {row.contact.id}" if row.contact.deleted_at else f"contact {row.contact}"
-    return f"{contact} (confirmed)" if row.state is LinkState.CONFIRMED else contact
+def _name_source(match: Match) -> str:
+    name = f"contact {match.contact}"
+    if match.contact.deleted_at:
+        name = f"deleted contact {match.contact.id}"
+    if match.state is LinkState.CONFIRMED:
+        name += " (confirmed)"
+    return name

@@ -2,7 +2,7 @@
 
 from functools import cached_property
 from operator import attrgetter
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from django import forms
 from django.contrib import messages
@@ -33,6 +33,7 @@ from exports.admin.privacy.search import BUSY
 from exports.admin.privacy.summary import summarize
 from exports.choices import LinkState
 from exports.models import (
+    Contact,
     Destination,
     DestinationContract,
     PrivacyNotice,
@@ -43,13 +44,20 @@ from exports.models.base import ClockTimestamp
 from exports.privacy import requests
 from exports.privacy.disclosures import find_confirmed_disclosures
 from exports.privacy.erasure import find_pending_removals
-from exports.privacy.notices import get_content
+from exports.privacy.notices import Content, get_content
 from exports.privacy.subjects import SubjectError, find_similar
 from exports.queries.keyset import Keyset
 
 REQUEST: Final = RecordType(
     PrivacyRequest.objects.all(), "tenant_id", navigation.PRIVACY, "privacy_request", attrgetter("title")
 )
+
+
+class NoticeRow(NamedTuple):
+    """A notice. If it could not be sent, its `content` lets the user inform the partner in another way."""
+
+    notice: PrivacyNotice
+    content: Content | None
 
 
 class RequestListView(Page[Any]):
@@ -72,32 +80,56 @@ class RequestView(Page[PrivacyRequest]):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         shown = self.record
         prefetch_related_objects([shown], "links", "notices")
-        is_unplanned = not (shown.planned_at or shown.lifted_at)
-        mentions = DestinationContract.objects.filter(id__in=shown.mentioned_in)
-        notices = shown.notices.select_related("destination").order_by("destination__name", "created_at")
         removals = find_pending_removals(shown)
-        matches = describe_matches(shown.tenant_id, view_matches(self.request, shown))
-        listed = {row.contact.id for row in matches}
         similar = find_similar(shown)
-        unlisted = [contact for contact in similar if contact.id not in listed]
-        audit_viewing(self.request, shown, [contact.id for contact in unlisted])
+        mentions = DestinationContract.objects.filter(id__in=shown.mentioned_in)
+
+        notices = self._list_notices()
+        is_unplanned = not (shown.planned_at or shown.lifted_at)
+        is_unfinished = is_unplanned or shown.status == "InProgress"
         return super().get_context_data(
             privacy_request=shown,
             summary=summarize(shown, has_pending_removals=bool(removals), has_similar=bool(similar)),
-            similar=describe_contacts(shown.tenant_id, unlisted),
             origin=describe_origin(shown),
-            undecided=[] if shown.lifted_at else ask_about(shown.tenant_id, matches),
-            confirmed=[each for each in matches if each.state is LinkState.CONFIRMED],
-            rejected=[each for each in matches if each.state is LinkState.REJECTED],
-            has_failed_notices=any(each.status == "NeedsAttention" for each in notices),
-            is_preparing=(is_unplanned or shown.status == "InProgress") and not notices and not removals,
             erasure=PrivacyRequest.objects.filter(id=requests.get_erasure_id(shown)).first(),
-            notices=[(each, get_content(each) if each.status == "NeedsAttention" else None) for each in notices],
             mentions=mentions.select_related("destination").order_by("destination__name", "version"),
+            notices=notices,
+            has_failed_notices=any(row.notice.status == "NeedsAttention" for row in notices),
             removals=removals,
+            is_preparing=is_unfinished and not notices and not removals,
+            **self._get_contacts_context(similar),
             **get_disclosure_context(shown.tenant_id, find_confirmed_disclosures(shown)),
             **kwargs,
         )
+
+    def _get_contacts_context(self, similar: list[Contact]) -> dict[str, Any]:
+        """Sort the contacts into the page's sections, and record in the audit log that the user saw them."""
+        shown = self.record
+        rows = describe_matches(shown.tenant_id, view_matches(self.request, shown))
+        questions = []
+        if not shown.lifted_at:
+            questions = ask_about(shown.tenant_id, rows)
+
+        # A namesake is both listed and similar, and is shown only once.
+        listed = {row.contact.id for row in rows}
+        unlisted = [contact for contact in similar if contact.id not in listed]
+        audit_viewing(self.request, shown, [contact.id for contact in unlisted])
+        return {
+            "undecided": questions,
+            "confirmed": [row for row in rows if row.state is LinkState.CONFIRMED],
+            "rejected": [row for row in rows if row.state is LinkState.REJECTED],
+            "similar": describe_contacts(shown.tenant_id, unlisted),
+        }
+
+    def _list_notices(self) -> list[NoticeRow]:
+        notices = self.record.notices.select_related("destination")
+        rows = []
+        for notice in notices.order_by("destination__name", "created_at"):
+            content = None
+            if notice.status == "NeedsAttention":
+                content = get_content(notice)
+            rows.append(NoticeRow(notice, content))
+        return rows
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
         shown = self.record
@@ -107,13 +139,16 @@ class RequestView(Page[PrivacyRequest]):
                 return redirect(request.path)
             audit(request, "Downloaded disclosure records", shown)
             return download_disclosures(shown.tenant_id, find_confirmed_disclosures(shown))
+
         require_permission(request, "change_privacyrequest")
         if "decision" in request.POST:
-            if not (form := DecisionForm(request.POST)).is_valid():
+            form = DecisionForm(request.POST)
+            if not form.is_valid():
                 raise BadRequest("Invalid decision.")
             form.apply(request, shown)
-        else:
-            shown.notices.filter(closed_at=None).exclude(problem="").update(problem="", due_at=ClockTimestamp())
+        else:  # "Retry now"
+            failed = shown.notices.filter(closed_at=None).exclude(problem="")
+            failed.update(problem="", due_at=ClockTimestamp())
         return redirect(request.path)
 
 
@@ -168,7 +203,8 @@ class EraseView(ActionView):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Extend the context with the contacts that match now (rule 4)."""
-        matches = [each for each in view_matches(self.request, self.record) if each.state is not LinkState.REJECTED]
+        listed = view_matches(self.request, self.record)
+        matches = [match for match in listed if match.state is not LinkState.REJECTED]
         rows = describe_matches(self.record.tenant_id, matches)
         return super().get_context_data(matches=rows, checked=preselect(matches), **kwargs)
 

@@ -4,10 +4,9 @@ Every step uses POST. This keeps IDs and addresses out of URLs, access logs and 
 """
 
 import uuid
+from collections.abc import Iterable
 from dataclasses import dataclass, field
-from datetime import date
 from functools import cached_property
-from itertools import islice
 from typing import Any, Final
 
 from django import forms
@@ -59,13 +58,14 @@ class SearchForm(forms.Form):
         subject = Subject(**self.cleaned_data)
         if not (subject.street and subject.postal_code):
             subject = subject._replace(street="", postal_code="")
-        is_enough = subject.external_id or subject.email or subject.phone or (subject.name and subject.street)
-        return subject if is_enough else None
+        if subject.external_id or subject.email or subject.phone or (subject.name and subject.street):
+            return subject
+        return None
 
     def clean(self) -> None:
-        if not self.errors and not (
-            self.get_subject() or self.cleaned_data["name"] or self.cleaned_data["postal_code"]
-        ):
+        if self.errors:
+            return
+        if not (self.get_subject() or self.cleaned_data["name"] or self.cleaned_data["postal_code"]):
             raise forms.ValidationError("Enter a name, postal code, email address, phone number or contact ID.")
 
 
@@ -120,7 +120,12 @@ class Findings:
 
     @property
     def numbers(self) -> list[int]:
-        return [each.contact.id for each in self.matches]
+        return [match.contact.id for match in self.matches]
+
+    @property
+    def key(self) -> str:
+        """What stands for the tenant in the page's forms."""
+        return str(self.tenant.id)
 
 
 class SearchView(FormPage[Any]):
@@ -137,14 +142,18 @@ class SearchView(FormPage[Any]):
         """The tenant whose contact ID the form holds. A request is recorded there if it could be searched."""
         if self.chosen:
             return self.chosen.tenant
-        return selected_tenant(self.request) if has_many_tenants(self.request) else self.tenant
+        if has_many_tenants(self.request):
+            return selected_tenant(self.request)
+        return self.tenant
 
     @cached_property
     def chosen(self) -> Contact | None:
         """The contact that the user has just picked from the candidates."""
         number = self.request.POST.get("chosen", "")
+        if not number.isdecimal():
+            return None
         contacts = tenant_scope(self.request).narrow(Contact.objects.all())
-        return get_object_or_404(contacts, id=number) if number.isdecimal() else None
+        return get_object_or_404(contacts, id=number)
 
     def get_form_kwargs(self) -> dict[str, Any]:
         kwargs = super().get_form_kwargs()
@@ -161,21 +170,26 @@ class SearchView(FormPage[Any]):
             return self.render(form=form, **self._list_candidates(form))
         if subject.external_id and not self.home:
             raise forms.ValidationError("A contact ID belongs to one organization. Select that organization first.")
-        confirmation = ConfirmationForm(self.request.POST if "request_id" in self.request.POST else None)
-        is_confirmed = confirmation.is_valid()
+
         found = self._search(subject)
-        selected = confirmation.cleaned_data.get("contacts", []) if confirmation.is_bound else self._preselect(found)
-        found = _follow(found, selected)
-        problems = [each.problem for each in found if each.problem]
-        shared = [each for each in problems if isinstance(each, SharedValueError)]
-        if shared or len(problems) == len(found):
-            form.add_error(None, str((shared or problems)[0]))
-            return self.render(form=form, asks_about_shared=bool(shared), status=400)
-        if is_confirmed:
+        # The page of results posts the search again, together with the user's selection.
+        if "request_id" in self.request.POST:
+            confirmation = ConfirmationForm(self.request.POST)
+            confirmation.full_clean()
+        else:
+            confirmation = ConfirmationForm()
+        found = _follow(found, self._get_selected(found, confirmation))
+
+        if problem := _find_blocking_problem(found):
+            form.add_error(None, str(problem))
+            is_shared = isinstance(problem, SharedValueError)
+            return self.render(form=form, asks_about_shared=is_shared, status=400)
+
+        if confirmation.is_valid():
             try:
                 if not confirmation.cleaned_data["kind"]:
                     return self._download(found, confirmation.cleaned_data["contacts"])
-                return self._record(found, **confirmation.cleaned_data)
+                return self._record(found, confirmation.cleaned_data)
             except (SubjectError, RequestIdReusedError) as error:
                 confirmation.add_error(None, str(error))
             except OperationalError:
@@ -183,59 +197,89 @@ class SearchView(FormPage[Any]):
         return self._show(form, subject, found, confirmation)
 
     def _search(self, subject: Subject) -> list[Findings]:
-        """Search the home tenant first. Elsewhere its IDs mean nothing."""
-        found = [_search_tenant(self.home, subject)] if self.home else []
-        others = [each for each in available_tenants(self.request) if each != self.home]
-        return found + [_search_tenant(each, subject._replace(external_id="")) for each in others]
+        """Search every tenant. The contact ID means something only in the home tenant."""
+        without_id = subject._replace(external_id="")
+        found = []
+        for tenant in self._list_tenants():
+            if tenant == self.home:
+                found.append(_search_tenant(tenant, subject))
+            else:
+                found.append(_search_tenant(tenant, without_id))
+        return found
 
-    def _preselect(self, found: list[Findings]) -> list[int]:
-        likely = [number for each in found for number in preselect(each.matches)]
-        return [*likely, self.chosen.id] if self.chosen else likely
+    def _list_tenants(self) -> list[Tenant]:
+        """Return the user's tenants, starting with the home tenant."""
+        tenants = [tenant for tenant in available_tenants(self.request) if tenant != self.home]
+        if self.home:
+            tenants.insert(0, self.home)
+        return tenants
+
+    def _get_selected(self, found: list[Findings], confirmation: ConfirmationForm) -> list[int]:
+        """Return the contacts that the user has selected or, before that, those that the page suggests."""
+        if confirmation.is_bound:
+            return list(confirmation.cleaned_data.get("contacts", []))
+        numbers = []
+        for findings in found:
+            numbers += preselect(findings.matches)
+        if self.chosen:
+            numbers.append(self.chosen.id)
+        return numbers
 
     def _show(
         self, form: SearchForm, subject: Subject, found: list[Findings], confirmation: ConfirmationForm
     ) -> HttpResponse:
         sections = []
-        for each in found:
-            if each.matches or each.tenant == self.home:
-                self._audit("Viewed disclosure records", each.tenant, each.numbers)
-            disclosures = get_disclosure_context(each.tenant.id, find_disclosures(each.tenant.id, each.numbers))
-            sections.append({"findings": each, "rows": describe_matches(each.tenant.id, each.matches), **disclosures})
-        tenants = [str(each.tenant.id) for each in found if each.matches]
-        if confirmation.is_bound:
+        earlier_requests = []
+        for findings in found:
+            tenant = findings.tenant
+            if findings.matches or tenant == self.home:
+                self._audit("Viewed disclosure records", tenant, findings.numbers)
+            rows = describe_matches(tenant.id, findings.matches)
+            disclosures = find_disclosures(tenant.id, findings.numbers)
+            sections.append({"findings": findings, "rows": rows, **get_disclosure_context(tenant.id, disclosures)})
+            earlier_requests += findings.earlier
+
+        matched_tenants = [findings.key for findings in found if findings.matches]
+        checked_tenants = matched_tenants
+        if confirmation.is_bound:  # Keep the user's choice, and add the tenants whose matches are new.
             data = confirmation.cleaned_data
-            checked = data.get("contacts", [])
-            tenants = [*data["tenants"], *(each for each in tenants if each in data["unmatched"])]
-        else:
-            checked = self._preselect(found)
-        has_matches = any(each.matches for each in found)
-        candidates = {} if has_matches or not subject.name else self._list_candidates(form)
-        return self.render(
-            status=400 if confirmation.errors else 200,
-            form=form,
-            confirmation=confirmation,
-            asks_about_shared=subject.allow_shared,
-            sections=sections,
-            has_matches=has_matches,
-            checked=checked,
-            checked_tenants=tenants,
-            privacy_requests=[request for each in found for request in each.earlier],
-            **(candidates if candidates.get("candidates") else {}),
-        )
+            newly_matched = [key for key in matched_tenants if key in data["unmatched"]]
+            checked_tenants = [*data["tenants"], *newly_matched]
+
+        context: dict[str, Any] = {
+            "form": form,
+            "confirmation": confirmation,
+            "asks_about_shared": subject.allow_shared,
+            "sections": sections,
+            "has_matches": bool(matched_tenants),
+            "checked": self._get_selected(found, confirmation),
+            "checked_tenants": checked_tenants,
+            "privacy_requests": earlier_requests,
+        }
+        if subject.name and not matched_tenants:
+            by_name = self._list_candidates(form)
+            if by_name["candidates"]:
+                context |= by_name
+        return self.render(status=400 if confirmation.errors else 200, **context)
 
     def _list_candidates(self, form: SearchForm) -> dict[str, Any]:
+        """Return the context for picking a contact by only a name or a postal code."""
         data = form.cleaned_data
         found = self._find_by_name(data["name"], data["postal_code"])
+
         # A letter is often signed with a title or an initial, as in "Mrs M Thornton" or "Thornton, M".
-        words = split_terms(data["name"].partition(",")[0])
+        # Then try the family name alone, which is the last word before any comma.
+        before_comma, _, _ = data["name"].partition(",")
+        words = split_terms(before_comma)
         is_partial = not found and len(split_terms(data["name"])) > 1 and bool(words)
         if is_partial:
             found = self._find_by_name(words[-1], data["postal_code"])
+
         candidates = []
         for tenant in available_tenants(self.request):
-            contacts = [each for each in found[:MAX_CANDIDATES] if each.tenant_id == tenant.id]
+            contacts = [contact for contact in found[:MAX_CANDIDATES] if contact.tenant_id == tenant.id]
             if contacts or tenant == self.home:
-                self._audit("Searched for a person", tenant, [each.id for each in contacts])
+                self._audit("Searched for a person", tenant, [contact.id for contact in contacts])
                 candidates += [(tenant, row) for row in describe_contacts(tenant.id, contacts)]
         return {
             "candidates": candidates,
@@ -246,63 +290,104 @@ class SearchView(FormPage[Any]):
         }
 
     def _find_by_name(self, name: str, postal_code: str) -> list[Contact]:
-        tenants = sorted(available_tenants(self.request), key=lambda each: each != self.home)
-        found = (
-            contact for each in tenants for contact in find_by_name(each.id, name, postal_code, MAX_CANDIDATES + 1)
-        )
-        return list(islice(found, MAX_CANDIDATES + 1))
+        limit = MAX_CANDIDATES + 1  # One more shows that the list is incomplete.
+        contacts: list[Contact] = []
+        for tenant in self._list_tenants():
+            contacts += find_by_name(tenant.id, name, postal_code, limit)
+            if len(contacts) >= limit:
+                break
+        return contacts[:limit]
 
     def _download(self, found: list[Findings], contacts: list[int]) -> HttpResponse:
-        wanted = self.request.POST.get("download")
-        findings = next((each for each in found if str(each.tenant.id) == wanted), found[0])
-        selected = [each for each in findings.numbers if each in contacts]
+        by_key = {findings.key: findings for findings in found}
+        findings = by_key.get(self.request.POST.get("download", ""), found[0])
+        selected = [number for number in findings.numbers if number in contacts]
         if not selected:  # An empty list would say that no partner has the data.
             raise SubjectError("Select the contacts that are this person, and then download the list.")
         self._audit("Downloaded disclosure records", findings.tenant, selected)
         return download_disclosures(findings.tenant.id, find_disclosures(findings.tenant.id, selected))
 
-    def _record(
-        self,
-        found: list[Findings],
-        *,
-        request_id: uuid.UUID,
-        contacts: list[int],
-        tenants: list[str],
-        unmatched: list[str],
-        received_on: date | None,
-        **values: str,
-    ) -> HttpResponse:
-        """Record one request in each chosen tenant. Submitting the form again records those that failed."""
+    def _record(self, found: list[Findings], data: dict[str, Any]) -> HttpResponse:
+        """Record one request in each chosen tenant. Submitting the form again records those that failed.
+
+        `data` is that of a valid `ConfirmationForm`.
+        """
         require_permission(self.request, "add_privacyrequest")
-        searched = [each for each in found if not each.problem]
-        chosen = [each for each in searched if each.tenant == self.home or str(each.tenant.id) in tenants]
-        if not chosen:
-            raise SubjectError("Select the organizations in which to record the request.")
-        ids = {each.tenant.id: derive_id(request_id, str(each.tenant.id)) for each in found}
-        ids |= {self.home.id: request_id} if self.home else {}
-        # When the form is sent again, an erasure may have deleted the details by which a contact was found.
-        settled = PrivacyLink.objects.filter(request_id__in=ids.values()).values_list("contact_id", flat=True)
-        if not set(contacts) <= {*settled, *(number for each in found for number in each.numbers)}:
-            raise SubjectError("A selected contact does not match the person. Search again.")
-        if skipped := [each.tenant.name for each in found if each not in chosen and set(contacts) & set(each.numbers)]:
-            raise SubjectError(f"Contacts of {skipped[0]} are selected. Record the request there too, or clear them.")
-        if unseen := [each.tenant.name for each in found if each.matches and str(each.tenant.id) in unmatched]:
-            raise SubjectError(f"There are more matches in {unseen[0]}. Check them, and then record the request.")
-        # Replays come first, so that a reused ID changes nothing. A tenant whose details found the others' contacts
-        # comes last, because an erasure deletes those details.
-        recorded = set(PrivacyRequest.objects.filter(id__in=ids.values()).values_list("tenant_id", flat=True))
-        for each in sorted(chosen, key=lambda each: (each.tenant.id not in recorded, not each.subject.elsewhere)):
-            request = PrivacyRequest(id=ids[each.tenant.id], tenant=each.tenant, created_by=self.actor, **values)
-            request.received_on = received_on or timezone.localdate()
-            record_request(request, each.subject, Decisions(set(contacts) & set(each.numbers)))
-        if len(chosen) > 1:
-            messages.success(
-                self.request, f"Recorded the request in: {', '.join(each.tenant.name for each in chosen)}."
+        chosen = []
+        request_ids = {}
+        for findings in found:
+            is_home = findings.tenant == self.home
+            if not findings.problem and (is_home or findings.key in data["tenants"]):
+                chosen.append(findings)
+            if is_home:
+                request_ids[findings.key] = data["request_id"]
+            else:
+                request_ids[findings.key] = derive_id(data["request_id"], findings.key)
+        _check_selection(found, chosen, data, request_ids.values())
+
+        # Replays come first, so that a reused ID changes nothing. A tenant whose details found the
+        # others' contacts comes last, because an erasure deletes those details.
+        recorded = PrivacyRequest.objects.filter(id__in=request_ids.values())
+        replayed = set(recorded.values_list("tenant_id", flat=True))
+        in_order = sorted(
+            chosen, key=lambda findings: (findings.tenant.id not in replayed, not findings.subject.elsewhere)
+        )
+        for findings in in_order:
+            request = PrivacyRequest(
+                id=request_ids[findings.key],
+                tenant=findings.tenant,
+                kind=data["kind"],
+                reference=data["reference"],
+                received_on=data["received_on"] or timezone.localdate(),
+                created_by=self.actor,
             )
-        return redirect("admin:privacy_request", ids[chosen[0].tenant.id])
+            confirmed = set(data["contacts"]).intersection(findings.numbers)
+            record_request(request, findings.subject, Decisions(confirmed))
+
+        if len(chosen) > 1:
+            names = ", ".join(findings.tenant.name for findings in chosen)
+            messages.success(self.request, f"Recorded the request in: {names}.")
+        return redirect("admin:privacy_request", request_ids[chosen[0].key])
 
     def _audit(self, action: str, tenant: Tenant, contact_ids: list[int]) -> None:
         audit(self.request, action, tenant, detail=format_contact_numbers(contact_ids), tenant_id=tenant.id)
+
+
+def _find_blocking_problem(found: list[Findings]) -> SubjectError | None:
+    """Return why no results can be shown: a shared value needs confirmation, or no tenant could be searched."""
+    problems = [findings.problem for findings in found if findings.problem]
+    for problem in problems:
+        if isinstance(problem, SharedValueError):
+            return problem
+    if len(problems) == len(found):
+        return problems[0]
+    return None
+
+
+def _check_selection(
+    found: list[Findings], chosen: list[Findings], data: dict[str, Any], request_ids: Iterable[uuid.UUID]
+) -> None:
+    """Raise SubjectError if recording in the `chosen` tenants would ignore a selected contact or an unseen match."""
+    if not chosen:
+        raise SubjectError("Select the organizations in which to record the request.")
+
+    # When the form is sent again, an erasure may have deleted the details by which a contact was found.
+    links = PrivacyLink.objects.filter(request_id__in=request_ids)
+    matching = set(links.values_list("contact_id", flat=True))
+    for findings in found:
+        matching.update(findings.numbers)
+    selected = set(data["contacts"])
+    if not selected <= matching:
+        raise SubjectError("A selected contact does not match the person. Search again.")
+
+    for findings in found:
+        if findings not in chosen and selected.intersection(findings.numbers):
+            name = findings.tenant.name
+            raise SubjectError(f"Contacts of {name} are selected. Record the request there too, or clear them.")
+    for findings in found:
+        if findings.matches and findings.key in data["unmatched"]:
+            name = findings.tenant.name
+            raise SubjectError(f"There are more matches in {name}. Check them, and then record the request.")
 
 
 def _follow(found: list[Findings], selected: list[int]) -> list[Findings]:
@@ -312,12 +397,20 @@ def _follow(found: list[Findings], selected: list[int]) -> list[Findings]:
     """
     if len(found) == 1:
         return found
-    contacts = [match.contact for each in found for match in each.matches if match.contact.id in selected]
-    details = [(each.tenant_id, read_contact(each)) for each in contacts if not each.deleted_at]
+    details = {}
+    for findings in found:
+        for match in findings.matches:
+            if match.contact.id in selected and not match.contact.deleted_at:
+                details[match.contact] = read_contact(match.contact)
+
     followed = []
-    for each in found:
-        elsewhere = tuple(subject for tenant_id, subject in details if tenant_id != each.tenant.id)
-        followed.append(_search_tenant(each.tenant, each.subject._replace(elsewhere=elsewhere)) if elsewhere else each)
+    for findings in found:
+        tenant = findings.tenant
+        elsewhere = tuple(details[contact] for contact in details if contact.tenant_id != tenant.id)
+        if elsewhere:
+            followed.append(_search_tenant(tenant, findings.subject._replace(elsewhere=elsewhere)))
+        else:
+            followed.append(findings)
     return followed
 
 

@@ -16,7 +16,9 @@ def summarize(request: PrivacyRequest, *, has_pending_removals: bool, has_simila
     if request.lifted_at:
         return Notice(TONES["Lifted"], "This request no longer leaves anyone out.")
     if request.is_unmatched:
-        advice = "Check the similar ones below." if has_similar else "Check the spelling, and search for other details."
+        advice = "Check the spelling, and search for other details."
+        if has_similar:
+            advice = "Check the similar ones below."
         later = f"The {request.kind.lower()} also applies to later imports."
         return Notice("amber", "We found no contact with these details.", (f"{advice} {later}",))
     sentences = [*_describe_confirmed(request), *_describe_undecided(request)]
@@ -25,12 +27,16 @@ def summarize(request: PrivacyRequest, *, has_pending_removals: bool, has_simila
 
 
 def _describe_confirmed(request: PrivacyRequest) -> Iterator[str]:
-    if not (count := len(request.contact_ids)):
+    count = len(request.contact_ids)
+    if not count:
         return
     found = f"We found {count} contact{pluralize(count)} for this person"
     if request.kind == RequestKind.ERASURE:
-        kept = ", except in contracts" if request.mentioned_in else ""
-        what = f"values and identifiers{kept}" if request.erased_at else "values"
+        what = "values"
+        if request.erased_at:
+            what += " and identifiers"
+            if request.mentioned_in:
+                what += ", except in contracts"
         yield f"{found}, and deleted {pluralize(count, 'its,their')} {what}."
     elif Contact.objects.filter(id__in=request.contact_ids).exists():
         yield f"{found}, and left {pluralize(count, 'it,them')} out."
@@ -48,9 +54,8 @@ def _describe_undecided(request: PrivacyRequest) -> Iterator[str]:
 
 
 def _list_notes(request: PrivacyRequest, *, has_pending_removals: bool) -> Iterator[str]:
-    links = list(request.links.all())
-    notices = [each.status for each in request.notices.all()]
-    if failed := notices.count("NeedsAttention"):
+    statuses = [notice.status for notice in request.notices.all()]
+    if failed := statuses.count("NeedsAttention"):
         yield f"{failed} notice{pluralize(failed)} could not be sent."
     elif has_pending_removals:
         yield "A partner still has to receive the removal."
@@ -58,9 +63,13 @@ def _list_notes(request: PrivacyRequest, *, has_pending_removals: bool) -> Itera
         yield "Any partner that received them is being notified."
     if request.kind == RequestKind.ERASURE and request.contact_ids and not request.erased_at:
         yield "Their identifiers are kept until every notice and removal row is delivered or dismissed."
-    if sum(each.state == LinkState.LINKED for each in links) >= MAX_AUTOMATIC_LINKS:
+
+    links = request.links.all()
+    states = [link.state for link in links]
+    if states.count(LinkState.LINKED) >= MAX_AUTOMATIC_LINKS:
         yield f"After {MAX_AUTOMATIC_LINKS} undecided links, no more contacts are linked. Decide these first."
-    if any(each.confirmed_at and each.first_revision for each in links):
+    # The first revision is 0 unless the contact has ever passed to another person.
+    if any(link.confirmed_at and link.first_revision for link in links):
         yield (
             "A confirmed contact once had another name and other addresses. It is taken to have been someone else "
             "then, so partners are not notified of files from that time."
