@@ -13,13 +13,19 @@ from typing import Any, cast
 import pytest
 
 from config.dev.demo.receivers import WebhookReceiver
+from config.dev.stack import Stack
 from config.embedded.directory import find_free_port
+from exports.models import ContactImport, Sync, Tenant
 from exports.notifications.connections import NotificationError, post
 from exports.states import Status
 from exports.support.proxy import parse_proxy
 from exports.transports.sftp.client.connection import ConnectError
+from tests.support.console.pages import sign_in_with_all_roles, submit_form
+from tests.support.contacts import preview_and_confirm, read_values, run_imports
 from tests.support.dependencies import require_program
-from tests.support.s3.partner import FILE, MakePartner
+from tests.support.s3.partner import FILE, MakePartner, Server
+from tests.support.servers.file_server import serve_files
+from tests.support.servers.tls import make_certificate
 from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 from tests.support.sftp.servers import run_openssh
 from tests.support.subscriptions import enable_tls
@@ -89,6 +95,53 @@ def test_webhook_is_sent_through_the_proxy(tmp_path: Path, monkeypatch: pytest.M
         monkeypatch.setenv("SSL_CERT_FILE", enable_tls(receiver, tmp_path))
         post(receiver.url, b"{}", {})
     assert [request["peer"] for request in receiver.events] == [PROXY_ADDRESS]
+
+
+@pytest.mark.exhaustive
+@pytest.mark.django_db(transaction=True, databases="__all__")
+@pytest.mark.parametrize("engine", ["https", "sftp", "s3"])
+def test_sync_fetches_its_file_only_through_the_proxy(
+    *,
+    engine: str,
+    proxy_url: str,
+    tenant: Tenant,
+    stack: Stack,
+    moto: Server,
+    settings: Any,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    certificate = make_certificate(tmp_path)
+    monkeypatch.setenv("SSL_CERT_FILE", str(certificate))
+    monkeypatch.setattr("exports.imports.sources.files.MIN_QUIET_SECONDS", 0)
+    user = sign_in_with_all_roles(tenant)
+    text = "id,city\n1,Bonn\n"
+    values: dict[str, object] = {"name": "CRM"}
+    with serve_files(certificate) as site:
+        if engine == "https":
+            site.publish("/crm.csv", text)
+            values.update(url=f"{site.url}/crm.csv")
+        elif engine == "sftp":
+            partner = stack.partner.add_account(f"crm-{tenant.id.hex[:8]}")
+            (partner.directory / "crm.csv").write_text(text)
+            values.update(host=partner.host, port=partner.port, host_keys=partner.host_key, folder="/", pattern="*.csv")
+            values.update(user=partner.username, password=partner.password)
+        else:
+            bucket = f"crm-{tenant.id}"
+            moto.client.create_bucket(Bucket=bucket)
+            moto.client.put_object(Bucket=bucket, Key="crm.csv", Body=text.encode())
+            values.update(endpoint=moto.account.endpoint, bucket=bucket, pattern="*.csv")
+            values.update(access_key_id=moto.account.access_key_id, secret_access_key=moto.account.secret_access_key)
+
+        first_run = submit_form(user, f"/admin/imports/files/new/?engine={engine}", **values).url
+        run_imports()
+        preview_and_confirm(user, first_run)
+        assert read_values(tenant, "city") == {"1": "Bonn"}
+
+        settings.EXPORTS = replace(settings.EXPORTS, outbound_proxy=proxy_url.replace("s3cret", "wrong"))
+        user.post(f"/admin/imports/syncs/{Sync.objects.get().id}/run/")
+        run_imports()
+    assert "outbound proxy" in ContactImport.objects.get(status="Failed").detail
 
 
 def test_proxy_failure_never_falls_back_to_a_direct_connection(
