@@ -1,11 +1,11 @@
 """Keeps old data from silently replacing newer data, and from passing for current."""
 
 from collections.abc import Callable, Iterator, Sequence
-from datetime import datetime
+from datetime import UTC, datetime, time
 from itertools import pairwise
 from typing import Final, NamedTuple
 
-from django.db.models import F, Q, Value
+from django.db.models import F, Q, QuerySet, Value
 from django.db.models.expressions import Combinable
 from django.db.models.fields import DateTimeField
 from django.db.models.functions import Greatest, Least
@@ -18,6 +18,7 @@ from exports.models.base import ClockTimestamp
 from exports.support.dates import format_utc
 
 MAX_COMPARED_IMPORTS: Final = 400
+UNDO_WARNING: Final = "It could undo later changes, such as opt-outs."
 
 
 class _Data(NamedTuple):
@@ -33,15 +34,43 @@ class _Data(NamedTuple):
 
 
 def check_age(record: ContactImport, report: Report) -> Iterator[Risk]:
-    """Yield a risk if the import could undo newer data from its source."""
-    if not (record.file_name or record.as_of) or not _can_undo(record, report):
+    """Yield a risk if the import could undo newer data."""
+    if record.target == ImportTarget.OBJECTIONS:
+        return  # They only ever add.
+    if not record.file_name and record.as_of is None:
         return
+
+    doubt = _compare_with_own_source(record, report)
+    if not doubt:
+        doubt = _compare_with_other_sources(record, report)
+    if not doubt:
+        return
+
+    note = UNDO_WARNING
+    if record.mode == ImportMode.MERGE:
+        note += " Before you cancel it, have its sender deliver the current values of its rows."
+    yield Risk(doubt, note)
+
+
+def describe_outdated_preview(record: ContactImport, report: Report) -> Risk:
+    """Return why a user must confirm an import again: the stored data has changed while it waited."""
+    summary = "The data changed after the preview, so it was computed again."
+    has_file = record.size is not None
+    if has_file and (report.counts["changed"] or report.counts["deleted"]):
+        return Risk(summary, f"This file may now be out of date. {UNDO_WARNING}")
+    return Risk(summary)
+
+
+def _compare_with_own_source(record: ContactImport, report: Report) -> str:
+    """Return why the import may be older than an earlier one from its source, or an empty string."""
+    if not _can_undo(record, report):
+        return ""
     completed = find_completed(record).exclude(file_name="", as_of=None)
     with_rows = completed.exclude(added=0, changed=0, unchanged=0, deleted=0).order_by("-finished_at")
     rows = with_rows.values_list("file_name", "as_of", "request_digest")[:MAX_COMPARED_IMPORTS]
     history = [_Data(*row) for row in rows]
     if not history:
-        return
+        return ""
 
     data = _Data(record.file_name, record.as_of, record.request_digest)
     doubt = _compare(data, history[0], history)
@@ -49,18 +78,42 @@ def check_age(record: ContactImport, report: Report) -> Iterator[Risk]:
         # The last merge may have been late itself, and has then left the newer data in place.
         newest = max(history, key=lambda earlier: earlier.position)
         doubt = _compare(data, newest, history)
-    if not doubt:
-        return
+    return doubt
 
-    note = "It could undo later changes, such as opt-outs."
+
+def _compare_with_other_sources(record: ContactImport, report: Report) -> str:
+    """Return which newer import from another source this one may undo, or an empty string.
+
+    For example, Sunday's full file comes after Monday's changes, which another sync has fetched.
+    """
+    if record.as_of is None:
+        return ""
+    own = get_position(record.file_name, record.as_of)
+    others = _find_same_target(record).exclude(source=record.source, sync=record.sync_id)
+    others = others.filter(as_of__gte=datetime.combine(own.day, time.min, UTC))
     if record.mode == ImportMode.MERGE:
-        note += " Before you cancel it, have its sender deliver the current values of its rows."
-    yield Risk(doubt, note)
+        others = others.filter(mode=ImportMode.FULL)  # Two sources of changes may be about different people.
+
+    for other in others.defer("problems", "settings").order_by("-as_of")[:MAX_COMPARED_IMPORTS]:
+        position = get_position(other.file_name, other.as_of)
+        is_newer = (position.day, position.modified_at) > (own.day, own.modified_at)
+        if is_newer and _may_reverse(report, other):
+            return f"This data is older than that of “{other.name or other}”, which has been imported."
+    return ""
+
+
+def _may_reverse(report: Report, other: ContactImport) -> bool:
+    """Return whether an import adds where `other` has deleted, or the reverse, or changes one of the same fields."""
+    if (report.counts["added"] and other.deleted) or (report.counts["deleted"] and other.added):
+        return True
+    changed_keys = {column["field"] for column in other.columns if column["changed"] or column["emptied"]}
+    for key, column in report.columns.items():
+        if key in changed_keys and (column.counts["changed"] or column.counts["emptied"]):
+            return True
+    return False
 
 
 def _can_undo(record: ContactImport, report: Report) -> bool:
-    if record.target == ImportTarget.OBJECTIONS:
-        return False
     if record.mode == ImportMode.FULL or report.counts["changed"] or report.counts["deleted"]:
         return True
     # An addition can only bring back what a later import has deleted.
@@ -98,8 +151,12 @@ def compose_data_time(record: ContactImport, report: Report, column: str, total:
 
     `total` counts those contacts or entries.
     """
-    # The sender's clock may be a little ahead.
-    data_time = Least(ClockTimestamp(), Value(record.as_of, DateTimeField()))
+    as_of = record.as_of
+    if as_of is None and record.size is not None:
+        as_of = record.created_at  # A stored file may have waited for days.
+    # The sender's clock may be a little ahead. PostgreSQL's LEAST ignores NULL.
+    data_time = Least(ClockTimestamp(), Value(as_of, DateTimeField()))
+
     if record.mode == ImportMode.FULL:
         return data_time
     if _is_main_source(record) or 2 * report.imported > total():
@@ -111,10 +168,17 @@ def _is_main_source(merge: ContactImport) -> bool:
     """Return whether a merge can be taken to have all changes, and not only a correction beside the regular imports."""
     if merge.source == ImportSource.SYNC:
         return True
-    completed = ContactImport.objects.filter(
-        tenant_id=merge.tenant_id, target=merge.target, target_list=merge.target_list_id, status=ImportStatus.COMPLETED
-    )
     is_regular = Q(sync__next_run_at__isnull=False)
     if merge.as_of is None:
         is_regular = Q(sync__isnull=False) | Q(mode=ImportMode.FULL) | Q(as_of__isnull=False)
-    return not completed.filter(is_regular).exists()
+    return not _find_same_target(merge).filter(is_regular).exists()
+
+
+def _find_same_target(record: ContactImport) -> QuerySet[ContactImport]:
+    """Return the completed imports into the same contacts or list as `record`, from any source."""
+    return ContactImport.objects.filter(
+        tenant_id=record.tenant_id,
+        target=record.target,
+        target_list=record.target_list_id,
+        status=ImportStatus.COMPLETED,
+    )

@@ -25,6 +25,7 @@ from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
 from exports.files.conditions import Fields, compose_entry
 from exports.files.selections import get_conditions
+from exports.imports.age import UNDO_WARNING
 from exports.imports.report import ColumnReport, Report, Risk
 from exports.models import Contact, ContactField, Destination, Schedule
 from exports.sql import execute
@@ -33,6 +34,8 @@ MIN_AFFECTED: Final = 5
 """Fewer contacts than this are never many, unless the change affects all that it could."""
 MIN_AFFECTED_IF_ALL: Final = 3
 MIN_ADDED: Final = 50
+MIN_EARLIER_DATES: Final = 10
+"""Corrections move dates in both directions, so hardly ever do this many all move back."""
 MAX_COMPARED_IDS: Final = 2_000
 """The number of added IDs that are compared with known ones in other notations."""
 MAX_WATCHED_TAGS: Final = 20
@@ -87,6 +90,8 @@ class _Watch:
     has_value: _Shift
     replaced: int = 0
     slipped: int = 0
+    earlier_dates: int = 0
+    later_dates: int = 0
     conditions: dict[str, _Shift] = field(default_factory=dict)
     partners: set[str] = field(default_factory=set)
     scheduled_partners: set[str] = field(default_factory=set)
@@ -162,6 +167,8 @@ class Checks:
             watch.has_value.count(before=bool(old.normalized), after=bool(new.normalized), contacts=contacts)
             if _is_replaced(old.normalized, new.normalized):
                 watch.replaced += contacts
+        if watch.contact_field.type == FieldType.DATE:
+            _observe_dates(watch, changes)
         if watch.conditions:
             self._observe_conditions(watch, changes)
 
@@ -206,6 +213,7 @@ class Checks:
             reidentified = None if is_other_people else self._check_identity(watch)
             if risk := self._check_emptied(watch, column, in_file) or reidentified or self._check_conditions(watch):
                 yield risk
+        yield from self._check_dates()
         if existing and added >= MIN_ADDED and 100 * added > MAX_ADDED_PERCENT * existing:
             yield Risk(
                 f"This import would add {added:,} contacts to the present {existing:,}.", "Have the IDs changed?"
@@ -221,6 +229,14 @@ class Checks:
                 yield Risk(f"{summary}, which may be in its unreadable rows.")
             elif 100 * deleted > MAX_DELETED_PERCENT * existing:
                 yield Risk(f"{summary}, more than {MAX_DELETED_PERCENT}%.")
+
+    def _check_dates(self) -> Iterator[Risk]:
+        """Notice old data by its content, such as a restored backup: "last modified" or "last order" goes back."""
+        for key, watch in self._watches.items():
+            if watch.earlier_dates >= MIN_EARLIER_DATES and not watch.later_dates:
+                label = watch.contact_field.label
+                summary = f"“{label}” would go back in time for {watch.earlier_dates:,} contacts, and forward for none."
+                yield Risk(summary, f"This may be old data. {UNDO_WARNING}", key, "changed")
 
     def _has_respelled_ids(self) -> bool:
         """Return whether any of the first added IDs was known before in another notation."""
@@ -297,6 +313,20 @@ class Checks:
         query = _COUNT.format(tenant=self._tenant_id, predicate=predicate, limit=limit)
         ((count,),) = execute(query.as_string(), prepare=False)
         return int(count)
+
+
+def _observe_dates(watch: _Watch, changes: Counter[tuple[_Value, _Value]]) -> None:
+    for (old, new), contacts in changes.items():
+        if _is_later_date(new, old):
+            watch.later_dates += contacts
+        elif _is_later_date(old, new):
+            watch.earlier_dates += contacts
+
+
+def _is_later_date(value: _Value, other: _Value) -> bool:
+    if not value.normalized or not other.normalized:
+        return False
+    return value.normalized > other.normalized  # ISO dates sort as text.
 
 
 def _is_identity(contact_field: ContactField) -> bool:

@@ -220,7 +220,7 @@ def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:
         undismissed.filter(is_same).update(is_dismissed=True)
         AuditEntry.objects.record(dismissed_by, "Dismissed import", record)
         # Without a schedule, a server that is gone for good does not hold exports again.
-        if first_holding and sync and sync.fetches_files and (sync.next_run_at or record.file_version):
+        if first_holding and sync and (sync.next_run_at or record.file_version):
             continue_sync(sync, first_holding.due_at)
     return True
 

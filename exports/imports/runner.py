@@ -14,7 +14,7 @@ from io import BufferedIOBase
 from typing import IO, Any, Final, cast
 from uuid import UUID
 
-from django.db import Error, close_old_connections, transaction
+from django.db import Error, InterfaceError, OperationalError, close_old_connections, transaction
 
 from exports.contacts.fields import ContactDataError, MappingError
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, is_lock_timeout, lock_fields, wait_for_lock
@@ -22,7 +22,7 @@ from exports.contacts.matching.identifiers import get_hasher, get_store
 from exports.database.sessions import waiting_longer
 from exports.errors import NewerDataError, NoSpaceError, redact
 from exports.files.temporary import open_temporary
-from exports.imports.age import check_age
+from exports.imports.age import check_age, describe_outdated_preview
 from exports.imports.contacts import ContactImporter, FieldImporter
 from exports.imports.history import check_deletions, expect_next_change
 from exports.imports.importer import Importer
@@ -33,7 +33,7 @@ from exports.imports.objections import ObjectionImporter
 from exports.imports.problem_rows import write_problem_rows
 from exports.imports.reading.import_settings import AUTOMATIC, ImportSettings
 from exports.imports.reading.tables import EmptyFileError, Table
-from exports.imports.report import MAX_LISTED_LINES, UNREADABLE, Report, Risk
+from exports.imports.report import MAX_LISTED_LINES, UNREADABLE, Report
 from exports.imports.sources.files import NoNewFileError, fetch, finish_without_file, follow_up
 from exports.imports.sources.retries import SourceUnavailableError, retry_or_fail
 from exports.imports.sources.sync import download
@@ -51,7 +51,6 @@ SELECT set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)
        set_config('statement_timeout', %(timeout)s, true),
        set_config('idle_in_transaction_session_timeout', %(timeout)s, true)
 """
-_OUTDATED: Final = Risk("The data changed after the preview, so it was computed again.")
 
 logger = logging.getLogger(__name__)
 
@@ -136,7 +135,7 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
                     download(record.sync, file, lease.checkpoint)
             _run(_get_importer(record, lease.checkpoint), file, lease, outages)
         except SourceUnavailableError as error:
-            retry_or_fail(record, error, lease)
+            retry_or_fail(record, str(error), lease)
         except NoNewFileError as error:
             finish_without_file(record, error, lease)
         except ImportStoppedError:
@@ -145,9 +144,17 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
             lease.owned.finish(ImportStatus.CANCELED, detail=f"Cancelled by {record.created_by}.")
             raise
         except Exception as error:  # noqa: BLE001 - recorded without its message, which may quote a contact
-            if isinstance(error, Error):
-                close_old_connections()
-            lease.owned.finish(ImportStatus.FAILED, detail=_describe_failure(record, error))
+            _record_failure(record, error, lease)
+
+
+def _record_failure(record: ContactImport, error: Exception, lease: ImportLease) -> None:
+    if isinstance(error, Error):
+        close_old_connections()
+    reason = _describe_failure(record, error)
+    if isinstance(error, (OperationalError, InterfaceError)):  # Our own database was busy, or has restarted.
+        retry_or_fail(record, reason, lease)
+    else:
+        lease.owned.finish(ImportStatus.FAILED, detail=reason)
 
 
 def _get_importer(record: ContactImport, checkpoint: Progress) -> Importer:
@@ -191,7 +198,7 @@ def _import_rows(importer: Importer, file: IO[bytes] | None, lease: ImportLease,
             values = {"detail": str(error), "settings": importer.suggested_settings.as_json(), "confirmed_by": ""}
             _pause(record, file, table, lease, status=ImportStatus.MAPPING, **values)
             return
-        risks = [_OUTDATED, *report.risks] if record.confirmed_by else report.risks
+        risks = [describe_outdated_preview(record, report), *report.risks] if record.confirmed_by else report.risks
         values |= {"risks": [risk.as_json() for risk in risks], "detail": " ".join(map(str, risks))}
         problem_rows = b""
         if file is not None and (report.deleted_numbers or report.list_problem_lines()):

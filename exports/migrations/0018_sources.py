@@ -17,6 +17,12 @@ class Migration(migrations.Migration):
         ),
         migrations.RenameModel(old_name="DatabaseSync", new_name="Sync"),
         migrations.AddField(
+            model_name="sync",
+            name="pending_files",
+            field=models.JSONField(db_default=models.Value([], models.JSONField()), default=list),
+        ),
+        migrations.AddField(model_name="sync", name="listed_at", field=models.DateTimeField(null=True)),
+        migrations.AddField(
             model_name="contactimport",
             name="due_at",
             field=models.DateTimeField(db_default=exports.models.base.ClockTimestamp()),

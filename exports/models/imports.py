@@ -50,6 +50,8 @@ class ImportStatus(models.TextChoices):
 PAUSED_STATUSES: Final = (ImportStatus.MAPPING, ImportStatus.WAITING)
 """The states in which an import needs a user's input."""
 ACTIVE_STATUSES: Final = (ImportStatus.QUEUED, ImportStatus.RUNNING)
+RESTART_DELAY: Final = timedelta(seconds=30)
+"""How long a sync that was stopped for an erasure stays out of its way."""
 
 
 class DatabaseEngine(models.TextChoices):
@@ -82,6 +84,8 @@ class Sync(Recurring):
         location: The connection terms that lead to the files' folder, or the `url` and `user` for HTTPS.
         pattern: The names of the files, with shell wildcards.
         stale_after_hours: How long after the last imported file a scheduled run may find nothing new unreported.
+        pending_files: The names of the files that were still to be imported when a run last listed the folder.
+        listed_at: When that was.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -102,6 +106,8 @@ class Sync(Recurring):
     location = models.JSONField(default=dict, db_default={})
     pattern = models.TextField(default="", db_default="")
     stale_after_hours = models.PositiveIntegerField(default=0, db_default=0)
+    pending_files = models.JSONField(default=list, db_default=models.Value([], models.JSONField()))
+    listed_at = models.DateTimeField(null=True)
 
     class Meta:
         # The first syncs read only databases. Installations rely on both names, for example in custom roles.
@@ -133,8 +139,13 @@ class ContactImportQuerySet(models.QuerySet["ContactImport"]):
             ContactImportChunk.objects.filter(contact_import_id__in=ids).delete()
         return bool(ids)
 
-    def fail_open(self, reason: str) -> None:
-        """Fail the unfinished imports and delete their files. A queued import that has no file yet stays queued."""
+    def discard_files(self, reason: str) -> None:
+        """Stop the unfinished imports that have read or stored any data, and delete their files.
+
+        A sync that was reading from its source starts again. Any other import fails with `reason`.
+        """
+        fetching = self.filter(source=ImportSource.SYNC, status=ImportStatus.RUNNING, size=None)
+        fetching.update(status=ImportStatus.QUEUED, queued_at=ClockTimestamp() + RESTART_DELAY, rows_read=0, percent=0)
         self.exclude(status=ImportStatus.QUEUED, size=None).finish(ImportStatus.FAILED, detail=reason)
 
 

@@ -31,11 +31,11 @@ def erasing(tenant_id: UUID) -> Iterator[None]:
     reason = "A person who may be in this file was erased. Import the file again."
     imports = ContactImport.objects.filter(tenant_id=tenant_id)
     # Committed on its own, so that a running import sees it and releases the lock.
-    imports.fail_open(reason)
+    imports.discard_files(reason)
     with transaction.atomic():
         wait_for_lock(lock_store, tenant_id, MAX_LOCK_WAIT_SECONDS)
         yield
-        imports.fail_open(reason)  # those that were submitted meanwhile
+        imports.discard_files(reason)  # those that were submitted meanwhile
 
 
 def erase_contacts(request: PrivacyRequest) -> None:

@@ -97,6 +97,10 @@ class Source:
         self.files[upload.name] = upload
         self._write(upload)
 
+    def remove(self, day: int) -> None:
+        upload = self.files.pop(self.make(day).name)
+        (self.account.directory / upload.name).unlink()
+
     def start_writing(self, day: int) -> None:
         self.growing = self.make(day)
         self.upload(self.growing)
@@ -177,6 +181,7 @@ class Office:
             times = [field.name for field in model._meta.fields if isinstance(field, DateTimeField)]
             model.objects.update(**{name: F(name) - duration for name in times})
         Sync.objects.filter(next_run_at__lte=timezone.now()).update(next_run_at=F("next_run_at") - duration)
+        Sync.objects.update(listed_at=F("listed_at") - duration)
         runs = list(ContactImport.objects.filter(file_version__contains=" ").only("file_version"))
         for run in runs:
             size, _, written_at = run.file_version.partition(" ")

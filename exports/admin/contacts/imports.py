@@ -8,6 +8,7 @@ from django.core.exceptions import BadRequest
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
+from django.utils import timezone
 
 from exports.access import TenantScope, actor_name
 from exports.admin.base import navigation
@@ -229,6 +230,7 @@ class ImportView(Page[ContactImport]):
             kwargs["preview"] = Preview(record, shows_file=shows_file)
         elif record.status == ImportStatus.QUEUED:
             kwargs["wait"] = describe_wait(record)
+            kwargs["is_postponed"] = record.queued_at > timezone.now()
         kwargs["has_stalled_source"] = STALLED_SOURCES.find_due().filter(id=record.id).exists()
         may_decide = may(self.request, PERMISSIONS[record.target])
         return super().get_context_data(item=item, record=record, may_decide=may_decide, **kwargs)

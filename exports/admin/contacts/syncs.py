@@ -92,7 +92,8 @@ class SyncForm(ScheduledForm):
         labels = {"ca_certificate": "CA certificate"}
         help_texts = {
             "ca_certificate": "In PEM format. Needed if the server's certificate is from a private authority.",
-            "query": "One SELECT that returns a row per contact. You map its columns in the next step.",
+            "query": "One SELECT that returns a row per contact. Do not select only recent changes: "
+            "a missed run would lose its opt-outs. You map the columns in the next step.",
         }
         widgets = {"ca_certificate": forms.Textarea({"rows": 3}), "query": forms.Textarea({"rows": 6})}
 

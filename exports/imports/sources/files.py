@@ -26,6 +26,7 @@ from exports.imports.sources import https
 from exports.imports.sources.retries import SourceUnavailableError
 from exports.imports.sources.seen_files import SeenFiles, get_version
 from exports.models import ContactImport, ImportMode, ImportStatus, Sync
+from exports.models.base import ClockTimestamp
 from exports.models.imports import HTTPS
 from exports.support.credentials import decrypt_as
 from exports.support.dates import format_utc
@@ -60,7 +61,7 @@ def fetch(record: ContactImport, sync: Sync, file: IO[bytes], lease: ImportLease
         SourceUnavailableError: The server cannot be reached, or does not give the whole file.
         ContactDataError: Another try would not help.
     """
-    # An earlier try may have chosen another file.
+    # An earlier try may have chosen another file. `Sync.pending_files` remembers it.
     _note(record, lease, name=sync.name, file_name="", file_version="", request_digest="", as_of=None)
     seen = SeenFiles.load(sync)
     fetcher = _Fetcher(record, sync, seen, file, lease)
@@ -98,10 +99,20 @@ class _Fetcher:
         url = sync.location["url"]
         if secret.query:
             url += f"?{secret.query}"
-        with closing(https.stream(url, sync.location["user"], secret.password)) as blocks:
+        download = https.Download(url, sync.location["user"], secret.password)
+        with closing(download.stream()) as blocks:
             digest = self._save(blocks)
-        _note(self._record, self._lease, file_name=sync.host, file_version=digest, request_digest=digest)
+
+        _note(
+            self._record,
+            self._lease,
+            file_name=sync.host,
+            file_version=digest,
+            request_digest=digest,
+            as_of=download.modified_at,
+        )
         present = {sync.host: digest}
+        # A server that generates the file on request states the present time, so its time proves no replacement.
         self._report_missed_file(present, modified_at=None)
         self.harmless_outages = self._find_harmless_outages(present)
 
@@ -138,12 +149,14 @@ class _Fetcher:
         record = self._record
         present = {file.name: get_version(file) for file in listing}
         self._report_missed_file(present, max(_list_times(listing), default=None))
+        files = self._seen.sort(listing)
+        pending = self._seen.choose(files)
+        self._track_pending(listing, pending)
         if not listing:
             pattern = self._sync.pattern
             raise NoNewFileError(f"No file in the folder matches “{pattern}”. Check the pattern and the folder.")
 
-        files = self._seen.sort(listing)
-        pending = self._seen.choose(files)
+        # An outage is made up for only with the last of the files that came meanwhile.
         if len(pending) <= 1:
             self.harmless_outages = self._find_harmless_outages(present)
         if record.needs_review:
@@ -165,6 +178,22 @@ class _Fetcher:
             last_file_name=self._find_last_name(pending),
         )
         return chosen
+
+    def _track_pending(self, listing: Sequence[RemoteFile], pending: Sequence[RemoteFile]) -> None:
+        """Remember which files are still to be imported, and hold exports for each one that has been lost meanwhile."""
+        sync = self._sync
+        lost_names = self._seen.list_lost(listing)
+        if sync.mode == ImportMode.FULL and pending:
+            lost_names = []  # The next file has everything.
+
+        with transaction.atomic():
+            pending_names = [file.name for file in pending]
+            Sync.objects.filter(id=sync.id).update(pending_files=pending_names, listed_at=ClockTimestamp())
+            if not self._lease.owned.exists():
+                raise ImportStoppedError
+            for name in lost_names:
+                reason = f"{name} was removed or overwritten on the server before it could be imported."
+                record_missed_run(sync, self._record.due_at, reason, file_name=name)
 
     def _choose_for_review(self, files: list[RemoteFile], pending: list[RemoteFile]) -> list[RemoteFile]:
         """Return the pending files, or else the newest. An empty file of additions has no columns to map."""

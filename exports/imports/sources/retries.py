@@ -20,14 +20,14 @@ class SourceUnavailableError(ContactDataError):
     """A sync did not get its data, for a reason that may pass."""
 
 
-def retry_or_fail(record: ContactImport, error: SourceUnavailableError, lease: ImportLease) -> None:
+def retry_or_fail(record: ContactImport, reason: str, lease: ImportLease) -> None:
     """Queue a scheduled run for a later try. A user who started a run gets the answer at once."""
     now = timezone.now()
     # The first try counts too, so that a query which has run into its time limit is not repeated.
     failing_since = record.failing_since or record.started_at or now
     failing_for = now - failing_since
     if not record.is_scheduled or failing_for >= MAX_RETRY_TIME:
-        lease.owned.finish(ImportStatus.FAILED, detail=str(error))
+        lease.owned.finish(ImportStatus.FAILED, detail=reason)
         return
 
     delay = get_retry_delay(failing_for, MIN_RETRY_DELAY, MAX_RETRY_DELAY)
@@ -35,6 +35,6 @@ def retry_or_fail(record: ContactImport, error: SourceUnavailableError, lease: I
         status=ImportStatus.QUEUED,
         queued_at=ClockTimestamp() + delay,
         failing_since=failing_since,
-        detail=str(error),
+        detail=reason,
         rows_read=0,
     )

@@ -110,6 +110,22 @@ class SeenFiles:
                 return run.request_digest
         return ""
 
+    def list_lost(self, listing: Iterable[RemoteFile]) -> list[str]:
+        """Return the names that were pending at the last listing, and were removed or overwritten unread."""
+        listed_at = self._sync.listed_at
+        if listed_at is None:
+            return []
+
+        # A file that got a run of its own is either imported, or reported by that run.
+        accounted_for = set()
+        for run in self._runs:
+            if run.finished_at is None or run.finished_at >= listed_at:
+                accounted_for.add(run.file_name)
+        for file in listing:
+            if not _is_overwritten(file, listed_at):
+                accounted_for.add(file.name)
+        return [name for name in self._sync.pending_files if name not in accounted_for]
+
     def has_kept_files(self, since: datetime, present: Mapping[str, str]) -> bool:
         """Return whether the server has evidently neither removed nor overwritten a file since a time.
 
@@ -153,3 +169,11 @@ class SeenFiles:
 
     def _list_settled_before(self, time: datetime) -> list[Run]:
         return [run for run in self._runs if run.is_settled and run.finished_at and run.finished_at < time]
+
+
+def _is_overwritten(file: RemoteFile, listed_at: datetime) -> bool:
+    """Return whether a file has other data than at `listed_at`, rather than the rest or a repair of the same."""
+    if file.modified_at is None or is_dated(file.name):
+        return False
+    modified_at = min(file.modified_at, timezone.now())  # The server's clock may be ahead.
+    return modified_at > listed_at + MAX_DELAY

@@ -13,7 +13,7 @@ from django.contrib.sessions.models import Session
 from django.db import connections
 from django.utils import timezone
 
-from exports.imports.lifecycle import start_sync
+from exports.imports.lifecycle import record_missed_run, start_sync
 from exports.models import Contact, ContactImport, ImportStatus, Sync, Tenant
 from exports.support.credentials import decrypt
 from exports.support.network import LOOPBACK_NETWORKS
@@ -353,9 +353,21 @@ def test_scheduled_database_sync_does_not_apply_unconfirmed_changes(
     crm.execute("UPDATE people SET notes = 'unreviewed'")
     start_sync(Sync.objects.get(), "user:ann", needs_review=True)
     run_imports()
-    ContactImport.objects.filter(tenant=tenant).fail_open("The preview was wrong.")
+    ContactImport.objects.filter(tenant=tenant).discard_files("The preview was wrong.")
 
     run_on_schedule()
 
     assert ContactImport.objects.count() == 3
     assert read_values(tenant, "notes") == before
+
+
+@pytest.mark.exhaustive
+def test_dismissing_an_outage_makes_up_for_its_run(manager: RoleClient, tenant: Tenant, crm: CrmDatabase) -> None:
+    preview_and_confirm(manager, set_up(manager, crm, cron_line="0 5 1 1 *"))
+    crm.execute("UPDATE people SET consent = false WHERE id = 1")
+    record_missed_run(Sync.objects.get(), timezone.now(), "Connection refused.")
+
+    manager.post(f"/admin/imports/{ContactImport.objects.get(status='Failed').id}/", {"action": "dismiss"})
+    run_imports()
+
+    assert read_values(tenant, "consent", normalized=True)["1"] == "false"

@@ -438,6 +438,18 @@ def test_register_is_fetched_over_https_with_the_confirmed_mapping(
 
 
 @pytest.mark.exhaustive
+def test_web_server_that_returns_an_older_file_is_questioned(manager: RoleClient, site: FileServer) -> None:
+    site.publish("/all.csv", notes(a="Tuesday"), last_modified="Tue, 24 Dec 2024 02:00:00 GMT")
+    preview_and_confirm(manager, set_up(manager, "https", url=f"{site.url}/all.csv"))
+
+    site.publish("/all.csv", notes(a="Monday"), last_modified="Mon, 23 Dec 2024 02:00:00 GMT")
+    assert "older than that of the previous import" in run_on_schedule().detail
+
+    site.publish("/all.csv", notes(a="unknown"), last_modified="Tue, 01 Jan 1980 00:00:01 GMT")
+    assert (run_on_schedule().status, holds_exports()) == ("Completed", False)
+
+
+@pytest.mark.exhaustive
 def test_https_failures_name_their_cause_and_change_nothing(
     manager: RoleClient, tenant: Tenant, site: FileServer, settings: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:

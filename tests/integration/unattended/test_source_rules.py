@@ -6,18 +6,23 @@ from contextlib import ExitStack
 from dataclasses import replace
 from datetime import timedelta
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 from django.db.models import F
+from django.utils import timezone
 
 from config.dev.stack import Stack
 from exports.contacts.store import save_contacts
 from exports.feed_kinds import FeedKind
 from exports.models import ContactImport, ContactStore, FeedEvent, OutboxMessage, Sync
 from exports.notifications import watch
+from exports.privacy.erasure import erasing
+from exports.sql import execute
 from tests.support.console.pages import fields_of, submit_form, text_of
 from tests.support.constants import ALIASES
-from tests.support.contacts import queue, run_imports
+from tests.support.contacts import import_text, queue, run_imports
+from tests.support.factories import ContactFieldFactory
 from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.roles import run_as
@@ -149,7 +154,95 @@ def test_file_that_was_overwritten_unread_holds_exports(event: str, naming: str,
     assert FeedKind.IMPORT_FAILED in list_alarms()
 
 
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("content", ["objections", "full"])
+def test_file_that_is_removed_between_two_tries_holds_exports_until_it_is_back(
+    content: str, make_office: MakeOffice
+) -> None:
+    office = make_office(content, "dated")
+    office.begin_day()
+    office.source.start_writing(1)
+    run_imports()
+    office.source.recover()
+    office.source.remove(1)
+    office.pass_time(timedelta(minutes=2))
+    job = office.create_export()
+    assert office.catch_up_and_send(job) is None
+
+    office.source.put(1)
+    (problem,) = office.list_problems()
+    run_url = f"/admin/imports/syncs/{problem.sync_id}/run/"
+    assert run_url in office.user.get(f"/admin/imports/{problem.id}/").content.decode()
+    office.user.post(run_url)
+
+    assert office.catch_up_and_send(job) == without(0, 1)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("event", ["removed", "overwritten"])
+def test_file_that_is_lost_behind_a_bad_one_holds_exports(event: str, make_office: MakeOffice) -> None:
+    office = make_office("objections", "numbered")
+    fetch(office, 1, ERROR_PAGE)
+    fetch(office, 2)
+    office.pass_time(timedelta(days=1))
+    if event == "removed":
+        office.source.remove(2)
+    else:
+        office.source.put(2, office.source.make(3).text)
+
+    office.skip(office.list_problems()[0])
+
+    assert office.catch_up_and_send() is None
+    (problem,) = office.list_problems()
+    assert f"{office.source.make(2).name} was removed or overwritten" in problem.detail
+
+
 # The newest time is not the newest data.
+
+
+@pytest.mark.exhaustive
+def test_old_content_that_was_never_imported_is_noticed_by_its_dates(make_office: MakeOffice) -> None:
+    office = make_office("full", "overwritten")
+    ContactFieldFactory.create(tenant=office.tenant, key="modified", type="date")
+    for day in (1, 3, 2):
+        rows = [f"{person},{person > PEOPLE[day]},2024-12-0{day}\n" for person in PEOPLE]
+        fetch(office, day, "external_id,consent,modified\n" + "".join(rows))
+
+    (waiting,) = office.list_problems()
+    assert "would go back in time" in waiting.detail
+    office.skip(waiting)
+    assert office.catch_up_and_send() == PEOPLE[4:]
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("change", "expected"), [("consent\np09,no", None), ("city\np09,Ulm", PEOPLE[2:])])
+def test_late_full_file_waits_if_it_could_undo_another_source(
+    change: str, expected: list[str] | None, make_office: MakeOffice
+) -> None:
+    office = make_office("full", "dated")
+    import_text(office.tenant, f"external_id,{change}\n", f"--as-of={timezone.now().isoformat()}", "--confirm")
+
+    fetch(office, 1)
+
+    assert office.catch_up_and_send() == expected
+
+
+@pytest.mark.exhaustive
+def test_file_grows_old_while_it_waits_for_confirmation(make_office: MakeOffice) -> None:
+    office = make_office("full", "https")
+    office.partner.change_contract(max_import_age_hours=48)
+    fetch(office, 15)
+    (waiting,) = office.list_problems()
+    url = f"/admin/imports/{waiting.id}/"
+    office.pass_time(timedelta(days=5))
+    save_contacts(office.tenant.id, {"p29": {"consent": "no"}})
+
+    submit_form(office.user, url, action="confirm")
+    run_imports()
+    assert "could undo later changes" in text_of(office.user.get(url))
+
+    submit_form(office.user, url, action="confirm")
+    assert (office.catch_up_and_send(), office.list_problems()) == (None, [])
 
 
 @pytest.mark.exhaustive
@@ -214,6 +307,27 @@ def test_merge_of_one_contact_does_not_make_old_data_current(content: str, make_
 
 
 # A harmless event needs no person.
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("event", ["erasure", "lost connection"])
+def test_run_that_is_interrupted_on_our_side_starts_again(event: str, make_office: MakeOffice) -> None:
+    office = make_office("full", "dated")
+
+    def interrupt(*_: object) -> None:
+        if event == "erasure":
+            with erasing(office.tenant.id):
+                pass
+        else:
+            execute("SELECT pg_terminate_backend(pg_backend_pid())")
+
+    with patch("exports.imports.sources.files._wait_until_quiet", interrupt):
+        fetch(office, 1)
+    job = office.create_export()
+    assert office.send(job) is None
+    office.pass_time(timedelta(minutes=1))
+
+    assert (office.catch_up_and_send(job), list_alarms()) == (without(0, 1), [])
 
 
 @pytest.mark.exhaustive

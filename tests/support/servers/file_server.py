@@ -18,9 +18,12 @@ class FileServer:
     received: bytearray
     responses: dict[str, bytes] = field(default_factory=dict)
 
-    def publish(self, path: str, text: str, *, missing_bytes: int = 0) -> None:
+    def publish(self, path: str, text: str, *, missing_bytes: int = 0, last_modified: str = "") -> None:
         body = text.encode()
-        self.responses[path] = b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%b" % (len(body) + missing_bytes, body)
+        head = f"HTTP/1.1 200 OK\r\nContent-Length: {len(body) + missing_bytes}\r\n"
+        if last_modified:
+            head += f"Last-Modified: {last_modified}\r\n"
+        self.responses[path] = f"{head}\r\n".encode() + body
 
     def redirect(self, path: str, location: str) -> None:
         self.responses[path] = f"HTTP/1.1 302 Found\r\nLocation: {location}\r\nContent-Length: 0\r\n\r\n".encode()
