@@ -5,6 +5,7 @@ from importlib import import_module
 from typing import Any, ClassVar, Final
 
 from django import forms
+from django.core.exceptions import NON_FIELD_ERRORS
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
@@ -97,16 +98,22 @@ class FileSyncForm(ScheduledForm):
         super().clean()
         if self.errors:
             return
-        data, sync = self.cleaned_data, self.instance
+        sync = self.instance
+        data = self.cleaned_data
         before = sync.location, sync.pattern
         if credential := self.read_server():
             sync.ciphertext = encrypt(credential, get_settings().credential_keys)
             self.has_new_credential = True
-        is_list = data["into"] not in ImportTarget.values
-        sync.target, sync.target_list_id = (ImportTarget.LIST, data["into"]) if is_list else (data["into"], None)
+
+        if data["into"] in ImportTarget.values:
+            sync.target = data["into"]
+        else:
+            sync.target = ImportTarget.LIST
+            sync.target_list_id = data["into"]
         sync.pattern = data.get("pattern", "")
         if sync.target == ImportTarget.OBJECTIONS:
             data["mode"] = ImportMode.MERGE
+
         self.changed = self.changed_data
         # The query of an address is stored with the credential, but may select other data.
         has_moved = before != (sync.location, sync.pattern) or "url" in self.changed
@@ -136,31 +143,42 @@ class FolderSyncForm(FileSyncForm):
             if "partner" in self.fields[name].help_text:  # A sync has none.
                 self.fields[name].help_text = ""
         if not self.is_new:
-            self.fields[
-                self.secret_inputs[0]
-            ].help_text = "Leave empty to keep the credential, unless the server changes."
+            first_secret = self.fields[self.secret_inputs[0]]
+            first_secret.help_text = "Leave empty to keep the credential, unless the server changes."
 
     def read_server(self) -> Credential | None:
-        sync, data = self.instance, self.cleaned_data
+        sync = self.instance
+        data = self.cleaned_data
         entered = {name: data[name] for name in self.server_inputs if data.get(name)}
         try:
             terms = get_terms_class(sync.engine).model_validate(entered)
         except ValidationError as error:
-            problems = {path.partition(".")[0]: messages for path, messages in list_problems(error).items()}
-            errors = {name if name in self.fields else "__all__": messages for name, messages in problems.items()}
+            errors = {}
+            for path, messages in list_problems(error).items():
+                name, _, _ = path.partition(".")
+                if name not in self.fields:
+                    name = NON_FIELD_ERRORS
+                errors[name] = messages
             raise forms.ValidationError(errors) from None
+
         location = terms.model_dump(mode="json", include=set(self.server_inputs))
         credential = self.read_credential()
         has_moved = any(location.get(name) != sync.location.get(name) for name in terms.server_terms)
-        if credential is None and (self.is_new or has_moved):
-            reason = "" if self.is_new else " again, because the server settings changed"
-            raise forms.ValidationError({self.secret_inputs[0]: f"Enter the credential{reason}."})
-        sync.location, sync.host = location, terms.address[:253]
+        if credential is None and self.is_new:
+            raise forms.ValidationError({self.secret_inputs[0]: "Enter the credential."})
+        if credential is None and has_moved:  # The stored one must not be sent to another server.
+            message = "Enter the credential again, because the server settings changed."
+            raise forms.ValidationError({self.secret_inputs[0]: message})
+
+        sync.location = location
+        sync.host = terms.address[:253]
         return credential
 
     def read_credential(self) -> Credential | None:
         parts = {name: self.cleaned_data[name].replace("\r\n", "\n") for name in self.secret_inputs}
-        return self.credential_class(**parts) if any(parts.values()) else None
+        if not any(parts.values()):
+            return None
+        return self.credential_class(**parts)
 
 
 class HttpsSyncForm(FileSyncForm):
@@ -181,7 +199,8 @@ class HttpsSyncForm(FileSyncForm):
     def clean_url(self) -> str:
         url: str = self.cleaned_data["url"]
         try:
-            if split_url(url)[0].auth:
+            parts, _, _ = split_url(url)
+            if parts.auth:
                 raise forms.ValidationError("Remove the user name and password from the address, and enter them below.")
             find_addresses(url, get_settings().sync_networks)
         except NotificationError as error:
@@ -189,8 +208,11 @@ class HttpsSyncForm(FileSyncForm):
         return url
 
     def read_server(self) -> Credential | None:
-        sync, data = self.instance, self.cleaned_data
-        url, separator, query = data["url"].partition("#")[0].partition("?")
+        sync = self.instance
+        data = self.cleaned_data
+        address, _, _fragment = data["url"].partition("#")
+        url, separator, query = address.partition("?")
+        # The form does not show the stored query, so an address without one keeps it.
         is_same_address = not separator and url == sync.location.get("url")
         if is_same_address and data["user"] == sync.location["user"] and not data["password"]:
             return None
@@ -200,16 +222,21 @@ class HttpsSyncForm(FileSyncForm):
             except SecretError:
                 message = "The stored query cannot be decrypted. Enter the whole address, or end it with “?”."
                 raise forms.ValidationError({"url": message}) from None
-        sync.location, sync.host = {"url": url, "user": data["user"]}, split_url(url)[1]
+
+        sync.location = {"url": url, "user": data["user"]}
+        _, sync.host, _ = split_url(url)
         return UrlSecret(password=data["password"].strip(), query=query)
 
 
 def list_forms() -> dict[str, type[FileSyncForm]]:
     """Return the form for each `Sync.engine` that fetches files."""
-    consoles = {kind.value: import_module(f"exports.admin.transports.{kind}") for kind in TransportKind}
-    return {kind: each.SYNC_FORM for kind, each in consoles.items() if hasattr(each, "SYNC_FORM")} | {
-        HTTPS: HttpsSyncForm
-    }
+    form_classes = {}
+    for kind in TransportKind:
+        console = import_module(f"exports.admin.transports.{kind}")
+        if hasattr(console, "SYNC_FORM"):
+            form_classes[kind.value] = console.SYNC_FORM
+    form_classes[HTTPS] = HttpsSyncForm
+    return form_classes
 
 
 class ServerChoiceForm(forms.Form):
@@ -245,18 +272,20 @@ class FileSyncView(SyncFormView):
         return form
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        lists = IdentifierList.objects.filter(tenant_id=self.sync.tenant_id).order_by("name")
-        targets: dict[str, dict[str, str]] = {
-            ImportTarget.CONTACTS: {ImportTarget.CONTACTS: "Contacts"},
-            ImportTarget.OBJECTIONS: {ImportTarget.OBJECTIONS: "Objections"},
-            ImportTarget.LIST: {str(each.id): f"List: {each.name}" for each in lists},
-        }
-        allowed = (choices for target, choices in targets.items() if may(self.request, PERMISSIONS[target]))
-        choices = {key: label for each in allowed for key, label in each.items()}
-        return super().get_form_kwargs() | {"instance": self.sync, "targets": choices}
+        targets: dict[str, str] = {}
+        for target in (ImportTarget.CONTACTS, ImportTarget.OBJECTIONS):
+            if may(self.request, PERMISSIONS[target]):
+                targets[target] = target.capitalize()
+        if may(self.request, PERMISSIONS[ImportTarget.LIST]):
+            lists = IdentifierList.objects.filter(tenant_id=self.sync.tenant_id)
+            for target_list in lists.order_by("name"):
+                targets[str(target_list.id)] = f"List: {target_list.name}"
+        return super().get_form_kwargs() | {"instance": self.sync, "targets": targets}
 
     def act(self, form: Any) -> HttpResponse:
-        return self.render(form=form, notice=form.next_step) if form.next_step else super().act(form)
+        if form.next_step:
+            return self.render(form=form, notice=form.next_step)
+        return super().act(form)
 
 
 class AddFileSyncView(FileSyncView):

@@ -94,6 +94,7 @@ def _start_sync(sync: Sync, now: datetime) -> datetime | None:
 
 
 def _run_next() -> bool:
+    """Run one queued import. Return False if there is none that this thread may run."""
     turn = _Turn()
     try:
         if (record := _claim(may_be_long=turn.has_slot)) is None:
@@ -110,6 +111,7 @@ def _run_next() -> bool:
 
 
 def _find_ahead(tenant_id: object, created_at: object) -> QuerySet[ContactImport]:
+    """Return the imports that must finish before a tenant's import of `created_at` may start."""
     # A run that waits for its next try lets the others pass.
     is_ready = Q(status=ImportStatus.QUEUED, queued_at__lte=ClockTimestamp())
     is_ahead = Q(status=ImportStatus.RUNNING) | (is_ready & Q(created_at__lt=created_at))
@@ -119,8 +121,13 @@ def _find_ahead(tenant_id: object, created_at: object) -> QuerySet[ContactImport
 def _claim(*, may_be_long: bool) -> ContactImport | None:
     ahead = _find_ahead(OuterRef("tenant_id"), OuterRef("created_at"))
     queued = QUEUED.find_due().filter(~Exists(ahead))
+    if may_be_long:
+        queued = queued.order_by("created_at")
+    else:
+        queued = queued.filter(is_long=False).order_by("size", "created_at")
+
     record = claim_next(
-        queued.order_by("created_at") if may_be_long else queued.filter(is_long=False).order_by("size", "created_at"),
+        queued,
         status=ImportStatus.RUNNING,
         attempt_id=uuid.uuid4(),
         lease_expires_at=lease_expiry(),

@@ -8,7 +8,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
-from itertools import groupby, islice, pairwise
+from itertools import chain, islice, pairwise
 from typing import Final, NamedTuple
 from uuid import UUID
 
@@ -26,7 +26,7 @@ from exports.errors import SelectionError
 from exports.files.conditions import Fields, compose_entry
 from exports.files.selections import get_conditions
 from exports.imports.age import UNDO_WARNING
-from exports.imports.report import ColumnReport, Report, Risk
+from exports.imports.report import ColumnReport, Effect, Report, Risk
 from exports.models import Contact, ContactField, Destination, Schedule
 from exports.sql import execute
 
@@ -66,6 +66,11 @@ class _Value(NamedTuple):
     normalized: str | None
 
 
+class _Change(NamedTuple):
+    old: _Value
+    new: _Value
+
+
 @dataclass(slots=True)
 class _Shift:
     """How many existing contacts began, and how many ceased, to satisfy an SQL predicate."""
@@ -75,8 +80,10 @@ class _Shift:
     ceased: int = 0
 
     def count(self, *, before: bool, after: bool, contacts: int) -> None:
-        self.began += contacts * (after and not before)
-        self.ceased += contacts * (before and not after)
+        if after and not before:
+            self.began += contacts
+        elif before and not after:
+            self.ceased += contacts
 
     def invert(self) -> "_Shift":
         return _Shift(sql.SQL("{} IS NOT TRUE").format(self.predicate), began=self.ceased, ceased=self.began)
@@ -102,35 +109,49 @@ class Checks:
 
     def __init__(self, tenant_id: UUID, keys: Iterable[str]) -> None:
         self._tenant_id = tenant_id
-        fields = get_fields(tenant_id)
-        self._watches = {
-            key: _Watch(fields[key], _Shift(sql.SQL("{} IS NOT NULL").format(normalized_sql(fields[key]))))
-            for key in keys
-        }
-        self._identity = [each.position - 1 for each in fields.values() if _is_name_or_email(each)]
-        self._strangers = 0
+        self._strangers = 0  # Known IDs that have become other people.
         self._added_ids: list[str] = []
-        last_number = Contact.all_objects.aggregate(last=Max("id", default=0))["last"]
-        self._last_number = last_number
-        self._existed = sql.SQL("contact.id <= {}").format(last_number)
-        for partner, version_id in Destination.objects.filter(tenant_id=tenant_id, archived_at=None).values_list(
-            "name", "active_contract"
-        ):
+        # Contact numbers only grow, so this one tells the earlier contacts from those that the import adds.
+        self._last_number = Contact.all_objects.aggregate(last=Max("id", default=0))["last"]
+        self._existed = sql.SQL("contact.id <= {}").format(self._last_number)
+
+        fields = get_fields(tenant_id)
+        self._identity_indexes = []
+        for contact_field in fields.values():
+            if _is_name_or_email(contact_field):
+                self._identity_indexes.append(contact_field.position - 1)
+
+        self._watches: dict[str, _Watch] = {}
+        for key in keys:
+            has_value = sql.SQL("{} IS NOT NULL").format(normalized_sql(fields[key]))
+            self._watches[key] = _Watch(fields[key], _Shift(has_value))
+        self._watch_contracts(fields)
+        self._watch_schedules(fields)
+
+    def _watch_contracts(self, fields: Fields) -> None:
+        destinations = Destination.objects.filter(tenant_id=self._tenant_id, archived_at=None)
+        for partner, version_id in destinations.values_list("name", "active_contract"):
             if contract := read_contract(version_id):
                 for watch in self._watch_conditions(contract.filters, fields, contract.time_zone):
                     watch.partners.add(partner)
-        schedules = Schedule.objects.filter(selection__tenant_id=tenant_id, destination__archived_at=None)
-        for schedule in schedules.exclude(next_run_at=None).select_related("selection", "destination"):
-            with suppress(SelectionError):  # such a schedule sends nothing
-                entries = get_conditions(schedule.selection) if schedule.selection else ()
+
+    def _watch_schedules(self, fields: Fields) -> None:
+        schedules = Schedule.objects.filter(selection__tenant_id=self._tenant_id, destination__archived_at=None)
+        enabled = schedules.exclude(next_run_at=None)
+        for schedule in enabled.select_related("selection", "destination"):
+            if schedule.selection is None:
+                continue
+            with suppress(SelectionError):  # Such a schedule sends nothing.
+                entries = get_conditions(schedule.selection)
                 for watch in self._watch_conditions(entries, fields, schedule.time_zone):
                     watch.scheduled_partners.add(schedule.destination.name)
 
     def _watch_conditions(self, entries: Iterable[Entry], fields: Fields, time_zone: str) -> Iterator[_Watch]:
+        """Add each condition on an imported field to that field's watch, and yield the watch."""
         for condition in walk(entries):
             if watch := self._watches.get(condition.field):
-                for each in (condition, *_split_excluded_tags(condition)):
-                    predicate = compose_entry(each, fields, time_zone)
+                for watched in (condition, *_split_excluded_tags(condition)):
+                    predicate = compose_entry(watched, fields, time_zone)
                     watch.conditions[predicate.as_string()] = _Shift(predicate)
                 yield watch
 
@@ -143,14 +164,14 @@ class Checks:
             for index in saved.changed:
                 old = _Value(saved.before.originals[index], saved.before.normalized[index])
                 new = _Value(saved.originals[index], saved.normalized[index])
-                changes_by_index[index].append((old, new))
+                changes_by_index[index].append(_Change(old, new))
         for watch in self._watches.values():
             self._observe_field(watch, changes_by_index[watch.contact_field.position - 1])
 
     def _is_someone_else(self, saved: Saved) -> bool:
         """Return whether a contact keeps none of its names and email addresses. A marriage keeps the given name."""
         replaced = 0
-        for index in self._identity:
+        for index in self._identity_indexes:
             old, new = saved.before.normalized[index], saved.normalized[index]
             if old and old == new:
                 return False
@@ -158,10 +179,10 @@ class Checks:
                 replaced += 1
         return replaced > 1
 
-    def _observe_field(self, watch: _Watch, in_order: list[tuple[_Value, _Value]]) -> None:
-        """Count a field's changes, given as (old, new) values in the order of the file."""
+    def _observe_field(self, watch: _Watch, in_order: list[_Change]) -> None:
+        """Count a field's changes, given in the order of the file."""
         if _is_identity(watch.contact_field):
-            watch.slipped += _count_slipped([(old.normalized, new.normalized) for old, new in in_order])
+            watch.slipped += _count_slipped(in_order) + _count_slipped(in_order[::-1])
         changes = Counter(in_order)
         for (old, new), contacts in changes.items():
             watch.has_value.count(before=bool(old.normalized), after=bool(new.normalized), contacts=contacts)
@@ -172,63 +193,62 @@ class Checks:
         if watch.conditions:
             self._observe_conditions(watch, changes)
 
-    def _observe_conditions(self, watch: _Watch, changes: Counter[tuple[_Value, _Value]]) -> None:
-        # A date such as "last modified" or "last order" moves forward as a matter of course.
-        is_date = watch.contact_field.type == FieldType.DATE
-        pairs = [
-            (old, new) for old, new in changes if not (is_date and "" < (old.normalized or "") < (new.normalized or ""))
-        ]
-        if not (values := list({value for pair in pairs for value in pair})):
+    def _observe_conditions(self, watch: _Watch, changes: Counter[_Change]) -> None:
+        """Count the contacts that begin, or cease, to meet each condition on a field."""
+        relevant = list(changes)
+        if watch.contact_field.type == FieldType.DATE:
+            # A date such as "last modified" or "last order" moves forward as a matter of course.
+            relevant = [change for change in changes if not _is_later_date(change.new, change.old)]
+        if not relevant:
             return
+
+        values = list(set(chain.from_iterable(relevant)))
         for shift in watch.conditions.values():
-            query = _EVALUATE.format(
-                predicate=shift.predicate,
-                tenant=self._tenant_id,
-                position=watch.contact_field.position,
-                originals=[value.original for value in values],
-                normalized=[value.normalized for value in values],
-            )
-            is_met = {
-                value: row[0] for value, row in zip(values, execute(query.as_string(), prepare=False), strict=True)
-            }
-            for old, new in pairs:
-                shift.count(before=is_met[old], after=is_met[new], contacts=changes[old, new])
+            is_met = self._evaluate(shift.predicate, watch.contact_field, values)
+            for change in relevant:
+                shift.count(before=is_met[change.old], after=is_met[change.new], contacts=changes[change])
+
+    def _evaluate(
+        self, predicate: sql.Composable, contact_field: ContactField, values: Sequence[_Value]
+    ) -> dict[_Value, bool]:
+        """Return, for each of a field's values, whether a contact with that value satisfies `predicate`."""
+        query = _EVALUATE.format(
+            predicate=predicate,
+            tenant=self._tenant_id,
+            position=contact_field.position,
+            originals=[value.original for value in values],
+            normalized=[value.normalized for value in values],
+        )
+        results = [is_met for (is_met,) in execute(query.as_string(), prepare=False)]
+        return dict(zip(values, results, strict=True))
 
     def find_risks(self, report: Report, existing: int, in_file: Iterable[int]) -> Iterator[Risk]:
         """Yield the reasons to distrust the import, after it has written everything.
 
         `existing` is the number of contacts before the import, and `in_file` the numbers of those that the file has.
         """
-        added = report.counts["added"]
         matched = report.counts["changed"] + report.counts["unchanged"]
         is_other_people = _is_many(self._strangers, matched, MAX_REIDENTIFIED_PERCENT)
         if is_other_people:
-            share = _describe_share(self._strangers, matched)
-            yield Risk(
-                f"{share.capitalize()} known IDs in this file would become other people.", "Is it the right file?"
-            )
+            share = _describe_share(self._strangers, matched).capitalize()
+            summary = f"{share} known IDs in this file would become other people."
+            yield Risk(summary, "Is it the right file?")
+
+        # One reason for each field is enough.
         for key, watch in self._watches.items():
-            if (column := report.columns.get(key)) is None:
+            if key not in report.columns:
                 continue
-            reidentified = None if is_other_people else self._check_identity(watch)
-            if risk := self._check_emptied(watch, column, in_file) or reidentified or self._check_conditions(watch):
+            risk = self._check_emptied(watch, report.columns[key], in_file)
+            if risk is None and not is_other_people:
+                risk = self._check_identity(watch)
+            if risk is None:
+                risk = self._check_conditions(watch)
+            if risk is not None:
                 yield risk
+
         yield from self._check_dates()
-        if existing and added >= MIN_ADDED and 100 * added > MAX_ADDED_PERCENT * existing:
-            yield Risk(
-                f"This import would add {added:,} contacts to the present {existing:,}.", "Have the IDs changed?"
-            )
-        elif existing and self._has_respelled_ids():
-            yield Risk(
-                "Some new IDs differ from known ones only in notation, such as leading zeros.",
-                "Are they the same contacts?",
-            )
-        if (deleted := report.counts["deleted"]) and not report.settings.allows_deletions:
-            summary = f"This import would delete {deleted:,} of {existing:,} contacts"
-            if report.counts["unreadable"]:
-                yield Risk(f"{summary}, which may be in its unreadable rows.")
-            elif 100 * deleted > MAX_DELETED_PERCENT * existing:
-                yield Risk(f"{summary}, more than {MAX_DELETED_PERCENT}%.")
+        yield from self._check_added(report.counts["added"], existing)
+        yield from _check_deleted(report, existing)
 
     def _check_dates(self) -> Iterator[Risk]:
         """Notice old data by its content, such as a restored backup: "last modified" or "last order" goes back."""
@@ -238,13 +258,24 @@ class Checks:
                 summary = f"“{label}” would go back in time for {watch.earlier_dates:,} contacts, and forward for none."
                 yield Risk(summary, f"This may be old data. {UNDO_WARNING}", key, "changed")
 
+    def _check_added(self, added: int, existing: int) -> Iterator[Risk]:
+        if not existing:
+            return  # A tenant's first import adds everyone.
+        if added >= MIN_ADDED and 100 * added > MAX_ADDED_PERCENT * existing:
+            summary = f"This import would add {added:,} contacts to the present {existing:,}."
+            yield Risk(summary, "Have the IDs changed?")
+        elif self._has_respelled_ids():
+            summary = "Some new IDs differ from known ones only in notation, such as leading zeros."
+            yield Risk(summary, "Are they the same contacts?")
+
     def _has_respelled_ids(self) -> bool:
         """Return whether any of the first added IDs was known before in another notation."""
         spellings = IdSpellings(self._tenant_id)
-        others = {other for each in self._added_ids for other in spellings.list_others(each)}
-        return Contact.objects.filter(
-            tenant_id=self._tenant_id, external_id__in=others, id__lte=self._last_number
-        ).exists()
+        other_notations: set[str] = set()
+        for added_id in self._added_ids:
+            other_notations.update(spellings.list_others(added_id))
+        known = Contact.objects.filter(tenant_id=self._tenant_id, id__lte=self._last_number)
+        return known.filter(external_id__in=other_notations).exists()
 
     def _check_emptied(self, watch: _Watch, column: ColumnReport, in_file: Iterable[int]) -> Risk | None:
         lost = watch.has_value.ceased
@@ -256,12 +287,17 @@ class Checks:
             contacts = f"all {lost:,} contacts in this file that have a value"
         else:
             return None
+
         emptied = column.counts["emptied"]
-        verb = "be emptied" if emptied >= lost else "be emptied or become invalid" if emptied else "become invalid"
+        if emptied >= lost:
+            verb = "be emptied"
+        elif emptied:
+            verb = "be emptied or become invalid"
+        else:
+            verb = "become invalid"
+        main_effect: Effect = "emptied" if emptied >= lost / 2 else "invalid"
         summary = f"“{watch.contact_field.label}” would {verb} for {contacts}."
-        return Risk(
-            summary, _describe_use(watch), watch.contact_field.key, "emptied" if 2 * emptied >= lost else "invalid"
-        )
+        return Risk(summary, _describe_use(watch), watch.contact_field.key, main_effect)
 
     def _check_identity(self, watch: _Watch) -> Risk | None:
         if not _is_identity(watch.contact_field):
@@ -299,13 +335,19 @@ class Checks:
         if shift.ceased < MIN_AFFECTED_IF_ALL:
             return None
         predicate = sql.SQL("{} AND {}").format(self._existed, shift.predicate)
-        whole = self._count(predicate, shift.ceased * 100 // percent + shift.began) - shift.began + shift.ceased
-        return whole if _is_many(shift.ceased, whole, percent) else None
+        limit = shift.ceased * 100 // percent + shift.began
+        count_after = self._count(predicate, limit)
+        count_before = count_after - shift.began + shift.ceased
+        if _is_many(shift.ceased, count_before, percent):
+            return count_before
+        return None
 
     def _has_any(self, shift: _Shift, numbers: Iterable[int]) -> bool:
+        """Return whether any of the contacts with these numbers now satisfies the shift's predicate."""
         remaining = iter(numbers)
         while batch := list(islice(remaining, BATCH_SIZE)):
-            if self._count(sql.SQL("contact.id = ANY ({}::bigint[]) AND {}").format(batch, shift.predicate), 1):
+            predicate = sql.SQL("contact.id = ANY ({}::bigint[]) AND {}").format(batch, shift.predicate)
+            if self._count(predicate, limit=1):
                 return True
         return False
 
@@ -315,7 +357,18 @@ class Checks:
         return int(count)
 
 
-def _observe_dates(watch: _Watch, changes: Counter[tuple[_Value, _Value]]) -> None:
+def _check_deleted(report: Report, existing: int) -> Iterator[Risk]:
+    deleted = report.counts["deleted"]
+    if not deleted or report.settings.allows_deletions:
+        return
+    summary = f"This import would delete {deleted:,} of {existing:,} contacts"
+    if report.counts["unreadable"]:
+        yield Risk(f"{summary}, which may be in its unreadable rows.")
+    elif 100 * deleted > MAX_DELETED_PERCENT * existing:
+        yield Risk(f"{summary}, more than {MAX_DELETED_PERCENT}%.")
+
+
+def _observe_dates(watch: _Watch, changes: Counter[_Change]) -> None:
     for (old, new), contacts in changes.items():
         if _is_later_date(new, old):
             watch.later_dates += contacts
@@ -334,22 +387,27 @@ def _is_identity(contact_field: ContactField) -> bool:
     return is_name_or_address or contact_field.type in {FieldType.EMAIL, FieldType.PHONE}
 
 
-def _count_slipped(changes: Sequence[tuple[str | None, str | None]]) -> int:
-    """Count the (old, new) values, in the order of the file, that have moved up or down by one row.
+def _count_slipped(changes: Sequence[_Change]) -> int:
+    """Count the values that have moved on by one row, in long runs. Reverse `changes` for the other direction.
 
     That happens below a cell that was inserted or deleted in a spreadsheet, however small a part of the file it is.
     """
-    count = 0
-    for ordered in (changes, changes[::-1]):
-        moved = [new if new and new == above else None for (above, _), (_, new) in pairwise(ordered)]
-        runs = [list(run) for has_moved, run in groupby(moved, bool) if has_moved]
-        count += sum(len(run) for run in runs if len(set(run)) >= MIN_AFFECTED)
-    return count
+    runs: list[list[str]] = [[]]
+    for previous, change in pairwise(changes):
+        value = change.new.normalized
+        if value and value == previous.old.normalized:
+            runs[-1].append(value)
+        elif runs[-1]:
+            runs.append([])
+    # Neighbours often share a value by chance, so only different values are evidence.
+    return sum(len(run) for run in runs if len(set(run)) >= MIN_AFFECTED)
 
 
 def _split_excluded_tags(condition: Condition) -> list[Condition]:
     """Return a condition for each tag, so that a rare one that is renamed is not lost among the others."""
-    tags = condition.values[:MAX_WATCHED_TAGS] if condition.operator is Operator.HAS_NONE else ()
+    if condition.operator is not Operator.HAS_NONE:
+        return []
+    tags = condition.values[:MAX_WATCHED_TAGS]
     return [condition.model_copy(update={"values": (tag,)}) for tag in tags]
 
 
@@ -362,7 +420,9 @@ def _is_replaced(old: str | None, new: str | None) -> bool:
 
 
 def _is_many(part: int, whole: int, percent: int) -> bool:
-    return part >= (MIN_AFFECTED_IF_ALL if part == whole else MIN_AFFECTED) and 100 * part > percent * whole
+    if part == whole:
+        return part >= MIN_AFFECTED_IF_ALL
+    return part >= MIN_AFFECTED and 100 * part > percent * whole
 
 
 def _describe_share(part: int, whole: int) -> str:

@@ -40,7 +40,7 @@ class ContactImporter(Importer):
         report = Report(resolve_settings(self.record, table))
         self._add_fields(table, report)
         _save_rows(self, table, report)
-        report.risks[:0] = self._check_mapping(report)
+        report.risks = self._check_mapping(report) + report.risks
         # `resolve_settings()` has refused an unattended import without these columns.
         if missing := describe_missing_columns(self.record, report.settings, table.header):
             report.risks.append(Risk(missing, "Their fields will keep their old values."))
@@ -69,11 +69,12 @@ class ContactImporter(Importer):
         A header that is exactly a field's key is the sender's own choice, and suffices to fill empty values.
         """
         fields = get_fields(self.record.tenant_id)
-        return [
-            Risk(f"The new column “{name}” would be imported into “{fields[key].label}”.", "Is that the right field?")
-            for name, key in find_guessed_columns(self.record, report.settings).items()
-            if name != key or report.columns[key].overwritten
-        ]
+        risks = []
+        for name, key in find_guessed_columns(self.record, report.settings).items():
+            if name != key or report.columns[key].overwritten:
+                summary = f"The new column “{name}” would be imported into “{fields[key].label}”."
+                risks.append(Risk(summary, "Is that the right field?"))
+        return risks
 
 
 class FieldImporter(Importer):
@@ -101,6 +102,7 @@ def _save_rows(importer: Importer, table: Table, report: Report) -> None:
     is_full = importer.record.mode == ImportMode.FULL
     pipeline = Pipeline(tenant_id, table, report, is_full=is_full, checkpoint=importer.checkpoint)
     with open_temporary() as spool:
+        # Parsing is slow, so it comes before the lock that makes other writers wait.
         pipeline.scan(spool)
         wait_for_lock(lock_store, tenant_id, MAX_IMPORT_WAIT_SECONDS, importer.check_stop)
         with changing_contacts(tenant_id) as linker:

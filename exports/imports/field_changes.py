@@ -43,22 +43,29 @@ _OUTDATED: Final = "The field has been renamed or deleted since this change was 
 
 def find_partners_using(field: ContactField) -> list[str]:
     versions = DestinationContract.objects.filter(destination__tenant_id=field.tenant_id)
-    return sorted({each.destination.name for each in versions.select_related("destination") if _is_used(field, each)})
+    names = set()
+    for version in versions.select_related("destination"):
+        if _is_used(field, version):
+            names.add(version.destination.name)
+    return sorted(names)
 
 
 def _is_used(field: ContactField, version: DestinationContract) -> bool:
-    return any(field.key in cell for cell in version.cell_fields) or _is_tested(
-        field, version.terms.get("filters", []), version.terms.get("one_row_per")
-    )
+    if any(field.key in cell for cell in version.cell_fields):
+        return True
+    return _is_tested(field, version.terms.get("filters", []), version.terms.get("one_row_per"))
 
 
 def _is_tested(field: ContactField, conditions: Stored, one_row_per: Mapping[str, str] | None) -> bool:
-    return field.key in list_field_keys(read_stored(conditions)) or field.key in (one_row_per or {}).values()
+    """Return whether a field decides who is exported: in a condition, or in the rule against duplicates."""
+    if field.key in list_field_keys(read_stored(conditions)):
+        return True
+    return one_row_per is not None and field.key in one_row_per.values()
 
 
 def _find_selections(field: ContactField) -> list[Selection]:
     selections = Selection.objects.filter(tenant_id=field.tenant_id).defer("numbers")
-    return [each for each in selections if _is_tested(field, each.conditions, each.one_row_per)]
+    return [selection for selection in selections if _is_tested(field, selection.conditions, selection.one_row_per)]
 
 
 def rename_field(field: ContactField, key: str) -> None:
@@ -72,13 +79,17 @@ def rename_field(field: ContactField, key: str) -> None:
         _require_unused(field)
         if key in get_fields(field.tenant_id):
             raise ContactDataError(f"The field “{key}” already exists.")
+
         lock_store(field.tenant_id)  # an erasure also rewrites conditions
         _update_conditions(field, {"field": key})
         _remap_columns(field, key)
+
         # A pending change would apply to whichever field takes over the old key.
         changes = ContactImport.objects.filter(tenant_id=field.tenant_id, source=ImportSource.FIELD)
-        outdated = [each.id for each in changes.only("settings") if field.key in each.settings.get("columns", {})]
-        changes.filter(id__in=outdated).finish(ImportStatus.FAILED, detail=_OUTDATED)
+        for change in changes.filter(finished_at=None).only("settings"):
+            if field.key in change.settings.get("columns", {}):
+                changes.filter(id=change.id).finish(ImportStatus.FAILED, detail=_OUTDATED)
+
         field.key = key
         field.save(update_fields=["key"])
 
@@ -96,8 +107,13 @@ def request_conversion(
 
 def request_role(field: ContactField, role: FieldRole | None, created_by: str) -> ContactImport:
     """Queue a preview of giving a field `role`, which another field may lose. It changes all contacts' identifiers."""
-    name = f"Give {field.label} the role {role.label}" if role else f"Remove the role of {field.label}"
-    return _queue_preview(field, name, ImportSettings(field_role=role or ""), created_by)
+    if role is None:
+        name = f"Remove the role of {field.label}"
+        settings = ImportSettings(field_role="")
+    else:
+        name = f"Give {field.label} the role {role.label}"
+        settings = ImportSettings(field_role=role)
+    return _queue_preview(field, name, settings, created_by)
 
 
 def request_deletion(field: ContactField, created_by: str) -> ContactImport:
@@ -131,15 +147,18 @@ def read_field(tenant_id: UUID, settings: ImportSettings) -> Table:
         while page := list(values.filter(external_id__gt=after)[:BATCH_SIZE]):
             for external_id, value in page:
                 line += 1
-                if value or affects_all:
-                    yield line, [external_id, "" if settings.deletes_field else value or ""]
-            after = page[-1][0]
+                after = external_id
+                if value and not settings.deletes_field:
+                    yield line, [external_id, value]
+                elif value or affects_all:
+                    yield line, [external_id, ""]
+
+    def get_percent() -> int:
+        return 100 * line // max(total, line, 1)
 
     filled = values.filter(**{f"originals__{field.position - 1}__isnull": False})
     sample = [list(row) for row in filled[:MAX_SAMPLE_ROWS]]
-    return Table(
-        [EXTERNAL_ID, field.key], batched(read_rows()), lambda: 100 * line // max(total, line, 1), sample=sample
-    )
+    return Table([EXTERNAL_ID, field.key], batched(read_rows()), get_percent, sample=sample)
 
 
 @contextmanager
@@ -169,7 +188,7 @@ def changing_field(tenant_id: UUID, settings: ImportSettings) -> Iterator[None]:
 
     yield
 
-    _get_changeable_field(tenant_id, settings)
+    _get_changeable_field(tenant_id, settings)  # The field may have come into use meanwhile.
     if released := sorted(suppressed - _find_suppressed(tenant_id)):
         raise ContactDataError(
             f"Some contacts are suppressed only through a value in this field ({len(released):,}, such as contact "
@@ -198,9 +217,13 @@ def _update_conditions(field: ContactField, changes: dict[str, Any]) -> None:
     for selection in _find_selections(field):
         selection.rules["conditions"] = update(selection.conditions)
         if selection.one_row_per and "field" in changes:
-            rule = selection.one_row_per.items()
-            selection.rules["one_row_per"] = {name: changes["field"] if key == field.key else key for name, key in rule}
+            rule = dict(selection.one_row_per)
+            for name, key in selection.one_row_per.items():
+                if key == field.key:
+                    rule[name] = changes["field"]
+            selection.rules["one_row_per"] = rule
         selection.save(update_fields=["rules"])
+
     drafts = ContractDraft.objects.filter(destination__tenant_id=field.tenant_id)
     for draft in drafts.select_for_update(of=["self"]):
         if "filters" in draft.changes:

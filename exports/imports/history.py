@@ -49,7 +49,9 @@ def parse_as_of(text: str) -> datetime:
     """Return the time that a sender states for its data, or raise ValueError with a message for the sender."""
     with suppress(ValueError, OverflowError):
         as_of = datetime.fromisoformat(text)
-        if as_of.tzinfo and datetime.fromtimestamp(0, UTC) < as_of.astimezone(UTC) <= timezone.now() + MAX_CLOCK_SKEW:
+        earliest = datetime.fromtimestamp(0, UTC)
+        latest = timezone.now() + MAX_CLOCK_SKEW
+        if as_of.tzinfo and earliest < as_of.astimezone(UTC) <= latest:
             return as_of.astimezone(UTC)
     raise ValueError("Expected a time in the past with its offset, such as 2026-01-31T02:00:00Z.")
 
@@ -106,18 +108,27 @@ def _count_days(start: datetime, end: datetime) -> float:
 
 
 def expect_next_change(record: ContactImport) -> None:
-    """After `record` has completed, note on its source's latest change by when the next one should have come."""
+    """Set the time at which the source of a completed import counts as stalled, unless it brings another change."""
     if record.source in {ImportSource.CONSOLE, ImportSource.FIELD}:
         return
     completed = find_completed(record).filter(created_at__gt=Now() - HISTORY)
-    days = completed.filter(_HAS_CHANGES).values(day=TruncDate("finished_at")).annotate(last=Max("finished_at"))
-    times = list(days.order_by("-day").values_list("last", flat=True)[:MAX_HISTORY])
+    # One time for each day, so that a source which changes by the minute may still pause for a weekend.
+    days = completed.filter(_HAS_CHANGES).values(day=TruncDate("finished_at"))
+    latest_first = days.annotate(last=Max("finished_at")).order_by("-day")
+    times = list(latest_first.values_list("last", flat=True)[:MAX_HISTORY])
+    if not times:
+        return
+
+    last_change = times[0]
     if len(times) >= MIN_HISTORY:
         pauses = [later - earlier for later, earlier in pairwise(times)]
-        pause = max(STALL_FACTOR * _get_usual(pauses, min_count=len(pauses) // USUAL_PAUSE_ONE_IN), MIN_STALL)
-        completed.filter(finished_at=times[0]).update(stalls_at=times[0] + pause)
-    if times:
-        _find_same_source(record).filter(stalls_at__isnull=False, finished_at__lt=times[0]).update(stalls_at=None)
+        usual_pause = _get_usual(pauses, min_count=len(pauses) // USUAL_PAUSE_ONE_IN)
+        stalls_at = last_change + max(STALL_FACTOR * usual_pause, MIN_STALL)
+        completed.filter(finished_at=last_change).update(stalls_at=stalls_at)
+
+    # Only the latest import with changes carries the deadline.
+    earlier_imports = _find_same_source(record).filter(finished_at__lt=last_change)
+    earlier_imports.filter(stalls_at__isnull=False).update(stalls_at=None)
 
 
 def _get_usual(values: Iterable[_Value], min_count: int = 0) -> _Value:
@@ -130,5 +141,10 @@ def find_completed(record: ContactImport) -> QuerySet[ContactImport]:
 
 
 def _find_same_source(record: ContactImport) -> QuerySet[ContactImport]:
-    same = {name: getattr(record, name) for name in ("tenant_id", "source", "sync_id", "target", "target_list_id")}
-    return ContactImport.objects.filter(**same)
+    return ContactImport.objects.filter(
+        tenant_id=record.tenant_id,
+        source=record.source,
+        sync=record.sync_id,
+        target=record.target,
+        target_list=record.target_list_id,
+    )

@@ -1,11 +1,12 @@
 """Reads a file whose rows only identify people: the entries of a list, or objections."""
 
 import re
-from collections import Counter
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
-from itertools import chain, filterfalse, groupby
+from itertools import chain, filterfalse
 from typing import IO, Any, Final
+from uuid import UUID
 
 import phonenumbers
 
@@ -26,7 +27,7 @@ from exports.imports.reading.phone_columns import (
     join_split_phones,
 )
 from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
-from exports.imports.reading.tables import MIN_PHONE_DIGITS, Table, is_unnamed, open_table
+from exports.imports.reading.tables import MIN_PHONE_DIGITS, Table, count_digits, is_unnamed, open_table
 from exports.imports.report import Report, Risk
 from exports.models import Contact, ContactImport, ImportStatus
 from exports.privacy.subjects import Subject
@@ -76,35 +77,49 @@ class IdentifierImporter(Importer):
 
     def map_columns(self, table: Table, parts: Collection[str]) -> Report:
         """Return an empty report, whose settings map the table's columns to those of `parts` that it has."""
-        columns = dict(self.settings.columns)
+        settings = self.settings
+        # A list of IDs, email addresses or phone numbers needs one column, whatever its header says.
         only_part = "" if "street" in parts else next(iter(parts))
-        is_header_certain = columns.keys() & table.header or self.settings.header_line or self.settings.is_json_lines
+        has_mapped_header = not settings.columns.keys().isdisjoint(table.header)
+        is_header_certain = has_mapped_header or settings.header_line or settings.is_json_lines
         if not is_header_certain and _may_be_data(table.header, only_part):
             _read_header_as_data(table)
-        _check_mapping(columns, table, list_mappable(parts))
-        for part in [each for each in parts if each not in columns.values()]:
-            columns |= dict.fromkeys(_find_named(table, part, columns), part)
-        # A surplus entry on a list does little harm, but a guessed column of objections could name strangers.
-        certain = {part for name, part in columns.items() if not self.is_doubtful_id(name)}
-        if only_part or IDENTIFYING_PARTS.isdisjoint(certain):
-            columns = _guess_columns(table, parts, columns) | columns
-        _refuse_digests(table, columns, only_part)
-        if len(table.header) == 1 and not columns and only_part:
-            columns = {table.header[0]: only_part}
+        _check_mapping(settings.columns, table, list_mappable(parts))
+
+        columns = self._find_part_columns(table, parts, only_part)
         phones = [name for name, part in columns.items() if part == "phone"]
-        columns |= {
-            name: kind for name, kind in find_code_columns(table, phones).items() if name not in self.settings.columns
-        }
-        if CHANGE not in columns.values():
-            columns |= dict.fromkeys(_find_change_columns(table, columns)[:1], CHANGE)
-        settings = self.settings.replace(columns=columns)
-        if "phone" in columns.values():
+        for name, kind in find_code_columns(table, phones).items():
+            if name not in settings.columns:
+                columns[name] = kind
+        if CHANGE not in columns.values() and (change_column := _find_change_column(table, columns)):
+            columns[change_column] = CHANGE
+        settings = settings.replace(columns=columns)
+
+        if phones:
             country = settings.default_country or self._suggest_country()
             settings = settings.replace(default_country=country)
             if country:
                 table.notes.append(f"Phone numbers without a country code were read as numbers of {country}.")
         self.suggested_settings = settings
         return Report(settings)
+
+    def _find_part_columns(self, table: Table, parts: Collection[str], only_part: str) -> dict[str, str]:
+        """Return the part that each column holds: as the user chose, by its header, or else by its values."""
+        columns = dict(self.settings.columns)
+        for part in parts:
+            if part not in columns.values():
+                for name in _find_named(table, part, columns):
+                    columns[name] = part
+
+        # A surplus entry on a list does little harm, but a guessed column of objections could name strangers.
+        certain = {part for name, part in columns.items() if not self.is_doubtful_id(name)}
+        if only_part or IDENTIFYING_PARTS.isdisjoint(certain):
+            columns = _guess_columns(table, parts, columns) | columns
+        _refuse_digests(table, columns, only_part)
+
+        if len(table.header) == 1 and not columns and only_part:
+            return {table.header[0]: only_part}
+        return columns
 
     def is_doubtful_id(self, header: str) -> bool:
         """Return whether a column may merely number the rows."""
@@ -116,28 +131,31 @@ class IdentifierImporter(Importer):
         A row that a change list marks as a deletion is passed to `delete_row()` instead, in the order of the file.
         """
         settings = report.settings
-        mapped = [settings.columns.get(name) for name in table.header]
-        indexes = [[index for index, each in enumerate(mapped) if each == part] for part in ROW_PARTS]
-        default_country = settings.default_country or ""
+        indexes_by_part: defaultdict[str, list[int]] = defaultdict(list)
+        for index, name in enumerate(table.header):
+            indexes_by_part[settings.columns.get(name, "")].append(index)
         phones = [name for name, part in settings.columns.items() if part == "phone"]
         split_phones = find_split_phones(table, phones, settings.columns)
+
         for read in table.read(settings, report):
             table.note_null_marker(read.records)
-            rows = [
-                unwrap_cells(record.split(SEPARATOR)) if may_be_wrapped(record) else record.split(SEPARATOR)
-                for record in read.records
-            ]
+            rows = list(map(_split_record, read.records))
             join_split_phones(rows, split_phones)
-            *columns, countries = (_join_cells(rows, each) for each in indexes)
-            codes = {text: (normalize_country(text) or "") if text else default_country for text in set(countries)}
-            batch = list(zip(read.lines, map(Subject, *columns, map(codes.__getitem__, countries)), strict=True))
+
+            # A register can have millions of rows, so each step works on whole columns.
+            *columns, countries = [_join_cells(rows, indexes_by_part[part]) for part in ROW_PARTS]
+            country_codes = _read_countries(countries, settings.default_country or "")
+            subjects = map(Subject, *columns, country_codes)
+            batch = list(zip(read.lines, subjects, strict=True))
             if not is_readable("".join(chain(*columns))):
                 batch = [(line, row) for line, row in batch if _accept_text(line, row, report)]
             batch = _keep_literal(batch, report)
-            if mapped.count("phone") > 1:
+            if len(indexes_by_part["phone"]) > 1:
                 self._check_each_phone(batch, report)
-            if CHANGE in mapped:
-                changes = dict(zip(read.lines, _join_cells(rows, [mapped.index(CHANGE)]), strict=True))
+
+            if indexes_by_part[CHANGE]:
+                words = _join_cells(rows, indexes_by_part[CHANGE][:1])
+                changes = dict(zip(read.lines, words, strict=True))
                 yield from self._follow_changes(batch, changes, report)
             else:
                 yield batch
@@ -150,19 +168,28 @@ class IdentifierImporter(Importer):
     def _follow_changes(
         self, batch: list[tuple[int, Subject]], changes: Mapping[int, str], report: Report
     ) -> Iterator[list[tuple[int, Subject]]]:
-        for is_deletion, run in groupby(batch, lambda each: changes[each[0]].lower() in _DELETIONS):
-            if not is_deletion:
-                yield list(run)
+        """Yield the rows to add, and delete the others. `changes` has a word such as "add" for each line."""
+        additions = []
+        for line, row in batch:
+            if changes[line].lower() not in _DELETIONS:
+                additions.append((line, row))
                 continue
-            for line, row in run:
-                report.counts["marked"] += 1
-                self.delete_row(line, row, report)
+            if additions:  # They come first, because this row may delete one of them.
+                yield additions
+                additions = []
+            report.counts["marked"] += 1
+            self.delete_row(line, row, report)
+        if additions:
+            yield additions
 
     def _check_each_phone(self, batch: list[tuple[int, Subject]], report: Report) -> None:
         """Report an invalid number beside a valid one, which may come from a column that was guessed wrongly."""
         for line, row in batch:
             cells = [cell for cell in row.phone.split(_CELL_SEPARATOR) if any(map(str.isdigit, cell))]
-            if len(cells) > 1 and len({bool(find_phones(cell, row.country)) for cell in cells}) > 1:
+            if len(cells) <= 1:
+                continue
+            found = [find_phones(cell, row.country) for cell in cells]
+            if any(found) and not all(found):
                 report.remark(line, "Ignored a value: one of the phone numbers is not valid.")
                 self._partly_unusable += 1
 
@@ -194,29 +221,46 @@ class IdentifierImporter(Importer):
         latest = earlier.order_by("-created_at").only("settings").first()
         if latest and (country := latest.settings.get("default_country")):
             return str(country)
-        fields = [each for each in get_fields(record.tenant_id).values() if each.type == FieldType.PHONE]
-        contacts = Contact.objects.filter(tenant_id=record.tenant_id).exclude(phone_hashes=[])[:_SAMPLED_CONTACTS]
-        numbers = filter(None, (contact.get_normalized(field) for contact in contacts for field in fields))
-        codes = Counter(phonenumbers.parse(number).country_code or 0 for number in numbers)
-        for code, count in codes.most_common(1):
-            if count >= MIN_COUNTRY_SHARE * codes.total():
-                return phonenumbers.region_code_for_country_code(code)
-        return ""
+        return _find_usual_country(record.tenant_id)
+
+
+def _find_usual_country(tenant_id: UUID) -> str:
+    """Return the country of nearly all of a tenant's phone numbers, or an empty string."""
+    fields = [field for field in get_fields(tenant_id).values() if field.type == FieldType.PHONE]
+    contacts = Contact.objects.filter(tenant_id=tenant_id).exclude(phone_hashes=[])
+    calling_codes: Counter[int] = Counter()
+    for contact in contacts[:_SAMPLED_CONTACTS]:
+        for field in fields:
+            if number := contact.get_normalized(field):
+                calling_codes[phonenumbers.parse(number).country_code or 0] += 1
+
+    for code, count in calling_codes.items():
+        if count >= MIN_COUNTRY_SHARE * calling_codes.total():
+            return phonenumbers.region_code_for_country_code(code)
+    return ""
 
 
 def list_mappable(parts: Collection[str]) -> list[str]:
     """Return what a column can be mapped to in a file whose rows have `parts`."""
-    return [*parts, *((CALLING_CODE, AREA_CODE) if "phone" in parts else ()), CHANGE]
+    if "phone" in parts:
+        return [*parts, CALLING_CODE, AREA_CODE, CHANGE]
+    return [*parts, CHANGE]
 
 
 def label_part(part: str) -> str:
-    return {"external_id": "Contact ID", CHANGE: "Add or delete"}.get(part) or part.replace("_", " ").capitalize()
+    if part == "external_id":
+        return "Contact ID"
+    if part == CHANGE:
+        return "Add or delete"
+    return part.replace("_", " ").capitalize()
 
 
 def list_phones(row: Subject) -> list[str]:
     """Return a row's numbers in E.164. Each cell is read alone, so that its notation cannot spoil the others."""
-    cells = row.phone.split(_CELL_SEPARATOR)
-    return list(dict.fromkeys(number for cell in cells for number in find_phones(cell, row.country)))
+    numbers: list[str] = []
+    for cell in row.phone.split(_CELL_SEPARATOR):
+        numbers += find_phones(cell, row.country)
+    return list(dict.fromkeys(numbers))
 
 
 def describe_invalid_phone(row: Subject) -> str:
@@ -234,33 +278,60 @@ def _check_mapping(columns: Mapping[str, str], table: Table, parts: Collection[s
 
 
 def _find_named(table: Table, part: str, taken: Collection[str]) -> list[str]:
-    named = [name for alias in _HEADERS[part] for name in table.header if simplify(name) == alias and name not in taken]
-    return named if part in _REPEATABLE else named[:1]
+    """Return the free columns whose header is known to mean `part`, best first."""
+    named = []
+    for alias in _HEADERS[part]:
+        named += [name for name in table.header if simplify(name) == alias and name not in taken]
+    if part in _REPEATABLE:
+        return named
+    return named[:1]
 
 
 def _guess_columns(table: Table, parts: Collection[str], mapped: Mapping[str, str]) -> dict[str, str]:
     """Map the columns without a known header that hold email addresses or phone numbers."""
-    cells = {name: _list_cells(table, name) for name in table.header if simplify(name) not in KNOWN_HEADERS}
-    guessed = {name: part for part in _REPEATABLE for name in cells if part in parts and _holds(part, cells[name])}
-    times = {name for name in guessed if all(map(_COMPACT_TIME.fullmatch, cells[name]))}
-    has_other = any(part == "phone" and name not in times for name, part in (guessed | dict(mapped)).items())
-    return {name: part for name, part in guessed.items() if not (has_other and name in times)}
+    guessed = {}
+    possible_times = set()
+    for name in table.header:
+        if simplify(name) in KNOWN_HEADERS:
+            continue
+        cells = _list_cells(table, name)
+        if "phone" in parts and _is_mostly(_is_phone, cells):
+            guessed[name] = "phone"
+            if all(map(_COMPACT_TIME.fullmatch, cells)):
+                possible_times.add(name)
+        elif "email" in parts and _is_mostly(find_emails, cells):
+            guessed[name] = "email"
+
+    # What may be a timestamp is taken for a phone number only if no other column has one.
+    phones = {name for name, part in {**guessed, **mapped}.items() if part == "phone"}
+    if phones - possible_times:
+        for name in possible_times:
+            del guessed[name]
+    return guessed
 
 
-def _find_change_columns(table: Table, taken: Collection[str]) -> list[str]:
-    """Return the columns that say "add" or "delete" in every sample row. The first deletion may come later."""
-    words = {name: set(map(str.lower, _list_cells(table, name))) for name in table.header if name not in taken}
-    return [name for name, found in words.items() if found - {"-"} and found <= _ADDITIONS | _DELETIONS]
+def _find_change_column(table: Table, taken: Collection[str]) -> str | None:
+    """Return the first column that says "add" or "delete" in every sample row. The first deletion may come later."""
+    for name in table.header:
+        words = set(map(str.lower, _list_cells(table, name)))
+        is_empty = words <= {"-"}  # A dash also stands for a missing value.
+        if name not in taken and not is_empty and words <= _ADDITIONS | _DELETIONS:
+            return name
+    return None
 
 
 def _refuse_digests(table: Table, columns: Mapping[str, str], only_part: str) -> None:
     """Raise ContactDataError for a file that has hashes of email addresses or phone numbers in their place."""
-    names = [name for name, part in columns.items() if part] or table.header
     if only_part == "external_id" or "external_id" in columns.values():
-        return
-    cells = [_list_cells(table, name) for name in names]
-    is_hashed = [bool(each) and all(map(_DIGEST.fullmatch, each)) for each in cells]
-    if all(is_hashed) if any(columns.values()) else any(is_hashed):
+        return  # An ID may well look like a hash.
+
+    hashed = set()
+    for name in table.header:
+        cells = _list_cells(table, name)
+        if cells and all(map(_DIGEST.fullmatch, cells)):
+            hashed.add(name)
+    usable = {name for name, part in columns.items() if part} - hashed
+    if hashed and not usable:
         raise ContactDataError(
             "The file holds hashes, such as MD5 or SHA-256, which cannot be compared with contacts. "
             "Ask its sender for the plain values. Or send them a hashed column, and let them return the IDs that match."
@@ -272,12 +343,13 @@ def _list_cells(table: Table, name: str) -> list[str]:
     return [row[index] for row in table.sample if row[index]]
 
 
-def _holds(part: str, cells: Sequence[str]) -> bool:
-    return 2 * sum(bool(find_emails(text)) if part == "email" else _is_phone(text) for text in cells) > len(cells)
+def _is_mostly(predicate: Callable[[str], object], cells: Sequence[str]) -> bool:
+    matching = list(filter(predicate, cells))
+    return len(matching) > len(cells) / 2
 
 
 def _is_phone(text: str) -> bool:
-    digits = sum(map(str.isdigit, text))
+    digits = count_digits(text)
     is_date = ":" in text or any(normalize_date(text, order) for order in DateOrder)
     return digits >= MIN_PHONE_DIGITS and not is_date and not any(map(str.isalpha, text))
 
@@ -290,7 +362,7 @@ def _may_be_data(header: Sequence[str], only_part: str) -> bool:
         return header != ["Column 1"]  # an ID can look like anything, and a surplus entry does no harm
     if not only_part and any(_NUMBERED.search(name) for name in header if not is_unnamed(name)):
         return True
-    return any(find_emails(name) or sum(map(str.isdigit, name)) >= MIN_PHONE_DIGITS for name in header)
+    return any(find_emails(name) or count_digits(name) >= MIN_PHONE_DIGITS for name in header)
 
 
 def _read_header_as_data(table: Table) -> None:
@@ -300,13 +372,33 @@ def _read_header_as_data(table: Table) -> None:
     table.header = [f"Column {number}" for number in range(1, len(table.header) + 1)]
 
 
+def _split_record(record: str) -> list[str]:
+    cells = record.split(SEPARATOR)
+    if may_be_wrapped(record):
+        return unwrap_cells(cells)
+    return cells
+
+
+def _read_countries(cells: Sequence[str], default: str) -> list[str]:
+    """Return the ISO code for each cell: `default` if it is empty, and an empty string if its country is unknown."""
+    codes = {"": default}
+    for text in set(cells) - {""}:
+        codes[text] = normalize_country(text) or ""
+    return [codes[text] for text in cells]
+
+
 def _join_cells(rows: Sequence[list[str]], indexes: Sequence[int]) -> list[str]:
+    """Return one text for each row, made of its non-empty cells in the columns `indexes`."""
     if not indexes:
         return [""] * len(rows)
-    columns = [[cells[index].replace(ABSENT, "").strip() for cells in rows] for index in indexes]
+    columns = [_read_column(rows, index) for index in indexes]
     if len(columns) == 1:
         return columns[0]
-    return [_CELL_SEPARATOR.join(filter(None, each)) for each in zip(*columns, strict=True)]
+    return [_CELL_SEPARATOR.join(filter(None, cells)) for cells in zip(*columns, strict=True)]
+
+
+def _read_column(rows: Sequence[list[str]], index: int) -> list[str]:
+    return [cells[index].replace(ABSENT, "").strip() for cells in rows]
 
 
 def _keep_literal(batch: list[tuple[int, Subject]], report: Report) -> list[tuple[int, Subject]]:
@@ -314,7 +406,7 @@ def _keep_literal(batch: list[tuple[int, Subject]], report: Report) -> list[tupl
     rows = dict(batch)
     for part, pattern in _NOT_LITERAL.items():
         texts = {line: getattr(row, part) for line, row in rows.items()}
-        if not pattern.search("\n".join(texts.values())):
+        if not pattern.search("\n".join(texts.values())):  # One search clears nearly every batch.
             continue
         for line, text in texts.items():
             if not pattern.search(text):
@@ -323,7 +415,7 @@ def _keep_literal(batch: list[tuple[int, Subject]], report: Report) -> list[tupl
             kept = _CELL_SEPARATOR.join(filterfalse(pattern.search, text.split(_CELL_SEPARATOR)))
             change: dict[str, Any] = {part: kept}
             rows[line] = rows[line]._replace(**change)
-            if any(getattr(rows[line], each) for each in IDENTIFYING_PARTS):
+            if any(getattr(rows[line], other) for other in IDENTIFYING_PARTS):
                 report.remark(line, f"Ignored a value: {reason}.")
             else:
                 report.reject(line, reason)

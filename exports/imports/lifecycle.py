@@ -56,6 +56,7 @@ def _require_space(author: str, size: int) -> None:
     waiting = ContactImport.objects.filter(finished_at=None)
     used = waiting.aggregate(total=Sum("size", default=0), own=Sum("size", filter=Q(created_by=author), default=0))
     budget = get_settings().temporary_bytes
+    # One author may use half, so that a runaway script cannot block everyone else.
     if used["own"] + size > budget // 2 or used["total"] + size > budget:
         raise NoSpaceError(
             "Unfinished imports take up the available space. Confirm or cancel them, or try again later."
@@ -95,7 +96,10 @@ def start_scheduled_sync(sync: Sync, due_at: datetime, last_file_name: str = "")
         return True
     if unfinished.status in ACTIVE_STATUSES:
         return False
-    if not sync.imports.filter(holds_exports=True, created_at__gt=unfinished.created_at).exists():
+
+    # One failed run is enough to hold exports, however long the review takes.
+    later_runs = sync.imports.filter(created_at__gt=unfinished.created_at)
+    if not later_runs.filter(holds_exports=True).exists():
         record_missed_run(sync, due_at, f"{unfinished} of this sync must be reviewed first.")
     return True
 
@@ -269,8 +273,7 @@ def match_same_file(record: ContactImport) -> Q:
 
 
 def _queue(imports: ContactImportQuerySet, **values: Any) -> bool:
-    return bool(
-        imports.update(
-            status=ImportStatus.QUEUED, queued_at=ClockTimestamp(), detail="", rows_read=0, percent=0, **values
-        )
+    count = imports.update(
+        status=ImportStatus.QUEUED, queued_at=ClockTimestamp(), detail="", rows_read=0, percent=0, **values
     )
+    return count > 0

@@ -80,11 +80,11 @@ class ListImporter(Importer):
         """Add the hashes to `entries`, and return the report so far."""
 
     def apply(self, table: Table) -> Report:
-        target = (
-            IdentifierList.objects.select_for_update(no_key=True).filter(id__in=[self.record.target_list_id]).first()
-        )
+        lists = IdentifierList.objects.select_for_update(no_key=True)
+        target = lists.filter(id__in=[self.record.target_list_id]).first()
         if target is None:
             raise ContactDataError("The list was deleted.")
+
         self._list = target
         self._entries = entries = NewEntries(target, self.record.id)
         report = self.collect(table, ListKind(target.kind), entries)
@@ -94,6 +94,7 @@ class ListImporter(Importer):
         report.counts.update(difference._asdict())
         report.record_replaced(target.version)
         table.notes.append(_describe_matches(target, difference.added))
+
         removed = difference.deleted
         if had_older_hashes:  # The same addresses now have other hashes, so only a shorter list is suspicious.
             removed -= difference.added
@@ -105,17 +106,21 @@ class ListImporter(Importer):
         return report
 
     def on_completed(self, report: Report) -> None:
-        target, record = self._list, self.record
+        target = self._list
+        record = self.record
         # Adding nothing is what a broken job does, and must not make the list look current.
         if not (report.imported or report.counts["deleted"] or record.mode == ImportMode.FULL):
             return
-        added, deleted = report.counts["added"], report.counts["deleted"]
+
+        added = report.counts["added"]
+        deleted = report.counts["deleted"]
         if self._entries.has_changes or not target.version:
             target.version += 1
         target.size += added - deleted
         lists = IdentifierList.objects.filter(id=target.id)
         filled_at = compose_data_time(record, report, "filled_at", lambda: target.size)
         lists.update(version=target.version, size=target.size, filled_at=filled_at)
+
         action = "Replaced list" if record.mode == ImportMode.FULL else "Added to list"
         detail = f"Version {target.version}: {added:,} added, {deleted:,} removed. {record}."
         AuditEntry.objects.record(record.created_by, action, target, detail)
@@ -168,8 +173,11 @@ class ListFileImporter(IdentifierImporter, ListImporter):
 
 
 def _respell_ids(batch: list[tuple[int, Subject]], spellings: IdSpellings, report: Report) -> list[tuple[int, Subject]]:
+    """Replace each ID that a contact has in another notation, such as `00123` for `123`, with the contact's."""
     stored = spellings.respell(row.external_id for _, row in batch if row.external_id)
-    for index, (line, row) in enumerate(batch if stored else ()):
+    if not stored:
+        return batch
+    for index, (line, row) in enumerate(batch):
         if row.external_id in stored:
             batch[index] = line, row._replace(external_id=stored[row.external_id])
             report.remark(line, "The ID was matched to a contact that has it in another notation, such as with zeros.")
@@ -184,7 +192,9 @@ def _hash_row(row: Subject, kind: ListKind, hasher: Hasher) -> Entry:
             return Entry(hasher.hash_emails(row.email))
         case ListKind.ID:
             external_id = remove_invisible(row.external_id).strip()
-            return Entry([hasher.hash_id(normalize_id(external_id))]) if external_id else Entry()
+            if not external_id:
+                return Entry()
+            return Entry([hasher.hash_id(normalize_id(external_id))])
         case ListKind.POSTAL:
             return hasher.hash_listed_address(row.details)
         case ListKind.NAME_POSTAL:
@@ -213,6 +223,7 @@ def import_recipients(
 
 
 def _get_file(job: ExportJob) -> AuthorizedFile:
+    """Return the record of an export's file, or raise ContactDataError if it does not name the recipients."""
     if job.status != Status.COMPLETED:
         raise ContactDataError("Only a completed export has recipients.")
     if StoredFile.objects.never_downloaded().filter(job_id=job.id).exists():

@@ -7,6 +7,7 @@ Any remaining columns are matched to fields by their header names.
 import re
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
+from itertools import chain
 from typing import Final
 
 from django.db.models import QuerySet
@@ -76,20 +77,42 @@ def suggest_settings(record: ContactImport, header: Sequence[str]) -> ImportSett
     else:
         remembered = _find_earlier_settings(record, header)
 
-    present = set(map(simplify, header))
-    wanted = {name: key for name, key in given.columns.items() if key or simplify(name) in present}
-    columns = {_find_column(name, header): key for name, key in wanted.items()}
-    available = (fields.keys() - columns.values()) | {""}
-    columns = {name: key for name, key in remembered.columns.items() if name in header and key in available} | columns
-    columns |= match_headers(header, fields, columns)
+    columns = _suggest_columns(header, fields, given, remembered)
+    if given.id_column:
+        id_column: str | None = _find_column(given.id_column, header, columns)
+    elif remembered.id_column:
+        id_column = remembered.id_column
+    else:
+        id_column = find_id_column(header)
 
-    id_column = _find_column(given.id_column, header, columns) if given.id_column else remembered.id_column
-    id_column = id_column or find_id_column(header)
-    inherited = {name: getattr(remembered, name) for name in REMEMBERED_SETTINGS if getattr(given, name) is None}
+    inherited = {}
+    for name in REMEMBERED_SETTINGS:
+        if getattr(given, name) is None:
+            inherited[name] = getattr(remembered, name)
+    if not given.column_order:
+        inherited["column_order"] = remembered.column_order
     if given.is_json_lines:
-        inherited["decimal_separator"] = None
-    column_order = given.column_order or remembered.column_order
-    return given.replace(id_column=id_column, columns=columns, column_order=column_order, **inherited)
+        inherited["decimal_separator"] = None  # Numbers in JSON have no locale.
+    return given.replace(id_column=id_column, columns=columns, **inherited)
+
+
+def _suggest_columns(
+    header: Sequence[str], fields: Mapping[str, ContactField], given: ImportSettings, remembered: ImportSettings
+) -> dict[str, str]:
+    """Return the field key of each column. An empty key means that the column is ignored."""
+    present = set(map(simplify, header))
+    chosen = {}
+    for name, key in given.columns.items():
+        if key or simplify(name) in present:  # A column that is to be ignored may be absent.
+            chosen[_find_column(name, header)] = key
+
+    free_keys = fields.keys() - chosen.values()
+    inherited = {}
+    for name, key in remembered.columns.items():
+        is_available = not key or key in free_keys
+        if name in header and is_available:
+            inherited[name] = key
+    return match_headers(header, fields, inherited | chosen)
 
 
 def resolve_settings(record: ContactImport, table: Table) -> ImportSettings:
@@ -107,6 +130,7 @@ def resolve_settings(record: ContactImport, table: Table) -> ImportSettings:
             "No ID column was found. Name a column external_id, or specify the ID column. "
             "A list without IDs can use its email column."
         )
+
     fields = get_fields(record.tenant_id)
     unknown = [name for name in table.header if name not in settings.columns and name != settings.id_column]
     if unknown and settings.unknown_columns is UnknownColumns.REJECT:
@@ -117,9 +141,12 @@ def resolve_settings(record: ContactImport, table: Table) -> ImportSettings:
     validate_columns(settings, fields)
     if not record.settings.get("decimal_separator"):
         settings = settings.replace(decimal_separator=_detect_decimal_separator(table, settings, fields))
+
     is_unattended = not record.needs_review and not record.preview_digest
     if is_unattended and (missing := describe_missing_columns(record, settings, table.header)):
         raise ContactDataError(f"{missing} Restore them, or change the mapping to ignore them.")
+
+    # Save which of several columns for one field is preferred, in case a later file reorders them.
     uses = Counter(filter(None, settings.columns.values()))
     shared = [name for name in table.header if uses[settings.columns.get(name, "")] > 1]
     return settings.replace(column_order=settings.sort_columns(shared))
@@ -127,10 +154,12 @@ def resolve_settings(record: ContactImport, table: Table) -> ImportSettings:
 
 def _detect_decimal_separator(table: Table, settings: ImportSettings, fields: Mapping[str, ContactField]) -> str:
     numbers = list_numbers(table.header, table.sample, settings, fields)
-    separator = suggest_decimal_separator(
-        numbers, settings.decimal_separator or ("." if table.has_typed_numbers else "")
-    )
-    if table.has_typed_numbers and separator == "," != settings.decimal_separator:
+    usual = settings.decimal_separator or ""
+    if not usual and table.has_typed_numbers:
+        usual = "."
+
+    separator = suggest_decimal_separator(numbers, usual)
+    if table.has_typed_numbers and separator == "," and usual != ",":
         separator = ""  # a comma would misread the numbers that are not text
     if not separator and any(map(is_ambiguous_number, numbers)):
         table.notes.append("Numbers such as 1.000 or 1,000 are invalid until you choose the decimal separator.")
@@ -142,19 +171,25 @@ def find_guessed_columns(record: ContactImport, settings: ImportSettings) -> dic
 
     `settings` are the resolved ones. The first import of a source has no mapping to change, so it guesses freely.
     """
-    stored = [each.settings for each in _get_earlier_imports(record).only("settings")[:MAX_EARLIER_IMPORTS]]
-    if record.needs_review or not (earlier := list(map(ImportSettings.model_validate, stored))):
+    history = _list_earlier_settings(record)
+    if record.needs_review or not history:
         return {}
     given = ImportSettings.model_validate(record.settings)
-    chosen = set(map(simplify, given.columns))
-    known = set(_find_earlier_settings(record, [*settings.columns, str(settings.id_column)]).columns.items())
-    known.update((name, key) for each in earlier for name, key in each.columns.items() if name == key)
-    guessed = {
-        name: key
-        for name, key in settings.columns.items()
-        if key and key not in settings.field_types and simplify(name) not in chosen and (name, key) not in known
-    }
-    if not given.id_column and settings.id_column not in {"id", EXTERNAL_ID, *(each.id_column for each in earlier)}:
+    chosen_names = set(map(simplify, given.columns))
+    similar = _find_earlier_settings(record, [*settings.columns, str(settings.id_column)])
+
+    guessed = {}
+    for name, key in settings.columns.items():
+        is_new_field = key in settings.field_types
+        if not key or is_new_field or simplify(name) in chosen_names:
+            continue
+        # A header that is a field's key means the same in every file. Any other depends on the kind of file.
+        precedents = history if name == key else [similar]
+        if not any(earlier.columns.get(name) == key for earlier in precedents):
+            guessed[name] = key
+
+    known_id_columns = {earlier.id_column for earlier in history} | {"id", EXTERNAL_ID}
+    if not given.id_column and settings.id_column not in known_id_columns:
         guessed[str(settings.id_column)] = EXTERNAL_ID
     return guessed
 
@@ -195,16 +230,22 @@ def with_new_fields(settings: ImportSettings, types: Mapping[str, FieldType], ta
 
 def suggest_types(header: Sequence[str], sample: Sequence[Sequence[str]]) -> dict[str, FieldType]:
     empty = {"", *NULL_MARKERS}
-    return {
-        name: _suggest_type(name, [row[index] for row in sample if row[index] not in empty])
-        for index, name in enumerate(header)
-    }
+    types = {}
+    for index, name in enumerate(header):
+        values = [row[index] for row in sample if row[index] not in empty]
+        types[name] = _suggest_type(name, values)
+    return types
 
 
 def suggest_role(name: str, field_type: FieldType, fields: Mapping[str, ContactField]) -> FieldRole | None:
     """Return the role that a column's name suggests for its new field, unless one of `fields` has that role."""
-    vacant = (role for role in FieldRole if role not in get_roles(fields) and field_type is FieldType.TEXT)
-    return next((role for role in vacant if simplify(name) in ALIASES[role]), None)
+    if field_type is not FieldType.TEXT:
+        return None
+    taken = get_roles(fields)
+    for role in FieldRole:
+        if role not in taken and simplify(name) in ALIASES[role]:
+            return role
+    return None
 
 
 def suggest_date_order(sample: Sequence[Sequence[str]]) -> DateOrder:
@@ -212,9 +253,10 @@ def suggest_date_order(sample: Sequence[Sequence[str]]) -> DateOrder:
 
     Return `YMD` if the samples are ambiguous or use different orders.
     """
-    values = {value for row in sample for value in row if value}
+    values = set(chain.from_iterable(sample)) - {""}
     day_first = {value for value in values if normalize_date(value, DateOrder.DMY)}
     month_first = {value for value in values if normalize_date(value, DateOrder.MDY)}
+    # An order wins if it reads every date that the other one reads, and more.
     if day_first > month_first:
         return DateOrder.DMY
     if month_first > day_first:
@@ -227,8 +269,12 @@ def list_numbers(
 ) -> list[str]:
     """Return the sample's cells in the columns that are mapped to number fields."""
     types = {key: field.type for key, field in fields.items()} | settings.field_types
-    indexes = [i for i, name in enumerate(header) if types.get(settings.columns.get(name, "")) == FieldType.NUMBER]
-    return [row[index] for index in indexes for row in sample]
+    numbers = []
+    for index, name in enumerate(header):
+        key = settings.columns.get(name, "")
+        if types.get(key) == FieldType.NUMBER:
+            numbers += [row[index] for row in sample]
+    return numbers
 
 
 def suggest_decimal_separator(numbers: Sequence[str], usual: str = "") -> str:
@@ -240,21 +286,28 @@ def suggest_decimal_separator(numbers: Sequence[str], usual: str = "") -> str:
     amounts = [amount for amount, currencies in map(split_currency, numbers) if currencies]
     if ambiguous := list(filter(is_ambiguous_number, amounts)):
         numbers = amounts
-    if usual and not any(usual in each for each in ambiguous):
+    if usual and not any(usual in amount for amount in ambiguous):
         return usual
-    point, comma = ({text for text in {*numbers, *amounts} if normalize_number(text, each)} for each in ".,")
-    return "." if point > comma else "," if comma > point else ""
+
+    # A separator wins if it reads every number that the other one reads, and more.
+    texts = {*numbers, *amounts}
+    with_point = {text for text in texts if normalize_number(text, ".")}
+    with_comma = {text for text in texts if normalize_number(text, ",")}
+    if with_point > with_comma:
+        return "."
+    if with_comma > with_point:
+        return ","
+    return ""
 
 
 def _suggest_type(name: str, values: Sequence[str]) -> FieldType:
     currency = suggest_currency(values)
-
     separator = suggest_decimal_separator(values) or "."
 
     def fits(field_type: FieldType, order: DateOrder = DateOrder.YMD) -> bool:
         options = ParseOptions(order, decimal_separator=separator, currency=currency)
-        valid = sum(normalize(field_type, value, options) is not None for value in values)
-        return bool(values) and valid >= MIN_TYPE_SHARE * len(values)
+        valid = [value for value in values if normalize(field_type, value, options) is not None]
+        return bool(values) and len(valid) >= MIN_TYPE_SHARE * len(values)
 
     if name.endswith(ARRAY_SUFFIX) or any(map(has_list_notation, values)):
         return FieldType.TAGS
@@ -268,8 +321,12 @@ def _suggest_type(name: str, values: Sequence[str]) -> FieldType:
     for field_type, hint in _HEADER_HINTS.items():
         if hint.search(_make_key(name)) and _allows_hint(values, field_type):
             return field_type
+
+    # As a number, a code such as 00123 would lose its zeros.
     has_leading_zeros = any(re.match(r"0\d", value) for value in values)
-    return FieldType.NUMBER if fits(FieldType.NUMBER) and not has_leading_zeros else FieldType.TEXT
+    if fits(FieldType.NUMBER) and not has_leading_zeros:
+        return FieldType.NUMBER
+    return FieldType.TEXT
 
 
 def _allows_hint(values: Sequence[str], field_type: FieldType) -> bool:
@@ -284,12 +341,16 @@ def _allows_hint(values: Sequence[str], field_type: FieldType) -> bool:
 def make_label(name: str, key: str) -> str:
     """Return the label of a new field for the column `name`."""
     title = name.removesuffix(ARRAY_SUFFIX)
-    return title.replace("_", " ").capitalize() if title == key else title[:100]
+    if title == key:  # A technical name, such as last_order.
+        return title.replace("_", " ").capitalize()
+    return title[:100]
 
 
 def _make_key(name: str) -> str:
     key = re.sub(r"[^a-z0-9]+", "_", fold(name)).strip("_")[:50]
-    return key if key[:1].isalpha() else f"field_{key}".rstrip("_")
+    if key[:1].isalpha():
+        return key
+    return f"field_{key}".rstrip("_")  # A key must start with a letter.
 
 
 def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
@@ -306,11 +367,20 @@ def _get_earlier_imports(record: ContactImport) -> QuerySet[ContactImport]:
     return completed.exclude(source__in=(ImportSource.FIELD, ImportSource.SYNC)).order_by("-created_at")
 
 
+def _list_earlier_settings(record: ContactImport) -> list[ImportSettings]:
+    imports = _get_earlier_imports(record).only("settings")[:MAX_EARLIER_IMPORTS]
+    return [ImportSettings.model_validate(earlier.settings) for earlier in imports]
+
+
 def _find_earlier_settings(record: ContactImport, header: Sequence[str]) -> ImportSettings:
     """Compare `header` with the columns of recent imports, and return the settings of the best match."""
-    stored = [each.settings for each in _get_earlier_imports(record).only("settings")[:MAX_EARLIER_IMPORTS]]
-    candidates = [each for each in map(ImportSettings.model_validate, stored) if each.id_column in header]
-    return max(candidates, key=lambda each: len({*each.columns, each.id_column} & set(header)), default=AUTOMATIC)
+
+    def count_shared_columns(settings: ImportSettings) -> int:
+        return len({*settings.columns, settings.id_column} & set(header))
+
+    history = _list_earlier_settings(record)
+    candidates = [settings for settings in history if settings.id_column in header]
+    return max(candidates, key=count_shared_columns, default=AUTOMATIC)
 
 
 def _find_upload_settings(record: ContactImport, header: Sequence[str], *, is_query_result: bool) -> ImportSettings:
@@ -338,20 +408,26 @@ def describe_missing_columns(record: ContactImport, settings: ImportSettings, he
     """
     earlier = _get_earlier_imports(record)
     previous = None
-    if record.sync_id or record.mode == ImportMode.FULL:
-        previous = (earlier if record.sync_id else earlier.filter(mode=ImportMode.FULL)).first()
+    if record.sync_id:
+        previous = earlier.first()
+    elif record.mode == ImportMode.FULL:
+        previous = earlier.filter(mode=ImportMode.FULL).first()
+
     if previous is not None:
         before = ImportSettings.model_validate(previous.settings)
     elif record.needs_review:
         before = _find_earlier_settings(record, header)
     else:
         return ""  # An unattended merge may update only some of the fields.
+
     ignored = ImportSettings.model_validate(record.settings).columns
     lost = get_fields(record.tenant_id).keys() - settings.columns.values()
     missing = [name for name, key in before.columns.items() if key in lost and name not in ignored]
     if record.sync_id and not record.needs_review and before.id_column != settings.id_column:
         missing.append(str(before.id_column))
-    return f"Columns of the previous import are missing: {', '.join(missing)}." if missing else ""
+    if not missing:
+        return ""
+    return f"Columns of the previous import are missing: {', '.join(missing)}."
 
 
 def _find_column(name: str, header: Sequence[str], columns: Mapping[str, str] | None = None) -> str:
@@ -360,12 +436,15 @@ def _find_column(name: str, header: Sequence[str], columns: Mapping[str, str] | 
     The optional `columns` argument maps column names to contact field keys. If it is given, `name` can also
     be one of those keys.
     """
-    matches = [each for each in header if each == name]
-    matches += [each for each in header if simplify(each) == simplify(name)]
-    matches += [each for each in header if columns and columns.get(each) == name]
-    if not matches:
-        raise ContactDataError(f"The mapped column “{name}” is missing.")
-    return matches[0]
+    if name in header:
+        return name
+    for column in header:
+        if simplify(column) == simplify(name):
+            return column
+    for column in header:
+        if columns and columns.get(column) == name:
+            return column
+    raise ContactDataError(f"The mapped column “{name}” is missing.")
 
 
 def match_headers(
@@ -378,9 +457,13 @@ def match_headers(
     """
     columns = dict(mapped)
     for key, field in fields.items():
-        names = [name for name in header if simplify(name) in {simplify(key), simplify(field.label)}]
-        if key != EXTERNAL_ID and key not in columns.values():
-            columns |= dict.fromkeys([name for name in names if name not in columns][:1], key)
+        if key == EXTERNAL_ID or key in columns.values():
+            continue
+        for name in header:
+            if name not in columns and simplify(name) in {simplify(key), simplify(field.label)}:
+                columns[name] = key
+                break
+
     for key, field in fields.items():
         if key == EXTERNAL_ID or key in mapped.values():
             continue
@@ -396,7 +479,7 @@ def _get_meaning(field: ContactField, fields: Mapping[str, ContactField]) -> str
     """Return the key under which `ALIASES` lists a field's names, even if the tenant has renamed the field."""
     if field.role:
         return field.role
-    is_first_of_type = field is next(each for each in fields.values() if each.type == field.type)
+    is_first_of_type = field is next(other for other in fields.values() if other.type == field.type)
     if is_first_of_type and field.type in ALIASES and field.type not in fields:
         return field.type
     return field.key
@@ -407,7 +490,10 @@ def find_id_column(header: Sequence[str]) -> str | None:
 
 
 def suggest_id_column(header: Sequence[str], sample: Sequence[Sequence[str]]) -> str | None:
-    """Return the first column with a different code in each sample row that comes first or is named like an ID."""
+    """Guess the ID column of a file that has no known header for it.
+
+    It has a different code in each sample row, and is either the first column or named like an ID.
+    """
     for index, name in enumerate(header):
         codes = {row[index] for row in sample if re.fullmatch(r"[\w.:/{}-]*\d[\w.:/{}-]*", row[index])}
         is_other = simplify(name) in KNOWN_HEADERS or _HEADER_HINTS[FieldType.PHONE].search(_make_key(name))
@@ -418,5 +504,5 @@ def suggest_id_column(header: Sequence[str], sample: Sequence[Sequence[str]]) ->
 
 
 def _find_aliases(key: str, header: Sequence[str]) -> list[str]:
-    simplified = {simplify(name): name for name in reversed(header)}
+    simplified = {simplify(name): name for name in reversed(header)}  # The first of equals wins.
     return [simplified[alias] for alias in ALIASES.get(key, ()) if alias in simplified]

@@ -2,7 +2,7 @@
 
 import json
 from collections.abc import Sequence
-from typing import Final
+from typing import Final, NamedTuple
 from uuid import UUID
 
 from exports.choices import LinkState
@@ -35,6 +35,11 @@ WHERE id IN (SELECT exports_suppressed_contacts(%(tenant)s)) AND external_id IS 
 """
 
 
+class _Objection(NamedTuple):
+    line: int
+    subject: Subject
+
+
 class ObjectionImporter(IdentifierImporter):
     """Counts a row as unchanged if the same row has already recorded a request that is still in force."""
 
@@ -48,11 +53,14 @@ class ObjectionImporter(IdentifierImporter):
                 "or name, street and postal_code."
             )
         self._ignore_doubtful_id(table, report)
+
         before = self._count_excluded()
         hasher = get_hasher(self.record.tenant_id)
         for batch in self.read_rows(table, report):
-            self._record([(line, _read_subject(line, row, report, hasher)) for line, row in batch], report)
+            objections = [_Objection(line, _read_subject(line, row, report, hasher)) for line, row in batch]
+            self._record(objections, report)
         self.check_rows(table, report)
+
         excluded = self._count_excluded() - before
         total = Contact.objects.filter(tenant_id=self.record.tenant_id).count()
         table.notes.append(f"Contacts that these objections newly leave out: {excluded:,} of {total:,}.")
@@ -60,6 +68,7 @@ class ObjectionImporter(IdentifierImporter):
             table.notes.append(f"New objections for which we found no contact: {count:,}. They apply to later imports.")
         if count := report.counts["undecided"]:
             table.notes.append(f"New objections with a possible match to decide under Privacy requests: {count:,}.")
+
         # Notices to partners cannot be taken back, and requests are lifted one by one.
         if excluded > MIN_CHECKED_EXCLUSIONS and 100 * excluded > MAX_EXCLUDED_PERCENT * total:
             summary = f"This would leave out {excluded:,} of {total:,} contacts, and notify their partners."
@@ -85,30 +94,34 @@ class ObjectionImporter(IdentifierImporter):
                 columns[name] = ""
                 table.notes.append(f"The column “{name}” was ignored. If it has contact IDs, name it external_id.")
 
-    def _record(self, rows: Sequence[tuple[int, Subject]], report: Report) -> None:
-        record = self.record
-        hasher = get_hasher(record.tenant_id)
-        # Reversed, so that the first of several equal rows gives the line.
-        new = {
-            derive_id(record.tenant_id, str(hasher.hash_id(_serialize(subject)))): (line, subject)
-            for line, subject in reversed(rows)
-        }
+    def _record(self, rows: Sequence[_Objection], report: Report) -> None:
+        """Record a request for each row that has none yet. Its ID is derived from the row, so repetitions find it."""
+        tenant_id = self.record.tenant_id
+        hasher = get_hasher(tenant_id)
+        new: dict[UUID, _Objection] = {}
+        for row in reversed(rows):  # The first of several equal rows gives the line.
+            row_hash = hasher.hash_id(_serialize(row.subject))
+            new[derive_id(tenant_id, str(row_hash))] = row
         _drop_recorded(new)
         report.counts["unchanged"] += len(rows) - len(new)
-        added: dict[UUID, int] = {}
+
+        added_lines: dict[UUID, int] = {}
         while new:
-            objections = [(self._make_request(key, line), subject) for key, (line, subject) in new.items()]
-            for key, error in zip(list(new), record_objections(record.tenant_id, objections), strict=True):
-                line, subject = new.pop(key)
-                if isinstance(error, SharedValueError):  # The rest of the row may still identify the person.
+            requests = [(self._make_request(request_id, row.line), row.subject) for request_id, row in new.items()]
+            errors = record_objections(tenant_id, requests)
+            for request_id, error in zip(list(new), errors, strict=True):
+                line, subject = new.pop(request_id)
+                if isinstance(error, SharedValueError):
+                    # The rest of the row may still identify the person, so it gets another round.
                     report.remark(line, f"Ignored a value: {error.reason}.")
-                    new[key] = line, _drop_value(subject, error.value, hasher)
+                    new[request_id] = _Objection(line, _drop_value(subject, error.value, hasher))
                 elif error:
                     report.reject(line, str(error).removesuffix("."))
                 else:
-                    added[key] = line
-        report.counts["added"] += len(added)
-        _report_doubts(added, report)
+                    added_lines[request_id] = line
+
+        report.counts["added"] += len(added_lines)
+        _report_doubts(added_lines, report)
 
     def _make_request(self, request_id: UUID, line: int) -> PrivacyRequest:
         return PrivacyRequest(
@@ -128,8 +141,8 @@ class ObjectionImporter(IdentifierImporter):
 
 def _drop_value(subject: Subject, value: int, hasher: Hasher) -> Subject:
     """Return a row's subject without the email address or phone number that has the hash `value`."""
-    emails = [each for each in subject.email.split() if value not in hasher.hash_emails(each)]
-    phones = [each for each in subject.phone.split("; ") if value not in hasher.hash_phones(each)]
+    emails = [email for email in subject.email.split() if value not in hasher.hash_emails(email)]
+    phones = [phone for phone in subject.phone.split("; ") if value not in hasher.hash_phones(phone)]
     return subject._replace(email=" ".join(emails), phone="; ".join(phones))
 
 
@@ -137,23 +150,32 @@ def _serialize(subject: Subject) -> str:
     """Return what makes a row the same objection as in an earlier file, including one that release 1.0 imported."""
     whole = "" if subject.given_name and subject.family_name else subject.name
     name = " ".join(filter(None, (subject.given_name, whole, subject.family_name)))
-    first = subject.external_id, subject.email, subject.phone, name, subject.street, subject.postal_code, "", False
-    return json.dumps([*first, *filter(None, (subject.house_number, subject.address_line_2, subject.address_line_3))])
+    # The IDs of stored requests depend on this layout, including the two constants at its end.
+    parts = [subject.external_id, subject.email, subject.phone, name, subject.street, subject.postal_code, "", False]
+    later_parts = (subject.house_number, subject.address_line_2, subject.address_line_3)
+    parts += filter(None, later_parts)
+    return json.dumps(parts)
 
 
 def _report_doubts(lines: dict[UUID, int], report: Report) -> None:
     """List the new requests that match nobody, or not for certain. `lines` has the line of each request."""
-    links = list(PrivacyLink.objects.filter(request_id__in=lines).values_list("request_id", "state"))
-    unmatched = lines.keys() - {request_id for request_id, state in links if LinkState(state).is_match}
-    undecided = {request_id for request_id, state in links if LinkState(state).is_undecided}
+    unmatched = set(lines)
+    undecided = set()
+    links = PrivacyLink.objects.filter(request_id__in=lines)
+    for request_id, state in links.values_list("request_id", "state"):
+        if LinkState(state).is_match:
+            unmatched.discard(request_id)
+        if LinkState(state).is_undecided:
+            undecided.add(request_id)
+
     report.counts.update(unmatched=len(unmatched), undecided=len(undecided))
-    for line in sorted(lines[each] for each in unmatched):
+    for line in sorted(lines[request_id] for request_id in unmatched):
         report.remark(line, "No contact was found.")
-    for line in sorted(lines[each] for each in undecided):
+    for line in sorted(lines[request_id] for request_id in undecided):
         report.remark(line, "A contact may be this person, and needs a decision.")
 
 
-def _drop_recorded(rows: dict[UUID, tuple[int, Subject]]) -> None:
+def _drop_recorded(rows: dict[UUID, _Objection]) -> None:
     """Remove the rows whose request is in force. A row whose request was lifted gets the next request ID."""
     while recorded := list(PrivacyRequest.objects.filter(id__in=rows).values_list("id", "lifted_at")):
         for request_id, lifted_at in recorded:
@@ -164,7 +186,8 @@ def _drop_recorded(rows: dict[UUID, tuple[int, Subject]]) -> None:
 
 def _read_subject(line: int, row: Subject, report: Report, hasher: Hasher) -> Subject:
     """Return a row's usable values. One mistyped value must not void an objection that the others identify."""
-    emails, phones = find_emails(row.email), list_phones(row)
+    emails = find_emails(row.email)
+    phones = list_phones(row)
     if row.email and not emails:
         report.remark(line, "Ignored a value: the email address is not valid.")
     if row.phone and not phones:

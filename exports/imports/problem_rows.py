@@ -30,8 +30,9 @@ def write_problem_rows(header: list[str], table: Table, report: Report, on_batch
     writer = csv.writer(text)
 
     def write(line: object, problem: str, cells: list[str]) -> None:
-        values = [problem, *(cells[index].translate(_SENTINELS) if index < len(cells) else "" for index in used)]
-        writer.writerow([line, *map(escape_formula, values)])
+        padded = cells + [""] * (len(header) - len(cells))
+        values = [padded[index].translate(_SENTINELS) for index in used]
+        writer.writerow([line, escape_formula(problem), *map(escape_formula, values)])
 
     write("Line", "Problem", header)
     problems = report.list_problem_lines()
@@ -40,6 +41,7 @@ def write_problem_rows(header: list[str], table: Table, report: Report, on_batch
             write(line, "This and later rows are not listed, because the file would be too large.", [])
             break
         write(line, " ".join(problems[line]), cells)
+
     deleted = Contact.objects.filter(id__in=report.deleted_numbers).order_by("external_id")
     for external_id in deleted.values_list("external_id", flat=True):
         cells = [str(external_id) if name == settings.id_column else "" for name in header]
@@ -50,7 +52,9 @@ def write_problem_rows(header: list[str], table: Table, report: Report, on_batch
 def _find_rows(table: Table, lines: Collection[int], on_batch: Callable[[], None]) -> Iterator[tuple[int, list[str]]]:
     last = max(lines, default=0)
     for batch in table.batches:
-        yield from ((line, record.split(SEPARATOR)) for line, record in zip(*batch, strict=True) if line in lines)
+        for line, record in zip(batch.lines, batch.records, strict=True):
+            if line in lines:
+                yield line, record.split(SEPARATOR)
         if batch.lines and batch.lines[-1] >= last:
             return
         on_batch()

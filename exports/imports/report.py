@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field
 from hashlib import blake2b
 from heapq import nsmallest
-from itertools import groupby
 from operator import itemgetter
 from typing import Any, Final, Literal, NamedTuple
 
@@ -77,6 +76,16 @@ class ColumnReport:
         if effect not in self.examples:
             self.examples[effect] = Example(effect, line, text[:MAX_EXAMPLE_LENGTH], number)
 
+    def as_json(self, key: str) -> dict[str, Any]:
+        return {
+            "headers": self.headers,
+            "field": key,
+            "invalid_lines": nsmallest(MAX_LISTED_LINES, self.invalid_lines),
+            "changed": self.counts["changed"],
+            "emptied": self.counts["emptied"],
+            "invalid": self.counts["invalid"],
+        }
+
 
 @dataclass(slots=True)
 class Report:
@@ -113,10 +122,12 @@ class Report:
 
     def list_problem_lines(self) -> dict[int, list[str]]:
         """Return the problems of the first rows that have any. A row that is skipped on purpose has none."""
-        by_message = {message: lines for message, lines in self._lines.items() if not message.startswith(SKIPPED)}
-        by_message |= {f"Invalid in {', '.join(each.headers)}.": each.invalid_lines for each in self.columns.values()}
+        lines_by_message = {text: lines for text, lines in self._lines.items() if not text.startswith(SKIPPED)}
+        for column in self.columns.values():
+            lines_by_message[f"Invalid in {', '.join(column.headers)}."] = column.invalid_lines
+
         problems = defaultdict(list)
-        for message, lines in by_message.items():
+        for message, lines in lines_by_message.items():
             for line in nsmallest(MAX_PROBLEM_ROWS, lines):
                 problems[line].append(message)
         return dict(sorted(problems.items())[:MAX_PROBLEM_ROWS])
@@ -132,9 +143,12 @@ class Report:
         """Return the most telling example for each field. Unlike the rest of the report, examples contain values."""
         chosen = {}
         for key, column in self.columns.items():
-            effects = [*(risk.effect for risk in self.risks if risk.field == key), *reversed(EFFECTS)]
-            if examples := [each for effect in effects for each in column.examples.values() if each.effect == effect]:
-                chosen[key] = examples[0]
+            # An effect that makes the import wait comes first, and then the most harmful one.
+            flagged = [risk.effect for risk in self.risks if risk.field == key and risk.effect]
+            for effect in [*flagged, *reversed(EFFECTS)]:
+                if effect in column.examples:
+                    chosen[key] = column.examples[effect]
+                    break
         return chosen
 
     def as_fields(self, table: Table, hasher: Hasher) -> dict[str, Any]:
@@ -143,26 +157,20 @@ class Report:
         settings = self.settings
         flagged = [(risk.field, risk.effect) for risk in self.risks if risk.field]
         previewed = json.dumps([settings.as_json(), counts, flagged, self._replaced.hexdigest()], sort_keys=True)
-        date_order = _DATE_ORDERS.get(settings.parse_options.date_order)
+
+        layout = list(table.layout)
+        if date_order := _DATE_ORDERS.get(settings.parse_options.date_order):
+            layout.append(date_order)
+
+        used = {name for name, key in settings.columns.items() if key} | self.joined_columns
+        ignored = [name for name in table.header if name not in used and name != settings.id_column]
         return {
             **counts,
             "settings": settings.as_json(),
-            "layout": ", ".join([*table.layout, date_order] if date_order else table.layout),
+            "layout": ", ".join(layout),
             "notes": table.notes,
-            "columns": [
-                {
-                    "headers": column.headers,
-                    "field": key,
-                    "invalid_lines": nsmallest(MAX_LISTED_LINES, column.invalid_lines),
-                }
-                | {effect: column.counts[effect] for effect in EFFECTS}
-                for key, column in self.columns.items()
-            ],
-            "ignored_columns": [
-                name
-                for name in table.header
-                if name not in {settings.id_column, *self.joined_columns} and not settings.columns.get(name)
-            ],
+            "columns": [column.as_json(key) for key, column in self.columns.items()],
+            "ignored_columns": ignored,
             "problems": sorted(self.problems, key=itemgetter("line")),
             "risks": [risk.as_json() for risk in self.risks],
             "preview_digest": hasher.hash_id(previewed).to_bytes(8, signed=True).hex(),
@@ -170,12 +178,27 @@ class Report:
 
 
 def format_lines(numbers: Sequence[int], max_runs: int | None = None) -> str:
-    runs = [[number for _, number in run] for _, run in groupby(enumerate(numbers), lambda pair: pair[1] - pair[0])]
-    ranges = ", ".join(
-        f"{run[0]:,}" if len(run) == 1 else f"{run[0]:,}\N{EN DASH}{run[-1]:,}" for run in runs[:max_runs]
-    )
-    if max_runs and (len(runs) > max_runs or len(numbers) == MAX_LISTED_LINES):
-        return f"lines {ranges} and more" if len(runs) > max_runs else f"from line {numbers[0]:,}"
-    if len(numbers) == MAX_LISTED_LINES:
+    """Return sorted line numbers as a phrase such as "lines 2-4, 9", with at most `max_runs` items."""
+    runs: list[list[int]] = []
+    for number in numbers:
+        if runs and runs[-1][-1] == number - 1:
+            runs[-1].append(number)
+        else:
+            runs.append([number])
+    ranges = ", ".join(map(_format_run, runs[:max_runs]))
+
+    if max_runs and len(runs) > max_runs:
+        return f"lines {ranges} and more"
+    if len(numbers) == MAX_LISTED_LINES:  # The report lists no more than these, so there may be others.
+        if max_runs:
+            return f"from line {numbers[0]:,}"
         return f"the first {MAX_LISTED_LINES} are on lines {ranges}"
-    return f"line {ranges}" if len(numbers) == 1 else f"lines {ranges}"
+    if len(numbers) == 1:
+        return f"line {ranges}"
+    return f"lines {ranges}"
+
+
+def _format_run(run: Sequence[int]) -> str:
+    if len(run) == 1:
+        return f"{run[0]:,}"
+    return f"{run[0]:,}\N{EN DASH}{run[-1]:,}"

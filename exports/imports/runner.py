@@ -34,9 +34,9 @@ from exports.imports.problem_rows import write_problem_rows
 from exports.imports.reading.import_settings import AUTOMATIC, ImportSettings
 from exports.imports.reading.tables import EmptyFileError, Table
 from exports.imports.report import MAX_LISTED_LINES, UNREADABLE, Report
+from exports.imports.sources.database import download
 from exports.imports.sources.files import NoNewFileError, fetch, finish_without_file, follow_up
 from exports.imports.sources.retries import SourceUnavailableError, retry_or_fail
-from exports.imports.sources.sync import download
 from exports.imports.uploads import DELETED, open_upload, store_excerpt, store_upload
 from exports.models import ContactImport, IdentifierList, ImportMode, ImportSource, ImportStatus, ImportTarget
 from exports.sql import execute
@@ -161,8 +161,12 @@ def _get_importer(record: ContactImport, checkpoint: Progress) -> Importer:
     if record.target == ImportTarget.OBJECTIONS:
         return ObjectionImporter(record, checkpoint)
     if record.target == ImportTarget.LIST:
-        return (RecipientImporter if "export_id" in record.settings else ListFileImporter)(record, checkpoint)
-    return (FieldImporter if record.source == ImportSource.FIELD else ContactImporter)(record, checkpoint)
+        if "export_id" in record.settings:
+            return RecipientImporter(record, checkpoint)
+        return ListFileImporter(record, checkpoint)
+    if record.source == ImportSource.FIELD:
+        return FieldImporter(record, checkpoint)
+    return ContactImporter(record, checkpoint)
 
 
 def _run(importer: Importer, file: IO[bytes] | None, lease: ImportLease, outages: Sequence[UUID]) -> None:
@@ -178,6 +182,7 @@ def _run(importer: Importer, file: IO[bytes] | None, lease: ImportLease, outages
 
 
 def _import_rows(importer: Importer, file: IO[bytes] | None, lease: ImportLease, outages: Sequence[UUID]) -> None:
+    """Complete the import, or pause it if a user must map its columns or confirm its preview."""
     record = importer.record
     with importer.open(file) as table:
         if importer.needs_mapping():
@@ -193,22 +198,34 @@ def _import_rows(importer: Importer, file: IO[bytes] | None, lease: ImportLease,
                     return
                 transaction.set_rollback(True)
         except MappingError as error:
-            if record.source != ImportSource.CONSOLE and not (record.sync_id and record.needs_review):
-                raise
-            values = {"detail": str(error), "settings": importer.suggested_settings.as_json(), "confirmed_by": ""}
+            is_reviewed_sync = record.sync_id is not None and record.needs_review
+            if record.source != ImportSource.CONSOLE and not is_reviewed_sync:
+                raise  # Nobody is there to correct the mapping.
+            settings = importer.suggested_settings.as_json()
+            values = {"detail": str(error), "settings": settings, "confirmed_by": ""}
             _pause(record, file, table, lease, status=ImportStatus.MAPPING, **values)
             return
-        risks = [describe_outdated_preview(record, report), *report.risks] if record.confirmed_by else report.risks
-        values |= {"risks": [risk.as_json() for risk in risks], "detail": " ".join(map(str, risks))}
-        problem_rows = b""
-        if file is not None and (report.deleted_numbers or report.list_problem_lines()):
-            with importer.open(file) as again:
-                problem_rows = write_problem_rows(table.header, again, report, importer.check_stop)
+
+        # The changes have been rolled back. Their report becomes the preview.
+        risks = list(report.risks)
+        if record.confirmed_by:
+            risks.insert(0, describe_outdated_preview(record, report))
+        values["risks"] = [risk.as_json() for risk in risks]
+        values["detail"] = " ".join(map(str, risks))
+        problem_rows = _collect_problem_rows(importer, file, table, report)
         excerpt = {**report.choose_examples(), DELETED: report.deleted_numbers[:MAX_LISTED_LINES]}
+
         with transaction.atomic():
             _pause(record, file, table, lease, status=ImportStatus.WAITING, confirmed_by="", **values)
             store_excerpt(record.id, excerpt, problem_rows)
             supersede_previews(record)
+
+
+def _collect_problem_rows(importer: Importer, file: IO[bytes] | None, table: Table, report: Report) -> bytes:
+    if file is None or not (report.deleted_numbers or report.list_problem_lines()):
+        return b""
+    with importer.open(file) as reopened:  # The rows of a table can be read only once.
+        return write_problem_rows(table.header, reopened, report, importer.check_stop)
 
 
 @contextmanager
@@ -229,8 +246,9 @@ def _apply(importer: Importer, table: Table) -> tuple[Report, dict[str, Any]]:
     report.risks += check_age(importer.record, report)
     values = report.as_fields(table, get_hasher(importer.record.tenant_id))
     if report.counts["unreadable"] and not report.imported:
-        first = next(each for each in values["problems"] if each["message"].startswith(UNREADABLE))
-        raise MappingError(f"No row could be read. Line {first['line']}: {first['message']}")
+        for problem in values["problems"]:
+            if problem["message"].startswith(UNREADABLE):
+                raise MappingError(f"No row could be read. Line {problem['line']}: {problem['message']}")
     return report, values
 
 

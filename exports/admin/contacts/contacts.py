@@ -4,7 +4,7 @@ Every access is recorded in the audit log, with contact numbers but without valu
 """
 
 from functools import cached_property
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from django import forms
 from django.core.exceptions import BadRequest
@@ -37,6 +37,20 @@ MAX_START: Final = 1_000_000_000
 CONTACT: Final = RecordType(Contact.all_objects.all(), "tenant_id", navigation.CONTACTS)
 
 
+class ListedContact(NamedTuple):
+    contact: Contact
+    name: str
+    values: list[str | None]
+
+
+class PartnerAnswer(NamedTuple):
+    """Whether a partner would get a contact, why, and who would be sent in its place."""
+
+    answer: Answer
+    reason: str = ""
+    other_name: str = ""
+
+
 class ContactListView(Page[Any]):
     parent = navigation.CONTACTS
     permission = "view_contact"
@@ -54,7 +68,7 @@ class ContactListView(Page[Any]):
             return ConditionFormSet(contact_fields=fields)
         formset = ConditionFormSet(self.request.POST, contact_fields=fields)
         formset.full_clean()
-        if command := self.request.POST.get("edit"):
+        if command := self.request.POST.get("edit"):  # A button that adds or removes a condition.
             edited = ConditionFormSet(contact_fields=fields, rows=formset.edit(command))
             return ConditionFormSet(edited.get_displayed_data(), contact_fields=fields)
         return formset
@@ -74,9 +88,12 @@ class ContactListView(Page[Any]):
         return page.rows, {"page": page}
 
     def _filter(self, search: str, entries: list[Entry]) -> tuple[list[Contact], dict[str, Any]]:
-        found = [each.id for each in search_contacts(self.tenant.id, search, MAX_SEARCHED + 1)] if search else None
-        if found and len(found) > MAX_SEARCHED:
-            return [], {"problem": "The search finds too many contacts to filter. Add a word, or clear it."}
+        found = None
+        if search:
+            found = [contact.id for contact in search_contacts(self.tenant.id, search, MAX_SEARCHED + 1)]
+            if len(found) > MAX_SEARCHED:
+                return [], {"problem": "The search finds too many contacts to filter. Add a word, or clear it."}
+
         try:
             start = forms.IntegerField(min_value=0, max_value=MAX_START).clean(self.request.POST.get("start", 0)) or 0
         except forms.ValidationError:
@@ -88,21 +105,24 @@ class ContactListView(Page[Any]):
             )
         except OperationalError:
             return [], {"problem": "The contacts could not be read in time. Try again, or add a search term."}
-        starts = {
-            "Previous": max(start - PAGE_SIZE, 0) if start else None,
-            "Next": rows.stop if rows.stop < count else None,
-        }
-        return contacts, {"count": count, "starts": [each for each in starts.items() if each[1] is not None]}
+
+        starts = {}
+        if start:
+            starts["Previous"] = max(start - PAGE_SIZE, 0)
+        if rows.stop < count:
+            starts["Next"] = rows.stop
+        return contacts, {"count": count, "starts": list(starts.items())}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         search = self.request.POST.get("q", "").strip()
         contacts, context = self._find(search)
         fields = get_fields(self.tenant.id)
         columns = get_summary_fields(fields, *LISTED_FIELDS)
-        rows = [
-            (contact, contact.get_title(fields.values()), [contact.get_original(field) for field in columns])
-            for contact in contacts
-        ]
+        rows = []
+        for contact in contacts:
+            values = [contact.get_original(field) for field in columns]
+            rows.append(ListedContact(contact, contact.get_title(fields.values()), values))
+
         numbers = [contact.id for contact in contacts]
         action = "Listed contacts" if "page" in context else "Searched contacts"
         AuditEntry.objects.record_contact_access(self.actor, action, self.tenant.id, format_contact_numbers(numbers))
@@ -136,18 +156,23 @@ class ContactView(Page[Contact]):
         AuditEntry.objects.record_contact_access(
             self.actor, "Viewed contact", contact.tenant_id, f"Contact number: {contact.id}"
         )
+
+        answers = []
+        if contact.external_id:  # A deleted contact has none.
+            answers = [self._describe(answer) for answer in explain_for_partners(contact)]
         return super().get_context_data(
             contact=contact,
             values=values,
-            answers=[self._describe(each) for each in explain_for_partners(contact)] if contact.external_id else [],
+            answers=answers,
             privacy_requests=find_suppressing_requests(contact),
             **get_disclosure_context(contact.tenant_id, find_disclosures(contact.tenant_id, [contact.id])),
             **kwargs,
         )
 
-    def _describe(self, answer: Answer) -> tuple[Answer, str, str]:
+    def _describe(self, answer: Answer) -> PartnerAnswer:
         if answer.explanation is None:
-            return answer, "", ""
+            return PartnerAnswer(answer)
         other = answer.explanation.sent_instead
         other_name = other.get_title(self.contact_fields) if other else ""
-        return answer, describe_explanation(answer.explanation, self.record), other_name
+        reason = describe_explanation(answer.explanation, self.record)
+        return PartnerAnswer(answer, reason, other_name)

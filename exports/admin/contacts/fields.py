@@ -32,12 +32,12 @@ BUSY: Final = "An import is running. Try again when it has finished."
 class FieldForm(forms.Form):
     label = forms.CharField(label="Label", max_length=100)
     key = forms.CharField(label="Key", max_length=60, help_text="The name in the API, such as opt_out.")
-    type = forms.ChoiceField(label="Type", choices=[(each, each.capitalize()) for each in FieldType])
+    type = forms.ChoiceField(label="Type", choices=[(kind, kind.capitalize()) for kind in FieldType])
 
 
 class ExistingFieldForm(FieldForm):
     role = forms.ChoiceField(
-        choices=[("", "None"), *((each, each.label) for each in FieldRole)],
+        choices=[("", "None"), *((role, role.label) for role in FieldRole)],
         required=False,
         help_text="Names and postal addresses recognize people who made a privacy request. One field has each role.",
     )
@@ -126,12 +126,10 @@ class FieldView(FormPage[ContactField]):
         field.label = data["label"]
         field.save(update_fields=["label"])
         if changed := [name for name in ("key", "label") if name in form.changed_data]:
-            audit(
-                self.request,
-                "Changed field",
-                field,
-                ", ".join(f"{form.initial[name]} → {data[name]}" for name in changed),
-            )
+            detail = ", ".join(f"{form.initial[name]} → {data[name]}" for name in changed)
+            audit(self.request, "Changed field", field, detail)
+
+        # A new type or role rewrites the contacts, so it runs as an import with a preview.
         if isinstance(form, ConvertibleFieldForm) and {"type", "currency"} & set(form.changed_data):
             settings = ImportSettings(currency=data["currency"], **form.get_parse_settings())
             record = request_conversion(field, data["type"], settings, self.actor)

@@ -47,8 +47,11 @@ _DETECT: Final = ("", "Detect automatically")
 
 
 def _list_countries() -> list[tuple[str, str]]:
-    countries = [(each.alpha_2, dict(each).get("common_name", each.name)) for each in pycountry.countries]
-    return [("", "None"), *sorted(countries, key=lambda country: fold(country[1]))]
+    codes_by_name = {}
+    for country in pycountry.countries:
+        name = dict(country).get("common_name", country.name)
+        codes_by_name[name] = country.alpha_2
+    return [(codes_by_name[name], name) for name in sorted(codes_by_name, key=fold)]
 
 
 class UploadForm(forms.Form):
@@ -72,7 +75,7 @@ class UploadForm(forms.Form):
     )
     delimiter = forms.ChoiceField(
         label="Delimiter",
-        choices=[_DETECT, *((each, each.replace("\t", "Tab")) for each in DELIMITERS)],
+        choices=[_DETECT, *((char, char.replace("\t", "Tab")) for char in DELIMITERS)],
         required=False,
     )
     header_line = forms.IntegerField(label="Line of the header", min_value=1, required=False)
@@ -89,7 +92,8 @@ class UploadForm(forms.Form):
             return
         try:
             with open_table(file, self.settings) as table:
-                self.sample, self.notes = [table.header, *table.sample], table.notes
+                self.sample = [table.header, *table.sample]
+                self.notes = table.notes
         except ContactDataError as error:
             self.add_error("file", str(error))
 
@@ -100,7 +104,7 @@ class IdentifierFileForm(forms.Form):
         "or name with street and postal_code."
     )
     default_country = forms.ChoiceField(
-        choices=lambda: [("", "Detect automatically"), *_list_countries()[1:]],
+        choices=lambda: [_DETECT, *_list_countries()],
         required=False,
         help_text="For phone numbers without a country code. By default, that of the last file or of your contacts.",
     )
@@ -123,12 +127,12 @@ class ParseForm(forms.Form):
     )
     tag_separator = forms.ChoiceField(
         label="Tags are separated by",
-        choices=[("", "Any of , ; |"), *((each, f"Only {each}") for each in TAG_SEPARATORS)],
+        choices=[("", "Any of , ; |"), *((char, f"Only {char}") for char in TAG_SEPARATORS)],
         required=False,
     )
     default_country = forms.ChoiceField(
         label="Default country",
-        choices=_list_countries,
+        choices=lambda: [("", "None"), *_list_countries()],
         required=False,
         help_text="For phone numbers without a country code, if the contact has no country.",
     )
@@ -151,7 +155,7 @@ class ColumnsForm(forms.Form):
 
     def list_options(self) -> list[forms.BoundField]:
         """Return the inputs that apply to the whole file."""
-        return [each for each in self if not each.name.startswith("column_")]
+        return [field for field in self if not field.name.startswith("column_")]
 
     def list_columns(self) -> list[tuple[forms.BoundField, list[str]]]:
         """Return a pair `(form field, sample values)` for each column of the imported file."""
@@ -170,7 +174,11 @@ class IdentifierMappingForm(ColumnsForm):
     def __init__(self, record: ContactImport, **kwargs: Any) -> None:
         super().__init__(record, **kwargs)
         self.settings = ImportSettings.model_validate(record.settings)
-        parts = list_mappable(PARTS[ListKind(record.target_list.kind)] if record.target_list else ROW_PARTS)
+        if record.target_list:
+            parts = list_mappable(PARTS[ListKind(record.target_list.kind)])
+        else:
+            parts = list_mappable(ROW_PARTS)
+
         self.initial = {"default_country": self.settings.default_country}
         if "phone" not in parts:
             del self.fields["default_country"]
@@ -197,20 +205,35 @@ class MappingForm(ColumnsForm, ParseForm):
         self.settings = suggest_settings(record, self._header)
         if self.settings.id_column is None:
             self.settings = self.settings.replace(id_column=suggest_id_column(self._header, self._sample))
+
+        self._suggest_options()
+        self._add_option_inputs()
+        targets = self._add_column_inputs()
+        # The number format comes last, because it depends on which columns are numbers.
+        if not record.settings.get("decimal_separator"):
+            numbers = self._list_numbers(self._map_columns(targets))
+            usual = self.settings.decimal_separator or ""
+            self.initial["decimal_separator"] = suggest_decimal_separator(numbers, usual)
+
+    def _suggest_options(self) -> None:
+        """Preselect the options for the whole file: as in earlier imports, or else as the sample suggests."""
         self.initial = self.settings.model_dump(include={"id_column", *REMEMBERED_SETTINGS}, exclude_none=True)
         self.initial.setdefault("date_order", suggest_date_order(self._sample))
-        arrays = [
-            row[index] for index, name in enumerate(self._header) if name.endswith(ARRAY_SUFFIX) for row in self._sample
-        ]
-        if any("," in cell or ";" in cell for cell in arrays):
-            self.initial.setdefault("tag_separator", ARRAY_SEPARATOR)
-        marker = self.initial.setdefault("null_marker", find_null_marker(self._sample) or "")
+        self.initial.setdefault("null_marker", find_null_marker(self._sample) or "")
+        for index, name in enumerate(self._header):
+            if not name.endswith(ARRAY_SUFFIX):
+                continue
+            # In a database's array, a comma or a semicolon is part of a tag.
+            if any("," in row[index] or ";" in row[index] for row in self._sample):
+                self.initial.setdefault("tag_separator", ARRAY_SEPARATOR)
+
+    def _add_option_inputs(self) -> None:
+        markers = {"": "Only empty cells"}
+        for marker in (*NULL_MARKERS, self.initial["null_marker"]):
+            markers.setdefault(marker, marker)
         self.fields["null_marker"] = forms.ChoiceField(
             label="Read as empty",
-            choices=[
-                ("", "Only empty cells"),
-                *((each, each) for each in dict.fromkeys([*NULL_MARKERS, marker]) if each),
-            ],
+            choices=markers,
             required=False,
             help_text="Database exports often write a marker such as NULL for an empty value.",
         )
@@ -220,24 +243,30 @@ class MappingForm(ColumnsForm, ParseForm):
             help_text="Identifies a contact in every import. A list without IDs can use its email column.",
         )
         self.order_fields(["id_column", "default_country"])
+
+    def _add_column_inputs(self) -> list[str]:
+        """Add the choice of a field for each column, and return what is preselected."""
         existing = [(key, field.label) for key, field in sort_fields(self._contact_fields) if key != EXTERNAL_ID]
-        new = [(NEW_FIELD + each, f"New field: {each}") for each in FieldType]
+        new = [(NEW_FIELD + field_type, f"New field: {field_type}") for field_type in FieldType]
         choices: list[Any] = [("", "No field"), ("Existing fields", existing), ("New fields", new)]
-        for index, (name, field_type) in enumerate(suggest_types(self._header, self._sample).items()):
+
+        types = suggest_types(self._header, self._sample)
+        targets = [self._suggest_target(name, types[name]) for name in self._header]
+        for index, name in enumerate(self._header):
             self.fields[f"column_{index}"] = forms.ChoiceField(
-                label=name, choices=choices, initial=self._suggest_target(name, field_type), required=False
+                label=name, choices=choices, initial=targets[index], required=False
             )
-        if not record.settings.get("decimal_separator"):
-            suggested = self._map_columns([self[f"column_{index}"].initial for index in range(len(self._header))])
-            self.initial["decimal_separator"] = suggest_decimal_separator(
-                self._list_numbers(suggested), self.settings.decimal_separator or ""
-            )
+        return targets
 
     def _suggest_target(self, name: str, field_type: FieldType) -> str:
         key = self.settings.columns.get(name)
+        if key is None and name == self.settings.id_column:
+            return ""
         if key is None:
-            return "" if name == self.settings.id_column else NEW_FIELD + field_type
-        return NEW_FIELD + self.settings.field_types[key] if key in self.settings.field_types else key
+            return NEW_FIELD + field_type
+        if key in self.settings.field_types:  # The user has already chosen a new field for it.
+            return NEW_FIELD + self.settings.field_types[key]
+        return key
 
     def clean(self) -> None:
         if self.errors:
@@ -251,6 +280,7 @@ class MappingForm(ColumnsForm, ParseForm):
         self.settings = self._map_columns(targets).replace(
             id_column=id_column, null_marker=self.cleaned_data["null_marker"], **self.get_parse_settings()
         )
+
         ambiguous = next(filter(is_ambiguous_number, self._list_numbers(self.settings)), None)
         if ambiguous and not self.settings.decimal_separator:
             self.add_error("decimal_separator", f"Choose a format. “{ambiguous}” has a different value in each.")
@@ -262,12 +292,12 @@ class MappingForm(ColumnsForm, ParseForm):
     def _map_columns(self, targets: list[str]) -> ImportSettings:
         """Return the settings with one of the form's choices for each column."""
         columns = dict(zip(self._header, targets, strict=True))
-        new_types = {
-            name: FieldType(target.removeprefix(NEW_FIELD))
-            for name, target in columns.items()
-            if target.startswith(NEW_FIELD)
-        }
-        return with_new_fields(self.settings.replace(columns=columns, field_types={}), new_types, self._contact_fields)
+        new_types = {}
+        for name, target in columns.items():
+            if target.startswith(NEW_FIELD):
+                new_types[name] = FieldType(target.removeprefix(NEW_FIELD))
+        settings = self.settings.replace(columns=columns, field_types={})
+        return with_new_fields(settings, new_types, self._contact_fields)
 
     def _list_numbers(self, settings: ImportSettings) -> list[str]:
         return list_numbers(self._header, self._sample, settings, self._contact_fields)

@@ -29,7 +29,7 @@ from exports.imports.lifecycle import cancel_import, confirm_import, dismiss_imp
 from exports.imports.reading.import_settings import ImportSettings
 from exports.imports.uploads import find_problem_rows
 from exports.models import AuditEntry, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget, Sync
-from exports.models.imports import PAUSED_STATUSES
+from exports.models.imports import ACTIVE_STATUSES, PAUSED_STATUSES
 from exports.queries.attention import STALLED_SOURCES
 from exports.queries.keyset import Keyset
 
@@ -59,6 +59,8 @@ _MODES: Final[dict[tuple[str, str], str]] = {
 
 
 class ImportSummary:
+    """What every page that lists or shows an import says about it."""
+
     def __init__(self, record: ContactImport) -> None:
         self.record = record
         self.url = reverse("admin:import", args=[record.id])
@@ -68,7 +70,7 @@ class ImportSummary:
         self.source = ImportSource(record.source).label
         self.mode = _MODES.get((record.target, record.mode), ImportMode(record.mode).label)
         self.changes_contacts = record.target == ImportTarget.CONTACTS
-        self.is_active = record.status in {ImportStatus.QUEUED, ImportStatus.RUNNING}
+        self.is_active = record.status in ACTIVE_STATUSES
         self.has_counts = record.status in {ImportStatus.WAITING, ImportStatus.COMPLETED}
         has_file = record.size is not None  # unlike a field change, or the recipients of an export
         self.can_map = record.status in PAUSED_STATUSES and has_file
@@ -114,13 +116,20 @@ class UploadView(FormPage[Any]):
     tenant_preposition = "into"
 
     def act(self, form: UploadForm) -> HttpResponse:
+        if form.sample:
+            status = ImportStatus.MAPPING
+            next_page = "admin:import_mapping"
+        else:  # A worker must unpack the file before its columns are known.
+            status = ImportStatus.QUEUED
+            next_page = "admin:import"
+
         file = form.cleaned_data["file"]
         record = ContactImport(
             tenant=self.tenant,
             source=ImportSource.CONSOLE,
             name=file.name,
             mode=form.cleaned_data["mode"],
-            status=ImportStatus.MAPPING if form.sample else ImportStatus.QUEUED,
+            status=status,
             settings=form.settings.as_json(),
             sample=form.sample,
             notes=form.notes,
@@ -128,7 +137,7 @@ class UploadView(FormPage[Any]):
             created_by=self.actor,
         )
         submit_import(record, file)
-        return redirect("admin:import_mapping" if form.sample else "admin:import", record.id)
+        return redirect(next_page, record.id)
 
 
 def submit_identifiers(request: HttpRequest, form: IdentifierFileForm, **values: Any) -> ContactImport:
@@ -172,10 +181,14 @@ class MappingView(FormPage[ContactImport]):
         require_permission(self.request, PERMISSIONS[self.record.target])
 
     def get_form_class(self) -> type[ColumnsForm]:
-        return MappingForm if self.record.target == ImportTarget.CONTACTS else IdentifierMappingForm
+        if self.record.target == ImportTarget.CONTACTS:
+            return MappingForm
+        return IdentifierMappingForm
 
     def intercept(self) -> HttpResponse | None:
-        return None if ImportSummary(self.record).can_map else self._refuse()
+        if not ImportSummary(self.record).can_map:
+            return self._refuse()
+        return None
 
     def _refuse(self) -> HttpResponse:
         messages.warning(self.request, "The mapping of this import cannot be changed now.")
@@ -192,7 +205,9 @@ class MappingView(FormPage[ContactImport]):
         return {**super().get_form_kwargs(), "record": self.record}
 
     def act(self, form: ColumnsForm) -> HttpResponse | None:
-        return None if request_preview(self.record, form.settings) else self._refuse()
+        if not request_preview(self.record, form.settings):
+            return self._refuse()
+        return None
 
 
 class ProblemRowsView(Page[ContactImport]):

@@ -78,7 +78,7 @@ class NewListForm(ListFileForm, ListSettingsForm):
     field_order = ("kind", "file", "needs_review", "name", "default_country", "max_age_days")
 
     kind = forms.ChoiceField(
-        label="Kind of entries", choices=[(each.value, each.label) for each in ListKind], widget=forms.RadioSelect
+        label="Kind of entries", choices=[(kind.value, kind.label) for kind in ListKind], widget=forms.RadioSelect
     )
     file = forms.FileField(required=False, help_text=_FILE_HELP)
     name = forms.CharField(
@@ -89,11 +89,13 @@ class NewListForm(ListFileForm, ListSettingsForm):
     )
 
     def clean(self) -> None:
-        if not self.errors and not self.cleaned_data["name"]:
-            file = self.cleaned_data["file"]
-            self.cleaned_data["name"] = PurePath(file.name).stem[:100].strip() if file else ""
-            if not self.cleaned_data["name"]:
-                self.add_error("name", "Enter a name, or choose a file.")
+        data = self.cleaned_data
+        if self.errors or data["name"]:
+            return
+        if data["file"]:
+            data["name"] = PurePath(data["file"].name).stem[:100].strip()
+        if not data["name"]:
+            self.add_error("name", "Enter a name, or choose a file.")
 
 
 class ModeForm(forms.Form):
@@ -120,16 +122,22 @@ class RecipientsForm(ModeForm):
         completed = ExportJob.objects.filter(tenant_id=target.tenant_id, status=Status.COMPLETED)
         completed = completed.exclude(Exists(StoredFile.objects.never_downloaded().filter(job=OuterRef("id"))))
         jobs = list(completed.order_by("-created_at", "-id").prefetch_related("destination")[:MAX_OFFERED_EXPORTS])
+
+        # Only a file of changes counts its added rows.
         files = AuthorizedFile.objects.filter(attempt_id__in=[job.attempt_id for job in jobs], counts__added=None)
         rows = dict(files.values_list("job_id", "rows"))
         names = dict(CreationRequest.objects.filter(job_id__in=rows).values_list("job_id", "name"))
-        self.jobs = {str(job.id): job for job in jobs if job.id in rows}
-        labels = {
-            key: f"{names.get(job.id) or job.id.hex[:8]} · {job.destination.name} · "
-            f"{format_day(timezone.localdate(job.created_at))} · {rows[job.id]:,} rows"
-            for key, job in self.jobs.items()
-        }
-        self.fields["export"].choices = {"": "Choose an export"} | labels  # type: ignore[attr-defined]
+
+        self.jobs: dict[str, ExportJob] = {}
+        choices = {"": "Choose an export"}
+        for job in jobs:
+            if job.id not in rows:
+                continue
+            name = names.get(job.id) or job.id.hex[:8]
+            day = format_day(timezone.localdate(job.created_at))
+            self.jobs[str(job.id)] = job
+            choices[str(job.id)] = f"{name} · {job.destination.name} · {day} · {rows[job.id]:,} rows"
+        self.fields["export"].choices = choices  # type: ignore[attr-defined]
 
 
 class ListIndexView(Page[Any]):
@@ -140,7 +148,8 @@ class ListIndexView(Page[Any]):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         lists = LIST.filter_selected(self.request).select_related("tenant").order_by("name")
         contracts = find_contracts(lists)
-        return super().get_context_data(rows=[(each, contracts[each.id]) for each in lists], **kwargs)
+        rows = [(target, contracts[target.id]) for target in lists]
+        return super().get_context_data(rows=rows, **kwargs)
 
 
 class NewListView(FormPage[Any]):
@@ -166,8 +175,15 @@ class NewListView(FormPage[Any]):
 
 
 def _submit(view: Page[Any], form: ListFileForm, target: IdentifierList, mode: ImportMode) -> None:
-    values = {"tenant": target.tenant, "target": ImportTarget.LIST, "target_list": target, "mode": mode}
-    submit_identifiers(view.request, form, needs_review=form.cleaned_data["needs_review"], **values)
+    submit_identifiers(
+        view.request,
+        form,
+        tenant=target.tenant,
+        target=ImportTarget.LIST,
+        target_list=target,
+        mode=mode,
+        needs_review=form.cleaned_data["needs_review"],
+    )
 
 
 class ListView(Page[IdentifierList]):
@@ -180,6 +196,11 @@ class ListView(Page[IdentifierList]):
         page = paginate(self.request, imports, Keyset(("created_at", "id")))
         latest = imports.order_by("-created_at").first()
         completed = imports.filter(status=ImportStatus.COMPLETED).order_by("-created_at").first()
+        unused_columns = []
+        # If a missing header went undetected, the column names are someone's values.
+        if completed and may(self.request, "view_contact"):
+            unused_columns = completed.ignored_columns
+
         matched = self._count_matches()
         if matched is not None and ListKind(self.record.kind).is_postal:
             kwargs |= self._count_doubtful_matches()
@@ -192,8 +213,7 @@ class ListView(Page[IdentifierList]):
             items=[ImportSummary(record) for record in page.rows],
             latest=ImportSummary(latest) if latest else None,
             matched=matched,
-            # If a missing header went undetected, the column names are someone's values.
-            unused_columns=completed.ignored_columns if completed and may(self.request, "view_contact") else [],
+            unused_columns=unused_columns,
             **kwargs,
         )
 
@@ -203,7 +223,7 @@ class ListView(Page[IdentifierList]):
         imports = imports.order_by("-finished_at")
         if replacement := imports.filter(mode=ImportMode.FULL).first():
             imports = imports.filter(finished_at__gte=replacement.finished_at)
-        return [ImportSummary(each) for each in imports.filter(unreadable__gt=0)[:MAX_WARNINGS]]
+        return [ImportSummary(record) for record in imports.filter(unreadable__gt=0)[:MAX_WARNINGS]]
 
     def _count_matches(self) -> int | None:
         """Return None while the page refreshes itself for an import, or if counting takes too long."""

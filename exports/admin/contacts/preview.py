@@ -4,14 +4,17 @@ from collections import defaultdict
 from dataclasses import dataclass
 from typing import Any, Final, NamedTuple
 
+from django.utils.text import capfirst
+
 from exports.choices import FieldType
 from exports.contacts.fields import get_fields
 from exports.contacts.phones import MIN_NATIONAL_DIGITS, find_phones
 from exports.imports.identifier_rows import label_part
 from exports.imports.mapping import make_label
+from exports.imports.reading.tables import count_digits
 from exports.imports.report import EFFECTS, MAX_EXAMPLE_LENGTH, SKIPPED, UNREADABLE, Example, format_lines
 from exports.imports.uploads import DELETED, find_problem_rows, read_excerpt
-from exports.models import Contact, ContactField, ContactImport
+from exports.models import Contact, ContactImport
 
 _EXPECTED: Final[dict[str, str]] = {
     FieldType.EMAIL: "an email address",
@@ -21,13 +24,21 @@ _EXPECTED: Final[dict[str, str]] = {
     FieldType.NUMBER: "a number",
     FieldType.BOOLEAN: "yes or no",
 }
-_FIXES: Final[dict[str, tuple[str, str]]] = {
-    FieldType.PHONE: ("default_country", "Choose a default country"),
-    FieldType.DATE: ("date_order", "Change the date format"),
-    FieldType.NUMBER: ("decimal_separator", "Change the number format"),
-}
-"""The input of the mapping page that can make invalid values valid, and the text of the link to it."""
 _MAX_SHOWN_RUNS: Final = 5
+
+
+class Fix(NamedTuple):
+    """A link to the input of the mapping page that can make invalid values valid."""
+
+    input_name: str
+    label: str
+
+
+_FIXES: Final[dict[str, Fix]] = {
+    FieldType.PHONE: Fix("default_country", "Choose a default country"),
+    FieldType.DATE: Fix("date_order", "Change the date format"),
+    FieldType.NUMBER: Fix("decimal_separator", "Change the number format"),
+}
 
 
 @dataclass(slots=True)
@@ -48,7 +59,7 @@ class LineGroup(NamedTuple):
     reason: str
     lines: str
     anchor: str = ""
-    fix: tuple[str, str] | None = None
+    fix: Fix | None = None
 
 
 class Preview:
@@ -63,16 +74,27 @@ class Preview:
         self._record = record
         self._fields = get_fields(record.tenant_id)
         self._types = record.settings.get("field_types", {})
-        self._examples = read_excerpt(record.id) if shows_file else {}
-        numbers = self._examples.pop(DELETED, [])
-        self.deleted = list(Contact.objects.filter(tenant_id=record.tenant_id, id__in=numbers).order_by("external_id"))
-        self.has_download = shows_file and find_problem_rows(record.id).exists()
-        self._max_runs = _MAX_SHOWN_RUNS if self.has_download else None
         self.shows_file = shows_file
+
+        self._examples: dict[str, Any] = {}
+        self.has_download = False
+        self.ignored: list[str] = []
+        self.parts: dict[str, str] = {}
+        if shows_file:
+            self._examples = read_excerpt(record.id)
+            self.has_download = find_problem_rows(record.id).exists()
+            self.ignored = record.ignored_columns
+            if not record.columns:  # A list, or a file of objections, fills no fields.
+                columns = sorted(record.settings.get("columns", {}).items())
+                self.parts = {name: label_part(part) for name, part in columns if part}
+
+        deleted_numbers = self._examples.pop(DELETED, [])
+        deleted = Contact.objects.filter(tenant_id=record.tenant_id, id__in=deleted_numbers)
+        self.deleted = list(deleted.order_by("external_id"))
         self.has_examples = bool(self._examples)
-        self.ignored = record.ignored_columns if shows_file else []
-        columns = record.settings.get("columns", {}) if shows_file and not record.columns else {}
-        self.parts = {name: label_part(part) for name, part in sorted(columns.items()) if part}
+        # Without the download, the page is the only place that lists the lines.
+        self._max_runs = _MAX_SHOWN_RUNS if self.has_download else None
+
         self.notable: list[ColumnLine] = []
         self.unchanged: list[str] = []
         self.skipped: list[LineGroup] = []
@@ -87,51 +109,81 @@ class Preview:
         key = column["field"]
         field = self._fields.get(key)
         header = ", ".join(column["headers"])
+        if field:
+            label = field.label
+        elif self.shows_file:
+            label = make_label(column["headers"][0], key)
+        else:
+            label = make_label(key, key)
+
         line = ColumnLine(
             header=header,
             key=key,
-            label=field.label if field else make_label(column["headers"][0] if self.shows_file else key, key),
+            label=label,
             is_new=field is None and key in self._types,
             counts={effect: column[effect] for effect in EFFECTS},
             flagged=next((risk["effect"] for risk in self._record.risks if risk["field"] == key), ""),
         )
         if key in self._examples:
             example = Example(*self._examples[key])
-            line.example_line, line.example = example.line, self._describe(example, key, field)
+            line.example_line = example.line
+            line.example = self._describe(example, key)
+
         if line.is_new or any(line.counts.values()):
             self.notable.append(line)
+        elif self.shows_file and header != label:
+            self.unchanged.append(f"{header} → {label}")
         else:
-            self.unchanged.append(
-                f"{header} → {line.label}" if self.shows_file and header != line.label else line.label
-            )
+            self.unchanged.append(label)
+
         if column["invalid"]:
             lines = format_lines(column["invalid_lines"], self._max_runs)
-            field_type = self._types.get(key) or (field.type if field else "")
-            has_country = field_type == FieldType.PHONE and self._record.settings.get("default_country")
-            fix = None if has_country else _FIXES.get(field_type)
-            self.doubtful.append(LineGroup(f"Invalid in {line.label}", lines, f"invalid-{key}", fix))
+            group = LineGroup(f"Invalid in {label}", lines, f"invalid-{key}", self._find_fix(key))
+            self.doubtful.append(group)
 
-    def _describe(self, example: Example, key: str, field: ContactField | None) -> str:
+    def _get_type(self, key: str) -> str:
+        """Return the type that a field has after the import, or an empty string if it no longer exists."""
+        if key in self._types:
+            return str(self._types[key])
+        if key in self._fields:
+            return self._fields[key].type
+        return ""
+
+    def _find_fix(self, key: str) -> Fix | None:
+        field_type = self._get_type(key)
+        if field_type == FieldType.PHONE and self._record.settings.get("default_country"):
+            return None
+        return _FIXES.get(field_type)
+
+    def _describe(self, example: Example, key: str) -> str:
+        """Return why an example is invalid, or else its old and its new value."""
         if example.effect == "invalid":
-            field_type = self._types.get(key) or (field.type if field else "")
-            if field_type == FieldType.PHONE and (problem := self._explain_phone(example.text)):
-                return f"“{example.text}” {problem}"
-            expected = _EXPECTED.get(field_type, "valid")
-            return (
-                f"“{example.text}” is not {f'an amount in {field.currency}' if field and field.currency else expected}"
-            )
+            return f"“{example.text}” {self._explain_invalid(example.text, key)}"
+
+        field = self._fields.get(key)
         contact = Contact.objects.filter(tenant_id=self._record.tenant_id, id=example.number).first()
-        old = (contact.get_original(field) if contact and field else None) or ""
-        if old and old[:MAX_EXAMPLE_LENGTH] == example.text:
+        old = ""
+        if contact and field and (original := contact.get_original(field)):
+            old = original[:MAX_EXAMPLE_LENGTH]
+        if old and old == example.text:
             return f"“{example.text}” is read differently now"
-        return f"{old[:MAX_EXAMPLE_LENGTH] or 'empty'} → {example.text or 'empty'}"
+        return f"{old or 'empty'} → {example.text or 'empty'}"
+
+    def _explain_invalid(self, text: str, key: str) -> str:
+        field_type = self._get_type(key)
+        if field_type == FieldType.PHONE and (problem := self._explain_phone(text)):
+            return problem
+        field = self._fields.get(key)
+        if field and field.currency:
+            return f"is not an amount in {field.currency}"
+        return f"is not {_EXPECTED.get(field_type, 'valid')}"
 
     def _explain_phone(self, text: str) -> str:
         """Return why text that may well contain a real phone number is invalid, if the reason is known."""
         country = self._record.settings.get("default_country") or ""
         if len(find_phones(text, country)) > 1:
             return "has several phone numbers"
-        if not country and "+" not in text and sum(map(str.isdigit, text)) >= MIN_NATIONAL_DIGITS:
+        if not country and "+" not in text and count_digits(text) >= MIN_NATIONAL_DIGITS:
             return "needs a country code, or a default country in the mapping"
         return ""
 
@@ -141,7 +193,10 @@ class Preview:
             lines[problem["message"]].append(problem["line"])
         for message, numbers in lines.items():
             reason = message.removeprefix(SKIPPED).removesuffix(".")
-            group = LineGroup(reason[0].upper() + reason[1:], format_lines(numbers, self._max_runs))
+            group = LineGroup(capfirst(reason), format_lines(numbers, self._max_runs))
             if "no default country" in reason:
                 group = group._replace(fix=_FIXES[FieldType.PHONE])
-            (self.skipped if message.startswith((SKIPPED, UNREADABLE)) else self.doubtful).append(group)
+            if message.startswith((SKIPPED, UNREADABLE)):
+                self.skipped.append(group)
+            else:
+                self.doubtful.append(group)

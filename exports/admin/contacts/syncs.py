@@ -66,7 +66,7 @@ class ScheduledForm(TimesForm, forms.ModelForm):  # type: ignore[type-arg] # gen
             sync.next_run_at = next_run_at
 
 
-class SyncForm(ScheduledForm):
+class DatabaseSyncForm(ScheduledForm):
     engine = forms.ChoiceField(label="Server type", choices=DatabaseEngine.choices)
     host = forms.RegexField(
         r"^[A-Za-z0-9:][A-Za-z0-9._:-]*$",
@@ -137,7 +137,9 @@ class SyncForm(ScheduledForm):
             return
         data = self.cleaned_data
         sync = self.instance
-        data["port"] = data["port"] or DEFAULT_PORTS[data["engine"]]
+        if not data["port"]:
+            data["port"] = DEFAULT_PORTS[data["engine"]]
+
         self.changed = [name for name in self.Meta.fields if data[name] != getattr(sync, name)]
         if data["password"]:
             sync.ciphertext = encrypt(Secret(password=data["password"]), get_settings().credential_keys)
@@ -164,7 +166,7 @@ class SyncFormView(SyncPage):
     requires_reauthentication = True
 
     def get_form_class(self) -> type[ScheduledForm]:
-        return SyncForm
+        return DatabaseSyncForm
 
     def act(self, form: ScheduledForm) -> HttpResponse:
         with transaction.atomic():
@@ -172,7 +174,8 @@ class SyncFormView(SyncPage):
             audit(self.request, "Saved sync", sync, f"{sync.host}: {', '.join(form.changed)}")
             # A new credential keeps the confirmed mapping. Its run shows at once whether it works.
             if form.needs_review or form.has_new_credential:
-                return redirect("admin:import", start_sync(sync, self.actor, needs_review=form.needs_review).id)
+                run = start_sync(sync, self.actor, needs_review=form.needs_review)
+                return redirect("admin:import", run.id)
         return redirect("admin:imports")
 
 
@@ -191,7 +194,9 @@ class SyncView(SyncFormView):
     title = "{record}"
 
     def intercept(self) -> HttpResponse | None:
-        return redirect("admin:file_sync_edit", self.record.id) if self.record.fetches_files else None
+        if self.record.fetches_files:
+            return redirect("admin:file_sync_edit", self.record.id)
+        return None
 
     def get_form_kwargs(self) -> dict[str, Any]:
         return super().get_form_kwargs() | {"instance": self.record}

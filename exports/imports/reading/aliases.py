@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterable
+from itertools import chain
 from typing import Final
 
 from exports.contacts.normalization import fold
@@ -51,15 +52,15 @@ def simplify(header: str) -> str:
     return re.sub(r"[\W_]+", "", fold(header).removeprefix("person - "))
 
 
-ALIASES: Final = {key: [simplify(name) for name in names.split()] for key, names in _ALIASES.items()}
+ALIASES: Final = {key: list(map(simplify, names.split())) for key, names in _ALIASES.items()}
 """The column headers that other products use for each contact field, keyed by field key.
 
 The headers are normalized with `simplify()`, and the best match comes first. They cover Salesforce, HubSpot,
 Pipedrive, Zoho, Mailchimp, Google Contacts, Outlook and Thunderbird.
 """
-KNOWN_HEADERS: Final = frozenset(name for names in ALIASES.values() for name in names)
+KNOWN_HEADERS: Final = frozenset(chain.from_iterable(ALIASES.values()))
 PERSONAL_HEADERS: Final = frozenset(
-    name for key in ("full_name", "given_name", "family_name", "email") for name in ALIASES[key]
+    ALIASES["full_name"] + ALIASES["given_name"] + ALIASES["family_name"] + ALIASES["email"]
 )
 """The headers of the columns that say who a row is about."""
 

@@ -4,7 +4,7 @@ import codecs
 import re
 from contextlib import suppress
 from itertools import filterfalse
-from typing import IO, Final
+from typing import IO, Final, NamedTuple
 
 import chardet
 
@@ -70,15 +70,22 @@ _AMOUNT: Final = re.compile(rb"[ (+-]*[\x80\xa3][ -]*\d[\d. )]*|[\d. -]*\d ?\x80
 """A cell with an amount in euros or pounds, as most Windows encodings write it."""
 
 
+class Detection(NamedTuple):
+    encoding: str
+    note: str = ""
+
+
 def find_encoding(name: str) -> str | None:
     """Return the key of `ENCODINGS` for any of an encoding's names, such as `cp1250` or `Latin-2`."""
     with suppress(LookupError, ValueError):
         codec = codecs.lookup(name).name
-        return next((each for each in ENCODINGS if codecs.lookup(each).name == codec), None)
+        for encoding in ENCODINGS:
+            if codecs.lookup(encoding).name == codec:
+                return encoding
     return None
 
 
-def detect_encoding(file: IO[bytes], declared: str | None) -> tuple[str, str]:
+def detect_encoding(file: IO[bytes], declared: str | None) -> Detection:
     """Return a file's encoding, and a note for the user if there is a reason to doubt it.
 
     A byte order mark takes precedence over `declared`. If there is neither, the encoding is guessed from the first
@@ -86,30 +93,37 @@ def detect_encoding(file: IO[bytes], declared: str | None) -> tuple[str, str]:
     """
     file.seek(0)
     start = file.read(4)
-    if marked := next((name for mark, name in _BYTE_ORDER_MARKS.items() if start.startswith(mark)), None):
-        return marked, ""
+    for mark, name in _BYTE_ORDER_MARKS.items():
+        if start.startswith(mark):
+            return Detection(name)
     if declared in {None, "utf-16"}:
         for name, pattern in _UNMARKED_UTF_16.items():
             if pattern.match(start):
-                return name, ""
+                return Detection(name)
     if declared and declared.startswith("utf-"):
-        return declared, ""
+        return Detection(declared)
+
     block = _read_non_ascii_block(file)
     invalid_bytes = len(block) - len(block.decode(errors="ignore").encode())
     if declared:
-        doubt = f"The file was read as {declared}, as declared, but it looks like UTF-8."
-        return declared, doubt if block and not invalid_bytes else ""
+        if block and not invalid_bytes:
+            doubt = f"The file was read as {declared}, as declared, but it looks like UTF-8."
+            return Detection(declared, doubt)
+        return Detection(declared)
+
     # Legacy text such as „Gruß“ can contain valid UTF-8 sequences by chance, but most of its bytes are invalid.
     sequences = len(_COMMON_UTF_8.findall(block))
-    if not invalid_bytes or (sequences and invalid_bytes <= sequences):
-        return "utf-8", ""
+    if invalid_bytes <= sequences:
+        return Detection("utf-8")
+
     guess = _guess(block)
     advice = "If letters look wrong, import the file again and set the encoding in the format options."
-    return guess, f"The encoding was guessed: {guess} ({ENCODINGS[guess]}). {advice}"
+    return Detection(guess, f"The encoding was guessed: {guess} ({ENCODINGS[guess]}). {advice}")
 
 
 def _read_non_ascii_block(file: IO[bytes]) -> bytes:
     file.seek(0)
+    # A block ends with its line, so that no character is cut in two.
     while block := file.read(MAX_LINE_LENGTH) + file.readline(MAX_LINE_LENGTH):
         if not block.isascii():
             break
@@ -125,7 +139,7 @@ def _guess(block: bytes) -> str:
     candidates = list(_DETECTABLE)
     if any(_POUND in cell and _AMOUNT.fullmatch(cell) for cell in cells):
         candidates = [name for name, use in _DETECTABLE.items() if use == "Western European"]
-    elif _ISO_CONTROL.search(block):
+    elif _ISO_CONTROL.search(block):  # ISO encodings have no letters in this range.
         candidates.remove("iso-8859-2")
     text = b" ".join(words[:_MAX_GUESSED_CELLS]) + b"\n"
     guess = chardet.detect(text, max_bytes=_MAX_GUESSED_BYTES, include_encodings=candidates, compat_names=False)

@@ -79,10 +79,13 @@ class ImportSettings(BaseModel):
         Beyond `column_order`, a column that is named like its field comes first, and the others keep their order.
         """
         ranks = {name: rank for rank, name in enumerate(self.column_order)}
-        return sorted(
-            headers,
-            key=lambda name: (self.columns[name], ranks.get(name, len(ranks)), name.lower() != self.columns[name]),
-        )
+
+        def get_order(name: str) -> tuple[str, int, bool]:
+            key = self.columns[name]
+            has_other_name = name.lower() != key
+            return key, ranks.get(name, len(ranks)), has_other_name
+
+        return sorted(headers, key=get_order)
 
     def replace(self, **changes: Any) -> Self:
         return self.model_validate(self.model_dump() | changes)

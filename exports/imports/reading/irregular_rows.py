@@ -3,7 +3,6 @@
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import repeat
-from operator import itemgetter
 from typing import Final, Protocol
 
 from exports.contacts.values import MAX_LINE_LENGTH
@@ -52,19 +51,25 @@ class RowRepair:
         self._tag_indexes = {index for index, name in enumerate(header) if name in tag_columns}
         self._tag_separator = tag_separator
         self._personal_indexes = {index for index, name in enumerate(header) if simplify(name) in PERSONAL_HEADERS}
+
         complete = [cells for cells in first_rows if len(cells) >= width]
         self._id_shapes = set(map(self._get_id_shape, complete or first_rows[:1]))
         # An unquoted delimiter shifts the cells after it. If the last column is empty, that looks like a surplus one.
         exact = [cells for cells in complete if len(cells) == width]
         self._has_surplus_delimiters = 2 * len(exact) < len(complete) or all(cells[-1] for cells in exact)
+
         self._previous_width = width
         self._counts: Counter[str] = Counter()
         self._first_lines: dict[str, int] = {}
 
     def apply(self, batches: Iterable[Batch]) -> Iterator[Batch]:
+        """Yield the rows with one cell per column, and tell the log about those that are left out."""
         result = Batch([], [])
-        last_line, last_widths = 0, [self._width]
-        for batch in filter(itemgetter(0), batches):
+        last_line = 0
+        last_width = width_above = self._width
+        for batch in batches:
+            if not batch.lines:
+                continue
             if self._are_regular(batch.records):
                 result.extend(batch)
                 self._previous_width = self._width
@@ -72,23 +77,29 @@ class RowRepair:
                 for line, cells in zip(batch.lines, batch.list_rows(), strict=True):
                     self._add(result, line, cells)
                     self._previous_width = len(cells)
-            widths = [record.count(SEPARATOR) + 1 for record in batch.records[-2:]]
-            last_line, last_widths = batch.lines[-1], [last_widths[-1], *widths][-2:]
-            ready, result = result.split(-1)  # the next row can still change the last one
+
+            last_line = batch.lines[-1]
+            for record in batch.records[-2:]:
+                width_above = last_width
+                last_width = record.count(SEPARATOR) + 1
+            ready, result = result.split(-1)  # The next row can still change the last one.
             yield ready
-        is_cut_off = self._reader.ends_mid_line and last_widths[0] != last_widths[-1] < self._width
-        if is_cut_off and result.lines == [last_line]:
-            self._withdraw(result, last_widths[-1])
+
+        # A file that was cut off ends without a line break, in a row that is short unlike the one above.
+        is_oddly_short = last_width < self._width and last_width != width_above
+        if self._reader.ends_mid_line and is_oddly_short and result.lines == [last_line]:
+            self._withdraw(result, last_width)
         yield result
 
     def list_notes(self) -> list[str]:
-        return [
-            f"{text}: {count:,}, first on line {self._first_lines[text]}."
-            for text, count in self._counts.items()
-            if count
-        ]
+        notes = []
+        for text, count in self._counts.items():
+            if count:
+                notes.append(f"{text}: {count:,}, first on line {self._first_lines[text]}.")
+        return notes
 
     def _are_regular(self, records: Sequence[str]) -> bool:
+        """Return whether every row has one cell per column and an ID. This is the fast path for most batches."""
         if set(map(str.count, records, repeat(SEPARATOR))) != {self._width - 1}:
             return False
         index = self._id_index or 0
@@ -124,12 +135,16 @@ class RowRepair:
             return False
         above = record_above.split(SEPARATOR)
         filled = {index for index, cell in enumerate(cells) if cell.strip()}
-        is_sparse = 2 * len(filled) < self._width and filled.isdisjoint(self._personal_indexes)
-        return filled <= self._tag_indexes or (
-            is_sparse and all(above[index] and "@" not in cells[index] for index in filled)
-        )
+        if filled <= self._tag_indexes:
+            return True
+
+        # Otherwise, it has a few further values of columns that the row above fills, and names no person.
+        if len(filled) >= self._width / 2 or filled & self._personal_indexes:
+            return False
+        return all(above[index] and "@" not in cells[index] for index in filled)
 
     def _continue(self, result: Batch, line: int, cells: list[str]) -> None:
+        """Add the tags of a continuation row to the last row of `result`."""
         above = result.records[-1].split(SEPARATOR)
         indexes = [index for index in self._tag_indexes if cells[index].strip()]
         if any(len(above[index]) > MAX_LINE_LENGTH for index in indexes):
@@ -143,14 +158,18 @@ class RowRepair:
 
     def _get_id_shape(self, cells: list[str]) -> str:
         """Classify a row's ID coarsely, to tell it from a piece of text that only happens to be in that column."""
-        if self._id_index is None:
+        if self._id_index is None or self._id_index >= len(cells):
             return ""
-        text = cells[self._id_index].strip() if self._id_index < len(cells) else ""
+        text = cells[self._id_index].strip()
+        if not text:
+            return ""
         if "@" in text:
             return "address"
         if " " in text:
             return "words"
-        return "code" if any(map(str.isdigit, text)) else "word" if text else ""
+        if any(map(str.isdigit, text)):
+            return "code"
+        return "word"
 
     def _withdraw(self, result: Batch, width: int) -> None:
         """Reject the last row of `result`, which was accepted as a short row."""

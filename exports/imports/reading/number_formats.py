@@ -15,7 +15,7 @@ from openpyxl.utils.datetime import from_excel
 
 _DISPLAYED_DIGITS: Final = 15
 _TOKEN: Final = re.compile(r'"[^"]*"|[\\_*].|\[[^\]]*\]|General|.', re.DOTALL | re.IGNORECASE)
-_CONDITION: Final = re.compile(r"\[(<=|>=|<|>|=)(\d{1,20})\]")
+_CONDITION: Final = re.compile(r"\[(?P<operator><=|>=|<|>|=)(?P<limit>\d{1,20})\]")
 _COMPARISONS: Final[dict[str, Callable[[int, int], bool]]] = {
     "<=": operator.le,
     ">=": operator.ge,
@@ -54,6 +54,7 @@ def _is_date(code: str) -> bool:
 
 @lru_cache
 def _split_sections(code: str) -> list[list[str]]:
+    """Return the tokens of each of a format's alternatives, which semicolons separate."""
     sections: list[list[str]] = [[]]
     for token in _TOKEN.findall(code):
         if token == ";":  # noqa: S105 - not a password
@@ -64,9 +65,10 @@ def _split_sections(code: str) -> list[list[str]]:
 
 
 def _choose_section(number: int, code: str) -> list[str]:
+    """Return the first alternative whose conditions, such as `[<=99999]`, the number meets."""
     for section in _split_sections(code):
         conditions = filter(None, map(_CONDITION.fullmatch, section))
-        if all(_COMPARISONS[condition[1]](number, int(condition[2])) for condition in conditions):
+        if all(_COMPARISONS[condition["operator"]](number, int(condition["limit"])) for condition in conditions):
             return section
     return []
 
@@ -78,12 +80,19 @@ def _apply_mask(number: int, section: list[str]) -> str | None:
         return None
     parts = list(map(_read_literal, section))
     has_unit = any(map(str.isalpha, "".join(parts[places[-1] :])))
-    if has_unit or any(unicodedata.category(char) == "Sc" for char in "".join(parts)):
+    has_currency = "Sc" in map(unicodedata.category, "".join(parts))
+    if has_unit or has_currency:
         return None
+
+    # Fill the places from the right. The leftmost one takes all digits that remain.
     digits = str(number)
     for index in reversed(places):
-        taken = digits if index == places[0] else digits[-1:]
-        parts[index] = taken or ("0" if section[index] == "0" else "")
+        if not digits:
+            parts[index] = "0" if section[index] == "0" else ""
+        elif index == places[0]:
+            parts[index] = digits
+        else:
+            parts[index] = digits[-1]
         digits = digits[:-1]
     return "".join(parts).strip()
 
@@ -91,4 +100,6 @@ def _apply_mask(number: int, section: list[str]) -> str | None:
 def _read_literal(token: str) -> str:
     if token.startswith(("_", "*", "[")):  # padding, a color or a condition
         return ""
-    return token[1:] if token.startswith("\\") else token.strip('"')
+    if token.startswith("\\"):
+        return token[1:]
+    return token.strip('"')

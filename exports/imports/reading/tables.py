@@ -8,7 +8,7 @@ from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
-from itertools import chain, takewhile
+from itertools import chain
 from typing import IO, Final
 
 from exports.contacts.fields import ContactDataError
@@ -123,6 +123,7 @@ class _Sheet(Table):
             if isinstance(self.reader, WorkbookReader):
                 batch.records[:] = [record.replace(DECIMAL_POINT, point) for record in batch.records]
             yield batch
+
         self.notes += repair.list_notes()
         for line in self.reader.hidden_lines:
             log.skip(line, "the row is hidden")
@@ -131,16 +132,19 @@ class _Sheet(Table):
             self.notes.append(f"Hidden or filtered rows were not imported: {count:,}. To import them, unhide them.")
 
     def _drop_footer(self, id_index: int, log: RowLog) -> Iterator[Batch]:
+        """Yield the rows above the footer. The last rows are kept back until the end of the file is known."""
         last = Batch([], [])
         for batch in self.batches:
             last.extend(batch)
             body, last = last.split(-MAX_FOOTER_ROWS)
             yield body
-        body, footer = last.split(self._find_footer(list(zip(last.lines, last.list_rows(), strict=True)), id_index))
+
+        last_rows = list(zip(last.lines, last.list_rows(), strict=True))
+        body, footer = last.split(self._find_footer(last_rows, id_index))
         for line in footer.lines:
             log.skip(line, "below the last contact")
         if footer.lines:
-            self.reader.ends_mid_line = False
+            self.reader.ends_mid_line = False  # A footer shows that no contact was cut off.
         yield body
 
     def _find_footer(self, rows: Sequence[Row], id_index: int) -> int:
@@ -161,12 +165,14 @@ class _Sheet(Table):
             is_adjacent = start == index + 1
             if self._is_footer(cells, id_index):
                 is_keyword = bool(filled and _FOOTER_START.match(filled[0]))
-                has_keyword |= is_keyword
+                if is_keyword:
+                    has_keyword = True
                 is_included = is_adjacent or is_keyword
             elif len(filled) == 1 and len(self.header) > 1:
                 is_alone = len(cells) == 1 and not isinstance(self.reader, WorkbookReader)
                 is_ragged = is_alone and is_adjacent and start < len(rows)
-                is_included = is_ragged or (has_keyword and index > 0 and _is_separated(rows[index - 1], rows[index]))
+                follows_blank_line = index > 0 and _is_separated(rows[index - 1], rows[index])
+                is_included = is_ragged or (has_keyword and follows_blank_line)
             else:
                 break
             if is_included:
@@ -190,11 +196,16 @@ class _Sheet(Table):
 
     def _is_title(self, cells: list[str], id_index: int) -> bool:
         """Return whether a row's ID has words, like the name of a report, although the file's IDs have none."""
-        text = "".join(cells[id_index : id_index + 1]).strip()
-        ids = [row[id_index].strip() for row in self.first_rows if len(_get_filled(row[id_index:])) > 1]
+        if id_index >= len(cells):
+            return False
+        text = cells[id_index].strip()
+        data_rows = [row for row in self.first_rows if len(_get_filled(row[id_index:])) > 1]
+        ids = [row[id_index].strip() for row in data_rows]
         if not ids or not _WORD.search(text):
             return False
-        return all(map(str.isdecimal, ids)) if " " not in text else not any(" " in each for each in ids)
+        if " " in text:
+            return not any(" " in known_id for known_id in ids)
+        return all(map(str.isdecimal, ids))  # A single word stands out only among numbers.
 
 
 def _clear(marker: str, record: str) -> str:
@@ -203,16 +214,25 @@ def _clear(marker: str, record: str) -> str:
 
 def _may_identify(filled: Sequence[str]) -> bool:
     """Return whether a row could hold an email address, a phone number, or a name with a postal address."""
-    # The digits in a cell such as "Generated on 2027-01-31" are no phone number.
-    digits = (sum(map(str.isdigit, cell)) for cell in filled if not _FOOTER_START.match(cell))
-    has_phone = max(digits, default=0) >= MIN_PHONE_DIGITS
-    return has_phone or any("@" in cell for cell in filled) or len(filled) >= MAX_FOOTER_CELLS
+    for cell in filled:
+        if "@" in cell:
+            return True
+        # The digits in a cell such as "Generated on 2027-01-31" are no phone number.
+        if count_digits(cell) >= MIN_PHONE_DIGITS and not _FOOTER_START.match(cell):
+            return True
+    return len(filled) >= MAX_FOOTER_CELLS
+
+
+def count_digits(text: str) -> int:
+    return len(list(filter(str.isdigit, text)))
 
 
 def _is_separated(above: Row, below: Row) -> bool:
-    line, cells = above
-    last_line = line + sum(cell.count("\n") for cell in cells)
-    return below[0] > last_line + 1 or not _get_filled(cells)
+    """Return whether the row `below` follows a blank line or an empty row."""
+    first_line, cells = above
+    next_line, _ = below
+    last_line = first_line + "".join(cells).count("\n")  # A quoted cell can span lines.
+    return next_line > last_line + 1 or not _get_filled(cells)
 
 
 @contextmanager
@@ -240,6 +260,8 @@ def open_table(
             if reader.hidden_lines:
                 raise ContactDataError("All rows are hidden.")
             raise EmptyFileError("The file is empty.")
+
+        # A program wrote these, so the header comes first and every row is regular.
         if settings.is_json_lines or settings.is_query_result:
             header = _name_columns(first.records[0].split(SEPARATOR))
             _, body = first.split(1)
@@ -247,9 +269,12 @@ def open_table(
                 header, chain([body], batches), reader.get_percent, _make_sample(body, header), has_typed_numbers=True
             )
             return
-        index = _find_header(first.split(MAX_SAMPLE_ROWS)[0], settings)
+
+        top, _ = first.split(MAX_SAMPLE_ROWS)
+        index = _find_header(top, settings)
         header = _name_columns(first.records[index].split(SEPARATOR))
-        above, body = first.split(index)[0], first.split(index + 1)[1]
+        above, _ = first.split(index)
+        _, body = first.split(index + 1)
         if _is_data(header, _make_sample(body, header), settings):
             if not has_only_identifiers:
                 raise ContactDataError(
@@ -258,6 +283,7 @@ def open_table(
                 )
             header = _name_columns([""] * len(header))
             above, body = first.split(0)
+
         yield _Sheet(
             header,
             chain([body], batches),
@@ -268,7 +294,7 @@ def open_table(
             has_typed_numbers=isinstance(reader, WorkbookReader),
             reader=reader,
             lines_above=above.lines,
-            first_rows=body.split(MAX_SAMPLE_ROWS)[0].list_rows(),
+            first_rows=_list_first_rows(body),
             has_only_identifiers=has_only_identifiers,
         )
 
@@ -276,8 +302,11 @@ def open_table(
 def find_null_marker(sample: Iterable[Sequence[str]]) -> str | None:
     """Return the text that a database export seems to have written for its empty values, if there is one."""
     text = SEPARATOR.join(["", *map(SEPARATOR.join, sample), ""])
-    present = filter(text.__contains__, NULL_MARKERS)  # much faster than the search for a whole cell
-    return next((marker for marker in present if f"{SEPARATOR}{marker}{SEPARATOR}" in text), None)
+    for marker in NULL_MARKERS:
+        # The first search is much faster than that for a whole cell.
+        if marker in text and f"{SEPARATOR}{marker}{SEPARATOR}" in text:
+            return marker
+    return None
 
 
 def _find_header(first: Batch, settings: ImportSettings) -> int:
@@ -293,19 +322,21 @@ def _find_header(first: Batch, settings: ImportSettings) -> int:
         if settings.header_line not in first.lines:
             raise ContactDataError(f"Line {settings.header_line} is not among the file's first rows.")
         return first.lines.index(settings.header_line)
+
     filled = list(map(_get_filled, first.list_rows()))
     known = KNOWN_HEADERS | {simplify(header) for header in [*settings.columns, settings.id_column or "id"]}
     widths = Counter(len(cells) for cells in filled if cells)
+    # The width that accounts for the most cells, so that many short titles do not outvote a few data rows.
     usual_width = max(widths, key=lambda width: width * widths[width], default=0)
-    # A title can name its author's address, but a wide row with an address is data.
-    above_data = takewhile(lambda cells: len(cells) < max(usual_width, 3) or not _has_address(cells), filled)
-    recognized = (
-        index
-        for index, cells in enumerate(above_data)
-        if count_known_headers(cells, known) > 1 and not cells[0].isdigit() and not _has_address(cells)
-    )
-    wide = (index for index, cells in enumerate(filled) if len(cells) >= usual_width)
-    return next(chain(recognized, wide))
+
+    for index, cells in enumerate(filled):
+        if _has_email(cells):
+            # A title can name its author's address, but a wide row with an address is data.
+            if len(cells) >= max(usual_width, 3):
+                break
+        elif count_known_headers(cells, known) > 1 and not cells[0].isdigit():
+            return index
+    return next(index for index, cells in enumerate(filled) if len(cells) >= usual_width)
 
 
 def _is_data(header: Sequence[str], sample: Sequence[list[str]], settings: ImportSettings) -> bool:
@@ -313,22 +344,28 @@ def _is_data(header: Sequence[str], sample: Sequence[list[str]], settings: Impor
 
     Personal data must not be saved in the import history, which stores each file's header row.
     """
-    if _has_address(header):
+    if _has_email(header):
         return True
     if count_known_headers(header) or settings.header_line is not None:
         return False
-    # A cell is data (an ID, date or phone number) if it differs from a value below it only in its digits.
-    return any(map(_PHONE_NUMBER.fullmatch, header)) or any(
-        _DIGITS.search(name) and any(_DIGITS.split(row[index]) == _DIGITS.split(name) for row in sample)
-        for index, name in enumerate(header)
-    )
+
+    for index, name in enumerate(header):
+        if _PHONE_NUMBER.fullmatch(name):
+            return True
+        # A cell is data (an ID or a date) if it differs from a value below it only in its digits.
+        if _DIGITS.search(name):
+            shape = _DIGITS.split(name)
+            if any(_DIGITS.split(row[index]) == shape for row in sample):
+                return True
+    return False
 
 
-def _has_address(cells: Sequence[str]) -> bool:
+def _has_email(cells: Sequence[str]) -> bool:
     return any(normalize_email(cell[:MAX_HEADER_LENGTH]) for cell in cells if "@" in cell)
 
 
 def _name_columns(cells: Sequence[str]) -> list[str]:
+    """Return a unique name for each cell of a header, even for an empty or repeated one."""
     names: dict[str, None] = {}
     for number, cell in enumerate(cells, start=1):
         name = _make_printable(cell) or f"Column {number}"
@@ -342,15 +379,25 @@ def is_unnamed(header: str) -> bool:
     return re.fullmatch(r"Column \d+", header) is not None
 
 
+def _list_first_rows(batch: Batch) -> list[list[str]]:
+    first, _ = batch.split(MAX_SAMPLE_ROWS)
+    return first.list_rows()
+
+
 def _make_sample(body: Batch, header: Sequence[str]) -> list[list[str]]:
     padding = [""] * len(header)
-    rows = body.split(MAX_SAMPLE_ROWS)[0].list_rows()
-    return [list(map(_make_printable, (cells + padding)[: len(header)])) for cells in rows]
+    sample = []
+    for cells in _list_first_rows(body):
+        fitted = (cells + padding)[: len(header)]
+        sample.append(list(map(_make_printable, fitted)))
+    return sample
 
 
 def _make_printable(cell: str) -> str:
     text = unwrap(cell[:MAX_HEADER_LENGTH]).replace(DECIMAL_POINT, ".")
-    return (text if text.isprintable() else "".join(char if char.isprintable() else " " for char in text)).strip()
+    if not text.isprintable():
+        text = "".join(char if char.isprintable() else " " for char in text)
+    return text.strip()
 
 
 def _get_filled(cells: Sequence[str]) -> list[str]:

@@ -46,7 +46,7 @@ def read_sheet(file: IO[bytes], sheet: str | None) -> Iterator[Message]:
     limit_cpu(MAX_CPU_SECONDS)
     workbook = _Workbook(zipfile.ZipFile(file), file.seek(0, io.SEEK_END))
     name = workbook.choose_sheet(sheet)
-    if others := [each for each in workbook.sheets if each != name]:
+    if others := [other for other in workbook.sheets if other != name]:
         yield "note", f"The sheet {_quote([name])} was read. Not read: {_quote(others)}."
     yield from workbook.read_rows(name)
 
@@ -58,6 +58,7 @@ class _Workbook:
         self._members = {member.filename.lower(): member for member in archive.infolist()}
         if sum(member.file_size for member in archive.infolist()) > MAX_FILE_BYTES:
             raise ExportError(_TOO_LARGE)
+
         (path,) = self._find_parts("", "officeDocument").values()
         root = self._load(path)
         worksheets = self._find_parts(path, "worksheet")
@@ -69,19 +70,27 @@ class _Workbook:
                 self.sheets[sheet.attrib["name"]] = worksheets[relationship]
                 if sheet.get("state", "visible") == "visible":
                     self._visible.append(sheet.attrib["name"])
+
         self._epoch = MAC_EPOCH if _has_flag(root.find("{*}workbookPr"), "date1904") else WINDOWS_EPOCH
         self._is_uncalculated = _has_flag(root.find("{*}calcPr"), "fullCalcOnLoad")
-        self._strings = [text for part in self._find_parts(path, "sharedStrings").values() for text in self._list(part)]
+        self._strings: list[str] = []
+        for part in self._find_parts(path, "sharedStrings").values():
+            self._strings += self._read_strings(part)
         self._formats: dict[str | None, str] = {}
         for part in self._find_parts(path, "styles").values():
             self._formats = _read_formats(self._load(part))
 
     def choose_sheet(self, wanted: str | None) -> str:
-        names = [name for name in self.sheets if name.casefold() == wanted.casefold()] if wanted else self._visible
-        if not names:
-            missing = f"sheet {_quote([wanted])}" if wanted else "visible sheet"
-            raise ExportError(f"The workbook has no {missing}. Choose one of: {_quote(list(self.sheets))}.")
-        return names[0]
+        advice = f"Choose one of: {_quote(list(self.sheets))}."
+        if not wanted:
+            if not self._visible:
+                raise ExportError(f"The workbook has no visible sheet. {advice}")
+            return self._visible[0]
+
+        for name in self.sheets:
+            if name.casefold() == wanted.casefold():
+                return name
+        raise ExportError(f"The workbook has no sheet {_quote([wanted])}. {advice}")
 
     def read_rows(self, sheet: str) -> Iterator[Message]:
         member = self._members[self.sheets[sheet]]
@@ -92,9 +101,11 @@ class _Workbook:
                 if tag == "row":
                     line = int(element.get("r", line + 1))
                     if cells := self._read_row(element, line):
-                        is_hidden = _has_flag(element, "hidden") or element.get("ht") == "0"
-                        percent = 100 * file.tell() // member.file_size
-                        yield ("hidden", line) if is_hidden else ("row", line, cells, percent)
+                        if _has_flag(element, "hidden") or element.get("ht") == "0":
+                            yield "hidden", line
+                        else:
+                            percent = 100 * file.tell() // member.file_size
+                            yield "row", line, cells, percent
                         count += 1
                         if count % ROWS_PER_CPU_LIMIT == 0:
                             limit_cpu(MAX_CPU_SECONDS)
@@ -110,6 +121,7 @@ class _Workbook:
         cells: list[str | float] = []
         column = 0
         for cell in row:
+            # Empty cells are left out, so a cell usually has a reference such as "C7".
             letters = cell.get("r", "").rstrip("0123456789")
             column = column_index_from_string(letters) if letters else column + 1
             if (value := self._read_cell(cell)) != "":
@@ -117,6 +129,7 @@ class _Workbook:
                     raise ExportError(f"Line {line} has more than {MAX_COLUMNS:,} columns.")
                 cells += [""] * (column - len(cells))
                 cells[column - 1] = value
+
         length = sum(len(value) for value in cells if isinstance(value, str))
         if length > MAX_LINE_LENGTH:
             raise ExportError(f"Line {line} is longer than {MAX_LINE_LENGTH:,} characters.")
@@ -126,6 +139,7 @@ class _Workbook:
         return cells
 
     def _read_cell(self, cell: Element) -> str | float:
+        """Return the value of a `<c>` element, which has a type `t`, a style `s`, a value `v` and a formula `f`."""
         namespace = cell.tag.removesuffix("c")
         kind = cell.get("t", "n")
         if (inline := cell.find(f"{namespace}is")) is not None:
@@ -139,26 +153,29 @@ class _Workbook:
         if not stored:
             return ""
         match kind:
-            case "s":
+            case "s":  # shared string
                 return self._strings[int(stored)]
-            case "b":
+            case "b":  # boolean
                 return "true" if stored in _TRUE else "false"
-            case "n":
+            case "n":  # number
                 return display_number(stored, self._formats.get(cell.get("s", "0"), "General"), self._epoch)
-            case "d":
+            case "d":  # ISO date
                 return stored.removesuffix("Z").removesuffix("T00:00:00")
         return _unescape(stored)
 
     def _find_parts(self, source: str, kind: str) -> dict[str, str]:
         """Return the paths of the parts of one kind that `source` refers to, by relationship ID."""
         directory, name = posixpath.split(source)
-        paths = {
-            each.attrib["Id"]: posixpath.normpath(posixpath.join("/", directory, each.attrib["Target"]))[1:].lower()
-            for each in self._load(posixpath.join(directory, "_rels", f"{name}.rels"))
-            if each.attrib["Type"].endswith(f"/{kind}")
-        }
-        # A missing sheet must not make the next one the first. Other parts matter only if a cell needs them.
-        return {key: path for key, path in paths.items() if path in self._members or kind == "worksheet"}
+        paths = {}
+        for relationship in self._load(posixpath.join(directory, "_rels", f"{name}.rels")):
+            if not relationship.attrib["Type"].endswith(f"/{kind}"):
+                continue
+            target = posixpath.join("/", directory, relationship.attrib["Target"])
+            path = posixpath.normpath(target).removeprefix("/").lower()
+            # A missing sheet must not make the next one the first. Other parts matter only if a cell needs them.
+            if path in self._members or kind == "worksheet":
+                paths[relationship.attrib["Id"]] = path
+        return paths
 
     def _open(self, path: str) -> IO[bytes]:
         if self._members[path].file_size > MAX_LOADED_BYTES:
@@ -169,7 +186,7 @@ class _Workbook:
         with self._open(path) as file:
             return parse(file).getroot()  # noqa: S314 - memory and CPU time are limited
 
-    def _list(self, path: str) -> Iterator[str]:
+    def _read_strings(self, path: str) -> Iterator[str]:
         with self._open(path) as file:
             for _, element in iterparse(file):  # noqa: S314 - memory and CPU time are limited
                 if element.tag.endswith("}si"):
@@ -180,28 +197,42 @@ class _Workbook:
 def _read_formats(styles: Element) -> dict[str | None, str]:
     """Return the number format of each cell style, by the style's index."""
     codes = {str(number): code for number, code in (BUILTIN_FORMATS | _EAST_ASIAN_DATES).items()}
-    for each in styles.iterfind("{*}numFmts/{*}numFmt"):
-        codes[each.get("numFmtId", "")] = each.get("formatCode", "General")
-    cell_styles = enumerate(styles.iterfind("{*}cellXfs/{*}xf"))
-    return {str(index): codes.get(style.get("numFmtId", "0"), "General") for index, style in cell_styles}
+    for custom in styles.iterfind("{*}numFmts/{*}numFmt"):
+        codes[custom.get("numFmtId", "")] = custom.get("formatCode", "General")
+
+    formats: dict[str | None, str] = {}
+    for index, style in enumerate(styles.iterfind("{*}cellXfs/{*}xf")):
+        formats[str(index)] = codes.get(style.get("numFmtId", "0"), "General")
+    return formats
 
 
 def _read_text(item: Element) -> str:
     """Return a string with all its formatted runs, but without its phonetic hints."""
-    parts = (part for part in item if part.tag.endswith(("}t", "}r")))
-    return _unescape("".join(each.text or "" for part in parts for each in part.iter() if each.tag.endswith("}t")))
+    texts = []
+    for part in item:
+        if part.tag.endswith(("}t", "}r")):  # Plain text, or a formatted run.
+            texts += [node.text for node in part.iter() if node.tag.endswith("}t") and node.text]
+    return _unescape("".join(texts))
 
 
 def _unescape(text: str) -> str:
     """Decode escapes such as `_x000D_`, each of which is one UTF-16 code unit."""
-    return _ESCAPES.sub(
-        lambda run: bytes.fromhex(re.sub("[_x]", "", run[0])).decode("utf-16-be", "surrogatepass"), text
-    )
+    return _ESCAPES.sub(_decode_escapes, text)
+
+
+def _decode_escapes(escapes: re.Match[str]) -> str:
+    hex_digits = re.sub("[_x]", "", escapes.group())
+    return bytes.fromhex(hex_digits).decode("utf-16-be", "surrogatepass")
 
 
 def _list_hidden_columns(columns: Element) -> list[str]:
-    ranges = [(int(each.attrib["min"]), int(each.attrib["max"])) for each in columns if _has_flag(each, "hidden")]
-    return [":".join(map(get_column_letter, sorted({first, last}))) for first, last in ranges]
+    """Return the hidden columns as Excel names them, such as `B` or `D:F`."""
+    hidden = []
+    for group in columns:
+        if _has_flag(group, "hidden"):
+            ends = sorted({int(group.attrib["min"]), int(group.attrib["max"])})
+            hidden.append(":".join(map(get_column_letter, ends)))
+    return hidden
 
 
 def _has_flag(element: Element | None, name: str) -> bool:
@@ -210,4 +241,6 @@ def _has_flag(element: Element | None, name: str) -> bool:
 
 def _quote(names: list[str]) -> str:
     listed = ", ".join(f"“{name[:50]}”" for name in names[:_MAX_LISTED_NAMES])
-    return f"{listed}, …" if len(names) > _MAX_LISTED_NAMES else listed
+    if len(names) > _MAX_LISTED_NAMES:
+        listed += ", …"
+    return listed

@@ -84,6 +84,8 @@ def fetch(record: ContactImport, sync: Sync, file: IO[bytes], lease: ImportLease
 
 
 class _Fetcher:
+    """One try of a run to get its file. `harmless_outages` has the failed runs that this file makes up for."""
+
     def __init__(self, record: ContactImport, sync: Sync, seen: SeenFiles, file: IO[bytes], lease: ImportLease) -> None:
         self._record = record
         self._sync = sync
@@ -126,7 +128,10 @@ class _Fetcher:
             folder.set_deadline(MIN_QUIET_SECONDS + MAX_STEP_SECONDS)
             _wait_until_quiet(chosen, self._check_stop)
             digest = self._save(_stream(folder, chosen.name))
-            if chosen not in self._list_matching(folder) or chosen.size not in (None, self._file.tell()):
+
+            is_unchanged = chosen in self._list_matching(folder)
+            has_listed_size = chosen.size is None or chosen.size == self._file.tell()
+            if not (is_unchanged and has_listed_size):
                 raise SourceUnavailableError(f"{chosen.name} is still being written.")
         _note(self._record, self._lease, request_digest=digest)
 
@@ -167,14 +172,16 @@ class _Fetcher:
 
         chosen = pending[0]
         # A repaired file's data is no newer than that of the files behind it.
-        times = _list_times(pending)
+        as_of = None
+        if times := _list_times(pending):
+            as_of = min(*times, timezone.now())
         _note(
             record,
             self._lease,
             name=f"{self._sync.name}: {chosen.name}",
             file_name=chosen.name,
             file_version=get_version(chosen),
-            as_of=min(*times, timezone.now()) if times else None,
+            as_of=as_of,
             last_file_name=self._find_last_name(pending),
         )
         return chosen
@@ -211,6 +218,7 @@ class _Fetcher:
         return pending[-1].name
 
     def _find_harmless_outages(self, present: Mapping[str, str]) -> list[UUID]:
+        """Return the runs that could not reach the server, but have missed no data."""
         outages = _find_outages(self._sync).only("sync_id", "created_at")
         if self._sync.mode == ImportMode.FULL:
             return [outage.id for outage in outages]
@@ -244,6 +252,7 @@ class _Fetcher:
 
 
 def _note(record: ContactImport, lease: ImportLease, **values: Any) -> None:
+    """Save values on a running import, unless it has been cancelled or has lost its lease."""
     if not lease.owned.update(**values):
         raise ImportStoppedError
     record.refresh_from_db(fields=list(values))
@@ -277,7 +286,9 @@ def _dismiss(ids: Sequence[UUID]) -> None:
 
 def _wait_until_quiet(file: RemoteFile, check_stop: Callable[[], None]) -> None:
     """Give whoever may be writing a recent file the time to write more."""
-    age = (timezone.now() - file.modified_at).total_seconds() if file.modified_at else 0
+    age = 0.0
+    if file.modified_at:
+        age = (timezone.now() - file.modified_at).total_seconds()
     until = time.monotonic() + MIN_QUIET_SECONDS - max(age, 0)
     while (left := until - time.monotonic()) > 0:
         time.sleep(min(left, 1))

@@ -77,6 +77,7 @@ class SeenFiles:
         if self._sync.mode == ImportMode.MERGE or not unsettled:
             return unsettled
 
+        # Each file holds everything, so usually only the newest one matters.
         newest = files[-1]
         untried = self._list_untried(files)
         if newest not in unsettled:
@@ -137,8 +138,13 @@ class SeenFiles:
             return False
 
         versions = {run.file_name: run.file_version for run in before}
-        later = [run for run in self._runs if run.finished_at and run.finished_at >= since]
-        sightings = [(run.file_name, run.file_version) for run in later if run.is_settled]
+        sightings = []
+        for run in self._runs:
+            is_later = run.finished_at is not None and run.finished_at >= since
+            if run.is_settled and is_later:
+                sightings.append((run.file_name, run.file_version))
+
+        # A name that has had two versions may have had a third in between.
         for name, version in [*sightings, *present.items()]:
             first_version = versions.setdefault(name, version)
             if version != first_version and not is_dated(name):
@@ -162,9 +168,10 @@ class SeenFiles:
             return False
 
         # A sync that checks more often than files come has been told how long the next one can take.
-        imported_at = [run.as_of or run.finished_at for run in before if run.status == ImportStatus.COMPLETED]
-        if imported_at and (previous := imported_at[-1]):
-            return modified_at > previous + timedelta(hours=self._sync.stale_after_hours)
+        for run in reversed(before):
+            data_time = run.as_of or run.finished_at
+            if run.status == ImportStatus.COMPLETED and data_time:
+                return modified_at > data_time + timedelta(hours=self._sync.stale_after_hours)
         return True
 
     def _list_settled_before(self, time: datetime) -> list[Run]:

@@ -3,7 +3,7 @@
 The driver connects only to an address that passed the SSRF check, and users cannot set driver options.
 A truncated result raises an error, so it is never imported as if it were complete.
 
-This module runs in a child process; see `exports.imports.sources.sync`.
+This module runs in a child process; see `exports.imports.sources.database`.
 """
 
 import csv
@@ -39,6 +39,7 @@ FETCH_ROWS: Final = 2_000
 MAX_CPU_SECONDS: Final = 60
 """The maximum CPU time that a database sync may spend on each batch of `FETCH_ROWS` rows."""
 MAX_PART_LENGTH: Final = 256 * 1024
+MAX_MESSAGE_LENGTH: Final = 500
 
 _Batches = Generator[Sequence[Sequence[object]], None, None]
 
@@ -142,28 +143,46 @@ def _query_postgresql(sync: SyncRequest) -> _Batches:
         with connection.cursor("contacts") as cursor:
             cursor.execute(sync.query.encode())
             columns = cursor.description or []
-            arrays = {oid for (oid,) in connection.execute(_FIND_ARRAY_TYPES, [[each.type_code for each in columns]])}
-            for oid in arrays:
+            column_types = [column.type_code for column in columns]
+            array_types = {oid for (oid,) in connection.execute(_FIND_ARRAY_TYPES, [column_types])}
+            for oid in array_types:
                 cursor.adapters.register_loader(oid, array_loader)
-            yield [[each.name + ARRAY_SUFFIX if each.type_code in arrays else each.name for each in columns]]
+
+            header = []
+            for column in columns:
+                if column.type_code in array_types:
+                    header.append(column.name + ARRAY_SUFFIX)
+                else:
+                    header.append(column.name)
+            yield [header]
             while rows := cursor.fetchmany(FETCH_ROWS):
                 yield rows
 
 
 def _connect_postgresql(sync: SyncRequest) -> psycopg.Connection:
     with NamedTemporaryFile("w") as ca_file:
-        ca_file.write(sync.ca_certificate)
-        ca_file.flush()
-        trusted = ca_file.name if sync.ca_certificate else ssl.get_default_verify_paths().cafile or "system"
+        ssl_mode = "disable"
+        root_certificates = None
+        if sync.verifies_certificate:
+            ssl_mode = "verify-full"
+            root_certificates = ssl.get_default_verify_paths().cafile or "system"
+            if sync.ca_certificate:  # libpq reads certificates only from files.
+                ca_file.write(sync.ca_certificate)
+                ca_file.flush()
+                root_certificates = ca_file.name
+        elif sync.uses_tls:
+            ssl_mode = "require"
+
         return psycopg.connect(
+            # libpq connects to each address in turn, and checks the certificate against its name.
             host=",".join([sync.host] * len(sync.addresses)),
             hostaddr=",".join(sync.addresses),
             port=sync.port,
             dbname=sync.database,
             user=sync.username,
             password=sync.password,
-            sslmode="verify-full" if sync.verifies_certificate else "require" if sync.uses_tls else "disable",
-            sslrootcert=trusted if sync.verifies_certificate else None,
+            sslmode=ssl_mode,
+            sslrootcert=root_certificates,
             # Authenticate only by the given password, never by this machine's address, certificate or ticket.
             require_auth="scram-sha-256,md5,password",
             sslcertmode="disable",
@@ -219,7 +238,9 @@ def _drop_zero_date(text: str) -> str | None:
 def _format_value(value: object) -> str:
     if isinstance(value, list):
         return ARRAY_SEPARATOR.join(filter(None, map(_format_value, value)))
-    return _decode_binary(value) if isinstance(value, bytes) else to_text(value)
+    if isinstance(value, bytes):
+        return _decode_binary(value)
+    return to_text(value)
 
 
 def _decode_binary(value: bytes) -> str:
@@ -230,7 +251,9 @@ def _decode_binary(value: bytes) -> str:
     try:
         return unpadded.decode()
     except UnicodeDecodeError:
-        return value.hex() if len(value) == _UUID_BYTES else UNREADABLE  # text in an unknown encoding
+        if len(value) == _UUID_BYTES:
+            return value.hex()
+        return UNREADABLE  # text in an unknown encoding
 
 
 def _open_socket(addresses: Sequence[str], port: int) -> socket.socket:
@@ -249,14 +272,23 @@ def _make_tls_context(sync: SyncRequest) -> ssl.SSLContext:
 
 
 def _describe(error: Exception) -> str:
+    """Return the cause of a failed query, without any value that the server's message may quote."""
     message = str(error)
-    if isinstance(error, psycopg.Error) and (state := error.sqlstate):
-        if cause := _EXPLANATIONS.get(state) or _EXPLANATIONS.get(state[:2]):
-            return f"{cause} (SQLSTATE {state})."
-        is_shown = state.startswith(_SHOWN_SQLSTATE_CLASSES)
-        message = str(error.diag.message_primary) if is_shown else f"{_UNEXPLAINED} (SQLSTATE {state})."
+    if isinstance(error, psycopg.Error) and error.sqlstate:
+        state = error.sqlstate
+        state_class = state[:2]
+        for code in (state, state_class):
+            if code in _EXPLANATIONS:
+                return f"{_EXPLANATIONS[code]} (SQLSTATE {state})."
+        if state_class not in _SHOWN_SQLSTATE_CLASSES:
+            return f"{_UNEXPLAINED} (SQLSTATE {state})."
+        message = str(error.diag.message_primary)
     elif isinstance(error, pymysql.Error):
-        code = error.args[0]
-        cause = _EXPLANATIONS.get(code, _UNEXPLAINED)
-        message = str(error.args[-1]) if code in _SHOWN_MYSQL_ERRORS else f"{cause} (error {code})."
-    return " ".join(message.replace("\0", "").split())[:500]
+        number = error.args[0]
+        if number in _SHOWN_MYSQL_ERRORS:
+            message = str(error.args[-1])
+        else:
+            message = f"{_EXPLANATIONS.get(number, _UNEXPLAINED)} (error {number})."
+
+    one_line = " ".join(message.replace("\0", "").split())
+    return one_line[:MAX_MESSAGE_LENGTH]

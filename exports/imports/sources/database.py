@@ -46,16 +46,17 @@ def download(sync: Sync, file: IO[bytes], checkpoint: Progress) -> None:
 
 
 def _build_request(sync: Sync) -> dict[str, object]:
-    """Return the `SyncRequest` arguments for importing contacts from an external database.
-
-    The arguments include the IP addresses of the external server. To prevent SSRF, these addresses are
-    validated first.
-    """
+    """Return the fields of a `SyncRequest`. The host is resolved and checked here, to prevent SSRF."""
     settings = get_settings()
     password = decrypt(bytes(sync.ciphertext), settings.credential_keys).password
     addresses = resolve(sync.host, sync.port, settings.sync_networks, RESOLVE_TIMEOUT_SECONDS)
     return {
-        **{name: getattr(sync, name) for name in ("host", "port", "database", "username", "ca_certificate", "query")},
+        "host": sync.host,
+        "port": sync.port,
+        "database": sync.database,
+        "username": sync.username,
+        "ca_certificate": sync.ca_certificate,
+        "query": sync.query,
         "addresses": addresses,
         "password": password,
         "is_postgresql": sync.engine == DatabaseEngine.POSTGRESQL,
