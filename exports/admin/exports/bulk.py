@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass
+from datetime import datetime
 from functools import cached_property
 from typing import Any, ClassVar
 from uuid import UUID
@@ -319,6 +320,8 @@ class Result:
     tenant: str
     partner: str
     outcome: str | None
+    file_name: str | None
+    created_at: datetime
 
     @property
     def text(self) -> str:
@@ -335,7 +338,15 @@ def _list_results(request: HttpRequest, action: BulkAction, limit: int | None = 
     items = tenant_scope(request).narrow(action.items.all(), "job__tenant_id")
     is_done = Q(outcome__in=SUCCESSFUL_OUTCOMES, outcome__isnull=False)
     ordered = items.alias(is_done=is_done).order_by("is_done", "outcome", "id")
-    rows = ordered.values_list("job_id", "job__tenant__slug", "job__tenant__name", "job__destination__name", "outcome")
+    rows = ordered.values_list(
+        "job_id",
+        "job__tenant__slug",
+        "job__tenant__name",
+        "job__destination__name",
+        "outcome",
+        "job__expected_file_name",
+        "job__created_at",
+    )
     return [Result(*row) for row in rows[:limit]]
 
 

@@ -72,7 +72,8 @@ def test_bulk_reconciliation_completes_exports_confirmed_by_the_partner(
     ]
     details = ExportAttemptEvent.objects.filter(kind=EventKind.RECONCILED).values_list("detail", "observed_by")
     assert all(by == "user:rita" and "ticket 7; the outage of Monday" in str(detail) for detail, by in details)
-    assert "Recorded as delivered" in text_of(staff.get(path))
+    results = text_of(staff.get(path))
+    assert f"{listed.expected_file_name} {listed.destination.name} Recorded as delivered" in results
 
 
 def test_file_listed_with_zero_bytes_does_not_count_as_delivered(

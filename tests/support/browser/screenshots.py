@@ -16,11 +16,14 @@ from tests.support.browser.chromium import find_chromium
 from tests.support.demo import Demo, running_demo
 
 
-def save_window(page: Page, name: str, height: int = 800) -> None:
+def save_window(page: Page, name: str, height: int = 900) -> None:
     """Save the top of the window, with the sidebar."""
+    page.set_viewport_size({"width": 1440, "height": 900})
     page.wait_for_load_state("networkidle")
+    # Remove the version number below the time zone, because the pictures outlast a release.
+    page.get_by_text("Times in ").evaluate("footer => footer.lastChild.remove()")
     page.mouse.move(0, 0)
-    page.screenshot(path=PICTURES / f"{name}.png", clip={"x": 0, "y": 0, "width": 1280, "height": height})
+    page.screenshot(path=PICTURES / f"{name}.png", clip={"x": 0, "y": 0, "width": 1440, "height": height})
 
 
 def show_demo(demo: Demo, browser: Browser) -> None:
@@ -39,7 +42,7 @@ def show_demo(demo: Demo, browser: Browser) -> None:
     operator.locator(".notice", has_text="Too late to stop").first.wait_for()
     save_window(operator, "too-late", height=440)
 
-    operator.goto(demo.url)
+    operator = demo.sign_in(browser, "omar")
     guide_examples.submit(operator, "The worker dies while sending")
     operator.get_by_text("Worker lost").wait_for(timeout=60_000)
     operator.reload()  # Removes the demo's hint.
