@@ -25,6 +25,7 @@ from exports.actions.change_terms import (
 from exports.actions.repeats import RepeatError
 from exports.admin.base.formats import time_tag
 from exports.admin.base.forms import (
+    CHANGE,
     INCOMPLETE_FORM,
     ActionForm,
     DestinationField,
@@ -93,7 +94,7 @@ class TermsView(ExportAction):
     @cached_property
     def partners(self) -> QuerySet[Destination]:
         enabled = _find_partners(self.record)
-        if self.request.method == "POST":
+        if self.request.method == "POST" and CHANGE not in self.request.POST:
             return enabled  # A replay names the export's current partner.
         return enabled.exclude(id=self.record.destination_id)
 

@@ -13,6 +13,7 @@ from django.utils import timezone
 from config.dev.partner import PartnerAccount
 from exports.access import APPROVERS
 from exports.actions.repeats import REPEAT_CONFIRMED
+from exports.admin.base.forms import CHANGE
 from exports.admin.exports.action_page import export_url
 from exports.contacts.conditions import Condition, OneRowPer
 from exports.delivery.evidence import Acknowledged, Binding, PartnerStatement
@@ -29,6 +30,7 @@ from tests.support.console.pages import (
     REPLACEMENT_ANSWERS,
     fields_of,
     find_suggested,
+    get_choices,
     run_bulk_actions,
     sign_in_as,
     submit_form,
@@ -258,6 +260,8 @@ def test_changing_the_partner_checks_the_new_partner(operator: RoleClient, appro
     url = export_url(job.id, "terms")
     review = submit_form(operator, url, destination=other.id, reason="wrong partner")
     assert f"other people may be selected. {other.name} gets the contacts where City is Ulm." in text_of(review)
+    edited = operator.post(url, fields_of(review) | {CHANGE: "yes"})
+    assert get_choices(edited, "destination") == ["", str(other.id)]
     histories.queued(other)
 
     refused = operator.post(url, fields_of(review) | CONFIRMED)
