@@ -182,8 +182,8 @@ def decide_contract(
             is_repeated = (earlier.decision, earlier.decided_by) == (decision, decided_by)
             return ApprovalResult.RECORDED if is_repeated else ApprovalResult.ALREADY_DECIDED
 
+        # Its contract is set last, because that also sets `version.decision`, even if nothing is saved.
         record = ContractDecision(
-            contract=version,
             decision=decision,
             proposed_by=version.created_by,
             decided_by=decided_by,
@@ -191,16 +191,23 @@ def decide_contract(
             reason=reason,
         )
         if decision is not Approval.CONFIRMED:
+            record.contract = version
             record.save(force_insert=True)
             return ApprovalResult.RECORDED
         if record.is_self_approved and not allow_same_user:
             return ApprovalResult.SAME_USER
         return _approve(
-            record, versions, baseline, allow_untested=allow_untested, accepts_overwrite_risk=accepts_overwrite_risk
+            version,
+            record,
+            versions,
+            baseline,
+            allow_untested=allow_untested,
+            accepts_overwrite_risk=accepts_overwrite_risk,
         )
 
 
 def _approve(
+    version: DestinationContract,
     approval: ContractDecision,
     versions: Versions,
     baseline: BaselineChoice | None,
@@ -208,8 +215,7 @@ def _approve(
     allow_untested: bool,
     accepts_overwrite_risk: bool,
 ) -> ApprovalResult:
-    """Save `approval` and activate its version, unless a check refuses it. The caller holds the partner's lock."""
-    version = approval.contract
+    """Save `approval` and activate `version`, unless a check refuses it. The caller holds the partner's lock."""
     # A stored credential may go to another server only after this approval, so its test comes last.
     is_test_deferred = versions.redirects_credential(version.terms)
     if not (allow_untested or is_test_deferred or is_tested(version)):
@@ -230,6 +236,7 @@ def _approve(
     if is_risky:
         approval.reason += f"\n{OVERWRITE_RISK_ACCEPTED}"
 
+    approval.contract = version
     approval.baseline = baseline
     approval.save(force_insert=True)
     # Schedules first: a scheduled run also locks its schedule before the baseline.
