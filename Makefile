@@ -5,8 +5,9 @@
 .DEFAULT_GOAL := help
 
 PYTHON := .venv/bin/python
-# Each pytest process starts its own servers. Many tests wait for I/O, so four processes suit even two cores.
-PARALLEL := -n 4 --dist loadfile --no-loadscope-reorder
+# Each pytest process starts its own servers. The slow tests often wait, so four processes suit even two cores.
+PROCESSES := 4
+PARALLEL = -n $(PROCESSES) --dist loadfile --no-loadscope-reorder
 MARKERS := not soak and not mutants and not image
 export RUN_DIR ?= run-data
 export DEMO_DIR ?= demo-data
@@ -67,6 +68,7 @@ restore: .venv/.has-demo
 demo: .venv/.has-moto
 	@exec $(PYTHON) manage.py demo "$$DEMO_DIR" $(if $(filter-out 0,$(ONCE)),--once)
 
+test: PROCESSES := 3
 test: .venv/.has-test
 	@exec $(PYTHON) -m pytest $(or $(ARGS),$(PARALLEL))
 

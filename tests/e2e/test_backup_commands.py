@@ -31,7 +31,7 @@ from tests.support.gnupg import run_gnupg
 from tests.support.installation import TIMEOUT_SECONDS, manage, run_python
 from tests.support.worker import LocalWorker
 
-pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+pytestmark = [pytest.mark.exhaustive, pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=ALIASES)]
 
 TABLES = "SELECT tablename FROM pg_tables WHERE schemaname = 'public' AND tablename <> 'database_identity'"
 FUNCTIONS = """
@@ -153,7 +153,6 @@ def test_restore_brings_back_every_row_and_freezes(
     assert re.findall(r"^> ([\w-]+),", compare_servers(source, target, tmp_path), re.MULTILINE) == [str(lost.id)]
 
 
-@pytest.mark.exhaustive
 def test_interrupted_restore_leaves_the_database_empty(
     source: dict[str, str], target: dict[str, str], tmp_path: Path
 ) -> None:
@@ -170,7 +169,6 @@ def test_interrupted_restore_leaves_the_database_empty(
         assert restored.execute(TABLES).fetchall() == []
 
 
-@pytest.mark.exhaustive
 def test_backup_reports_what_makes_it_useless(source: dict[str, str], tmp_path: Path) -> None:
     archive = tmp_path / "backup.zip"
     failing = replace_program(tmp_path / "failing", "pg_dump", "exit 1")
@@ -181,7 +179,6 @@ def test_backup_reports_what_makes_it_useless(source: dict[str, str], tmp_path: 
     assert "never replaces a file" in fail(source, "backup", archive)
 
 
-@pytest.mark.exhaustive
 def test_setup_and_backup_do_not_rely_on_the_defaults_of_the_server(target: dict[str, str], tmp_path: Path) -> None:
     settings = target | {"BROKER_URL": "redis://127.0.0.1:1", "PUBLIC_URL": "http://localhost"}
 
@@ -192,7 +189,6 @@ def test_setup_and_backup_do_not_rely_on_the_defaults_of_the_server(target: dict
     assert "Wrote" in manage(settings, "backup", tmp_path)
 
 
-@pytest.mark.exhaustive
 def test_encrypted_backup_can_be_restored_only_with_the_private_key(
     source: dict[str, str], target: dict[str, str], tmp_path: Path
 ) -> None:
@@ -213,7 +209,6 @@ def test_encrypted_backup_can_be_restored_only_with_the_private_key(
         assert restored.execute("SELECT count(*) FROM export_jobs").fetchall() == [(2,)]
 
 
-@pytest.mark.exhaustive
 def test_daily_backup_replaces_the_oldest_one_only_if_it_succeeds(source: dict[str, str], tmp_path: Path) -> None:
     directory = tmp_path / "backups"
     directory.mkdir()
@@ -234,7 +229,6 @@ def test_daily_backup_replaces_the_oldest_one_only_if_it_succeeds(source: dict[s
     assert BackgroundJob.objects.get(name="backup").succeeded_at
 
 
-@pytest.mark.exhaustive
 def test_backups_of_a_lost_database_prevent_a_new_one_and_are_never_replaced(
     source: dict[str, str], target: dict[str, str], tmp_path: Path
 ) -> None:

@@ -351,6 +351,7 @@ def test_contacts_of_a_failure_are_chosen_again_only_once(
     assert find_suggested(operator.get(EXPORTS)) == {}
 
 
+@pytest.mark.exhaustive
 def test_dismissal_does_not_hide_a_later_dispute(
     operator: RoleClient, staff: RoleClient, approved_destination: Destination
 ) -> None:

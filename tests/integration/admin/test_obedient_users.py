@@ -21,7 +21,7 @@ def servers(stack: Stack, local_worker: LocalWorker, proxy: WireProxy, proxied_w
     return Servers(stack, local_worker, proxy, proxied_worker)
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "faults",
     [

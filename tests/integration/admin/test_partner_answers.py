@@ -205,6 +205,7 @@ def test_partner_that_reports_a_failed_file_gets_notices_without_a_correction(
     assert [notice["files"] for notice in collect_notices(recipient)] == [[job.expected_file_name]]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.usefixtures("check_invariants")
 def test_proof_against_a_used_correction_is_shown_and_can_be_dismissed(
     staff: RoleClient, operator: RoleClient, recipient: Recipient, local_worker: LocalWorker

@@ -337,6 +337,7 @@ def test_failed_export_is_a_repeat_while_the_partner_reports_its_file(
     assert submit_form(operator, START, **CONFIRMED).status_code == 302
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("page", ["start", "replace"])
 def test_late_acknowledgment_stops_a_stale_tab(page: str, approved_destination: Destination) -> None:
     job = histories.reconciled(approved_destination)

@@ -259,6 +259,7 @@ def test_contact_sync_fails_if_tls_is_stripped_from_the_connection(manager: Role
     assert "SSL was required" in detail or "SSL is required" in detail
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("server", [run_mariadb], ids=["mariadb"], indirect=True)
 def test_malicious_mysql_server_cannot_read_local_files(manager: RoleClient, crm: CrmDatabase, tmp_path: Path) -> None:
     (secret := tmp_path / "secret").write_text("top secret")

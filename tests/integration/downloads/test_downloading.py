@@ -309,7 +309,7 @@ def test_storing_that_a_rewind_interrupted_may_have_been_downloaded(shop: PrintS
     assert reload(job).status == Status.OUTCOME_UNKNOWN
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_downloaded", [False, True])
 def test_archiving_ends_downloads(shop: PrintShop, local_worker: LocalWorker, *, is_downloaded: bool) -> None:
     job = shop.store(local_worker)

@@ -123,6 +123,7 @@ def test_similar_contact_does_not_keep_an_objection_from_being_confirmed(crm: Cr
     assert list_states(crm.object(**LETTER)) == {"A": "Confirmed", "N": "Possible"}
 
 
+@pytest.mark.exhaustive
 def test_disclosure_list_is_not_empty_merely_because_nobody_is_confirmed(crm: Crm) -> None:
     crm.upload(f"A,{ANN}")
     crm.send()

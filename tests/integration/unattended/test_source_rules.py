@@ -290,7 +290,7 @@ def test_names_that_go_round_are_questioned_once(make_office: MakeOffice) -> Non
     assert (questioned, office.catch_up_and_send()) == ([3], PEOPLE[7:])
 
 
-@pytest.mark.representative
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("content", ["full", "changes"])
 def test_merge_of_one_contact_does_not_make_old_data_current(content: str, make_office: MakeOffice) -> None:
     office = make_office(content, "dated")
