@@ -338,6 +338,7 @@ class Linker:
         self._created: set[int] = set()  # ID hashes, because a revived tombstone has an old number
         self._revived: set[int] = set()  # contact numbers
         self._shared: set[int] = set()
+        self._emails_before: dict[int, set[Identifier]] = {}  # see Directory
         # What each erasure has learned from the records that were skipped, by their ID hashes.
         self._skipped: dict[UUID, dict[int, AbstractSet[Identifier]]] = defaultdict(dict)
 
@@ -359,6 +360,7 @@ class Linker:
 
         known = self._find_known(updated + created)
         known_hashes = {value for _, value in known}
+        self._note_email_changes(changes, known_hashes)
         candidates = {}
         for contact in created:
             if not known_hashes.isdisjoint(_list_hashes(contact)):
@@ -402,6 +404,7 @@ class Linker:
         self._learn_from_skipped(people)
 
         directory = StoredDirectory(self._tenant_id)
+        directory.emails_before = self._emails_before
         if self._revived:
             erasures = self._in_force.filter(id__in=request_ids, kind=RequestKind.ERASURE)
             for request_id in erasures.values_list("id", flat=True):
@@ -414,6 +417,15 @@ class Linker:
             for id_hash, identifiers in self._skipped.get(request_id, {}).items():
                 person.learn(id_hash, identifiers)
 
+    def _note_email_changes(self, changes: Sequence[tuple[Identifiers | None, Identifiers]], known: set[int]) -> None:
+        for before, after in changes:
+            if before is not None and not known.isdisjoint(after.email_hashes):
+                self._remember_emails(before)
+
+    def _remember_emails(self, before: Identifiers) -> None:
+        """Keep a contact's earlier email addresses, because only a new one overturns "Someone else" (rule 6)."""
+        self._emails_before.setdefault(before.id_hash, _tag(IdentifierKind.EMAIL, before.email_hashes))
+
     def _note_revivals(self, id_hashes: list[int]) -> None:
         """Note the identifiers of the deleted contacts whose IDs return. A match through one of them may end."""
         if not id_hashes:
@@ -422,7 +434,10 @@ class Linker:
         tombstones = []
         for number, _former_emails, _first_revision, _is_live, *hashes in rows:
             self._revived.add(number)
-            tombstones.append(Identifiers(*hashes))
+            tombstone = Identifiers(*hashes)
+            tombstones.append(tombstone)
+            if tombstone.id_hash in self._created:
+                self._remember_emails(tombstone)
         self.note_deletions(tombstones)
 
     def _is_new(self, record: Record) -> bool:

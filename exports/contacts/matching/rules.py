@@ -98,6 +98,13 @@ class Directory:
     """The numbers of the contacts that each lookup has found."""
     shared: set[int] = field(default_factory=set)
     """The email addresses and phone numbers that too many people hold. See MIN_SHARING_NAMES."""
+    emails_before: dict[int, set[Identifier]] = field(default_factory=dict)
+    """The email addresses that changed contacts had before the current transaction, by ID hash."""
+
+    def get_gained_emails(self, record: Record) -> set[Identifier]:
+        if record.id_hash not in self.emails_before:
+            return set()
+        return record.get(IdentifierKind.EMAIL) - self.emails_before[record.id_hash]
 
     def get_records(self, numbers: Iterable[int]) -> list[Record]:
         return [self.records[number] for number in numbers]
@@ -509,11 +516,15 @@ class Person:
         )
 
     def _reopen_rejections(self, directory: Directory, known: AbstractSet[Identifier]) -> None:
-        """Judge a rejected contact again once it takes the person's name, as after a merge or a corrected import."""
+        """Judge a rejected contact again once it takes the person's name or email address, as after a merge."""
         for number, link in self.links.items():
             if link.state is LinkState.REJECTED:
-                names = directory.records[number].get(IdentifierKind.NAME)
-                if (IdentifierKind.NAME, link.rejected_name) not in names and names & known:
+                record = directory.records[number]
+                gained = directory.get_gained_emails(record)
+                names = record.get(IdentifierKind.NAME)
+                if (IdentifierKind.NAME, link.rejected_name) not in names:
+                    gained |= names
+                if gained & known:
                     self.links[number] = link._replace(state=LinkState.FORMER, rejected_name=None)
 
     def _list_candidates(self, directory: Directory) -> list[Record]:

@@ -307,6 +307,29 @@ def test_objector_is_left_out_when_merged_into_a_rejected_contact(crm: Crm) -> N
 
 
 @pytest.mark.exhaustive
+@pytest.mark.parametrize("was_deleted", [False, True])
+def test_rejected_contact_that_gains_the_objectors_email_address_is_left_out(crm: Crm, *, was_deleted: bool) -> None:
+    pat = f"A,{PAT},pat@example.org"
+    crm.upload(pat, "S,Sam,Lee,p@example.org")
+    request = crm.object(external_id="A")
+    crm.decide(request, "S", is_same_person=False)
+    if was_deleted:
+        crm.upload(pat)
+    crm.upload(pat, "S,Sam,Lee,p@example.org,sam@example.org")
+    assert crm.send() == {"S"}
+
+    if was_deleted:
+        crm.upload(pat)
+    crm.upload(pat, "S,Sam,Lee,p@example.org,pat@example.org")
+    assert crm.send() == set()
+    assert {match["state"] for match in crm.read(request)["matches"]} == {"Confirmed", "Possible"}
+
+    crm.decide(request, "S", is_same_person=False)
+    crm.upload(pat, "S,Sam,Lee,p@example.org,pat@example.org,+49301234567")
+    assert crm.send() == {"S"}
+
+
+@pytest.mark.exhaustive
 def test_placeholder_does_not_make_the_earlier_holder_of_an_id_the_same_person(crm: Crm) -> None:
     others = [f"P{number},Person,{number},noemail@example.com" for number in range(10)]
     crm.upload("A,Sam,Roe,noemail@example.com,sam@example.org", *others)

@@ -26,6 +26,7 @@ class Request:
         promised: The IDs of the person's records that invariant I15 covers.
         settled: The IDs of the person's records that the client or the privacy officer has had a chance to confirm.
         rejected: The IDs and names of the records that the officer said are someone else's.
+        reopened: Those of `rejected` that have since gained an email address which may be the person's.
     """
 
     person: Person
@@ -37,6 +38,7 @@ class Request:
     traced: set[Record] = field(default_factory=set, repr=False)
     settled: set[str] = field(default_factory=set)
     rejected: set[tuple[str, Name | None]] = field(default_factory=set)
+    reopened: set[tuple[str, Name | None]] = field(default_factory=set)
     is_escalated: bool = False
 
     def escalate(self) -> "Request":
@@ -77,17 +79,28 @@ class Request:
         is_near_one = any(is_near(record, each) for each in self.traced)
         return record.id in self.promised or self._has_email(record) or is_near_one
 
+    def reconsider(self, before: Record, after: Record, history: Collection[Record]) -> None:
+        """Note that a rejected record may be judged again, if it has gained a suspect's email address."""
+        key = (after.id, after.name)
+        gained = after.emails - before.emails
+        if key in self.rejected and any(gained & suspect.emails for suspect in self._list_suspects(history)):
+            self.reopened.add(key)
+
+    def _is_released(self, record: Record) -> bool:
+        key = (record.id, record.name)
+        return key in self.rejected and key not in self.reopened
+
     def may_link(self, stranger: Record, history: Collection[Record]) -> bool:
         """Return whether a careful reader of all past versions could take a stranger's record for the person.
 
         Sharing a home, a landline, a name or a placeholder is not enough, and neither is a similar name.
         """
-        is_rejected = (stranger.id, stranger.name) in self.rejected
+        is_rejected = self._is_released(stranger)
         return not is_rejected and any(stranger.person is each.person for each in self._list_suspects(history))
 
     def may_leave_out(self, stranger: Record, history: Collection[Record]) -> bool:
         """Return whether a stranger's record has a suspect's ID or email address, or looks like a suspect."""
-        return (stranger.id, stranger.name) not in self.rejected and any(
+        return not self._is_released(stranger) and any(
             stranger.person is each.person
             or stranger.id == each.id
             or stranger.emails & each.emails
@@ -100,9 +113,7 @@ class Request:
         suspects = {self.person}
         while True:
             known = [each for each in (*history, self.letter) if each and each.person in suspects]
-            others = [
-                each for each in history if each.person not in suspects and (each.id, each.name) not in self.rejected
-            ]
+            others = [each for each in history if each.person not in suspects and not self._is_released(each)]
             if not (found := {each.person for each in others if self._resembles(each, known)}):
                 return known
             suspects |= found

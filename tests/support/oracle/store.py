@@ -60,6 +60,9 @@ class Store:
         stored = self.product.list_stored()
         skipped = [each for each in offered if each.id not in stored]
         self.history += [each for each in offered if each not in self.history]
+        for request in self.requests:
+            for record in offered:
+                request.reconsider(self.latest.get(record.id, record), record, self.history)
         self.latest |= {each.id: each for each in offered if each.id in stored}
         self.live = {key: self.latest[key] for key in stored}
         added = self.live.keys() - before.keys()
@@ -188,6 +191,7 @@ class Store:
             request.settled.add(contact_id)
         else:
             request.rejected.add((contact_id, self.latest[contact_id].name))
+            request.reopened.discard((contact_id, self.latest[contact_id].name))
         return is_same_person
 
     def _see_effect(self, request: Request, new_ids: set[str]) -> None:
