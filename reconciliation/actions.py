@@ -21,7 +21,7 @@ from exports.database.lost_response import write_or_reread
 from exports.delivery.evidence import AccessRevoked, Document, PartnerStatement, encode
 from exports.delivery.proof_rules import Conclusion, Evaluator, Verdict, evaluate
 from exports.models import ExportAttemptEvent, ExportJob, Tenant
-from exports.queries.delivery_case import load_case
+from exports.queries.delivery_case import load_case_for_user
 from exports.states import UNDELIVERED, EventKind, FailureReason, Status, WriteResult
 from exports.support.failpoints import failpoint
 from reconciliation.conf import ALIAS
@@ -192,7 +192,7 @@ def evaluate_for_user(job: ExportJob) -> Verdict | None:
     Return None if the current attempt has no recorded file, or if the attempt's contract is missing or
     cannot be parsed.
     """
-    case = load_case(job)
+    case = load_case_for_user(job)
     return evaluate(case, Evaluator.USER) if case else None
 
 

@@ -14,9 +14,9 @@ from exports.actions.bulk_action import BUSY
 from exports.delivery.evidence import Document, PartnerStatement
 from exports.delivery.facts import Case
 from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
-from exports.delivery.statements import describe_differences, find_differences
+from exports.delivery.statements import describe_differences, find_current_statement, find_differences
 from exports.models import BulkAction, BulkActionItem, ExportJob
-from exports.queries.delivery_case import load_cases, load_evidence
+from exports.queries.delivery_case import add_lookalikes, load_cases, load_evidence
 from exports.states import EventKind, FailureReason, Status
 from reconciliation.actions import Decision, DecisionResult, append_record, find_event, reconcile_outcome
 from reconciliation.partner_list import ListedFile
@@ -31,6 +31,7 @@ class Group(StrEnum):
 
     Attributes:
         DISPUTED: The file is on the list, but the export is recorded as failed. Only a correction changes that.
+        DIFFERENT: The listed file has another size or hash. The answer is saved, and the status stays.
         NAMED: The file's name is on the list, but the list does not prove that the partner received the
             correct content.
         MISSING: The file's name is not on the list, and the evidence proves neither outcome.
@@ -39,6 +40,7 @@ class Group(StrEnum):
     """
 
     DISPUTED = "disputed"
+    DIFFERENT = "different"
     DELIVERED = "delivered"
     NOT_DELIVERED = "not_delivered"
     NAMED = "named"
@@ -65,6 +67,7 @@ Exports in the `NAMED` and `MISSING` groups lack proof, so the user must confirm
 # Results of items that were not reconciled. The result of a reconciled item is its new status.
 SKIPPED = "Skipped"
 ANSWER_SAVED = "AnswerSaved"
+DIFFERENCE_SAVED = "DifferenceSaved"
 CHANGED = "ChangedMeanwhile"
 
 
@@ -126,8 +129,10 @@ def _propose(
 ) -> Proposal:
     statements = []
     if case is not None:
+        if find_current_statement(case.evidence):  # Unlike a list, a saved answer may lack the file's name.
+            case = add_lookalikes(job, case)
         sent = case.files[0]
-        statements = [_make_statement(file, action, reference) for file in listed.get(sent.name, ())]
+        statements = [_make_statement(sent.name, file, action, reference) for file in listed.get(sent.name, ())]
         matching = [statement for statement in statements if not find_differences(statement, sent)]
         if case.namesakes and matching:  # a reused name is listed once for each delivery
             statements = matching
@@ -152,9 +157,15 @@ def _propose(
     }
 
 
+def _group_difference(case: Case) -> Group:
+    if case.namesakes or case.original:  # The listed file may be another export's, so it is no answer about this one.
+        return Group.UNCLEAR
+    return Group.DIFFERENT
+
+
 def _classify_failure(case: Case, statement: PartnerStatement) -> tuple[Group, str]:
     if difference := describe_differences(statement, case.files[0]):
-        return Group.UNCLEAR, f"It is recorded as failed, but a file of its name is listed. {difference}"
+        return _group_difference(case), f"It is recorded as failed, but a file of its name is listed. {difference}"
     is_identified = evaluate(case.with_evidence(statement), Evaluator.USER).conclusion is Conclusion.COMPLETED
     if (case.namesakes or case.original) and not is_identified:
         return Group.UNCLEAR, "It is recorded as failed. The listed file may be another export's, of the same name."
@@ -169,7 +180,7 @@ def _classify(case: Case, statement: PartnerStatement | None) -> tuple[Group, st
             return group, verdict.reason
         return Group.MISSING, "This file is not in the partner's list."
     if difference := describe_differences(statement, case.files[0]):
-        return Group.UNCLEAR, difference
+        return _group_difference(case), difference
     verdict = evaluate(case.with_evidence(statement), Evaluator.USER)
     if verdict.conclusion is Conclusion.COMPLETED:
         return Group.DELIVERED, verdict.reason
@@ -183,12 +194,15 @@ def _classify(case: Case, statement: PartnerStatement | None) -> tuple[Group, st
     return Group.UNCLEAR, verdict_with_hash.reason
 
 
-def _make_statement(file: ListedFile, action: BulkAction, reference: str, *, received: bool = True) -> PartnerStatement:
+def _make_statement(
+    name: str | None, file: ListedFile, action: BulkAction, reference: str, *, received: bool = True
+) -> PartnerStatement:
     return PartnerStatement(
         received=received,
         reference=reference,
         observed_by=action.requested_by,
         observed_at=action.created_at,
+        name=name,
         size=file.size,
         sha256=file.sha256,
     )
@@ -210,13 +224,15 @@ def reconcile_item(item: BulkActionItem) -> str:
     job = item.job
     group = Group(proposal["group"])
     attempt_id = UUID(proposal["attempt_id"])
-    record = _make_record(group, action, proposal)
+    record = _make_record(job, group, action, proposal)
     evidence = load_evidence(job)
     is_recorded = record in evidence
     if group is Group.DISPUTED:
         if not is_recorded:
             append_record(job.id, attempt_id, record)
         return ANSWER_SAVED
+    if group is Group.DIFFERENT and is_recorded:
+        return DIFFERENCE_SAVED
     if job.status != Status.OUTCOME_UNKNOWN and is_recorded:  # An earlier run crashed before saving its result.
         event = find_event(job, EventKind.RECONCILED)
         return str(job.status) if event and event.observed_by == action.requested_by else CHANGED
@@ -227,7 +243,15 @@ def reconcile_item(item: BulkActionItem) -> str:
         return CHANGED
     if not is_recorded and not append_record(job.id, attempt_id, record):
         return CHANGED
-    status = STATUS_BY_GROUP[group]
+    if group is Group.DIFFERENT:
+        return DIFFERENCE_SAVED
+    return _record_outcome(item, STATUS_BY_GROUP[group], attempt_id)
+
+
+def _record_outcome(item: BulkActionItem, status: Status, attempt_id: UUID) -> str:
+    proposal: Proposal = item.proposal
+    action = item.action
+    job = item.job
     decision = Decision(
         tenant_id=job.tenant_id,
         job_id=job.id,
@@ -248,7 +272,7 @@ def reconcile_item(item: BulkActionItem) -> str:
     return CHANGED
 
 
-def _make_record(group: Group, action: BulkAction, proposal: Proposal) -> PartnerStatement | Document:
+def _make_record(job: ExportJob, group: Group, action: BulkAction, proposal: Proposal) -> PartnerStatement | Document:
     """Build the delivery evidence for one export in a bulk reconciliation.
 
     The evidence is normally a `PartnerStatement`, based on the partner's list of received files.
@@ -258,7 +282,7 @@ def _make_record(group: Group, action: BulkAction, proposal: Proposal) -> Partne
     """
     file = ListedFile(proposal["size"], proposal["sha256"])
     if group in {Group.NAMED, Group.DISPUTED} or file != ListedFile():
-        return _make_statement(file, action, proposal["reference"])
+        return _make_statement(job.expected_file_name, file, action, proposal["reference"])
     if group is Group.MISSING:
-        return _make_statement(file, action, proposal["reference"], received=False)
+        return _make_statement(None, file, action, proposal["reference"], received=False)
     return Document(reference=proposal["reference"], observed_by=action.requested_by, observed_at=action.created_at)

@@ -14,6 +14,7 @@ from exports.admin.base.formats import moment_tag, render_component
 from exports.admin.base.views import Notice
 from exports.choices import HoldCause
 from exports.contracts.versions import read_contract
+from exports.delivery.statements import describe_differences, find_current_statement
 from exports.models import (
     AttemptProgress,
     CancellationRequest,
@@ -25,6 +26,7 @@ from exports.models import (
     RewindScan,
 )
 from exports.operations import health
+from exports.queries.delivery_case import read_expected_file
 from exports.queries.evidence_text import (
     describe_contradiction,
     describe_proof,
@@ -113,9 +115,10 @@ def describe_status(history: History, held: ActiveHold | None = None) -> StatusT
         case Status.REJECTED:
             reasons = " ".join(map(str, history.rejections[-1].reasons)) if history.rejections else ""
             return StatusText(badge, "Rejected:", f"{reasons} Nothing was sent.", reasons)
-        case Status.FAILED | Status.OUTCOME_UNKNOWN:
-            headline = "Failed." if status is Status.FAILED else "We don't know whether it arrived."
-            text = StatusText(badge, headline, failure_detail(history.job, history), summarize_failure(history))
+        case Status.OUTCOME_UNKNOWN:
+            return _add_contradiction(_describe_unknown(history), history)
+        case Status.FAILED:
+            text = StatusText(badge, "Failed.", failure_detail(history.job, history), summarize_failure(history))
             return _add_contradiction(text, history)
     assert_never(status)
 
@@ -149,6 +152,17 @@ def _describe_lost_delivery(history: History) -> str:
     if any(rewind.detected_at >= job.created_at for rewind in rewinds):
         return "It may have been sent in the period that a database rewind lost."
     return ""
+
+
+def _describe_unknown(history: History) -> StatusText:
+    badge = BADGES[Status.OUTCOME_UNKNOWN]
+    headline = "We don't know whether it arrived."
+    sent = read_expected_file(history.job)
+    answer = find_current_statement([history.evidence[event.id] for event in history.late_events])
+    if sent and answer and (difference := describe_differences(answer, sent)):
+        summary = "The partner describes another file than the one that we sent"
+        return StatusText(badge, headline, f"{summary}. {difference}", summary)
+    return StatusText(badge, headline, failure_detail(history.job, history), summarize_failure(history))
 
 
 def _describe_delivering(history: History, held: ActiveHold | None) -> StatusText:

@@ -74,6 +74,8 @@ class Case:
 
     If the contract does not reuse file names, only a replacement for this export can send such a file.
     """
+    lookalikes: tuple[ExpectedFile, ...] = ()
+    """The partner's files of the same size under other names. Loaded only where a user decides the outcome."""
     earlier_files: tuple[ExpectedFile, ...] = ()
     """For a replacement that is about to be sent, the files that may have been published under its delivery key."""
     stale_responses: frozenset[str] = frozenset()

@@ -366,13 +366,15 @@ def _identifies(case: Case, statement: PartnerStatement) -> bool:
     """Return whether a `PartnerStatement` clearly identifies this attempt's file.
 
     The size or hash reported by the partner must match this file and no other file that was sent under
-    the same name.
+    the same name. If the partner gave no name, it must match no other file at all.
     """
     if find_differences(statement, case.files[0]):
         return False
     described = StatResult(found=Found.PRESENT, size=statement.size, sha256=statement.sha256)
     size_identifies = case.terms.size_identifies
     others = [file for file in (case.original, *case.namesakes) if file is not None]
+    if statement.name is None:
+        others.extend(case.lookalikes)
     matches_ours = is_same_file(described, case.files[0], size_identifies=size_identifies)
     matches_another = any(is_same_file(described, other, size_identifies=size_identifies) for other in others)
     return matches_ours and not matches_another

@@ -71,6 +71,22 @@ def load_cases(jobs: Sequence[ExportJob]) -> dict[UUID, Case | None]:
     return cases
 
 
+def load_case_for_user(job: ExportJob) -> Case | None:
+    """Return the result of `load_case()`, with what is needed to judge a partner's answer."""
+    case = load_case(job)
+    if case is None:
+        return None
+    return add_lookalikes(job, case)
+
+
+def add_lookalikes(job: ExportJob, case: Case) -> Case:
+    """Add the other files that an answer without a file name could describe. This reads all the partner's exports."""
+    sent = case.files[0]
+    same_size = ExportJob.objects.filter(destination_id=job.destination_id, expected_file_bytes=sent.size)
+    others = same_size.exclude(expected_file_name=sent.name).distinct("expected_file_sha256")
+    return replace(case, lookalikes=_read_expected_files(others))
+
+
 def _load_replacement_files(jobs: Sequence[ExportJob]) -> dict[UUID | None, ExpectedFile]:
     """Map each export ID in `jobs` to the file of the export that replaced it.
 

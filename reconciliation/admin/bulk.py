@@ -24,6 +24,7 @@ from exports.states import Status
 from reconciliation.bulk_reconciliation import (
     ANSWER_SAVED,
     CHANGED,
+    DIFFERENCE_SAVED,
     PROVED,
     SKIPPED,
     Group,
@@ -41,6 +42,7 @@ MAX_EXAMPLES = 25
 """The maximum number of exports that the preview shows for each proposed outcome."""
 GROUPS = {
     Group.DISPUTED: "Listed by the partner, but recorded as failed",
+    Group.DIFFERENT: "The listed file differs, so only the answer is saved",
     Group.DELIVERED: "Proved delivered",
     Group.NOT_DELIVERED: "Proved not delivered",
     Group.NAMED: "Listed by the partner, without proof of the content",
@@ -144,7 +146,7 @@ class DecisionForm(ActionForm):
         Exports with a proven outcome are always included. Other categories are included only if the user
         selected them.
         """
-        groups = [*PROVED, Group.DISPUTED]
+        groups = [*PROVED, Group.DISPUTED, Group.DIFFERENT]
         for group in (Group.NAMED, Group.MISSING):
             if self.cleaned_data.get(group):
                 groups.append(group)
@@ -228,7 +230,8 @@ def register_bulk_action() -> None:
             Status.COMPLETED: "Recorded as delivered",
             Status.FAILED: "Recorded as not delivered",
             ANSWER_SAVED: "Recorded as failed, but the partner has it. Correct it under Needs attention",
-            SKIPPED: "Skipped",
+            DIFFERENCE_SAVED: "The partner's file differs. The answer is saved. Review it individually",
+            SKIPPED: "Skipped. No answer was saved",
             CHANGED: "Skipped because it has changed meanwhile. Review it individually",
         }
     )

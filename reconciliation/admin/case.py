@@ -19,7 +19,7 @@ from exports.delivery.facts import Case, ExpectedFile
 from exports.delivery.proof_rules import UNPROVEN, Conclusion, Evaluator, Verdict, evaluate
 from exports.delivery.statements import Difference, disputes_delivery, find_current_statement, find_differences
 from exports.models import ExportAttemptEvent, ExportJob
-from exports.queries.delivery_case import load_case, load_evidence, read_expected_file
+from exports.queries.delivery_case import load_case_for_user, load_evidence, read_expected_file
 from exports.queries.evidence_text import EvidenceSide, classify_evidence, describe_evidence, format_actor
 from exports.queries.history import History, load_history
 from exports.states import Status
@@ -161,7 +161,7 @@ def load_attempt_case(job_id: UUID) -> AttemptCase:
     job = ExportJob.objects.select_related("destination").get(id=job_id)
     # Read first: a decision is refused if there is more evidence than this, so the page never shows less.
     evidence = load_evidence(job)
-    return AttemptCase(load_history(job), evidence, load_case(job))
+    return AttemptCase(load_history(job), evidence, load_case_for_user(job))
 
 
 def describe_needed_proof(case: Case | None) -> str:
@@ -169,15 +169,26 @@ def describe_needed_proof(case: Case | None) -> str:
     if case is None:
         return ""
     if _would_prove(case, size=case.files[0].size):
-        return "To prove delivery, the partner must confirm the file's size or SHA-256."
-    if _would_prove(case, sha256=case.files[0].sha256):
-        return "To prove delivery, the partner must confirm the file's SHA-256. Its size alone is not enough."
-    return ""
+        needed = "To prove delivery, the partner must confirm the file's size or SHA-256."
+    elif _would_prove(case, sha256=case.files[0].sha256):
+        needed = "To prove delivery, the partner must confirm the file's SHA-256. Its size alone is not enough."
+    else:
+        return ""
+
+    if case.lookalikes:
+        needed += " They must also confirm the file's name, because another export had the same size or content."
+    return needed
 
 
 def _would_prove(case: Case, *, size: int | None = None, sha256: str | None = None) -> bool:
     statement = PartnerStatement(
-        received=True, size=size, sha256=sha256, reference="", observed_by="", observed_at=timezone.now()
+        received=True,
+        name=case.files[0].name,
+        size=size,
+        sha256=sha256,
+        reference="",
+        observed_by="",
+        observed_at=timezone.now(),
     )
     return evaluate(case.with_evidence(statement), Evaluator.USER).conclusion is Conclusion.COMPLETED
 

@@ -39,12 +39,13 @@ SAFE_ANSWERS = Answers(
 
 
 def build_partner_statement(job: ExportJob) -> PartnerStatement:
-    """Return a `PartnerStatement` confirming that the export's file arrived, with the correct size and hash."""
+    """Return a `PartnerStatement` confirming that the export's file arrived, with the correct name, size and hash."""
     return PartnerStatement(
         received=True,
         reference="mail of 3 May",
         observed_by=CORRECTOR,
         observed_at=job.created_at,
+        name=job.expected_file_name,
         size=job.expected_file_bytes,
         sha256=get_file_hash(job),
     )

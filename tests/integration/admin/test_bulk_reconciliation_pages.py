@@ -59,13 +59,13 @@ def test_bulk_reconciliation_completes_exports_confirmed_by_the_partner(
     assert "Proved delivered · 1 export" in shown
     assert "Listed by the partner, without proof of the content · 1 export" in shown
     assert "Not listed by the partner · 1 export" in shown
-    assert "Inconclusive, left unchanged · 1 export" in shown
+    assert "The listed file differs, so only the answer is saved · 1 export" in shown
     assert "The partner's file has 9,999,999 bytes" in shown
     assert ExportAttemptEvent.objects.filter(kind=EventKind.RECONCILED).count() == 0
     assert staff.post(path, {**fields_of(staff.get(path)), **REASON, "named": "on"}).status_code == 302
     run_bulk_actions()
 
-    assert outcomes(listed, named, missing, other) == ["Completed", "Completed", "Skipped", "Skipped"]
+    assert outcomes(listed, named, missing, other) == ["Completed", "Completed", "Skipped", "DifferenceSaved"]
     assert [reload(job).status for job in (listed, named, missing, other)] == [
         *[Status.COMPLETED] * 2,
         *[Status.OUTCOME_UNKNOWN] * 2,
@@ -83,7 +83,10 @@ def test_file_listed_with_zero_bytes_does_not_count_as_delivered(
     path = plan(staff, job)
 
     assert "has 0 bytes" in submit_list(staff, path, f"File Name,File Size\n{job.expected_file_name},0")
-    assert staff.post(path, {**REASON, "named": "on"}).status_code == 400
+    staff.post(path, {**REASON, "named": "on"})
+    run_bulk_actions()
+
+    assert (outcomes(job), reload(job).status) == (["DifferenceSaved"], Status.OUTCOME_UNKNOWN)
 
 
 def test_bulk_reconciliation_requires_all_exports_to_have_the_same_partner(
@@ -261,3 +264,31 @@ def test_listed_file_that_is_recorded_as_failed_is_shown_and_disputed(
     run_bulk_actions()
     assert outcomes(unknown, failed) == ["Completed", "AnswerSaved"]
     assert "Disputed" in text_of(staff.get(f"{LIST}{failed.id}/change/"))
+
+
+@pytest.mark.exhaustive
+def test_differing_files_are_saved_as_answers(staff: RoleClient, approved_destination: Destination) -> None:
+    unknown = ExportFactory.create(destination=approved_destination, unknown=True)
+    failed = ExportFactory.create(destination=approved_destination, reconciled_to_failed=True)
+    path = plan(staff, unknown)
+
+    submit_list(staff, path, f"name,size,sha256\n{line(unknown, size=40_000)}\n{line(failed, size=40_000)}")
+    staff.post(path, REASON)
+    run_bulk_actions()
+
+    for job in (unknown, failed):
+        assert reload(job).status == job.status
+        assert "40,000" in staff.get(f"{LIST}{job.id}/change/").context["state"].text
+
+
+@pytest.mark.exhaustive
+def test_saved_checksum_of_a_file_that_was_sent_twice_proves_nothing(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    ExportFactory.create(destination=approved_destination, completed=True)
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
+    transitions.append_evidence(job, decisions.build_partner_statement(job).model_copy(update={"name": None}))
+
+    page = staff.post(plan(staff, job), {"answer": "none", **TICKET}, follow=True)
+
+    assert "Not listed by the partner · 1 export" in text_of(page)

@@ -413,3 +413,33 @@ def test_reconciliation_uses_the_reconciler_database_role(staff: RoleClient, ten
     assert refused.status_code >= 500
     assert status_of(job) == Status.OUTCOME_UNKNOWN
     assert submit_form(staff, get_url(job), **ARRIVED).status_code == 302
+
+
+@pytest.mark.exhaustive
+def test_checksum_proves_nothing_without_the_name_if_another_file_had_the_same_content(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    ExportFactory.create(destination=approved_destination, completed=True)
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
+    answer = {"statement": "received", "sha256": SHA256.hex(), "evidence_ref": "ticket 7", "resolution": "Completed"}
+
+    refused = submit_form(staff, get_url(job), **answer)
+    assert status_of(job) == Status.OUTCOME_UNKNOWN
+    assert "must also confirm the file's name" in text_of(refused)
+
+    submit_form(staff, get_url(job), name=job.expected_file_name, **answer)
+    assert status_of(job) == Status.COMPLETED
+
+
+@pytest.mark.exhaustive
+def test_export_shows_a_differing_answer_until_it_is_put_right(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
+
+    submit_form(staff, get_url(job), statement="received", size="40000", evidence_ref="ticket 7")
+    assert "has 40,000 bytes" in staff.get(get_url(job, "change")).context["state"].text
+    assert "The partner describes another file" in text_of(staff.get("/admin/attention/"))
+
+    submit_form(staff, get_url(job), size=str(len(CONTENT)))
+    assert "another file" not in staff.get(get_url(job, "change")).context["state"].text

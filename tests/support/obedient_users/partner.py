@@ -54,8 +54,13 @@ class Partner:
                 self.damaged.remove(file)
                 return _describe(file)
 
-        return {"statement": "missing", "size": "", "sha256": ""}
+        return {"statement": "missing", "name": "", "size": "", "sha256": ""}
 
 
 def _describe(file: ReceivedFile) -> dict[str, str]:
-    return {"statement": "received", "size": str(len(file.content)), "sha256": hashlib.sha256(file.content).hexdigest()}
+    return {
+        "statement": "received",
+        "name": file.name,
+        "size": str(len(file.content)),
+        "sha256": hashlib.sha256(file.content).hexdigest(),
+    }
