@@ -15,19 +15,25 @@ DISMISSIBLE_STATUSES: Final = frozenset({Status.FAILED, Status.OUTCOME_UNKNOWN, 
 """
 
 
-def dismiss_export(job_id: UUID, *, recorded_by: str, reason: str, undo: bool = False) -> bool:
+def dismiss_export(
+    job_id: UUID, *, recorded_by: str, reason: str, undo: bool = False, is_superseded: bool = False
+) -> bool:
     """Dismiss an export from the "Needs attention" list, or restore it if `undo` is true.
 
     The caller must check the user's permission and access to the tenant.
 
     Concurrent calls may write duplicate records, which is harmless.
 
+    Args:
+        is_superseded: Another export takes its place. Then a rejected or cancelled export can be dismissed too,
+            so that it no longer suggests running it again.
+
     Returns:
         False if the export's status does not allow dismissal, or if the export is already in the
         requested state.
     """
     job = ExportJob.objects.get(id=job_id)
-    if job.status not in DISMISSIBLE_STATUSES:
+    if job.status not in DISMISSIBLE_STATUSES and not (is_superseded or undo):
         return False
 
     # Most exports of a bulk action were never dismissed, which spares loading their history.

@@ -22,7 +22,7 @@ from exports.queries.evidence_text import find_contradiction, format_actor
 from exports.queries.exports import as_uuid
 from exports.queries.history import History, load_histories, prefetch_attempts, prefetch_requests
 from exports.queries.holds import find_holds
-from exports.queries.mailings import Mailing, find_repeats
+from exports.queries.mailings import DROPPED, Mailing, find_repeats
 from exports.states import TERMINAL, Status
 
 
@@ -122,7 +122,9 @@ def describe_other(mailing: Mailing, other: History) -> SafeString:
     if job.original_id != mailing.original_id:
         difference = _describe_difference(mailing, other)
 
-    if difference:
+    if job.status in DROPPED:
+        headline = "This mailing was sent before the database was restored. Its file was found at the partner."
+    elif difference:
         headline = f"Another export to {partner} has the same selection."
     elif job.status in (Status.OUTCOME_UNKNOWN, Status.FAILED) or find_contradiction(job, other.late_events):
         headline = f"{partner} may already have this mailing."

@@ -28,6 +28,8 @@ from exports.states import EventKind, Status
 RECENT: Final = timedelta(hours=24)
 MAX_REPEATS: Final = 25
 MAX_COMPARISONS: Final = 5_000
+DROPPED: Final = frozenset({Status.CANCELED, Status.STOPPED})
+"""An export with such a status counts only if its file was found at the partner after a database rewind."""
 _SAME_MAILING: Final = strip_header(Path(__file__).with_name("same_mailing.sql").read_text(encoding="utf-8"))
 _CONTACT_EXISTS: Final = "(SELECT deleted_at IS NULL FROM contacts WHERE id = unshared.number)"
 

@@ -32,7 +32,17 @@ CROSS JOIN LATERAL (
                      SELECT FROM export_jobs
                      WHERE replaces_job_id = sent.id AND failure_reason = 'OriginalDelivered' OFFSET 0)
                  END
-           ORDER BY delivery_authorized_at DESC LIMIT %(depth)s::int)) j
+           ORDER BY delivery_authorized_at DESC LIMIT %(depth)s::int)
+          UNION ALL
+          -- A rewind lost the record of these deliveries, but the scan after it found their files.
+          SELECT dropped.*
+          FROM (SELECT string_agg(scan.files::text, '') AS names
+                FROM rewind_scans scan JOIN database_rewinds rewind ON rewind.hold_id = scan.rewind_id
+                WHERE scan.destination_id = mailing.destination_id AND rewind.detected_at > mailing.since
+                HAVING count(*) > 0) scanned,
+          LATERAL (SELECT * FROM export_jobs
+                   WHERE destination_id = mailing.destination_id AND status IN ('Canceled', 'Stopped')
+                     AND strpos(scanned.names, delivery_key) > 0 OFFSET 0) dropped) j
     LEFT JOIN LATERAL (
         SELECT s.rules, s.numbers
         FROM creation_requests c JOIN selections s ON s.id = c.selection_id

@@ -28,7 +28,7 @@ class DismissView(ExportAction):
     def accepts(cls, _request: HttpRequest, situation: Situation) -> bool:
         if situation.job.status == Status.COMPLETED:
             return situation.is_disputed
-        return situation.job.status in DISMISSIBLE_STATUSES
+        return situation.job.status in DISMISSIBLE_STATUSES or situation.is_dismissed
 
     def intercept(self) -> HttpResponse | None:
         if self.accepts(self.request, self.situation):
@@ -46,6 +46,8 @@ class DismissView(ExportAction):
         if self.situation.is_dismissed:
             name = "undo"
             effect = "It appears under Needs attention again."
+            if self.record.status not in DISMISSIBLE_STATUSES:
+                effect = "Its page suggests running it again."
         else:
             name = "dismiss"
             effect = "It no longer appears under Needs attention. You can undo this at any time."

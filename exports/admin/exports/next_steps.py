@@ -25,6 +25,7 @@ from exports.states import TERMINAL, FailureReason, Status
 MAX_BUTTONS = 3
 CANNOT_CORRECT = "You cannot correct the record. If no colleague can either, an operator can dismiss this export."
 ASK_FIRST = "The file may have arrived. Ask the partner before you run this export again."
+RECONCILE_FIRST = "An earlier export of this mailing may have arrived. Have it reconciled before you send another."
 ASK_AFTER_REWIND = (
     "The database has been restored, so a delivery may be missing from these records. "
     "Ask the partner before you send this mailing again."
@@ -121,6 +122,8 @@ class NextSteps:
             return Advice(self.offer("dismiss"), "The partner is archived, so nothing can be sent to it.")
         if doubt := self._describe_doubt():
             return Advice(note=doubt)
+        if unknown := situation.unknown_export:
+            return Advice(Step("Open the earlier export", export_url(unknown.id)), RECONCILE_FIRST)
         return self._suggest_remedy_or_resend()
 
     def _describe_doubt(self) -> str:
@@ -197,7 +200,9 @@ class NextSteps:
 
         # While a doubt keeps the remedy from being suggested, it is still the only way on.
         remedy = self.situation.remedy
-        is_in_doubt = self.situation.original.is_undelivered and self._describe_doubt()
+        is_in_doubt = self.situation.original.is_undelivered and (
+            self._describe_doubt() or self.situation.unknown_export
+        )
         if remedy and is_in_doubt and may(self.request, *remedy.permissions):
             steps.append(Step(remedy.label, remedy.url))
 

@@ -15,7 +15,7 @@ from exports.models import ExportJob
 from exports.queries.attention import is_dismissed
 from exports.queries.history import History, load_histories, prefetch_attempts, prefetch_decisions, prefetch_requests
 from exports.queries.holds import ActiveHold, find_holds
-from exports.queries.mailings import Mailing, build_mailing, find_other_exports
+from exports.queries.mailings import DROPPED, Mailing, build_mailing, find_other_exports
 from exports.queries.replacements import find_proven_unsent, find_rewound
 from exports.states import REPLACEABLE_FAILURES, UNDELIVERED, EventKind, Status
 
@@ -118,10 +118,20 @@ class Situation:
         for other in self.same_mailing:
             if other.original_id == self.job.original_id:
                 continue
+            if other.status in DROPPED:  # Nobody knows when it was sent.
+                continue
             sent_at = other.delivery_authorized_at
             if sent_at is None or sent_at > self.original.job.created_at:
                 later.append(other)
         return choose_export(later) if later else None
+
+    @property
+    def unknown_export(self) -> ExportJob | None:
+        """Another export whose outcome is unknown, and that sending this one again may repeat."""
+        for other in self.same_mailing:
+            if other.status == Status.OUTCOME_UNKNOWN and not self.mailing.is_delta:
+                return other
+        return None
 
 
 def load_situation(job: ExportJob) -> Situation:

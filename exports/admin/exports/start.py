@@ -231,7 +231,7 @@ class StartExportView(SelectionFormView):
             return self.render(status=409, form=form, is_repeat_refused=True)
         match result:
             case creation.Created(job):
-                self._dismiss_superseded_failure(job)
+                self._dismiss_superseded_export(job)
                 return redirect(export_url(job.id))
             case creation.Repeated(job):
                 return redirect(export_url(job.id))
@@ -243,23 +243,25 @@ class StartExportView(SelectionFormView):
             case _:
                 assert_never(result)
 
-    def _dismiss_superseded_failure(self, new: ExportJob) -> None:
-        """Dismiss the failure that the user has run again with other contacts.
+    def _dismiss_superseded_export(self, new: ExportJob) -> None:
+        """Dismiss the undelivered export that the user has run again with other contacts.
 
-        The two are different mailings, so the failure would go on asking colleagues to send it, without a warning.
+        The two are different mailings, so the old one would go on asking colleagues to send it, without a warning.
         """
         old = self.repeated_job
         if old is None or old.destination_id != new.destination_id or not may(self.request, "dismiss_exportjob"):
             return
         situation = load_situation(old)
-        if not situation.is_undelivered or not situation.failures:
+        if old.status not in UNDELIVERED:
             return
         if situation.later_export or situation.replacement or situation.disputed_failure:
-            return  # The failure's page already leads there.
+            return  # Its page already leads there.
+        if situation.failures:
+            old = situation.failures[-1].job  # The one that needs attention.
 
         reason = f"Run again with another selection, as export {new.id}."
-        if dismiss_export(situation.failures[-1].job.id, recorded_by=self.actor, reason=reason):
-            messages.success(self.request, "This export takes the place of the failed one, which is now dismissed.")
+        if dismiss_export(old.id, recorded_by=self.actor, reason=reason, is_superseded=True):
+            messages.success(self.request, "This export takes the place of the earlier one, which is now dismissed.")
 
 
 class RunAgainView(ExportAction):

@@ -253,6 +253,7 @@ def fill_in_every_form(job: ExportJob, other_partner: Destination) -> dict[str, 
         "attempt_id": job.attempt_id or uuid.uuid4(),
         "evidence_count": count_evidence(job.id, job.attempt_id),
         "statement": "received",
+        "name": job.expected_file_name or "",
         "sha256": SHA256.hex(),
         "evidence_ref": "Ticket 1",
         "resolution": Status.COMPLETED,
@@ -486,3 +487,33 @@ def test_returned_lease_shows_no_date(viewer: RoleClient, approved_destination: 
     ExportJob.objects.db_manager("worker").return_lease(job_id=job.id, attempt_id=job.get_attempt_id())
 
     assert "Jan 1970" not in text_of(viewer.get(export_url(job.id)))
+
+
+@pytest.mark.exhaustive
+def test_contacts_of_a_rejected_export_are_chosen_again_only_once(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
+    job = selects_missing_field(approved_destination, rejected=True)
+    url = find_suggested(operator.get(export_url(job.id)))["Choose the contacts again"]
+
+    condition = {"filters-0-field": "city", "filters-0-operator": "is", "filters-0-value": "Ulm"}
+    submit_form(operator, url, confirmed="yes", **condition)
+    assert find_suggested(operator.get(export_url(job.id))) == {}
+
+    submit_form(operator, export_url(job.id, "dismiss"), undo="yes", reason="That was another mailing.")
+    assert list(find_suggested(operator.get(export_url(job.id)))) == ["Choose the contacts again"]
+
+
+@pytest.mark.exhaustive
+def test_earlier_unknown_outcome_comes_before_replacing(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
+    unknown = histories.unknown(approved_destination)
+    failed = histories.build_failed(approved_destination)
+
+    page = operator.get(export_url(failed.id))
+    assert find_suggested(page) == {"Open the earlier export": export_url(unknown.id)}
+    assert "replace" in list_offered(page, failed)
+
+    decisions.reconcile(unknown, Status.FAILED)
+    assert list(find_suggested(operator.get(export_url(failed.id)))) == ["Replace"]

@@ -33,6 +33,7 @@ from tests.support.console.pages import (
     get_choices,
     run_bulk_actions,
     sign_in_as,
+    sign_in_with_all_roles,
     submit_form,
     text_of,
 )
@@ -367,3 +368,16 @@ def test_warning_claims_no_more_than_is_known(operator: RoleClient, approved_des
 
     ContractFactory.create(destination=approved_destination, active=True, terms={"columns": ["email"]})
     assert "The contract has changed since" in text_of(operator.get(START))
+
+
+@pytest.mark.exhaustive
+def test_new_export_warns_about_empty_rows_first(tenant: Tenant) -> None:
+    partner = DestinationFactory.create(tenant=tenant, approved=True, terms={"columns": ["email"]})
+    ContactFactory.create(tenant=tenant)
+    ContactFactory.create(tenant=tenant, email="")
+    histories.completed(partner)
+
+    text = text_of(sign_in_with_all_roles(tenant).get(START))
+
+    assert text.count("would be empty") == 1
+    assert text.index("would be empty") < text.index("From contacts to rows") < text.index("Send a second file")

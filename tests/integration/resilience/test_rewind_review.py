@@ -22,7 +22,7 @@ from exports.queries.rewinds import find_open_rewind
 from exports.states import FailureReason, Status, derive_delivery_key
 from reconciliation.polling import poll_due_destinations
 from tests.support import contracts, decisions
-from tests.support.console.pages import fields_of, sign_in_as, signed_in, text_of
+from tests.support.console.pages import EXPORTS, fields_of, sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import ALIASES, CONTACT_COUNT
 from tests.support.contacts import import_text
 from tests.support.contracts import change_terms
@@ -444,3 +444,22 @@ def test_erasure_warns_of_a_possible_disclosure_after_a_database_rewind(
     process_requests()
 
     assert "may contain the person" in request.notices.get().problem
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("is_found", [True, False])
+def test_new_export_warns_if_the_scan_found_the_mailing(
+    recipient: Recipient, administrator: RoleClient, *, is_found: bool
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    if is_found:
+        recipient.file_path(job).touch()
+    rewind_and_scan()
+    submit_decisions(administrator, {job.id: "drop"})
+    finish_review(administrator)
+
+    response = submit_form(sign_in_as("Export operators", job.tenant), f"{EXPORTS}start/", confirmed="yes")
+
+    assert response.status_code == (409 if is_found else 302)
+    if is_found:
+        assert "Its file was found at the partner" in text_of(response)
