@@ -31,13 +31,13 @@ def fetch_contacts(tab: BrowserTab, crm: TestPartner, totp_secret: str) -> None:
     navigate(page, "Imports", "Fetch files")
     page.get_by_label("SFTP server").check()
     press(page, "Continue")
-    page.get_by_role("textbox", name="Code").fill(generate_totp_code(totp_secret))
-    press(page, "Confirm")
     schedule = f"0 5 * * {(datetime.now(UTC) + timedelta(days=3)).isoweekday()}"  # Never due during the test.
     server = {"Host": crm.terms.host, "Port": str(crm.terms.port), "User": crm.terms.user, "Folder": str(crm.root)}
     for label, value in (server | {"Name": "CRM", "File name": "contacts-*.csv", "Cron expression": schedule}).items():
         page.get_by_label(re.compile(rf"^\s*{label}")).fill(value)
     press(page, "Save")
+    page.get_by_role("textbox", name="Code").fill(generate_totp_code(totp_secret))
+    press(page, "Confirm")
 
     page.get_by_text("Verify the server's host key.").wait_for()
     tab.check_accessibility("host key")

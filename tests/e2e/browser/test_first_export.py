@@ -72,6 +72,14 @@ def export(page: Page, partner: TestPartner) -> bytes:
     return send_now(page, partner)
 
 
+def export_again(page: Page, partner: TestPartner) -> bytes:
+    """Repeat today's mailing on purpose, and return the file that arrives."""
+    navigate(page, "Exports", "New export")
+    page.get_by_label("should receive these contacts a second time").check()
+    press(page, "Send a second file")
+    return send_now(page, partner)
+
+
 def test_new_installation_delivers_exports_before_and_after_a_restart(
     chromium: Browser, directory: Path, tmp_path: Path
 ) -> None:
@@ -94,5 +102,5 @@ def test_new_installation_delivers_exports_before_and_after_a_restart(
             assert page.get_by_label("Organization").count() == 0
             page.goto("/")
             import_contacts(page, SECOND_IMPORT)
-            assert export(page, partner) == SECOND_FILE.encode()
+            assert export_again(page, partner) == SECOND_FILE.encode()
             assert manage({"RUN_DIR": str(directory)}, "audit_exports") == "violations: 0\n"

@@ -172,7 +172,7 @@ def test_export_actions_enforce_role_and_tenant(group: str) -> None:
         is_allowed = may_act(group, name, allowed)
         opened = 405 if name == "send_now" else 200
         assert web_client.get(own.action_url(name)).status_code == (opened if is_allowed else 403), name
-        refused = {"cancel_outcome": 405, "again": 405, "send_now": 302, "correct": 409}.get(name, 400)
+        refused = {"cancel_outcome": 405, "again": 405, "send_now": 302, "correct": 409, "answer": 409}.get(name, 400)
         body = {} if name == "dismiss" else INVALID_DATA
         assert web_client.post(own.action_url(name), body).status_code == (refused if is_allowed else 403), name
         missing = [own.action_url(name).replace(str(own.job.id), other) for other in (str(uuid.uuid4()), "x")]
