@@ -109,7 +109,7 @@ def reconcile_outcome(decision: Decision, justification: str = "") -> DecisionRe
         return DecisionResult.AGAINST_EVIDENCE
     conclusion = verdict.conclusion if verdict else None
     decision = replace(decision, evidence_conclusion=conclusion, justification=justification.strip() or None)
-    return _record(decision, EventKind.RECONCILED)
+    return _record_decision(decision, EventKind.RECONCILED)
 
 
 def correct_outcome(decision: Decision) -> DecisionResult:
@@ -134,7 +134,7 @@ def correct_outcome(decision: Decision) -> DecisionResult:
         if not job.tenant.allows_self_approval:
             return DecisionResult.SAME_USER
         decision = replace(decision, is_self_approved=True)
-    return _record(decision, EventKind.CORRECTED)
+    return _record_decision(decision, EventKind.CORRECTED)
 
 
 def list_failure_reasons(job: ExportJob, status: Status) -> tuple[FailureReason | None, ...]:
@@ -207,7 +207,7 @@ def find_event(job: ExportJob, kind: EventKind) -> ExportAttemptEvent | None:
     return events.first()
 
 
-def _record(decision: Decision, kind: EventKind) -> DecisionResult:
+def _record_decision(decision: Decision, kind: EventKind) -> DecisionResult:
     try:
         return write_or_reread(
             lambda: _write(decision, kind),
@@ -225,7 +225,7 @@ def _record(decision: Decision, kind: EventKind) -> DecisionResult:
 
 def _write(decision: Decision, kind: EventKind) -> DecisionResult:
     failpoint("decision.before")
-    written = _reconcile(decision) if kind is EventKind.RECONCILED else _correct(decision)
+    written = _write_reconciliation(decision) if kind is EventKind.RECONCILED else _write_correction(decision)
     failpoint("decision.after")
     if written is not WriteResult.APPLIED:
         return _read_result(decision, kind)
@@ -234,7 +234,7 @@ def _write(decision: Decision, kind: EventKind) -> DecisionResult:
     return DecisionResult.RECORDED
 
 
-def _reconcile(decision: Decision) -> WriteResult:
+def _write_reconciliation(decision: Decision) -> WriteResult:
     return outcomes.db_manager(ALIAS).reconcile(
         tenant_id=decision.tenant_id,
         job_id=decision.job_id,
@@ -249,7 +249,7 @@ def _reconcile(decision: Decision) -> WriteResult:
     )
 
 
-def _correct(decision: Decision) -> WriteResult:
+def _write_correction(decision: Decision) -> WriteResult:
     return outcomes.db_manager(ALIAS).correct(
         tenant_id=decision.tenant_id,
         job_id=decision.job_id,

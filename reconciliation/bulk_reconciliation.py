@@ -117,14 +117,14 @@ def classify_exports(action: BulkAction, listed: Mapping[str, set[ListedFile]], 
         batch = {job_id: item_id for item_id, job_id in items[start : start + BATCH_SIZE]}
         jobs = list(ExportJob.objects.filter(id__in=batch))
         cases = load_cases(jobs)
-        proposals = [_propose(job, cases[job.id], listed, action, reference) for job in jobs]
+        proposals = [_build_proposal(job, cases[job.id], listed, action, reference) for job in jobs]
         changed = [
             BulkActionItem(id=batch[job.id], proposal=proposal) for job, proposal in zip(jobs, proposals, strict=True)
         ]
         BulkActionItem.objects.bulk_update(changed, ["proposal"])
 
 
-def _propose(
+def _build_proposal(
     job: ExportJob, case: Case | None, listed: Mapping[str, set[ListedFile]], action: BulkAction, reference: str
 ) -> Proposal:
     statements = []
@@ -141,7 +141,7 @@ def _propose(
     if len(statements) > 1:
         group, reason = Group.UNCLEAR, "The partner's list names this file twice, with different sizes or content."
     elif case and job.status == Status.OUTCOME_UNKNOWN:
-        group, reason = _classify(case, statement)
+        group, reason = _choose_group(case, statement)
     elif case and statement and job.failure_reason == FailureReason.NOT_DELIVERED:
         group, reason = _classify_failure(case, statement)
     else:
@@ -172,7 +172,7 @@ def _classify_failure(case: Case, statement: PartnerStatement) -> tuple[Group, s
     return Group.DISPUTED, "Do not send it again. The answer is saved, and the record then waits for a correction."
 
 
-def _classify(case: Case, statement: PartnerStatement | None) -> tuple[Group, str]:
+def _choose_group(case: Case, statement: PartnerStatement | None) -> tuple[Group, str]:
     if statement is None:
         verdict = evaluate(case, Evaluator.USER)
         proved = {Conclusion.COMPLETED: Group.DELIVERED, Conclusion.NOT_DELIVERED: Group.NOT_DELIVERED}

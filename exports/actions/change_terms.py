@@ -94,21 +94,21 @@ def change_terms(edit: TermsEdit) -> TermsResult:
     """
     failpoint("terms.before")
     try:
-        result = _change(edit)
+        result = _apply_edit(edit)
     except (DatabaseError, InterfaceError) as error:
         return _handle_database_error(edit, error)
     failpoint("terms.after")
     return result
 
 
-def _change(edit: TermsEdit) -> TermsResult:
+def _apply_edit(edit: TermsEdit) -> TermsResult:
     destination = Destination.objects.filter(id=edit.destination_id, tenant_id=edit.tenant_id).first()
     # This needs no lock: a partner's kind never changes, so neither does an export's.
     job = ExportJob.objects.select_related("destination").filter(id=edit.job_id, tenant_id=edit.tenant_id).first()
     if job and destination and (job.destination.traits.needs_user or destination.traits.needs_user):
         return NotChanged(job, DOWNLOADS_STAY)
 
-    is_changed = write_unless_repeated(lambda: _update(edit, destination), edit.job_id, edit.repeat_check)
+    is_changed = write_unless_repeated(lambda: _write_terms(edit, destination), edit.job_id, edit.repeat_check)
     if not is_changed:  # rejected, or a replay of an edit that was already applied
         if recorded := _find_recorded(edit):
             return recorded
@@ -120,7 +120,7 @@ def _change(edit: TermsEdit) -> TermsResult:
     return Changed(version)
 
 
-def _update(edit: TermsEdit, destination: Destination | None) -> bool:
+def _write_terms(edit: TermsEdit, destination: Destination | None) -> bool:
     window_seconds = 0  # Without a destination, the statement changes nothing.
     if destination:
         window_seconds = get_cancellation_window(destination, from_console=edit.from_console)

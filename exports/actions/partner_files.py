@@ -93,7 +93,7 @@ def apply_partner_file(
     reason: str = DEFAULT_REASON,
     credential: object = None,
     expected_version: int | None = None,
-    is_check: bool = False,
+    is_dry_run: bool = False,
 ) -> Proposal:
     """Add the partner that a file names unless it exists, and propose whatever the file changes, in one transaction.
 
@@ -103,7 +103,7 @@ def apply_partner_file(
         credential: The parts of the transport's credential, by name. It is stored only if the partner has none for the
             file's server, because a stored one cannot be read and compared.
         expected_version: The `based_on` of an earlier check, whose difference the user has seen.
-        is_check: Whether to roll everything back.
+        is_dry_run: Whether to roll everything back.
 
     Raises:
         PartnerFileError: The file does not fit the tenant or the partner.
@@ -142,7 +142,7 @@ def apply_partner_file(
         old_text = format_file(file.name, before, current, fields) if before else ""
         new_text = format_file(file.name, after, _apply_changes(current, changed), fields)
         lines = difflib.unified_diff(old_text.splitlines(), new_text.splitlines(), "before", "after", lineterm="")
-        transaction.set_rollback(is_check)
+        transaction.set_rollback(is_dry_run)
 
     return Proposal(
         destination=destination,
@@ -154,7 +154,7 @@ def apply_partner_file(
         difference="\n".join(lines),
         notes=notes,
         based_on=versions.latest_number,
-        version=None if is_check else version,
+        version=None if is_dry_run else version,
     )
 
 

@@ -168,9 +168,9 @@ def _decide_and_record(request: CancellationInput) -> CancellationResult:
         if earlier is not None:
             return _check_replay(request, earlier)
         outcome = decide(Status(found.status), stop_requested=found.stop_request_id is not None)
-        if _apply(request, outcome) is WriteResult.REFUSED:
+        if _write_outcome(request, outcome) is WriteResult.REFUSED:
             _raise_changed_under_lock(request, outcome)
-        recorded = _record(request, found, outcome)
+        recorded = _record_request(request, found, outcome)
         failpoint("cancel.commit.before")
         return Recorded(recorded, repeated=False)
 
@@ -197,7 +197,7 @@ def _check_replay(request: CancellationInput, earlier: CancellationRequest) -> C
     return RequestIdReused(request.request_id)
 
 
-def _apply(request: CancellationInput, outcome: CancellationOutcome) -> WriteResult:
+def _write_outcome(request: CancellationInput, outcome: CancellationOutcome) -> WriteResult:
     jobs = ExportJob.objects
     ids = {"tenant_id": request.tenant_id, "job_id": request.job_id, "request_id": request.request_id}
     match outcome:
@@ -216,7 +216,7 @@ def _apply(request: CancellationInput, outcome: CancellationOutcome) -> WriteRes
             assert_never(outcome)
 
 
-def _record(request: CancellationInput, found: ExportJob, outcome: CancellationOutcome) -> CancellationRequest:
+def _record_request(request: CancellationInput, found: ExportJob, outcome: CancellationOutcome) -> CancellationRequest:
     recorded: CancellationRequest = CancellationRequest.objects.record(
         tenant_id=request.tenant_id,
         request_id=request.request_id,

@@ -46,7 +46,7 @@ class OverviewView(Page[Any]):
     template_name = "admin/index.html"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        summary = _summarize(self.request) if may(self.request, "view_exportjob") else {}
+        summary = _build_overview_context(self.request) if may(self.request, "view_exportjob") else {}
         return super().get_context_data(**summary, **kwargs)
 
 
@@ -66,7 +66,7 @@ class SwitchTenantView(Page[Any]):
         return HttpResponseRedirect(url)
 
 
-def _summarize(request: HttpRequest) -> dict[str, Any]:
+def _build_overview_context(request: HttpRequest) -> dict[str, Any]:
     scope = selected_scope(request)
     exports = scope.narrow(ExportJob.objects.all())
     delivered = exports.filter(status=Status.COMPLETED)

@@ -96,7 +96,7 @@ class PartnerFileViewSet(ClientViewSet):
                 author=actor_name(issuer),
                 reason=f"{body['reason']}\nSent by the API client {self.client.name}, with a token from {issuer}.",
                 credential=body.get("credential"),
-                is_check=body["check"],
+                is_dry_run=body["check"],
             )
         except PartnerFileError as error:
             raise serializers.ValidationError({"file": error.problems}) from None

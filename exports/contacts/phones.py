@@ -100,7 +100,7 @@ def _parse_all(text: str, country: str) -> list[str | None]:
                     numbers.append(None)
             elif digits:
                 # What is left of "0800 123 TAXI" has a possible length, so next to words a number must be valid.
-                numbers.append(_parse(part, country, is_strict=len(pieces) > 1))
+                numbers.append(_parse_to_e164(part, country, is_strict=len(pieces) > 1))
     return numbers
 
 
@@ -117,7 +117,7 @@ def _split_at_slashes(text: str, country: str) -> list[str]:
     return numbers if len(numbers) > 1 else [text]
 
 
-def _parse(text: str, country: str, *, is_strict: bool) -> str | None:
+def _parse_to_e164(text: str, country: str, *, is_strict: bool) -> str | None:
     number = _try_parse(text, country)
     digits = _NON_DIGITS.sub("", text)
     plan = _get_plan(country)
@@ -199,7 +199,7 @@ def _get_plans_by_calling_code() -> dict[str, _Plan | None]:
 
 
 def _parse_common(digits: str, country: str) -> str | None:
-    """Parse a number that needs no rewriting, many times faster than `_parse`. Return None for any other."""
+    """Parse a number that needs no rewriting, many times faster than `_parse_to_e164`. Return None for any other."""
     if digits.startswith("+"):
         plans = _get_plans_by_calling_code()
         # A calling code has one to three digits, and none is the start of another.

@@ -128,9 +128,9 @@ def find_problems(terms: Mapping[str, Any]) -> list[tuple[str, str]]:
     several groups are checked only if all groups are valid.
     """
     group_parsers = [partial(_parse, group) for group in list_groups(terms["kind"])]
-    if problems := _validate(group_parsers, terms):
+    if problems := _list_problems_by_term(group_parsers, terms):
         return problems
-    return _validate([Contract.from_flat], terms)
+    return _list_problems_by_term([Contract.from_flat], terms)
 
 
 def make_preview_contract(terms: Mapping[str, Any]) -> ContentTerms:
@@ -144,7 +144,7 @@ def _parse(group: type[Terms], terms: Mapping[str, Any]) -> Terms:
     return group.model_validate({name: value for name, value in terms.items() if name in group.model_fields})
 
 
-def _validate(
+def _list_problems_by_term(
     parsers: Iterable[Callable[[Mapping[str, Any]], Terms]], terms: Mapping[str, Any]
 ) -> list[tuple[str, str]]:
     problems: dict[str, list[str]] = {}

@@ -43,7 +43,7 @@ def pack(target: IO[bytes], contract: FileTerms, name: str) -> Iterator[IO[bytes
                     gzip.GzipFile("", "wb", COMPRESSION_LEVEL, stream, mtime=0)  # type: ignore[arg-type] # GzipFile only writes to the stream
                 )
             case Compression.ZIP:
-                stream = layers.enter_context(_zip(stream, _get_entry_name(name)))
+                stream = layers.enter_context(_open_zip_entry(stream, _get_entry_name(name)))
             case Compression.NONE:
                 pass
         yield stream
@@ -56,7 +56,7 @@ def _get_entry_name(name: str) -> str:
 
 
 @contextmanager
-def _zip(target: IO[bytes], name: str) -> Iterator[IO[bytes]]:
+def _open_zip_entry(target: IO[bytes], name: str) -> Iterator[IO[bytes]]:
     # Zip64 would have to be chosen before the size is known, and streaming readers such as Java's ZipInputStream and
     # funzip reject a small entry that uses it.
     with zipfile.ZipFile(target, "w", zipfile.ZIP_DEFLATED, compresslevel=COMPRESSION_LEVEL) as archive:

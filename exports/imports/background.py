@@ -97,7 +97,7 @@ def _run_next() -> bool:
     """Run one queued import. Return False if there is none that this thread may run."""
     turn = _Turn()
     try:
-        if (record := _claim(may_be_long=turn.has_slot)) is None:
+        if (record := _claim_next_import(may_be_long=turn.has_slot)) is None:
             return False
         if not record.is_long:
             turn.release_slot()
@@ -118,7 +118,7 @@ def _find_ahead(tenant_id: object, created_at: object) -> QuerySet[ContactImport
     return ContactImport.objects.filter(is_ahead, Q(tenant_id=tenant_id))
 
 
-def _claim(*, may_be_long: bool) -> ContactImport | None:
+def _claim_next_import(*, may_be_long: bool) -> ContactImport | None:
     ahead = _find_ahead(OuterRef("tenant_id"), OuterRef("created_at"))
     queued = QUEUED.find_due().filter(~Exists(ahead))
     if may_be_long:

@@ -102,7 +102,7 @@ class ObjectionImporter(IdentifierImporter):
         for row in reversed(rows):  # The first of several equal rows gives the line.
             row_hash = hasher.hash_id(_serialize(row.subject))
             new[derive_id(tenant_id, str(row_hash))] = row
-        _drop_recorded(new)
+        _drop_active_and_renew_lifted(new)
         report.counts["unchanged"] += len(rows) - len(new)
 
         added_lines: dict[UUID, int] = {}
@@ -175,8 +175,11 @@ def _report_doubts(lines: dict[UUID, int], report: Report) -> None:
         report.remark(line, "A contact may be this person, and needs a decision.")
 
 
-def _drop_recorded(rows: dict[UUID, _Objection]) -> None:
-    """Remove the rows whose request is in force. A row whose request was lifted gets the next request ID."""
+def _drop_active_and_renew_lifted(rows: dict[UUID, _Objection]) -> None:
+    """Remove the rows whose request is in force from `rows`, whose keys are request IDs.
+
+    A row whose request was lifted is a new objection, so it gets a new ID, which is derived from the lifted one.
+    """
     while recorded := list(PrivacyRequest.objects.filter(id__in=rows).values_list("id", "lifted_at")):
         for request_id, lifted_at in recorded:
             row = rows.pop(request_id)

@@ -146,11 +146,11 @@ class Pipeline:
                 batch = self._load(rows, writer, unwritten)
                 result = parser.submit(writer.prepare, list(batch.changes.values()), batch.stored)
                 if previous:
-                    self._write(previous, writer, checks)
+                    self._write_batch(previous, writer, checks)
                 previous = _Parsing(batch.lines, result, percent)
                 unwritten = batch.changes
             if previous:
-                self._write(previous, writer, checks)
+                self._write_batch(previous, writer, checks)
 
         if self._repeats:
             raise MappingError(
@@ -324,7 +324,7 @@ class Pipeline:
         limit = " in the imported columns" if self._plan.ignores_columns else ""
         self._report.skip(line, f"exact duplicate of an earlier row{limit}")
 
-    def _write(self, batch: _Parsing, writer: ContactWriter, checks: Checks) -> None:
+    def _write_batch(self, batch: _Parsing, writer: ContactWriter, checks: Checks) -> None:
         results = writer.write(batch.result.result())
         changed, added_ids = [], []
         for (external_id, line), saved in zip(batch.lines.items(), results, strict=True):

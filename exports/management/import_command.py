@@ -76,7 +76,7 @@ class ImportCommand(BaseCommand):
         if not file.is_file():  # opening a pipe could block forever
             raise CommandError(f"{file} does not exist or is not a regular file.")
         try:
-            record = self._import(tenant, file, options)
+            record = self._import_file(tenant, file, options)
         except (ContactDataError, NoSpaceError, OSError) as error:
             raise CommandError(str(error)) from None
         if record.status in {ImportStatus.FAILED, ImportStatus.CANCELED}:
@@ -93,7 +93,7 @@ class ImportCommand(BaseCommand):
                 advice = "This import would wait for confirmation."
             raise CommandError(advice, returncode=EXIT_WAITING)
 
-    def _import(self, tenant: Tenant, path: Path, options: dict[str, Any]) -> ContactImport:
+    def _import_file(self, tenant: Tenant, path: Path, options: dict[str, Any]) -> ContactImport:
         unpacked_name = path.name.lower().removesuffix(".gz").removesuffix(".zip")
         layout = ImportSettings(
             is_json_lines=unpacked_name.endswith((".jsonl", ".ndjson")),

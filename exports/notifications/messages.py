@@ -45,10 +45,10 @@ def summarize_events(events: Sequence[FeedEvent], names: Mapping[UUID | None, st
 
     kinds_by_urgency = list(FeedKind)
     keys = sorted(groups, key=lambda key: kinds_by_urgency.index(key.kind))
-    return [_summarize(key.kind, names.get(key.destination_id, ""), groups[key]) for key in keys[:MAX_SUMMARIES]]
+    return [_summarize_events(key.kind, names.get(key.destination_id, ""), groups[key]) for key in keys[:MAX_SUMMARIES]]
 
 
-def _summarize(kind: FeedKind, partner: str, events: Sequence[FeedEvent]) -> Summary:
+def _summarize_events(kind: FeedKind, partner: str, events: Sequence[FeedEvent]) -> Summary:
     first = events[0]
     title = kind.label
     explanation = kind.explanation

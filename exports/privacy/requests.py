@@ -83,19 +83,19 @@ def record_request(request: PrivacyRequest, subject: Subject, decisions: Decisio
     if _is_replay(request, entered, decisions):
         return False
 
-    def prepare(directory: StoredDirectory) -> Person:
+    def build_person(directory: StoredDirectory) -> Person:
         person = entered.copy()
         _link(directory, [person])
         subject.check(person, directory)
         if decisions is None:
             adopt_rejections([person], directory)
-            _apply(_decide_automatically(request, person, directory), person, directory)
+            _apply_decisions(_decide_automatically(request, person, directory), person, directory)
         else:
-            _apply(decisions, person, directory)
+            _apply_decisions(decisions, person, directory)
         return person
 
     try:
-        _save(request, prepare)
+        _save(request, build_person)
     except (IntegrityError, SubjectError, ConfirmationRequiredError):  # A concurrent retry may have won.
         if not _is_replay(request, entered, decisions):
             raise
@@ -144,7 +144,7 @@ def record_objections(
                 del people[request_id]
             else:
                 decisions = _decide_automatically(requests[request_id], person, directory)
-                _apply(decisions, person, directory)
+                _apply_decisions(decisions, person, directory)
 
         # What was learned from a confirmed contact may lead to further ones.
         _link(directory, people.values())
@@ -173,20 +173,21 @@ def escalate_to_erasure(objection: PrivacyRequest, actor: str, decisions: Decisi
         created_by=actor,
     )
 
-    def prepare(directory: StoredDirectory) -> Person:
+    def build_person(directory: StoredDirectory) -> Person:
         person = load_people([objection.id])[objection.id]
+        # An erasure cannot be undone, so it does not inherit the confirmations that were given for the objection.
         for number, link in person.links.items():
             if link.state is LinkState.CONFIRMED:
                 person.links[number] = link._replace(state=LinkState.LINKED, was_confirmed=False)
         _link(directory, [person])
-        _apply(decisions, person, directory)
+        _apply_decisions(decisions, person, directory)
         return person
 
     if not PrivacyRequest.objects.filter(id=erasure.id).exists():
         for number in decisions.confirmed:  # Once the contact is erased, no one could answer this for the objection.
             decide_match(objection, number, actor, is_same_person=True)
         with suppress(IntegrityError):  # a double click
-            _save(erasure, prepare)
+            _save(erasure, build_person)
     return erasure
 
 
@@ -318,7 +319,7 @@ def _decide_automatically(request: PrivacyRequest, person: Person, directory: St
     return Decisions(confirms_id=True)
 
 
-def _apply(decisions: Decisions, person: Person, directory: StoredDirectory) -> None:
+def _apply_decisions(decisions: Decisions, person: Person, directory: StoredDirectory) -> None:
     confirmed, rejected = set(decisions.confirmed), set(decisions.rejected)
     if confirmed & rejected:
         raise SubjectError("A contact cannot be both confirmed and rejected.")
@@ -337,14 +338,14 @@ def _apply(decisions: Decisions, person: Person, directory: StoredDirectory) -> 
         person.reject(directory.records[number], directory)
 
 
-def _save(request: PrivacyRequest, prepare: Callable[[StoredDirectory], Person]) -> None:
-    """Save a new request. `prepare` returns what it knows, with the decisions applied."""
+def _save(request: PrivacyRequest, build_person: Callable[[StoredDirectory], Person]) -> None:
+    """Save a new request. `build_person` returns what it knows, with the decisions applied."""
     is_erasure = request.kind == RequestKind.ERASURE
     if is_erasure:
-        prepare(StoredDirectory(request.tenant_id))  # A refused erasure must not cancel imports.
+        build_person(StoredDirectory(request.tenant_id))  # A refused erasure must not cancel imports.
 
     with _changing(request, erases=is_erasure) as directory:
-        person = prepare(directory)
+        person = build_person(directory)
         _link(directory, [person])
         _settle_questions([person], directory)
         request.save(force_insert=True)

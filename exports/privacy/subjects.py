@@ -92,7 +92,7 @@ class Subject(NamedTuple):
         Raises:
             SubjectError: A value is invalid, or the values cannot identify anyone.
         """
-        person = Person({ENTERED: self._hash(hasher, directory)})
+        person = Person({ENTERED: self._validate_and_hash(hasher, directory)})
         if other_id is not None:
             person.learn(ENTERED, {(IdentifierKind.ID, hasher.hash_id(other_id))})
 
@@ -116,7 +116,7 @@ class Subject(NamedTuple):
             if kind in SHAREABLE and value in directory.shared and not self.allow_shared:
                 raise SharedValueError(kind, value)
 
-    def _hash(self, hasher: Hasher, directory: StoredDirectory) -> set[Identifier]:
+    def _validate_and_hash(self, hasher: Hasher, directory: StoredDirectory) -> set[Identifier]:
         external_id = remove_invisible(self.external_id).strip()
         emails = hasher.hash_emails(self.email)
         if self.email and not emails:

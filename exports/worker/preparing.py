@@ -72,7 +72,7 @@ def prepare(attempt: Attempt) -> Prepared | None:
     try:
         if not transport.is_ready(attempt):
             return None
-        file = _build(attempt)
+        file = _build_file(attempt)
         failpoint("build.after")  # Placed after the assignment, so that `finally` deletes the file.
         if not _hold_if_unsafe(attempt, file):
             transfer = transport.start(attempt, file)
@@ -111,7 +111,7 @@ def _end_unprepared(attempt: Attempt, error: Exception) -> None:
             attempt.release()
 
 
-def _build(attempt: Attempt) -> ExportFile:
+def _build_file(attempt: Attempt) -> ExportFile:
     failpoint("build.before")
     attempt.progress_tracker.begin(Phase.BUILDING)
     with attempt.worker.threads.building(attempt.stop), metrics.phase_seconds.labels("build").time():

@@ -56,11 +56,11 @@ def run() -> None:
             if started_at > deadline:
                 return
             _postpone(hold, RETRY_AFTER)  # If the check raises an exception, the other holds come first next time.
-            _check(hold)
+            _update_or_end_hold(hold)
             _postpone(hold, REST_FACTOR * timedelta(seconds=time.monotonic() - started_at))
 
 
-def _check(hold: Hold) -> None:
+def _update_or_end_hold(hold: Hold) -> None:
     job = cast("ExportJob", ExportJob.objects.find_for_policy(cast("UUID", hold.job_id)))
     if job.status in TERMINAL or job.version != hold.version:
         _end(hold, "The export was cancelled or changed.")

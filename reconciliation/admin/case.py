@@ -123,11 +123,11 @@ class AttemptCase:
         if self.verdict.reason != UNPROVEN.reason:
             notes.append(self.verdict.reason)
         if self.proven_status is None:
-            notes.append(self._advise())
+            notes.append(self._describe_next_step())
         tone = "green" if self.proven_status is Status.COMPLETED else "grey"
         return Notice(tone, CONCLUSIONS[self.proven_status], tuple(notes))
 
-    def _advise(self) -> str:
+    def _describe_next_step(self) -> str:
         statement = find_current_statement(self.evidence)
         if statement and statement.lacks_control_files:
             return "Save the answer without deciding, and the control file is delivered."

@@ -79,7 +79,7 @@ class ContactListView(Page[Any]):
         if conditions.is_bound and not conditions.is_valid():
             return [], {"problem": "Correct the conditions."}
         if conditions.is_bound and conditions.items:
-            return self._filter(search, conditions.items)
+            return self._find_filtered_page(search, conditions.items)
         if search:
             contacts = search_contacts(self.tenant.id, search, PAGE_SIZE + 1)
             return contacts[:PAGE_SIZE], {"has_more": len(contacts) > PAGE_SIZE}
@@ -87,7 +87,7 @@ class ContactListView(Page[Any]):
         page = paginate(self.request, Contact.objects.filter(tenant=self.tenant), order)
         return page.rows, {"page": page}
 
-    def _filter(self, search: str, entries: list[Entry]) -> tuple[list[Contact], dict[str, Any]]:
+    def _find_filtered_page(self, search: str, entries: list[Entry]) -> tuple[list[Contact], dict[str, Any]]:
         found = None
         if search:
             found = [contact.id for contact in search_contacts(self.tenant.id, search, MAX_SEARCHED + 1)]

@@ -115,11 +115,11 @@ class FieldView(FormPage[ContactField]):
     def act(self, form: FieldForm) -> HttpResponse:
         try:
             with transaction.atomic():
-                return self._change(self.record, form)
+                return self._save_changes(self.record, form)
         except ContactDataError as error:
             raise ValidationError({"key": str(error)}) from error
 
-    def _change(self, field: ContactField, form: FieldForm) -> HttpResponse:
+    def _save_changes(self, field: ContactField, form: FieldForm) -> HttpResponse:
         data = form.cleaned_data
         if data["key"] != field.key:
             rename_field(field, data["key"])

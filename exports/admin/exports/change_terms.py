@@ -120,7 +120,7 @@ class TermsView(ExportAction):
         if step is FormStep.FILL_IN:
             return self.render(form=form)
         if step is FormStep.EXECUTE:
-            return self._change(job, form)
+            return self._submit_change(job, form)
         if job.version != form.cleaned_data["expected_version"] or self.obstacle:
             return self._render_conflict(form)
         self._check_partner(form.cleaned_data["destination"])
@@ -159,7 +159,7 @@ class TermsView(ExportAction):
             is_repeat_refused=is_refused,
         )
 
-    def _change(self, job: ExportJob, form: TermsForm) -> HttpResponse:
+    def _submit_change(self, job: ExportJob, form: TermsForm) -> HttpResponse:
         edit = TermsEdit(
             tenant_id=job.tenant_id,
             job_id=job.id,

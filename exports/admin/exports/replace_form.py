@@ -172,8 +172,12 @@ def _may_find_a_file(original: History) -> bool:
 
 
 def _find_known_answers(situation: Situation) -> dict[str, Answer]:
+    """Return the answers to the form's risk questions that the original's records already give, by input name.
+
+    `may_still_upload` asks whether its worker could still send it, and `was_tried` whether reconciling it was tried.
+    """
     original = situation.original.history
-    # The original's records say nothing about an earlier replacement's upload, whose record a rewind may have lost.
+    # Those records are not enough if a replacement may have uploaded too, or if a database restore may have lost some.
     if situation.is_rewound or any(job.delivery_authorized_at for job in original.related):
         return {}
 

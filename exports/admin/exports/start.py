@@ -158,7 +158,7 @@ class StartExportView(SelectionFormView):
             "window_seconds": creation.get_cancellation_window(partner, from_console=True),
             "latest": list_exports(list(exports.order_by("-created_at", "-id")[:1])),
             "repeat": repeat,
-            **self._review(submitted, partner),
+            **self._build_review_context(submitted, partner),
         }
 
     def _get_mailing(self, form: StartForm, partner: Destination) -> Mailing:
@@ -168,7 +168,7 @@ class StartExportView(SelectionFormView):
             requested_at = ExportJob.objects.get(id=self.repeated_job.original_id).created_at
         return Mailing(partner, form.selection, form.column_values, requested_at=requested_at)
 
-    def _review(self, form: StartForm, partner: Destination) -> dict[str, Any]:
+    def _build_review_context(self, form: StartForm, partner: Destination) -> dict[str, Any]:
         if problems := form.selection_errors:
             return {"problems": problems}
         if form.contract is None:

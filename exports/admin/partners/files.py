@@ -86,7 +86,7 @@ class ApplyFileView(FormPage[Any]):
                 author=self.actor,
                 reason=data["reason"],
                 expected_version=data.get("based_on"),
-                is_check=not is_confirmed,
+                is_dry_run=not is_confirmed,
             )
         except PartnerFileError as error:
             raise ValidationError(error.problems) from None

@@ -161,9 +161,9 @@ class StepForm(forms.Form):
             inputs = [self[name] for name in names if name in self.plain_terms]
             control_files = self.formsets["control_files"] if "control_files" in names else None
             if inputs:
-                yield Section(title, inputs, control_files, self._count_changed(inputs))
+                yield Section(title, inputs, control_files, self._count_non_default(inputs))
 
-    def _count_changed(self, inputs: list[forms.BoundField]) -> int:
+    def _count_non_default(self, inputs: list[forms.BoundField]) -> int:
         defaults = get_defaults(self.terms["kind"])
         count = 0
         for field in inputs:

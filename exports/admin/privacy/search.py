@@ -194,7 +194,7 @@ class SearchView(FormPage[Any]):
                 confirmation.add_error(None, str(error))
             except OperationalError:
                 confirmation.add_error(None, BUSY)
-        return self._show(form, subject, found, confirmation)
+        return self._audit_and_show_findings(form, subject, found, confirmation)
 
     def _search(self, subject: Subject) -> list[Findings]:
         """Search every tenant. The contact ID means something only in the home tenant."""
@@ -225,7 +225,7 @@ class SearchView(FormPage[Any]):
             numbers.append(self.chosen.id)
         return numbers
 
-    def _show(
+    def _audit_and_show_findings(
         self, form: SearchForm, subject: Subject, found: list[Findings], confirmation: ConfirmationForm
     ) -> HttpResponse:
         sections = []

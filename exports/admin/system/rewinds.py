@@ -94,9 +94,9 @@ class RewindReviewView(Page[Any]):
             case "scan":
                 return self._scan(review)
             case "decide":
-                return self._decide(review)
+                return self._save_decisions(review)
             case "finish":
-                return self._finish(review)
+                return self._finish_review(review)
             case _:
                 raise BadRequest("Unknown step.")
 
@@ -105,7 +105,7 @@ class RewindReviewView(Page[Any]):
         review.rewind.scans.exclude(finished_at=None).update(started_at=None, finished_at=None)
         return redirect("admin:rewind")
 
-    def _decide(self, review: Review) -> HttpResponse:
+    def _save_decisions(self, review: Review) -> HttpResponse:
         form = DecisionsForm(review.undecided[:MAX_ITEMS], self.request.POST)
         if not form.is_valid():
             return self.render(form=form, decisions=form, status=400)
@@ -125,7 +125,7 @@ class RewindReviewView(Page[Any]):
         messages.info(self.request, f"Decisions saved: {saved}.")
         return redirect("admin:rewind")
 
-    def _finish(self, review: Review) -> HttpResponse:
+    def _finish_review(self, review: Review) -> HttpResponse:
         form = FinishForm(review, self.request.POST)
         if not form.is_valid():
             return self.render(form=form, finish=form, status=400)

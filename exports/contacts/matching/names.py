@@ -120,7 +120,7 @@ def _list_tones(text: str) -> str:
 def _read_columns(full_name: str, given_name: str, family_name: str) -> Name:
     given, family = _split(given_name), _split(family_name)
     if given and family:
-        return _assemble(given, family)
+        return _assemble_name(given, family)
 
     full = _split(full_name)
     if not full:  # The only filled column may hold the whole name.
@@ -129,8 +129,8 @@ def _read_columns(full_name: str, given_name: str, family_name: str) -> Name:
         return _read_full_name(full_name)
     # The column of the full name holds only the missing part.
     if given:
-        return _assemble(given, full)
-    return _assemble(full, family)
+        return _assemble_name(given, full)
+    return _assemble_name(full, family)
 
 
 def _read_full_name(text: str) -> Name:
@@ -140,19 +140,19 @@ def _read_full_name(text: str) -> Name:
     if family and not _SUFFIXES.issuperset(given):  # "Adler, Ann", but not "Ann Adler, Jr"
         given, suffixes = _cut_suffixes(given)
         titles, family = _cut_titles(family, keep=1)
-        return _assemble(titles + given, family + suffixes)
+        return _assemble_name(titles + given, family + suffixes)
 
     words, suffixes = _cut_suffixes(family + given)
     if not words:
         return Name()
     if _FAMILY_FIRST.fullmatch(words[0]):
-        return _assemble(words[1:], words[:1])
+        return _assemble_name(words[1:], words[:1])
 
     # The family name is the last word, with the particles before it.
     start = len(words) - 1
     while start and words[start - 1] in _PARTICLES:
         start -= 1
-    name = _assemble(words[:start], words[start:] + suffixes)
+    name = _assemble_name(words[:start], words[start:] + suffixes)
     _titles, untitled = _cut_titles(words, keep=1)
     return name._replace(other_stems=name.other_stems + _list_other_readings(untitled))
 
@@ -172,7 +172,7 @@ def _list_other_readings(words: tuple[str, ...]) -> _Stems:
     return tuple((given, family) for given, family in readings if len(family) > 1)
 
 
-def _assemble(given_words: tuple[str, ...], family_words: tuple[str, ...]) -> Name:
+def _assemble_name(given_words: tuple[str, ...], family_words: tuple[str, ...]) -> Name:
     while len(given_words) > 1 and given_words[-1] in _PARTICLES:  # as in "Vries, Els de"
         family_words = given_words[-1:] + family_words
         given_words = given_words[:-1]

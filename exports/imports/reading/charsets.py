@@ -116,7 +116,7 @@ def detect_encoding(file: IO[bytes], declared: str | None) -> Detection:
     if invalid_bytes <= sequences:
         return Detection("utf-8")
 
-    guess = _guess(block)
+    guess = _guess_encoding(block)
     advice = "If letters look wrong, import the file again and set the encoding in the format options."
     return Detection(guess, f"The encoding was guessed: {guess} ({ENCODINGS[guess]}). {advice}")
 
@@ -130,7 +130,7 @@ def _read_non_ascii_block(file: IO[bytes]) -> bytes:
     return block
 
 
-def _guess(block: bytes) -> str:
+def _guess_encoding(block: bytes) -> str:
     cells = list(dict.fromkeys(filterfalse(bytes.isascii, _CELL_BOUNDARY.split(block))))
     # A column of amounts says nothing about the language, but would outweigh the names.
     words = list(filterfalse(_AMOUNT.fullmatch, cells))

@@ -75,7 +75,7 @@ class RowRepair:
                 self._previous_width = self._width
             else:
                 for line, cells in zip(batch.lines, batch.list_rows(), strict=True):
-                    self._add(result, line, cells)
+                    self._add_or_skip_row(result, line, cells)
                     self._previous_width = len(cells)
 
             last_line = batch.lines[-1]
@@ -105,7 +105,7 @@ class RowRepair:
         index = self._id_index or 0
         return all([record.split(SEPARATOR, index + 1)[index].strip() for record in records])  # noqa: C419 - faster
 
-    def _add(self, result: Batch, line: int, cells: list[str]) -> None:
+    def _add_or_skip_row(self, result: Batch, line: int, cells: list[str]) -> None:
         fitted = (cells + [""] * (self._width - len(cells)))[: self._width]
         has_surplus = any(map(str.strip, cells[self._width :]))
         if not any(map(str.strip, cells)):

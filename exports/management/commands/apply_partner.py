@@ -46,7 +46,7 @@ class Command(BaseCommand):
                 author=actor_name(author),
                 reason=options["reason"],
                 credential=json.loads(credential.read_bytes()) if credential else None,
-                is_check=check,
+                is_dry_run=check,
             )
         except (ExportError, OSError, UnicodeDecodeError, json.JSONDecodeError) as error:
             raise CommandError(f"Nothing was changed.\n{error}") from error

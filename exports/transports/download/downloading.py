@@ -70,7 +70,7 @@ def start_download(job: ExportJob, user_id: int) -> Iterator[bytes]:
     except FileUnreadableError:
         _require(check_access(job, user_id))
         raise
-    _require(_record(job, user_id))
+    _require(_record_download_if_allowed(job, user_id))
     logger.info("file_downloaded")
     return chain([first], chunks)
 
@@ -80,7 +80,7 @@ def _require(access: Access) -> None:
         raise DownloadRefusedError(access)
 
 
-def _record(job: ExportJob, user_id: int) -> Access:
+def _record_download_if_allowed(job: ExportJob, user_id: int) -> Access:
     download_id = uuid.uuid4()
     ids = {"download_id": download_id, "job_id": job.id, "user_id": user_id}
 

@@ -13,6 +13,7 @@ from exports.transports.remote.terms import AccountTerms
 
 def read_credential(kind: type[AnyCredential], terms: AccountTerms) -> AnyCredential:
     """Return the decrypted credential, or raise SecretError."""
+    # The ID is None if the terms name no credential, and then matches no row.
     stored = DestinationSecret.objects.filter(id__in=[terms.credential_id])
     try:
         row = retry_idempotent(stored.first, deadline=time.monotonic() + terms.timeout_seconds)

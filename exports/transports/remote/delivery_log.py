@@ -86,12 +86,12 @@ class DeliveryLog:
     def has_intent(self) -> bool:
         return any(isinstance(record, AboutToPublish) for record in self.case.evidence)
 
-    def note(self, record: Evidence) -> None:
+    def add_without_storing(self, record: Evidence) -> None:
         """Add a record to the case. Storing it is left to the caller."""
         self.case = self.case.with_evidence(record)
 
     def record(self, record: Evidence) -> None:
-        self.note(record)
+        self.add_without_storing(record)
         self._recorder.append(record)
 
     def record_intent(self, intent: AboutToPublish, *, sends_contacts: bool) -> None:
@@ -99,7 +99,7 @@ class DeliveryLog:
         result = self._recorder.record_intent(intent, sends_contacts=sends_contacts)
         if result is not PublishingResult.RECORDED:
             raise DeliveryAbortedError(REFUSED_INTENTS[result].reason, REFUSED_INTENTS[result].text)
-        self.note(intent)
+        self.add_without_storing(intent)
 
     def record_abort(self, reason: NotPublishedReason, text: str = "") -> None:
         """Record why the delivery ends early."""

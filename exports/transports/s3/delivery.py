@@ -101,7 +101,7 @@ class S3Transfer:
         started = UploadStarted(uploads=tuple(open_upload.upload for open_upload in self._uploads))
         if not attempt.writes.append(encode(started)):
             raise BuildInterruptedError("The uploads could not be recorded.")
-        self._log.note(started)
+        self._log.add_without_storing(started)
         return True
 
     def run(self) -> None:
@@ -196,7 +196,7 @@ class S3Transfer:
             result = PublishedFile(final=upload.expected.name, response=response, after=after)
             self._is_publishing = False
             record = Published(files=(result,))
-            self._log.note(record)
+            self._log.add_without_storing(record)
             is_proved = evaluate_file(self._log.case, upload.expected).conclusion is Conclusion.COMPLETED
             if not is_proved and response.code in (HTTPStatus.FORBIDDEN, HTTPStatus.NOT_IMPLEMENTED):
                 # Every further export would end with an unknown outcome.

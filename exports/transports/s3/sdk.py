@@ -94,7 +94,7 @@ class Service:
         except RequestError:
             raise
         except ClientError as error:
-            raise _explain(error.response.get("Error", {}), responses[0], operation) from error
+            raise _build_request_error(error.response.get("Error", {}), responses[0], operation) from error
         except Exception as error:
             if responses:  # The parsers raise many unrelated types.
                 raise NoResponseError("The server's response is not an S3 response. Check the endpoint.") from error
@@ -118,7 +118,7 @@ def _to_bytes(value: str | bytes) -> bytes:
     return value.encode() if isinstance(value, str) else value
 
 
-def _explain(details: Mapping[str, Any], response: Response, operation: str) -> RequestError:
+def _build_request_error(details: Mapping[str, Any], response: Response, operation: str) -> RequestError:
     status = response.status
     if status < HTTPStatus.MULTIPLE_CHOICES:
         # An error in the body of a successful response counts as a fault of the server.

@@ -117,7 +117,7 @@ class _TestRun:
             self._write(session, self._first, content)
             self.add_step(StepName.WRITE, f"A file was written in {self._temporary_folder}.")
             if self._check_visibility(session):
-                self._read(session, content)
+                self._check_reading_back(session, content)
                 is_direct = self._terms.publishing is Publishing.DIRECT
                 if is_direct:
                     self._create_again(session)
@@ -182,7 +182,7 @@ class _TestRun:
                 return found
             time.sleep(STAT_INTERVAL_SECONDS)
 
-    def _read(self, session: SftpSession, content: bytes) -> None:
+    def _check_reading_back(self, session: SftpSession, content: bytes) -> None:
         observed = session.inspect(self._first, self._temporary_folder)
         _check_connection(session)
         self.findings["may_read"] = observed.sha256 is not None

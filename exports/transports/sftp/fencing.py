@@ -24,11 +24,11 @@ def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
     """
     files: list[EarlierFile] = []
     for earlier in find_earlier_attempts(attempt):
-        files += _fence(attempt, earlier)
+        files += _fence_earlier_attempt(attempt, earlier)
     return files
 
 
-def _fence(attempt: Attempt, earlier: EarlierAttempt) -> Iterator[EarlierFile]:
+def _fence_earlier_attempt(attempt: Attempt, earlier: EarlierAttempt) -> Iterator[EarlierFile]:
     terms = get_terms(earlier.contract)
     names: list[str] = []
     for intent in earlier.intents:

@@ -234,12 +234,12 @@ class Publisher:
     # After authorization
 
     def _publish(self) -> bool:
-        """Try once to publish the files that are still unpublished.
+        """Try once to upload, verify and publish the files that are still unpublished.
 
         Return True if the caller should try again immediately.
         """
         files = self._unpublished
-        before = self._complete(self._connection.connect())
+        before = self._upload_and_stat_final_names(self._connection.connect())
         is_first_try = not self._finals.before
         if is_first_try:
             reason = self._log.find_obstacle(before)
@@ -248,12 +248,13 @@ class Publisher:
             self._finals.before = before
 
         with self._connection.publishing():
-            renamed = [name for name, observed in before.items() if observed.found != self._finals.before[name].found]
-            if renamed:
+            at_first_try = self._finals.before
+            changed_names = [name for name in before if before[name].found != at_first_try[name].found]
+            if changed_names:
                 # Either a rename without a response has taken effect, or someone else has taken the name.
                 was_refused = read_facts(self._log.case, files[0].expected).reply is Reply.REFUSED
                 reply = Reply.NOT_SENT if was_refused else Reply.NO_RESPONSE
-                responses = dict.fromkeys(renamed, ServerResponse(reply=reply))
+                responses = dict.fromkeys(changed_names, ServerResponse(reply=reply))
             else:
                 includes_data_file = files[0].expected == self._log.case.files[0]
                 self._record_intent(files, before, sends_contacts=includes_data_file)
@@ -264,7 +265,7 @@ class Publisher:
             if result.response.reply is Reply.ACCEPTED and result.temporary.found is not Found.PRESENT:
                 self._temporaries.unregister(file)
         record = Published(files=results, seconds=round(time.monotonic() - self._published_at, 3))
-        self._log.note(record)
+        self._log.add_without_storing(record)
         remaining = self._list_remaining()
         if not remaining:
             self.last_evidence = record
@@ -272,7 +273,7 @@ class Publisher:
         self._recorder.append(record)
         return self._may_retry(remaining, results)
 
-    def _complete(self, session: SftpSession) -> dict[str, StatResult]:
+    def _upload_and_stat_final_names(self, session: SftpSession) -> dict[str, StatResult]:
         """Finish all uploads, then check whether each final file name is already taken on the server.
 
         Return a dict that maps each file name to a `StatResult`.

@@ -103,7 +103,7 @@ def test_cancellation_returns_the_original_outcome_if_a_duplicate_request_commit
     lookups = iter([None])  # the lookup under the lock comes too early to see the record
     find = action._find
     monkeypatch.setattr(action, "_find", lambda *args: next(lookups, find(*args)))
-    monkeypatch.setattr(action, "_apply", lambda *_: WriteResult.APPLIED)
+    monkeypatch.setattr(action, "_write_outcome", lambda *_: WriteResult.APPLIED)
 
     again = submit(cancellation)
 

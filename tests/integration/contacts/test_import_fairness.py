@@ -91,7 +91,7 @@ def test_short_import_is_not_stuck_behind_long_ones(monkeypatch: pytest.MonkeyPa
 
 def test_import_that_starts_while_its_page_is_read_does_not_wait_for_itself(tenant: Tenant) -> None:
     record = queue(tenant, "id\n1\n")
-    assert background._claim(may_be_long=True) == record
+    assert background._claim_next_import(may_be_long=True) == record
 
     assert "earlier import" not in background.describe_wait(record)
 

@@ -164,7 +164,12 @@ GUARDS = [
     ("transports.download.transport", "@transaction.atomic(durable=True)", "", "downloads/test_crashes.py"),
     ("transports.download.transport", "self._file.bytes > MAX_FILE_BYTES", "False", _DOWNLOADS),
     ("transports.download.storage", "digest.digest() != file.sha256", "False", _DOWNLOADS),
-    ("transports.download.downloading", "_require(_record(job, user_id))", "_record(job, user_id)", _DOWNLOADS),
+    (
+        "transports.download.downloading",
+        "_require(_record_download_if_allowed(job, user_id))",
+        "_record_download_if_allowed(job, user_id)",
+        _DOWNLOADS,
+    ),
     ("transports.download.downloading", "name_links_lock(job.tenant_id)", "'another'", _DOWNLOAD_RACES),
     ("transports.download.downloading", ".filter(id=download_id).exists()", "", "downloads/test_crashes.py"),
     (

@@ -21,7 +21,10 @@ FETCH_TIMEOUT_SECONDS: Final = 10.0
 
 
 class SftpSyncForm(FolderSyncForm):
-    """Asks for the credential only once it shows the host key, because a secret is never shown a second time."""
+    """A form in two steps: the first submission only fetches the host key, which the second one confirms.
+
+    The credential belongs to the second step, because secret inputs are empty when a form is shown again.
+    """
 
     choice = "A folder on an SFTP server"
     server_inputs = ("host", "port", "user", "folder", "host_keys")

@@ -144,7 +144,7 @@ class SftpConnection:
             with self._tcp:
                 yield
         except Exception as error:
-            explained = self._explain(error)
+            explained = self._build_connect_error(error)
             self._disconnect()
             raise explained from error
 
@@ -190,7 +190,7 @@ class SftpConnection:
         is_openssh = self.server_version.startswith("SSH-2.0-OpenSSH")
         self.channel.is_sequential = is_openssh and OPENSSH_ONLY in self.channel.extensions
 
-    def _explain(self, error: Exception) -> ConnectError:
+    def _build_connect_error(self, error: Exception) -> ConnectError:
         detail = make_printable(str(error) or type(error).__name__)
         match error:
             case ConnectError():

@@ -182,7 +182,7 @@ class Requests:
         """
         handle = self._begin_open(PacketType.OPENDIR, string(folder))()
         # Count entries, not distinct names: a server could repeat one name forever.
-        found = list(itertools.islice(self._entries(handle), _MAX_LISTED_NAMES + 1))
+        found = list(itertools.islice(self._read_directory_entries(handle), _MAX_LISTED_NAMES + 1))
         self.begin_close(handle)
         return None if len(found) > _MAX_LISTED_NAMES else dict(found)
 
@@ -250,7 +250,7 @@ class Requests:
             raise self._channel.fail("an empty block before the end of a file")
         return block
 
-    def _entries(self, handle: bytes) -> Iterator[tuple[bytes, Attributes]]:
+    def _read_directory_entries(self, handle: bytes) -> Iterator[tuple[bytes, Attributes]]:
         while True:
             try:
                 reader = self._channel.call(PacketType.NAME, PacketType.READDIR, string(handle))
