@@ -19,7 +19,7 @@ from exports.access import find_possible_aliases
 from exports.actions.create_replacement import ONE_REPLACEMENT_CONSTRAINT
 from exports.database.lost_response import write_or_reread
 from exports.delivery.evidence import AccessRevoked, Document, PartnerStatement, encode
-from exports.delivery.proof_rules import Conclusion, Evaluator, Verdict, evaluate
+from exports.delivery.proof_rules import STATUS_BY_CONCLUSION, Conclusion, Evaluator, Verdict, evaluate
 from exports.models import ExportAttemptEvent, ExportJob, Tenant
 from exports.queries.delivery_case import load_case_for_user
 from exports.states import UNDELIVERED, EventKind, FailureReason, Status, WriteResult
@@ -29,8 +29,6 @@ from reconciliation.managers import outcomes
 
 logger = logging.getLogger(__name__)
 
-STATUS_BY_CONCLUSION: Final = {Conclusion.COMPLETED: Status.COMPLETED, Conclusion.NOT_DELIVERED: Status.FAILED}
-"""The export status for each conclusion: `Completed` if the file was delivered, `Failed` if it was not."""
 RETRY_TIMEOUT_SECONDS: Final = 5.0
 """How long to keep retrying a write to a locked row. The time is short because a user is waiting."""
 

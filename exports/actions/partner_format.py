@@ -114,7 +114,10 @@ class PartnerFile(ContractPart):
                 document["contract"] = CONTRACT.upgrade(contract)
             file = cls.model_validate(document)
         except NewerDataError:
-            raise PartnerFileError("A newer release wrote this file. Upgrade this installation first.") from None
+            raise PartnerFileError(
+                f"A newer release wrote this file, or its {VERSION_KEY} was edited. "
+                "Upgrade this installation, or undo the edit."
+            ) from None
         except ValidationError as error:
             problems = []
             for path, messages in list_problems(error).items():

@@ -14,6 +14,7 @@ from exports.admin.base.formats import moment_tag, render_component
 from exports.admin.base.views import Notice
 from exports.choices import HoldCause
 from exports.contracts.versions import read_contract
+from exports.delivery.proof_rules import STATUS_BY_CONCLUSION, Conclusion
 from exports.delivery.statements import describe_differences, find_current_statement
 from exports.models import (
     AttemptProgress,
@@ -475,8 +476,15 @@ def describe_decision(event: ExportAttemptEvent, by: str = "") -> str:
         remarks.append(f"reference: {event.evidence_ref}")
     if event.is_self_approved:
         remarks.append("self-approved")
-    elif event.justification:  # It is required only where the evidence does not prove the decision.
+    elif event.justification and not _was_proved(event):
         remarks.append("not proven by the records")
     if remarks:
         text += f" ({', '.join(remarks)})"
     return make_printable(text, MAX_DECISION_LENGTH)
+
+
+def _was_proved(reconciled: ExportAttemptEvent) -> bool:
+    """Return whether the evidence proved a reconciliation's outcome when it was recorded."""
+    if reconciled.evidence_conclusion is None:
+        return False
+    return STATUS_BY_CONCLUSION.get(Conclusion(reconciled.evidence_conclusion)) == reconciled.outcome

@@ -34,6 +34,7 @@ from exports.delivery.facts import (
     read_facts,
 )
 from exports.delivery.statements import find_current_statement, find_differences
+from exports.states import Status
 
 
 class Conclusion(StrEnum):
@@ -44,6 +45,10 @@ class Conclusion(StrEnum):
     NOT_DELIVERED = "NotDelivered"
     FINAL_NAME_OCCUPIED = "FinalNameOccupied"
     ORIGINAL_DELIVERED = "OriginalDelivered"
+
+
+STATUS_BY_CONCLUSION: Final = {Conclusion.COMPLETED: Status.COMPLETED, Conclusion.NOT_DELIVERED: Status.FAILED}
+"""The export status for each conclusion: `Completed` if the file was delivered, `Failed` if it was not."""
 
 
 class Evaluator(StrEnum):

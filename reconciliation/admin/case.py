@@ -16,14 +16,14 @@ from exports.admin.status_text import describe_decision
 from exports.delivery.control_files import are_control_files_missing
 from exports.delivery.evidence import Evidence, PartnerStatement
 from exports.delivery.facts import Case, ExpectedFile
-from exports.delivery.proof_rules import UNPROVEN, Conclusion, Evaluator, Verdict, evaluate
+from exports.delivery.proof_rules import STATUS_BY_CONCLUSION, UNPROVEN, Conclusion, Evaluator, Verdict, evaluate
 from exports.delivery.statements import Difference, disputes_delivery, find_current_statement, find_differences
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_case_for_user, load_evidence, read_expected_file
 from exports.queries.evidence_text import EvidenceSide, classify_evidence, describe_evidence, format_actor
 from exports.queries.history import History, load_history
 from exports.states import Status
-from reconciliation.actions import STATUS_BY_CONCLUSION, UserEvidence
+from reconciliation.actions import UserEvidence
 
 SIDE_TITLES: Final = {
     EvidenceSide.FOR: "For delivery",

@@ -5,6 +5,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 
 from config.dev.partner import PartnerAccount
 from exports.actions.create_export import Created
+from exports.admin.exports.action_page import export_url
 from exports.delivery.evidence import Document
 from exports.models import BulkAction, BulkActionItem, Destination, ExportAttemptEvent, ExportJob
 from exports.sql import execute
@@ -74,6 +75,8 @@ def test_bulk_reconciliation_completes_exports_confirmed_by_the_partner(
     assert all(by == "user:rita" and "ticket 7; the outage of Monday" in str(detail) for detail, by in details)
     results = text_of(staff.get(path))
     assert f"{listed.expected_file_name} {listed.destination.name} Recorded as delivered" in results
+    assert "not proven" not in text_of(staff.get(export_url(listed.id)))
+    assert "not proven" in text_of(staff.get(export_url(named.id)))
 
 
 def test_file_listed_with_zero_bytes_does_not_count_as_delivered(
