@@ -56,7 +56,7 @@ def run_installation(path: Path, report: Report) -> NoReturn:
         remember_disk(path)
         is_new = not has_been_used(path)
         if is_new:
-            _create_settings(path)
+            _create_settings(path, own_settings)
         _, export_settings = read_environment()
         backups = DailyBackups(directory, shell_environment, report)
         host, port = _choose_address()
@@ -97,13 +97,15 @@ def _load_settings(path: Path) -> dict[str, str]:
     return load_run_settings(path)
 
 
-def _create_settings(path: Path) -> None:
+def _create_settings(path: Path, own_settings: dict[str, str]) -> None:
     """Give a new installation its master secret, and keep any settings that an administrator has prepared."""
     file = path / SETTINGS_FILE
     prepared = ""
     if file.exists():
+        if own_settings.get("MASTER_SECRET") or own_settings.get("MASTER_SECRET_FILE"):
+            return
         # An external database may already depend on a secret.
-        if read_variable("MASTER_SECRET") or read_variable("DATABASE_URL"):
+        if read_variable("DATABASE_URL"):
             return
         prepared = file.read_text(encoding="utf-8")
 

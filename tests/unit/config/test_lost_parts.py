@@ -120,8 +120,12 @@ def test_settings_written_before_the_first_start_get_a_secret_and_reach_commands
     assert settings.items() <= read_env_file(directory / "env").items()
 
 
-def test_first_start_stores_the_secret_that_it_uses(directory: Path) -> None:
+@pytest.mark.parametrize("prepared", ["", "PGSSLROOTCERT=/etc/ssl/db.pem"])
+def test_first_start_stores_the_secret_that_it_uses(directory: Path, prepared: str) -> None:
     shutil.rmtree(directory)
+    if prepared:
+        directory.mkdir()
+        (directory / "settings.env").write_text(prepared)
     secret = "a secret from the administrator's shell"
     os.environ["MASTER_SECRET"] = secret
 
