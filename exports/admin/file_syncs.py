@@ -118,8 +118,6 @@ class FileSyncForm(ScheduledForm):
         # The query of an address is stored with the credential, but may select other data.
         has_moved = before != (sync.location, sync.pattern) or "url" in self.changed
         self.needs_review = has_moved or data["mode"] != sync.mode
-        if "pattern" in self.changed:
-            sync.pending_files = []  # The files that no longer match are not lost.
 
 
 class FolderSyncForm(FileSyncForm):

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 from django.db.models import F, Q, QuerySet, Value
 from django.db.models.expressions import Combinable
 from django.db.models.fields import DateTimeField
-from django.db.models.functions import Greatest, Least
+from django.db.models.functions import Coalesce, Greatest, Least
 
 from exports.imports.file_order import Position, get_position, has_lower_number, read_named_time
 from exports.imports.history import find_completed
@@ -90,15 +90,17 @@ def _compare_with_other_sources(record: ContactImport, report: Report) -> str:
         return ""
     own = get_position(record.file_name, record.as_of)
     others = _find_same_target(record).exclude(source=record.source, sync=record.sync_id)
-    others = others.filter(as_of__gte=datetime.combine(own.day, time.min, UTC))
     if record.mode == ImportMode.MERGE:
         others = others.filter(mode=ImportMode.FULL)  # Two sources of changes may be about different people.
 
-    for other in others.defer("problems", "settings").order_by("-as_of")[:MAX_COMPARED_IMPORTS]:
-        position = get_position(other.file_name, other.as_of)
+    # Data that states no time may be as new as its arrival.
+    dated = others.annotate(data_time=Coalesce("as_of", "created_at"))
+    recent = dated.filter(data_time__gte=datetime.combine(own.day, time.min, UTC))
+    for other in recent.defer("problems", "settings").order_by("-data_time")[:MAX_COMPARED_IMPORTS]:
+        position = get_position(other.file_name, other.data_time)
         is_newer = (position.day, position.modified_at) > (own.day, own.modified_at)
         if is_newer and _may_reverse(report, other):
-            return f"This data is older than that of “{other.name or other}”, which has been imported."
+            return f"This data may be older than that of “{other.name or other}”, which has been imported."
     return ""
 
 

@@ -2,6 +2,7 @@
 
 import uuid
 from datetime import timedelta
+from fnmatch import fnmatchcase
 from typing import Any, Final
 
 from django.db import models, transaction
@@ -117,6 +118,9 @@ class Sync(Recurring):
 
     def __str__(self) -> str:
         return self.name
+
+    def matches_pattern(self, file_name: str) -> bool:
+        return fnmatchcase(file_name.lower(), self.pattern.lower())
 
     @property
     def fetches_files(self) -> bool:

@@ -6,7 +6,6 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing
 from datetime import datetime, timedelta
-from fnmatch import fnmatchcase
 from typing import IO, Any, Final, cast
 from uuid import UUID
 
@@ -145,8 +144,7 @@ class _Fetcher:
 
     def _list_matching(self, folder: RemoteSession) -> list[RemoteFile]:
         folder.set_deadline(MAX_STEP_SECONDS)
-        pattern = self._sync.pattern.lower()
-        matching = [file for file in folder.list_files() if fnmatchcase(file.name.lower(), pattern)]
+        matching = [file for file in folder.list_files() if self._sync.matches_pattern(file.name)]
         return [file for file in matching if not _TEMPORARY.search(file.name)]
 
     def _choose(self, listing: Sequence[RemoteFile]) -> RemoteFile:

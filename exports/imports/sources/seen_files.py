@@ -125,7 +125,10 @@ class SeenFiles:
         for file in listing:
             if not _is_overwritten(file, listed_at):
                 accounted_for.add(file.name)
-        return [name for name in self._sync.pending_files if name not in accounted_for]
+
+        # A file is not lost if the pattern has been changed to leave it out.
+        wanted = filter(self._sync.matches_pattern, self._sync.pending_files)
+        return [name for name in wanted if name not in accounted_for]
 
     def has_kept_files(self, since: datetime, present: Mapping[str, str]) -> bool:
         """Return whether the server has evidently neither removed nor overwritten a file since a time.

@@ -197,6 +197,21 @@ def test_file_that_is_lost_behind_a_bad_one_holds_exports(event: str, make_offic
     assert f"{office.source.make(2).name} was removed or overwritten" in problem.detail
 
 
+@pytest.mark.exhaustive
+def test_new_pattern_does_not_hide_a_lost_file_that_it_matches(make_office: MakeOffice) -> None:
+    office = make_office("objections", "numbered")
+    fetch(office, 1, ERROR_PAGE)
+    fetch(office, 2)
+    office.source.remove(2)
+    lost_name = office.source.make(2).name
+
+    submit_form(office.user, f"/admin/imports/files/{Sync.objects.get().id}/", pattern=f"*{lost_name}")
+    run_imports()
+
+    details = " ".join(problem.detail for problem in office.list_problems())
+    assert f"{lost_name} was removed or overwritten" in details
+
+
 # The newest time is not the newest data.
 
 
@@ -216,11 +231,13 @@ def test_old_content_that_was_never_imported_is_noticed_by_its_dates(make_office
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(("change", "expected"), [("consent\np09,no", None), ("city\np09,Ulm", PEOPLE[2:])])
+@pytest.mark.parametrize("states_time", [True, False])
 def test_late_full_file_waits_if_it_could_undo_another_source(
-    change: str, expected: list[str] | None, make_office: MakeOffice
+    change: str, expected: list[str] | None, make_office: MakeOffice, *, states_time: bool
 ) -> None:
     office = make_office("full", "dated")
-    import_text(office.tenant, f"external_id,{change}\n", f"--as-of={timezone.now().isoformat()}", "--confirm")
+    options = [f"--as-of={timezone.now().isoformat()}"] if states_time else []
+    import_text(office.tenant, f"external_id,{change}\n", "--confirm", *options)
 
     fetch(office, 1)
 
