@@ -28,6 +28,7 @@ class Broker:
 
     @cached_property
     def build(self) -> Build:
+        """The server's programs, installed if necessary. Existing data keeps the source that made it."""
         if not self._root.exists():
             return choose_build(BROKER)
         origin = read_origin(self._directory.path, BROKER)

@@ -164,11 +164,12 @@ def _find_recorded(edit: TermsEdit) -> Changed | None:
 
 
 def _reread(edit: TermsEdit) -> TermsResult:
+    """Find out whether the edit was applied, after the database's response was lost."""
     if recorded := _find_recorded(edit):
         return recorded
     current = _get_current_state(edit)
     if isinstance(current, NotChanged) and current.job.version == edit.expected_version:
-        return TermsBusy()  # The lost statement may still commit.
+        return TermsBusy()  # The edit was not applied, so the caller can retry it.
     return current
 
 

@@ -178,7 +178,7 @@ def audit_tenant(user: User, action: str, tenant: Tenant) -> None:
 
 
 def invite(inviter: User, email: str, access: Access) -> Invitation:
-    """Create an invitation, and delete any earlier invitations from `inviter` to the same email address.
+    """Create an invitation, and delete all expired ones, and earlier ones from `inviter` to the same address.
 
     Raises:
         PermissionDenied: `inviter` is not allowed to grant `access`.

@@ -89,7 +89,7 @@ def _pack_text_arrays(name: str, arrays: Sequence[list[str | None]]) -> dict[str
 
 
 def _join_arrays(arrays: Sequence[list[str | None]], row_separator: str, value_separator: str) -> str | None:
-    """Return all values as one text, or None if a value contains a separator."""
+    """Return all values as one text, or None if a value contains a separator. None is written like ""."""
     rows = []
     for array in arrays:
         texts = [value or "" for value in array]

@@ -71,7 +71,7 @@ def compose_cell(column: Column, fields: Fields, contract: ContentTerms) -> sql.
 
 
 def count_cut_cells(fields: Fields, contract: ContentTerms) -> sql.Composed | None:
-    """Return an aggregate over `contact` that counts the cut values as a JSON object by header.
+    """Return an aggregate over `contact` that counts the truncated values, as a JSON object by header.
 
     Return None if no column has a maximum length.
     """

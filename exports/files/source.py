@@ -103,13 +103,13 @@ class Step(NamedTuple):
     """One step of a selection.
 
     Attributes:
-        passes: The predicate on `contact`. None for "one row per", which depends on other contacts.
+        predicate: SQL that is true if `contact` passes. None for "one row per", which depends on other contacts.
         entry: The condition or group, if the step is one.
     """
 
     kind: StepKind
     label: str
-    passes: sql.Composable | None = None
+    predicate: sql.Composable | None = None
     entry: Entry | None = None
 
 
@@ -192,7 +192,7 @@ class ContactQuery:
 
         The contacts table has the alias `contact`. The statement has no ORDER BY clause.
         """
-        passes = sql.SQL(" AND ").join(step.passes for step in self.steps if step.passes)
+        passes = sql.SQL(" AND ").join(step.predicate for step in self.steps if step.predicate)
         if self.rule:
             return _WINNERS.format(expressions=expressions, judged=self.judge(passes, is_eligible=True))
         return sql.SQL("SELECT {} FROM contacts contact WHERE {} AND {}").format(expressions, self._is_live(), passes)
@@ -214,7 +214,7 @@ class ContactQuery:
             columns: Further expressions on `contact` to select.
         """
         failure = sql.SQL("WHEN ({}) IS NOT TRUE THEN {}")
-        failures = [failure.format(step.passes, index) for index, step in enumerate(self.steps) if step.passes]
+        failures = [failure.format(step.predicate, index) for index, step in enumerate(self.steps) if step.predicate]
 
         names = sql.Composed([sql.SQL(", {}").format(sql.Identifier(name)) for name in columns])
         if self.rule:
@@ -388,15 +388,15 @@ class ContactQuery:
 
     def _is_unmatched_invalid(self) -> sql.Composable:
         """Return a predicate for the contacts that fail a condition, but would pass if invalid values matched."""
-        strict = [step.passes for step in self.steps if step.entry and step.passes]
+        strict = [step.predicate for step in self.steps if step.entry and step.predicate]
         if not strict:
             return sql.SQL("false")
         lenient: list[sql.Composable] = []
         for step in self.steps:
             if step.entry:
                 lenient.append(compose_entry(step.entry, self.fields, self.contract.time_zone, or_invalid=True))
-            elif step.passes:
-                lenient.append(step.passes)
+            elif step.predicate:
+                lenient.append(step.predicate)
         return sql.SQL("(({}) AND {} AND ({}) IS NOT TRUE)").format(
             self._has_invalid(), sql.SQL(" AND ").join(lenient), sql.SQL(" AND ").join(strict)
         )

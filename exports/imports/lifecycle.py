@@ -238,7 +238,7 @@ def supersede_previews(record: ContactImport) -> None:
 
 
 def supersede_imports(record: ContactImport) -> None:
-    """End the problems of earlier imports that the completed `record` makes up for."""
+    """Of the earlier imports that `record` repeats or replaces, cancel the unconfirmed and dismiss the failed."""
     covered = _find_covered(record)
     _cancel_unconfirmed(covered)
     covered.filter(status=ImportStatus.FAILED, is_dismissed=False).update(is_dismissed=True)

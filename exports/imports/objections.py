@@ -77,7 +77,7 @@ class ObjectionImporter(IdentifierImporter):
 
     def on_completed(self, report: Report) -> None:
         record = self.record
-        # Like any request, the file commits either before a download's checks or after its record.
+        # With this lock, a concurrent download of an export either sees these objections, or is recorded first.
         wait_for_lock(lock_links, record.tenant_id, MAX_LOCK_WAIT_SECONDS)
         detail = f"New requests: {report.counts['added']:,}."
         AuditEntry.objects.record(record.created_by, "Imported objections", record, detail)

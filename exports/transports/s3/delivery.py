@@ -1,7 +1,7 @@
 """The steps that an export attempt takes on a bucket.
 
-Before authorization, it fences earlier attempts, checks the names, and records an empty upload for each file. After it,
-it sends the parts, checks the names again, and completes each upload once, in order.
+Before authorization, it fences earlier attempts, checks the names, and starts and records a multipart upload for each
+file. After it, it sends the parts, checks the names again, and completes each upload once, in order.
 """
 
 from __future__ import annotations

@@ -106,7 +106,7 @@ class SftpSession:
         return self._read_content(self._path(name, folder), observed, opened)
 
     def open_early(self, names: Sequence[str], folder: str = "") -> dict[str, Callable[[], bytes]]:
-        """Start opening files for reading, without waiting for the server's responses.
+        """Start opening our uploaded files to read them back, without waiting for the server's responses.
 
         The `open` requests are sent together with the caller's `stat` requests, which saves a round trip.
 
