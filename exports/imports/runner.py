@@ -249,6 +249,7 @@ def _apply(importer: Importer, table: Table) -> tuple[Report, dict[str, Any]]:
         for problem in values["problems"]:
             if problem["message"].startswith(UNREADABLE):
                 raise MappingError(f"No row could be read. Line {problem['line']}: {problem['message']}")
+        raise MappingError("No row could be read.")
     return report, values
 
 
