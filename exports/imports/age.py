@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 from django.db.models import F, Q, QuerySet, Value
 from django.db.models.expressions import Combinable
 from django.db.models.fields import DateTimeField
-from django.db.models.functions import Coalesce, Greatest, Least
+from django.db.models.functions import Coalesce, Greatest, Least, TruncSecond
 
 from exports.imports.file_order import Position, get_position, has_lower_number, read_named_time
 from exports.imports.history import find_completed
@@ -93,8 +93,8 @@ def _compare_with_other_sources(record: ContactImport, report: Report) -> str:
     if record.mode == ImportMode.MERGE:
         others = others.filter(mode=ImportMode.FULL)  # Two sources of changes may be about different people.
 
-    # Data that states no time may be as new as its arrival.
-    dated = others.annotate(data_time=Coalesce("as_of", "created_at"))
+    # Data that states no time may be as new as its arrival. Senders state their times in whole seconds.
+    dated = others.annotate(data_time=Coalesce("as_of", TruncSecond("created_at", tzinfo=UTC)))
     recent = dated.filter(data_time__gte=datetime.combine(own.day, time.min, UTC))
     for other in recent.defer("problems", "settings").order_by("-data_time")[:MAX_COMPARED_IMPORTS]:
         position = get_position(other.file_name, other.data_time)
