@@ -172,7 +172,7 @@ def test_database_of_this_version_can_be_recorded(
         dumps.CHECKSUMS.write_text("\n".join(dumps.list_checksums()) + "\n")
 
 
-@pytest.mark.representative
+@pytest.mark.representative("1.1.0")
 @pytest.mark.parametrize("version", RELEASED)
 def test_released_database_is_upgraded_audited_and_delivers(stack: Stack, admin_url: str, version: str) -> None:
     check_upgrade(admin_url, dumps.add_account(stack), dumps.RELEASES / f"{version}.sql")
