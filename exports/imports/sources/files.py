@@ -211,9 +211,14 @@ class _Fetcher:
 
     def _find_last_name(self, pending: Sequence[RemoteFile]) -> str:
         """Return where this series of runs ends. Files that came since it began wait, or it might never end."""
-        if any(file.name == self._record.last_file_name for file in pending):
-            return self._record.last_file_name
-        return pending[-1].name
+        last_name = self._record.last_file_name
+        names = [file.name for file in pending]
+        if last_name not in names:
+            return names[-1]
+
+        # A file that was still being written has a later time now, which may have moved it behind the last one.
+        series = {last_name, *self._seen.list_unfinished_before(last_name)}
+        return next(name for name in reversed(names) if name in series)
 
     def _find_harmless_outages(self, present: Mapping[str, str]) -> list[UUID]:
         """Return the runs that could not reach the server, but have missed no data."""

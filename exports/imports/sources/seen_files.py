@@ -130,6 +130,20 @@ class SeenFiles:
         wanted = filter(self._sync.matches_pattern, self._sync.pending_files)
         return [name for name in wanted if name not in accounted_for]
 
+    def list_unfinished_before(self, name: str) -> list[str]:
+        """Return the names that were pending ahead of `name` at the last listing, and have not been settled since."""
+        listed_at = self._sync.listed_at
+        pending_names = self._sync.pending_files
+        if listed_at is None or name not in pending_names:
+            return []
+
+        settled_since = set()
+        for run in self._runs:
+            if run.is_settled and run.finished_at and run.finished_at >= listed_at:
+                settled_since.add(run.file_name)
+        ahead = pending_names[: pending_names.index(name)]
+        return [other for other in ahead if other not in settled_since]
+
     def has_kept_files(self, since: datetime, present: Mapping[str, str]) -> bool:
         """Return whether the server has evidently neither removed nor overwritten a file since a time.
 

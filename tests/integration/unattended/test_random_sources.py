@@ -137,7 +137,10 @@ class History:
         if not problem.file_version:
             self.skipped |= sighting.due - present  # The page says that these files may have been missed.
         elif self.source.keeps_files:
-            self.skipped.add(sighting.files[problem.file_name])
+            file = sighting.files[problem.file_name]
+            self.skipped.add(file)
+            # The file may have been corrected while it waited, without a change to its opt-outs.
+            self.skipped |= {owed for owed in self.owed if (owed.name, owed.opt_outs) == (file.name, file.opt_outs)}
         elif self.source.content == "full":
             self.skipped |= sighting.due  # The skipped file had taken the place of the others.
         else:

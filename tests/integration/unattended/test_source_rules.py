@@ -212,6 +212,20 @@ def test_new_pattern_does_not_hide_a_lost_file_that_it_matches(make_office: Make
     assert f"{lost_name} was removed or overwritten" in details
 
 
+@pytest.mark.exhaustive
+def test_export_waits_for_a_growing_file_that_moves_behind_another(make_office: MakeOffice) -> None:
+    office = make_office("objections", "numbered")
+    office.begin_day()
+    office.source.start_writing(2)
+    office.source.put(1)
+    run_imports()
+
+    office.source.recover()
+    office.pass_time(timedelta(minutes=11))
+
+    assert office.catch_up_and_send() == without(0, 1, 2)
+
+
 # The newest time is not the newest data.
 
 
