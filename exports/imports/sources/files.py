@@ -112,10 +112,20 @@ class _Fetcher:
             request_digest=digest,
             as_of=download.modified_at,
         )
-        present = {sync.host: digest}
+        present = {}
+        if self._is_known_download(digest, download.modified_at):
+            present[sync.host] = digest
         # A server that generates the file on request states the present time, so its time proves no replacement.
         self._report_missed_file(present, modified_at=None)
         self.harmless_outages = self._find_harmless_outages(present)
+
+    def _is_known_download(self, digest: str, modified_at: datetime | None) -> bool:
+        """Return whether a download is evidently the very file that an earlier run has fetched."""
+        same_content = self._sync.imports.filter(file_version=digest).exclude(id=self._record.id)
+        if same_content.exclude(added=0, changed=0, unchanged=0, deleted=0).exists():
+            return True
+        # The files of two quiet days are equal, even if one with opt-outs came between them.
+        return modified_at is not None and same_content.filter(as_of=modified_at).exists()
 
     def fetch_from_folder(self) -> None:
         with closing(self._open_folder()) as folder:

@@ -226,6 +226,19 @@ def test_export_waits_for_a_growing_file_that_moves_behind_another(make_office: 
     assert office.catch_up_and_send() == without(0, 1, 2)
 
 
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("quiet_day", ["", "external_id\n"])
+def test_two_quiet_days_do_not_hide_the_file_between_them(quiet_day: str, make_office: MakeOffice) -> None:
+    office = make_office("objections", "https")
+    fetch(office, 1, quiet_day)
+    office.begin_day()
+    office.source.put(2)  # The machine is off.
+
+    fetch(office, 3, quiet_day)
+
+    assert office.catch_up_and_send() is None
+
+
 # The newest time is not the newest data.
 
 
