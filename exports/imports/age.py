@@ -66,7 +66,7 @@ def _compare_with_own_source(record: ContactImport, report: Report) -> str:
     if not _can_undo(record, report):
         return ""
     completed = find_completed(record).exclude(file_name="", as_of=None)
-    with_rows = completed.exclude(added=0, changed=0, unchanged=0, deleted=0).order_by("-finished_at")
+    with_rows = completed.with_rows().order_by("-finished_at")
     rows = with_rows.values_list("file_name", "as_of", "request_digest")[:MAX_COMPARED_IMPORTS]
     history = [_Data(*row) for row in rows]
     if not history:
@@ -178,9 +178,4 @@ def _is_main_source(merge: ContactImport) -> bool:
 
 def _find_same_target(record: ContactImport) -> QuerySet[ContactImport]:
     """Return the completed imports into the same contacts or list as `record`, from any source."""
-    return ContactImport.objects.filter(
-        tenant_id=record.tenant_id,
-        target=record.target,
-        target_list=record.target_list_id,
-        status=ImportStatus.COMPLETED,
-    )
+    return ContactImport.objects.with_same_target(record).filter(status=ImportStatus.COMPLETED)

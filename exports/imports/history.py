@@ -16,6 +16,7 @@ from django.utils import timezone
 
 from exports.imports.report import Report, Risk
 from exports.models import ContactImport, ImportMode, ImportSource, ImportStatus
+from exports.models.imports import ContactImportQuerySet
 
 MAX_CLOCK_SKEW: Final = timedelta(minutes=5)
 
@@ -136,15 +137,9 @@ def _get_usual(values: Iterable[_Value], min_count: int = 0) -> _Value:
     return sorted(values)[-max(2, min_count)]
 
 
-def find_completed(record: ContactImport) -> QuerySet[ContactImport]:
+def find_completed(record: ContactImport) -> ContactImportQuerySet:
     return _find_same_source(record).filter(status=ImportStatus.COMPLETED)
 
 
-def _find_same_source(record: ContactImport) -> QuerySet[ContactImport]:
-    return ContactImport.objects.filter(
-        tenant_id=record.tenant_id,
-        source=record.source,
-        sync=record.sync_id,
-        target=record.target,
-        target_list=record.target_list_id,
-    )
+def _find_same_source(record: ContactImport) -> ContactImportQuerySet:
+    return ContactImport.objects.with_same_target(record).filter(source=record.source, sync=record.sync_id)

@@ -122,7 +122,7 @@ class _Fetcher:
     def _is_known_download(self, digest: str, modified_at: datetime | None) -> bool:
         """Return whether a download is evidently the very file that an earlier run has fetched."""
         same_content = self._sync.imports.filter(file_version=digest).exclude(id=self._record.id)
-        if same_content.exclude(added=0, changed=0, unchanged=0, deleted=0).exists():
+        if same_content.with_rows().exists():
             return True
         # The files of two quiet days are equal, even if one with opt-outs came between them.
         return modified_at is not None and same_content.filter(as_of=modified_at).exists()
