@@ -177,7 +177,9 @@ def _compare_responses(job: str, tries: list[Response], snapshot: Snapshot) -> I
         if not response.observed.may_become(recorded):
             yield f"{response}, but the database has {recorded}"
         result, recorded_at = snapshot.requests.get(response.request, (REFUSED, 0.0))
-        is_from_earlier_try = response.result == REFUSED and recorded_at > response.received_at
+        # An unanswered try can take effect at any later time, such as just after its retry was refused.
+        is_retry = first_sent_at.get(response.request, response.sent_at) < response.sent_at
+        is_from_earlier_try = is_retry and response.result == REFUSED and recorded_at > response.sent_at
         if response.request and result != response.result and not is_from_earlier_try:
             yield f"{response}, but the recorded result is {result}"
 

@@ -6,6 +6,7 @@ import pytest
 
 from tests.support.clients.checker import (
     CHANGED,
+    NO_RESPONSE,
     READ,
     REFUSED,
     Observation,
@@ -29,6 +30,7 @@ def received(at: float, result: str, *observed: Any, request: str = "") -> Respo
 
 
 FINAL_STATE = Observation(frozenset({"Canceled"}), 1, 1, "a")
+REFUSED_RETRY = [received(1, NO_RESPONSE, request="r"), received(2, REFUSED, request="r")]
 
 
 @pytest.mark.parametrize(
@@ -44,7 +46,10 @@ FINAL_STATE = Observation(frozenset({"Canceled"}), 1, 1, "a")
         ([received(1, READ, "Stopping")], {}, "but the database has Canceled"),
         ([received(1, CHANGED, request="r")], {}, "the recorded result is Refused"),
         ([received(1, REFUSED, request="r")], {"r": (CHANGED, 0.5)}, "the recorded result is Changed"),
-        ([received(1, REFUSED, request="r")], {"r": (CHANGED, 5.0)}, ""),
+        ([received(1, REFUSED, request="r")], {"r": (CHANGED, 5.0)}, "the recorded result is Changed"),
+        (REFUSED_RETRY, {"r": (CHANGED, 1.9)}, "the recorded result is Changed"),
+        (REFUSED_RETRY, {"r": (CHANGED, 2.2)}, ""),
+        (REFUSED_RETRY, {"r": (CHANGED, 5.0)}, ""),
     ],
 )
 def test_consistency_checker_accepts_only_valid_histories(
