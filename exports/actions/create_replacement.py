@@ -177,12 +177,22 @@ def create_replacement(request: ReplacementRequest) -> ReplacementResult:
     planned = _PlannedReplacement(request, original, request.job_id or uuid.uuid4())
     if replay := planned.find_replay():
         return replay
-    if refusal := planned.validate():
-        return refusal
 
-    unknown: ReplacementResult = ResultUnknown(planned.job_id)
-    deadline = time.monotonic() + RETRY_TIMEOUT_SECONDS
-    return write_or_reread(planned.write, planned.reread, unknown=unknown, deadline=deadline)
+    result = planned.validate()
+    if result is None:
+        unknown: ReplacementResult = ResultUnknown(planned.job_id)
+        deadline = time.monotonic() + RETRY_TIMEOUT_SECONDS
+        result = write_or_reread(planned.write, planned.reread, unknown=unknown, deadline=deadline)
+    if isinstance(result, Created | Repeated | IdReused | ResultUnknown):
+        return result
+    # An earlier try of this request may have committed meanwhile. A refusal would then be false.
+    return planned.find_replay() or result
+
+
+def is_recorded(job_id: UUID, original: ExportJob, decided_by: str) -> bool:
+    """Return whether this user has already replaced `original` with the idempotency key `job_id`."""
+    requests = CreationRequest.objects.filter(tenant_id=original.tenant_id, replaces_job_id=original.id)
+    return requests.filter(job_id=job_id, requested_by=decided_by).exists()
 
 
 def find_original(tenant_id: UUID, job_id: UUID) -> ExportJob | None:
@@ -344,13 +354,7 @@ class _PlannedReplacement:
 
         Return `Repeated` if the request is a retry of the one that created the export, or `IdReused` if not.
         """
-        recorded = CreationRequest.objects.filter(
-            job_id=self.job_id,
-            tenant_id=self.original.tenant_id,
-            requested_by=self.request.decided_by,
-            replaces_job_id=self.original.id,
-        )
-        if not recorded.exists():
+        if not is_recorded(self.job_id, self.original, self.request.decided_by):
             return IdReused()
         return Repeated(ExportJob.objects.get(id=self.job_id))
 

@@ -5,6 +5,7 @@ See invariant I8.
 
 from typing import Any, assert_never
 from urllib.parse import urlencode
+from uuid import UUID
 
 from django.contrib import messages
 from django.core.exceptions import PermissionDenied, ValidationError
@@ -32,6 +33,7 @@ from exports.admin.exports.situations import Situation
 from exports.admin.same_mailing import build_warning, read_check
 from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED
 from exports.models import ExportJob
+from exports.queries.exports import as_uuid
 
 
 def _describe_obstacle(request: HttpRequest, situation: Situation) -> Notice:
@@ -113,6 +115,15 @@ class ReplaceView(ExportAction):
         if not self.is_allowed(self.request):
             raise PermissionDenied
 
+    def intercept(self) -> HttpResponse | None:
+        # A resubmitted form gets its first answer, although the page may now refuse it or ask other questions.
+        job_id = as_uuid(self.request.POST.get("request_id", ""))
+        if job_id and action.is_recorded(job_id, self.situation.original.job, self.actor):
+            return self._open_replacement(job_id)
+        if not self.accepts(self.request, self.situation):
+            return self._render_obstacle()
+        return None
+
     @property
     def is_approver(self) -> bool:
         return may(self.request, "replace_exportjob")
@@ -127,10 +138,7 @@ class ReplaceView(ExportAction):
         return build_form(posted_data(self.request), self.situation, initial, is_approver=self.is_approver)
 
     def render(self, *, status: int = 200, **context: Any) -> HttpResponse:
-        """Show an obstacle instead of the form. A valid form is not stopped here, because it may be a replay."""
         situation = self.situation
-        if not self.accepts(self.request, situation):
-            return self._render_obstacle()
         return super().render(
             status=status,
             is_risky=situation.may_have_arrived,
@@ -139,6 +147,10 @@ class ReplaceView(ExportAction):
             explains_status=True,
             **context,
         )
+
+    def _open_replacement(self, job_id: UUID) -> HttpResponse:
+        messages.success(self.request, "The replacement was created.")
+        return HttpResponseRedirect(export_url(job_id))
 
     def _render_obstacle(self) -> HttpResponse:
         notice = _describe_obstacle(self.request, self.situation)
@@ -154,9 +166,6 @@ class ReplaceView(ExportAction):
         return self.render_notice(Notice("amber", reason, links=(("Start again", self.request.path),)))
 
     def act(self, form: ReplaceForm) -> HttpResponse:
-        if self.situation.remedy:  # The action would accept the replacement, which would then fail.
-            return self._render_obstacle()
-
         replacement = action.ReplacementRequest(
             tenant_id=form.original.tenant_id,
             replaced_job_id=form.original.id,
@@ -175,8 +184,7 @@ class ReplaceView(ExportAction):
             return self.render(status=409, form=form, is_repeat_refused=True)
         match result:
             case Created(created) | Repeated(created):
-                messages.success(self.request, "The replacement was created.")
-                return HttpResponseRedirect(export_url(created.id))
+                return self._open_replacement(created.id)
             case action.ReplacementRefused(reason):
                 return self._render_refusal(reason)
             case (

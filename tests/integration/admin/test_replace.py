@@ -8,6 +8,7 @@ from datetime import timedelta
 import pytest
 from django.utils import timezone
 
+from exports.admin.exports.action_page import export_url
 from exports.delivery.evidence import encode
 from exports.models import Destination, ExportJob, OverwriteAgreement, Tenant
 from exports.states import FailureReason, Status
@@ -16,6 +17,7 @@ from tests.support.console.pages import REPLACEMENT_ANSWERS, fields_of, get_choi
 from tests.support.constants import ALIASES
 from tests.support.database.sessions import session
 from tests.support.factories import ExportFactory, OverwriteAgreementFactory, TenantFactory
+from tests.support.rewinds import rewind_database
 from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -293,6 +295,35 @@ def test_replacement_form_can_be_resubmitted_after_a_lock_timeout(
     assert busy.status_code == 503
     assert fields_of(busy) == fields_of(opened) | REPLACEMENT_ANSWERS
     assert approver.post(get_url(failed), {**fields_of(busy)}).status_code == 302
+    assert len(replacements_of(failed)) == 1
+
+
+def test_resubmitted_form_opens_its_replacement_although_a_new_one_would_be_refused(
+    approver: RoleClient, failed: ExportJob
+) -> None:
+    form = fields_of(approver.get(get_url(failed))) | {"reason": "disk fixed"}
+    lost_response = approver.post(get_url(failed), form)
+    (replacement,) = replacements_of(failed)
+    submit_form(approver, export_url(replacement.id, "cancel"))
+    Destination.objects.update(is_enabled=False)
+    assert "until the partner is enabled again" in text_of(approver.get(get_url(failed)))
+
+    response = approver.post(get_url(failed), form)
+
+    assert response.headers.get("Location") == lost_response["Location"]
+    assert replacements_of(failed) == [replacement]
+
+
+def test_resubmitted_form_opens_its_replacement_although_the_page_now_asks_more(
+    approver: RoleClient, failed: ExportJob
+) -> None:
+    form = fields_of(approver.get(get_url(failed))) | {"reason": "disk fixed"}
+    lost_response = approver.post(get_url(failed), form)
+    rewind_database()  # Nothing proves any longer that the original was not sent.
+
+    response = approver.post(get_url(failed), form)
+
+    assert response.headers.get("Location") == lost_response["Location"]
     assert len(replacements_of(failed)) == 1
 
 

@@ -9,11 +9,13 @@ from django.db import IntegrityError, connections
 
 from exports.actions.create_export import Created, IdReused, Repeated
 from exports.actions.create_replacement import (
+    APPROVER_REQUIRED,
     AgreementNotFound,
     JustificationRequired,
     NotReplaceable,
     OriginalNotFound,
     ReplacementExists,
+    ReplacementRefused,
     create_replacement,
 )
 from exports.delivery.evidence import Acknowledged, Binding
@@ -27,6 +29,7 @@ from tests.support.database.sessions import BackgroundCall, run_statement, sessi
 from tests.support.factories import DestinationFactory, ExportFactory, OverwriteAgreementFactory
 from tests.support.queries import get_terms, reload
 from tests.support.roles import run_as
+from tests.support.worker import paused_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -226,6 +229,28 @@ def test_another_user_cannot_repeat_a_replacement_request() -> None:
     assert isinstance(first, Created)
     assert isinstance(run_as("api", create_replacement, request), Repeated)
     assert run_as("api", create_replacement, replace(request, decided_by="user:eve")) == IdReused()
+
+
+@pytest.mark.parametrize("state", ["unknown", "reconciled_to_failed"])
+def test_only_an_approver_replaces_an_export_that_may_have_arrived(state: str) -> None:
+    original = ExportFactory.create(**{state: True})
+
+    assert decisions.request_replacement(original, is_approver=False) == ReplacementRefused(APPROVER_REQUIRED)
+    assert isinstance(decisions.request_replacement(original), Created)
+
+
+def test_retry_is_not_refused_if_its_first_try_succeeds_while_it_runs() -> None:
+    original = ExportFactory.create(unknown=True)
+    request = decisions.build_replacement_request(original)
+
+    with paused_at("replace.before") as pause:
+        retry = BackgroundCall(lambda: run_as("api", create_replacement, request))
+        pause.wait()
+        first = run_as("api", create_replacement, request)
+        assert isinstance(first, Created)
+        decisions.complete_original_of(first.job)
+
+    assert retry.result() == Repeated(first.job)
 
 
 # Correction and replacement, in both orders
