@@ -8,7 +8,10 @@ from dataclasses import dataclass
 from datetime import datetime
 from uuid import UUID
 
-from exports.models import DatabaseRewind, RewindScan
+from django.utils import timezone
+
+from exports.models import DatabaseRewind, Destination, ExportJob, RewindScan
+from exports.queries.mailings import RECENT
 
 
 def find_open_rewind() -> DatabaseRewind | None:
@@ -41,4 +44,17 @@ def find_disclosure_gaps(tenant_id: UUID) -> list[DisclosureGap]:
     for rewind in DatabaseRewind.objects.order_by("-detected_at"):
         own_scans = [scan for scan in scans if scan.rewind_id == rewind.pk]
         gaps.append(DisclosureGap(rewind.lost_from, rewind.detected_at, own_scans))
+    return gaps
+
+
+def find_recent_gaps(partner: Destination) -> list[DisclosureGap]:
+    """Return the gaps that may hide the partner's latest export, or one that a new export would repeat."""
+    gaps = []
+    for gap in find_disclosure_gaps(partner.tenant_id):
+        if not partner.contracts.filter(created_at__lt=gap.end).exists():
+            continue
+        sent_since = ExportJob.objects.filter(destination=partner, delivery_authorized_at__gt=gap.end)
+        if gap.end > timezone.now() - RECENT or not sent_since.exists():
+            own_scans = [scan for scan in gap.scans if scan.destination_id == partner.id]
+            gaps.append(DisclosureGap(gap.start, gap.end, own_scans))
     return gaps

@@ -42,6 +42,7 @@ from exports.models import CreationRequest, Destination, ExportJob, Selection
 from exports.queries.exports import as_uuid
 from exports.queries.holds import find_hold
 from exports.queries.mailings import Mailing
+from exports.queries.rewinds import find_recent_gaps
 from exports.states import UNDELIVERED, Status
 
 MAX_PAGE: Final = 10_000_000
@@ -150,6 +151,9 @@ class StartExportView(SelectionFormView):
         repeat = None
         if not submitted.selection_errors:
             repeat = build_warning(self.request, self._get_mailing(submitted, partner))
+        gaps = []
+        if form.contract and not form.contract.only_changes:  # A delta repeats nothing.
+            gaps = find_recent_gaps(partner)
         exports = ExportJob.objects.select_related("destination").filter(destination=partner)
         return context | {
             "title": f"New export to {partner}",
@@ -158,6 +162,7 @@ class StartExportView(SelectionFormView):
             "window_seconds": creation.get_cancellation_window(partner, from_console=True),
             "latest": list_exports(list(exports.order_by("-created_at", "-id")[:1])),
             "repeat": repeat,
+            "gaps": gaps,
             **self._build_review_context(submitted, partner),
         }
 

@@ -19,7 +19,15 @@ from exports.contacts.conditions import Condition, OneRowPer
 from exports.delivery.evidence import Acknowledged, Binding, PartnerStatement
 from exports.files.safety import Check, Finding
 from exports.files.selections import build_selection, save_selection
-from exports.models import AuditEntry, Destination, ExportJob, Hold, Selection, Tenant
+from exports.models import (
+    AuditEntry,
+    Destination,
+    ExportJob,
+    Hold,
+    RewindScan,
+    Selection,
+    Tenant,
+)
 from exports.queries.mailings import Mailing, find_repeats
 from exports.queue.holds import hold_for_review
 from exports.states import FailureReason, Status
@@ -49,6 +57,7 @@ from tests.support.factories import (
     RecipientFactory,
 )
 from tests.support.queries import reload
+from tests.support.rewinds import rewind_database
 from tests.support.roles import RoleClient, run_as
 from tests.support.waiting import wait_until
 from tests.support.worker import LocalWorker
@@ -381,3 +390,37 @@ def test_new_export_warns_about_empty_rows_first(tenant: Tenant) -> None:
 
     assert text.count("would be empty") == 1
     assert text.index("would be empty") < text.index("From contacts to rows") < text.index("Send a second file")
+
+
+LOST_FILES = "may have files that are missing from our records"
+
+
+def test_new_export_names_the_files_whose_exports_a_restore_has_lost(operator: RoleClient, tenant: Tenant) -> None:
+    keeps_files, collects_files = DestinationFactory.create_batch(2, tenant=tenant, approved=True)
+    rewind = rewind_database()
+    RewindScan.objects.update_or_create(rewind=rewind, destination=keeps_files, defaults={"files": ["lost.csv"]})
+    added_later = DestinationFactory.create(tenant=tenant, approved=True)
+
+    page = operator.get(f"{START}?destination={keeps_files.id}")
+    assert "Found at the partner: lost.csv" in text_of(page)
+    assert 'class="secondary dangerous" name="confirmed"' in page.content.decode()
+
+    text = text_of(operator.get(f"{START}?destination={collects_files.id}"))
+    assert LOST_FILES in text
+    assert "lost.csv" not in text
+    assert LOST_FILES not in text_of(operator.get(f"{START}?destination={added_later.id}"))
+
+
+def test_warning_about_a_restore_lasts_a_day_and_until_the_next_delivery(
+    operator: RoleClient, tenant: Tenant, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    served, idle = DestinationFactory.create_batch(2, tenant=tenant, approved=True)
+    rewind = rewind_database()
+    Hold.objects.filter(id=rewind.hold_id).update(ended_at=timezone.now(), ended_by="user:ada")
+    ExportFactory.create(destination=served, completed=True)
+    assert LOST_FILES in text_of(operator.get(f"{START}?destination={served.id}"))
+
+    monkeypatch.setattr("exports.queries.rewinds.RECENT", timedelta(0))
+
+    assert LOST_FILES not in text_of(operator.get(f"{START}?destination={served.id}"))
+    assert LOST_FILES in text_of(operator.get(f"{START}?destination={idle.id}"))
