@@ -398,6 +398,18 @@ def test_someone_else_is_not_asked_again_for_the_same_persons_next_request(crm: 
 
 
 @pytest.mark.exhaustive
+def test_mistaken_someone_else_is_mended_as_the_page_advises(crm: Crm) -> None:
+    crm.upload(f"A,{ANN}", "M,A,Adler,,,,12 Mill Road,06457")
+    request = crm.object(**LETTER)
+    crm.decide(request, "M", is_same_person=False)
+    assert crm.send() == {"M"}
+    assert "record another request with the contact" in text_of(crm.sign_in().get(f"{PAGES}{request['id']}/"))
+
+    assert list_states(crm.object(external_id="M"))["M"] == "Confirmed"
+    assert crm.send() == set()
+
+
+@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("name", "state"), [("Anna Adler", "Rejected"), ("A Adler", "Possible"), ("Ms Adler", "Possible")]
 )
