@@ -30,6 +30,9 @@ for name in DATABASE_URL BROKER_URL; do
     if is_set "$name"; then echo "Warning: $name in $PWD/.env has no effect, because compose.yml sets it." >&2; fi
 done
 
+# A build would otherwise keep its first base image, and the system packages that were installed on it.
+docker compose build --pull app || echo "Warning: the application's base image could not be updated." >&2
+
 # Try the settings in a container of their own, so that a mistake does not take the application down.
 [ -d files ] || mkdir -m 755 files
 docker compose run --rm --build --no-deps -T app sh -c 'python manage.py show_settings web >/dev/null' ||
