@@ -131,7 +131,11 @@ def parse_public_url(url: str) -> str:
         raise ValueError("expected https://host or https://host:port, without a path")
     if url.startswith("http://") and get_host(url) not in LOOPBACK_HOSTS:
         raise ValueError("use https://; plain HTTP is accepted only on loopback")
-    return url.rstrip("/").lower()
+    origin = url.rstrip("/").lower()
+    # Browsers omit the default port from the Origin header, which the CSRF check compares as text.
+    if origin.startswith("https://"):
+        return origin.removesuffix(":443")
+    return origin.removesuffix(":80")
 
 
 def get_host(url: str) -> str:

@@ -15,7 +15,7 @@ from config import local_installation
 from config.env import BASE_DIR, URL_VARIABLE, read_environment
 from config.management.commands import backup
 from config.processes import build_environment, resolve_variables
-from config.service_urls import parse_database_url
+from config.service_urls import parse_database_url, parse_public_url
 from tests.support.installation import run_python
 
 REQUIRED = {
@@ -69,6 +69,18 @@ def test_error_identifies_the_invalid_setting_without_revealing_a_password(name:
     with pytest.raises(ImproperlyConfigured, match=name) as raised:
         read_environment()
     assert "hunter2" not in str(raised.value)
+
+
+@pytest.mark.parametrize(
+    ("url", "origin"),
+    [
+        ("https://Example.org:443/", "https://example.org"),
+        ("https://example.org:8443", "https://example.org:8443"),
+        ("http://localhost:80", "http://localhost"),
+    ],
+)
+def test_public_url_is_written_as_a_browser_sends_its_origin(url: str, origin: str) -> None:
+    assert parse_public_url(url) == origin
 
 
 def test_derived_secrets_are_distinct_and_reproducible() -> None:
