@@ -6,7 +6,7 @@ Nobody may be sent whose opt-out was at the source when its sync was due, unless
 import random
 from dataclasses import replace
 from datetime import timedelta
-from itertools import product
+from itertools import product, takewhile
 from pathlib import Path
 from typing import NamedTuple
 from uuid import UUID
@@ -132,6 +132,14 @@ class History:
         self.story.append(f"  the user skips {problem.name}: {problem.detail}")
         self.office.skip(problem)
 
+        self.note_skipped(problem)
+        # A full file that waited has given way to the next one, so the user's decision covers both.
+        earlier = ContactImport.objects.filter(created_at__lt=problem.created_at).order_by("-created_at")
+        for run in takewhile(lambda run: run.status != "Completed", earlier):
+            if run.detail.startswith("Superseded"):
+                self.note_skipped(run)
+
+    def note_skipped(self, problem: ContactImport) -> None:
         sighting = self.sightings[problem.id]
         present = set(self.source.files.values())
         if not problem.file_version:
