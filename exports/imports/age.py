@@ -10,7 +10,7 @@ from django.db.models.expressions import Combinable
 from django.db.models.fields import DateTimeField
 from django.db.models.functions import Coalesce, Greatest, Least, TruncSecond
 
-from exports.imports.file_order import Position, get_position, has_lower_number, read_named_time
+from exports.imports.file_order import Position, find_overtaking_name, get_position, has_lower_number, read_named_time
 from exports.imports.history import find_completed
 from exports.imports.report import Report, Risk
 from exports.models import ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget
@@ -19,6 +19,7 @@ from exports.support.dates import format_utc
 
 MAX_COMPARED_IMPORTS: Final = 400
 UNDO_WARNING: Final = "It could undo later changes, such as opt-outs."
+_MAY_BE_OLDER: Final = "By its name, this file may be older than {}, which has been imported."
 
 
 class _Data(NamedTuple):
@@ -74,11 +75,14 @@ def _compare_with_own_source(record: ContactImport, report: Report) -> str:
 
     data = _Data(record.file_name, record.as_of, record.request_digest)
     doubt = _compare(data, history[0], history)
-    if not doubt and record.mode == ImportMode.MERGE:
-        # The last merge may have been late itself, and has then left the newer data in place.
-        newest = max(history, key=lambda earlier: earlier.position)
-        doubt = _compare(data, newest, history)
-    return doubt
+    if doubt or record.mode == ImportMode.FULL:
+        return doubt
+
+    # The last merge may have been late itself, and has then left the newer data in place.
+    if overtaking := find_overtaking_name(data.name, [earlier.name for earlier in reversed(history)]):
+        return _MAY_BE_OLDER.format(overtaking)
+    newest = max(history, key=lambda earlier: earlier.position)
+    return _compare(data, newest, history)
 
 
 def _compare_with_other_sources(record: ContactImport, report: Report) -> str:
@@ -144,7 +148,7 @@ def _compare(data: _Data, imported: _Data, history: Sequence[_Data]) -> str:
     if data.name == imported.name or (data.name, imported.name) in pairwise(names):
         return ""
     if data.name in names or has_lower_number(data.name, imported.name):
-        return f"By its name, this file may be older than {imported.name}, which has been imported."
+        return _MAY_BE_OLDER.format(imported.name)
     return ""
 
 

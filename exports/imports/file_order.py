@@ -4,6 +4,7 @@ A modification time says only when a file was last uploaded, so a date in its na
 """
 
 import re
+from collections.abc import Sequence
 from contextlib import suppress
 from datetime import UTC, date, datetime
 from typing import Final, NamedTuple
@@ -69,3 +70,19 @@ def has_lower_number(name: str, other: str) -> bool:
     """Return whether two names differ only in their numbers, and those of the first are lower."""
     is_same_series = _NUMBER.split(name.lower()) == _NUMBER.split(other.lower())
     return is_same_series and pad_numbers(name) < pad_numbers(other)
+
+
+def find_overtaking_name(name: str, imported: Sequence[str]) -> str | None:
+    """Return the imported file that has skipped this one's number, as 19 has skipped 18 if it came after 16.
+
+    `imported` has the earliest import first. Numbers that start again, such as 1 and 2 after 31, were not skipped.
+    """
+    if is_dated(name) or name in imported:
+        return None
+    follows_lower_number = False
+    for other in imported:
+        if has_lower_number(other, name):
+            follows_lower_number = True
+        elif follows_lower_number and has_lower_number(name, other):
+            return other
+    return None

@@ -81,12 +81,17 @@ class SeenFiles:
         newest = files[-1]
         untried = self._list_untried(files)
         if newest not in unsettled:
-            return untried[-1:]  # A user may have skipped the newest file, but not the one before it.
+            if not untried:
+                return []
+            newest = untried[-1]  # A user may have skipped the newest file, but not the one before it.
         if is_dated(newest.name):
             return [newest]
         # If an old file has been uploaded again, the true newest one comes first, and the old one then has to wait.
         higher = [file for file in untried if has_lower_number(newest.name, file.name)]
-        return [*higher[-1:], newest]
+        if not higher:
+            return [newest]
+        highest = max(higher, key=lambda file: pad_numbers(file.name))
+        return [highest, newest]
 
     def _list_untried(self, files: Sequence[RemoteFile]) -> list[RemoteFile]:
         """Return the files that are newer than the last imported one, and that no run has chosen."""

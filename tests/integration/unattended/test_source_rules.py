@@ -319,6 +319,60 @@ def test_repaired_file_keeps_its_place(naming: str, make_office: MakeOffice) -> 
 
 
 @pytest.mark.exhaustive
+@pytest.mark.parametrize("naming", ["dated", "numbered"])
+def test_late_file_does_not_clear_the_way_for_another_late_one(naming: str, make_office: MakeOffice) -> None:
+    office = make_office("changes", naming)
+    for day in (4, 1):
+        fetch(office, day)
+    (waiting,) = office.list_problems()
+    submit_form(office.user, f"/admin/imports/{waiting.id}/", action="confirm")
+    run_imports()
+
+    fetch(office, 2)  # In this file, the objector of day 4 still consents.
+
+    (waiting,) = office.list_problems()
+    assert f"older than {office.source.make(4).name}" in waiting.detail
+    office.skip(waiting)
+    assert office.catch_up_and_send() == without(0, 1, 4)
+
+
+@pytest.mark.exhaustive
+def test_numbers_that_start_again_are_questioned_once(make_office: MakeOffice) -> None:
+    office = make_office("changes", "numbered")
+    questioned = []
+    for day, number in enumerate((8, 9, 1, 2, 3), start=1):
+        office.begin_day()
+        office.source.upload(replace(office.source.make(day), name=f"crm-{number}.csv"))
+        run_imports()
+        for waiting in office.list_problems():
+            questioned.append(number)
+            submit_form(office.user, f"/admin/imports/{waiting.id}/", action="confirm")
+            run_imports()
+
+    assert (questioned, office.catch_up_and_send()) == ([1], PEOPLE[6:])
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("ends_with_a_bad_file", [False, True])
+def test_full_file_with_the_highest_number_wins_over_later_uploads(
+    make_office: MakeOffice, *, ends_with_a_bad_file: bool
+) -> None:
+    office = make_office("full", "numbered")
+    office.begin_day()
+    for day in (3, 2, 1):
+        office.source.put(day)
+    if ends_with_a_bad_file:
+        office.source.put(4, ERROR_PAGE)
+
+    for _ in office.source.files:
+        run_imports()
+        for problem in office.list_problems():
+            office.skip(problem)
+
+    assert office.catch_up_and_send() == PEOPLE[4:]
+
+
+@pytest.mark.exhaustive
 def test_names_that_go_round_are_questioned_once(make_office: MakeOffice) -> None:
     office = make_office("full", "overwritten")
     questioned = []
