@@ -172,13 +172,21 @@ def _classify_failure(case: Case, statement: PartnerStatement) -> tuple[Group, s
     return Group.DISPUTED, "Do not send it again. The answer is saved, and the record then waits for a correction."
 
 
+def _classify_unlisted(case: Case) -> tuple[Group, str]:
+    verdict = evaluate(case, Evaluator.USER)
+    if verdict.conclusion is Conclusion.COMPLETED:
+        return Group.DELIVERED, verdict.reason
+    if verdict.conclusion is Conclusion.NOT_DELIVERED:
+        return Group.NOT_DELIVERED, verdict.reason
+    saved = find_current_statement(case.evidence)
+    if saved and saved.received:  # The list may be older than that answer, or incomplete.
+        return Group.UNCLEAR, "This file is not in the list, but a saved answer says that the partner has a file."
+    return Group.MISSING, "This file is not in the partner's list."
+
+
 def _choose_group(case: Case, statement: PartnerStatement | None) -> tuple[Group, str]:
     if statement is None:
-        verdict = evaluate(case, Evaluator.USER)
-        proved = {Conclusion.COMPLETED: Group.DELIVERED, Conclusion.NOT_DELIVERED: Group.NOT_DELIVERED}
-        if (group := proved.get(verdict.conclusion)) is not None:
-            return group, verdict.reason
-        return Group.MISSING, "This file is not in the partner's list."
+        return _classify_unlisted(case)
     if difference := describe_differences(statement, case.files[0]):
         return _group_difference(case), difference
     verdict = evaluate(case.with_evidence(statement), Evaluator.USER)

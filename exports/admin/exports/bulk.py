@@ -18,7 +18,9 @@ from exports.actions.bulk_action import (
     ALREADY_REPLACED,
     BUSY,
     DISMISSED,
+    DISPUTED,
     ERROR,
+    GIVEN_UP,
     MAX_EXPORTS,
     NEEDS_APPROVER,
     NOT_ALLOWED,
@@ -86,6 +88,8 @@ RESULTS: dict[str, str] = {
     NOT_REPLACEABLE: "Cannot be replaced; nothing was changed",
     NEEDS_APPROVER: "May have arrived, so only an approver can replace it",
     SAME_MAILING: "Skipped, because another export sends the same mailing",
+    GIVEN_UP: "Skipped, because it was dismissed. Its own page says why",
+    DISPUTED: "Skipped, because evidence disputes its record. Review it individually",
 }
 SUCCESSFUL_OUTCOMES = (CancellationOutcome.CANCELED_WHILE_QUEUED, DISMISSED, REPLACED)
 """The outcomes that count as successful. A bulk action's page lists them last."""
@@ -203,7 +207,7 @@ class BulkView(BulkPage):
         data = posted_data(self.request)
         if self.record.kind != "replace":
             return ReasonForm(data)
-        offered = [steps.situation for steps in self.steps if steps.is_offered("replace")]
+        offered = [steps.situation for steps in self.steps if _find_refusal("replace", steps) is None]
         return build_bulk_form(data, self.record, offered, is_approver=may(self.request, "replace_exportjob"))
 
     def _confirm(self, form: ReasonForm | ReplaceForm) -> None:
@@ -264,15 +268,15 @@ class DownloadResultsView(BulkPage):
 
 
 def _find_refusal(kind: str, steps: NextSteps) -> str | None:
-    """Return the outcome for an export whose own page does not offer to dismiss or replace it."""
+    """Return the outcome for an export whose own page does not offer the action, or has a warning to read first."""
     situation = steps.situation
     if kind == "dismiss":
-        if steps.is_offered(kind) and not situation.is_dismissed:
-            return None
-        return NOTHING_TO_DO
+        if situation.is_dismissed or not steps.is_offered(kind):
+            return NOTHING_TO_DO
+        return DISPUTED if situation.is_disputed else None
 
     if steps.is_offered(kind):
-        return None
+        return GIVEN_UP if situation.is_given_up else None
     if situation.replacement:
         return ALREADY_REPLACED
     if situation.is_replaceable and not situation.remedy:

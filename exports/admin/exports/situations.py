@@ -88,6 +88,11 @@ class Situation:
         return is_dismissed(self.history)
 
     @property
+    def is_given_up(self) -> bool:
+        """Whether someone has decided against sending it again, for example because another export took its place."""
+        return self.is_dismissed or self.dismissed_failure is not None
+
+    @property
     def is_corrected(self) -> bool:
         return self.history.find_event(EventKind.CORRECTED) is not None
 

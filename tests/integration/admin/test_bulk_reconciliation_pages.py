@@ -294,4 +294,4 @@ def test_saved_checksum_of_a_file_that_was_sent_twice_proves_nothing(
 
     page = staff.post(plan(staff, job), {"answer": "none", **TICKET}, follow=True)
 
-    assert "Not listed by the partner · 1 export" in text_of(page)
+    assert "Inconclusive, left unchanged · 1 export" in text_of(page)
