@@ -18,6 +18,7 @@ from exports.actions import bulk_action
 from exports.actions.bulk_action import confirm
 from exports.admin.base.forms import ActionForm, long_text, posted_data, radio_choice, short_text
 from exports.admin.base.reauthentication import require_reauthentication
+from exports.admin.base.stale_forms import get_shown_state, is_stale, refuse_stale_form
 from exports.admin.exports.bulk import BULK_ACTION_TYPES, RESULTS, BulkActionType, BulkView, bulk_url
 from exports.models import BulkAction, ExportJob
 from exports.states import Status
@@ -194,9 +195,13 @@ def _handle_list(request: HttpRequest, page: BulkView) -> HttpResponse:
 
 def _handle_decision(request: HttpRequest, page: BulkView) -> HttpResponse:
     action = page.record
-    rows: dict[Group, list[PreviewRow]] = defaultdict(list)
     items = action.items.order_by("id").values_list("job_id", "job__expected_file_name", "job__created_at", "proposal")
-    for job_id, file_name, created_at, proposal in items:
+    preview = list(items)
+    if is_stale(request, preview):  # Another tab has changed the partner's reply.
+        return refuse_stale_form(request, bulk_url(action.id))
+
+    rows: dict[Group, list[PreviewRow]] = defaultdict(list)
+    for job_id, file_name, created_at, proposal in preview:
         rows[Group(proposal["group"])].append(PreviewRow(job_id, file_name, created_at, proposal["reason"]))
 
     counts = {group: len(rows[group]) for group in Group}
@@ -214,7 +219,13 @@ def _handle_decision(request: HttpRequest, page: BulkView) -> HttpResponse:
     status = 400 if form.errors else 200
     total = sum(counts.values())
     return page.render_template(
-        TEMPLATE, status=status, form=form, button="Record the outcomes", total=total, groups=shown
+        TEMPLATE,
+        status=status,
+        form=form,
+        button="Record the outcomes",
+        total=total,
+        groups=shown,
+        shown_state=get_shown_state(request, preview),
     )
 
 

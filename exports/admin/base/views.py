@@ -30,6 +30,7 @@ from exports.admin.base.access import (
 )
 from exports.admin.base.navigation import Entry
 from exports.admin.base.reauthentication import require_reauthentication
+from exports.admin.base.stale_forms import get_shown_state, is_stale, refuse_stale_form
 from exports.contacts.locks import is_lock_timeout
 from exports.models import Tenant
 
@@ -259,6 +260,20 @@ class FormPage(Page[Record], FormView):  # type: ignore[type-arg] # generic to t
         """
         raise NotImplementedError
 
+    def read_state(self) -> object:
+        """Return what the form overwrites or relies on. If that changes while the page is open, the form is refused."""
+        return None
+
+    def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
+        state = self.read_state()
+        if state is not None and is_stale(request, state):
+            return refuse_stale_form(request, self.get_state_url())
+        return super().post(request, *args, **kwargs)
+
+    def get_state_url(self) -> str:
+        """Return the page that shows what `read_state()` reads."""
+        return self.request.get_full_path()
+
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         defaults = {
             "button": self.submit_label,
@@ -266,6 +281,8 @@ class FormPage(Page[Record], FormView):  # type: ignore[type-arg] # generic to t
             "back": self.get_back_url(),
             "effects": self.effects,
         }
+        if (state := self.read_state()) is not None:
+            defaults["shown_state"] = get_shown_state(self.request, state)
         return defaults | super().get_context_data(**kwargs)
 
     def form_valid(self, form: BaseForm) -> HttpResponse:

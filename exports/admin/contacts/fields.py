@@ -97,6 +97,9 @@ class FieldView(FormPage[ContactField]):
     title = "{record}"
     busy_message = BUSY
 
+    def read_state(self) -> object:
+        return forms.model_to_dict(self.record, FieldForm.base_fields)
+
     def get_initial(self) -> dict[str, Any]:
         return forms.model_to_dict(self.record)
 

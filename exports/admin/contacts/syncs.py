@@ -18,11 +18,12 @@ from exports.admin.contacts.imports import PERMISSIONS
 from exports.admin.schedules.forms import DAYS, TimesForm, find_first_run, get_initial_times
 from exports.conf import get_settings
 from exports.imports.lifecycle import start_sync
-from exports.models import DatabaseEngine, ImportMode, ImportStatus, Sync, TlsMode
+from exports.models import AuditEntry, DatabaseEngine, ImportMode, ImportStatus, Sync, TlsMode
 from exports.support.credentials import Secret, encrypt
 
 SYNC: Final = RecordType(Sync.objects.all(), "tenant_id", navigation.IMPORTS)
 DEFAULT_PORTS: Final = {DatabaseEngine.POSTGRESQL: 5432, DatabaseEngine.MYSQL: 3306}
+SAVED_SYNC: Final = "Saved sync"
 SERVER_FIELDS: Final = ("engine", "host", "port", "database", "username", "tls_mode", "ca_certificate")
 """The form fields that identify a sync's database server.
 
@@ -165,13 +166,20 @@ class SyncPage(FormPage[Sync]):
 class SyncFormView(SyncPage):
     requires_reauthentication = True
 
+    def read_state(self) -> object:
+        if self.parent is not SYNC:
+            return None
+        # Each run changes the sync's row too, so the state is the last time that a user saved it.
+        saves = AuditEntry.objects.about(self.record).filter(action=SAVED_SYNC)
+        return list(saves.values_list("id")[:1])
+
     def get_form_class(self) -> type[ScheduledForm]:
         return DatabaseSyncForm
 
     def act(self, form: ScheduledForm) -> HttpResponse:
         with transaction.atomic():
             sync = form.save()
-            audit(self.request, "Saved sync", sync, f"{sync.host}: {', '.join(form.changed)}")
+            audit(self.request, SAVED_SYNC, sync, f"{sync.host}: {', '.join(form.changed)}")
             # A new credential keeps the confirmed mapping. Its run shows at once whether it works.
             if form.needs_review or form.has_new_credential:
                 run = start_sync(sync, self.actor, needs_review=form.needs_review)

@@ -107,6 +107,9 @@ class ExportAction(ExportPage, FormPage[ExportJob]):
     def get_label(cls, _situation: Situation) -> str:
         return cls.label
 
+    def get_state_url(self) -> str:
+        return export_url(self.record.id)
+
     def render_not_found(self) -> HttpResponse:
         return self.render_notice(Notice("red", NOT_FOUND), status=404)
 

@@ -39,6 +39,12 @@ class DismissView(ExportAction):
     def get_label(cls, situation: Situation) -> str:
         return "Undo dismissal" if situation.is_dismissed else cls.label
 
+    def read_state(self) -> object:
+        # A dismissal covers all evidence before it, so the user must have seen any that disputes the record.
+        if self.situation.is_disputed:
+            return self.record.status, len(self.history.late_events)
+        return self.record.status
+
     def get_title(self) -> str:
         return "Undo dismissal" if self.situation.is_dismissed else "Dismiss this export"
 

@@ -128,6 +128,9 @@ class ReplaceView(ExportAction):
     def is_approver(self) -> bool:
         return may(self.request, "replace_exportjob")
 
+    def read_state(self) -> object:
+        return self.situation.is_given_up
+
     def get_form(self, _form_class: object = None) -> ReplaceForm:
         original = self.situation.original.history
         initial = {

@@ -22,6 +22,7 @@ from exports.actions.repeats import RepeatError
 from exports.admin.base import navigation
 from exports.admin.base.access import authorize_preview, may, tenant_scope
 from exports.admin.base.forms import CONFIRMED, hidden_uuid
+from exports.admin.base.stale_forms import get_shown_state, is_stale, refuse_stale_form
 from exports.admin.base.views import Notice
 from exports.admin.contract_text import describe_counts
 from exports.admin.exports.action_page import ExportAction, export_url, render_busy
@@ -114,6 +115,10 @@ class StartExportView(SelectionFormView):
             return None
         return ExportJob.objects.select_related("tenant", "destination").get(id=self.repeated.job_id)
 
+    @cached_property
+    def is_repeated_job_given_up(self) -> bool:
+        return self.repeated_job is not None and load_situation(self.repeated_job).is_given_up
+
     def get_initial(self) -> dict[str, Any]:
         initial = super().get_initial() | {"request_id": uuid.uuid4(), "name": ""}
         if self.repeated:
@@ -134,6 +139,8 @@ class StartExportView(SelectionFormView):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         context = super().get_context_data(**kwargs)
+        if self.repeated_job:
+            context["shown_state"] = get_shown_state(self.request, self.is_repeated_job_given_up)
         form: StartForm = context["form"]
         if (partner := form.partner) is None:
             return context
@@ -220,6 +227,11 @@ class StartExportView(SelectionFormView):
         )
         job_id = uuid.uuid5(form.cleaned_data["request_id"], " ".join(map(str, terms)))
 
+        # A colleague may have run it again with other contacts. `read_state()` would refuse a replay too.
+        is_overtaken = is_stale(self.request, self.is_repeated_job_given_up)
+        if self.repeated_job and is_overtaken and not ExportJob.objects.filter(id=job_id).exists():
+            return refuse_stale_form(self.request, export_url(self.repeated_job.id))
+
         try:
             result = creation.create_export(
                 partner,
@@ -235,10 +247,8 @@ class StartExportView(SelectionFormView):
         except RepeatError:
             return self.render(status=409, form=form, is_repeat_refused=True)
         match result:
-            case creation.Created(job):
+            case creation.Created(job) | creation.Repeated(job):
                 self._dismiss_superseded_export(job)
-                return redirect(export_url(job.id))
-            case creation.Repeated(job):
                 return redirect(export_url(job.id))
             case creation.IdReused():
                 notice = Notice("red", REQUEST_ID_REUSED, links=(("Start again", self.request.get_full_path()),))
@@ -256,9 +266,9 @@ class StartExportView(SelectionFormView):
         old = self.repeated_job
         if old is None or old.destination_id != new.destination_id or not may(self.request, "dismiss_exportjob"):
             return
-        situation = load_situation(old)
-        if old.status not in UNDELIVERED:
+        if old.status not in UNDELIVERED or new.status in UNDELIVERED:
             return
+        situation = load_situation(old)
         if situation.later_export or situation.replacement or situation.disputed_failure:
             return  # Its page already leads there.
         if situation.failures:

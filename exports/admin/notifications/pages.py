@@ -9,6 +9,7 @@ from uuid import UUID
 from django import forms
 from django.contrib import admin
 from django.db.models import Model, Q, QuerySet
+from django.forms import model_to_dict
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.template.defaultfilters import truncatechars
@@ -38,6 +39,7 @@ def _find_manageable(request: HttpRequest) -> QuerySet[Subscription]:
     return Subscription.objects.filter(manageable)
 
 
+EDITED_FIELDS = ("destination", "kinds", "url", "interval_seconds", "is_active")
 SUBSCRIPTION = RecordType(_find_manageable, "tenant_id", navigation.NOTIFICATIONS, "exports_subscription_change")
 WEBHOOK = replace(SUBSCRIPTION, rows=lambda request: _find_manageable(request).filter(channel=Channel.WEBHOOK))
 
@@ -72,6 +74,9 @@ class SubscriptionView(FormPage[Subscription]):
     form_class = SubscriptionForm
     success_message = "Saved the notification."
 
+    def read_state(self) -> object:
+        return model_to_dict(self.record, EDITED_FIELDS)
+
     def get_form_kwargs(self) -> dict[str, Any]:
         return super().get_form_kwargs() | {"request": self.request, "instance": self.record}
 
@@ -95,7 +100,7 @@ class SubscriptionView(FormPage[Subscription]):
 
         When a webhook is re-enabled, sending resumes with the oldest event that the webhook has not received.
         """
-        change_subscription(self.record, ("destination", "kinds", "url", "interval_seconds", "is_active"))
+        change_subscription(self.record, EDITED_FIELDS)
         changed = ", ".join(str(form[name].label) for name in form.changed_data)
         audit(self.request, "Changed notification", self.record, changed)
 

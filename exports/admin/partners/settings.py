@@ -115,6 +115,9 @@ class SettingsView(PartnerFormPage):
     success_message = "The settings were saved."
     allows_archived = True  # so that its name can be freed for a new partner
 
+    def read_state(self) -> object:
+        return self.get_initial()
+
     def get_form(self, form_class: Any = None) -> Any:
         form = super().get_form(form_class)
         if self.destination.archived_at:

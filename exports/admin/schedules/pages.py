@@ -5,12 +5,14 @@ from typing import Any, ClassVar
 from zoneinfo import ZoneInfo
 
 from django.contrib import admin, messages
+from django.core.exceptions import ValidationError
 from django.db import transaction
 from django.db.models import OuterRef, QuerySet, Subquery
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.html import format_html
 
 from exports.admin.base import navigation
 from exports.admin.base.access import audit, require_permission
@@ -32,6 +34,30 @@ SCHEDULE = RecordType(
 )
 
 
+def _get_content(selection: Selection | None) -> object:
+    """Return a value that is equal for two selections that were entered alike, whatever their IDs."""
+    if selection is None:
+        return None
+    return selection.rules, selection.numbers
+
+
+def _refuse_duplicate(schedule: Schedule) -> None:
+    """Raise ValidationError if another schedule sends the same file at the same times."""
+    if schedule.next_run_at is None:
+        return
+    similar = schedule.destination.schedules.filter(
+        next_run_at__isnull=False,
+        cron_line=schedule.cron_line,
+        time_zone=schedule.time_zone,
+        column_values=schedule.column_values,
+    )
+    for other in similar.exclude(id=schedule.id).select_related("selection"):
+        if _get_content(other.selection) == _get_content(schedule.selection):
+            url = reverse("admin:exports_schedule_change", args=[other.id])
+            text = 'A schedule already sends these contacts to {} at these times. <a href="{}">Open that schedule</a>.'
+            raise ValidationError(format_html(text, schedule.destination, url))
+
+
 class AddScheduleView(SelectionFormView):
     parent: ClassVar[Entry | RecordType[Any]] = navigation.SCHEDULES
     permission = "add_schedule"
@@ -42,9 +68,12 @@ class AddScheduleView(SelectionFormView):
 
     def act(self, form: ScheduleForm) -> HttpResponse:
         with transaction.atomic():
+            # The second of two simultaneous submissions waits here, and then sees the first one's schedule.
+            Destination.objects.select_for_update(no_key=True).get(id=form.cleaned_data["destination"].id)
             if form.selection is not None:
                 save_selection(form.selection)
             schedule = self.save(form)
+            _refuse_duplicate(schedule)
             state = "Enabled" if schedule.next_run_at else "Disabled"
             contacts = "Selected" if form.selection else "All"
             detail = f"{state}. {schedule}. {contacts} contacts to {schedule.destination}."
@@ -62,6 +91,10 @@ class ScheduleView(AddScheduleView):
     parent = SCHEDULE
     permission = "view_schedule"
     audit_action = "Changed schedule"
+
+    def read_state(self) -> object:
+        # An erasure changes a selection in place, and an old form would bring the erased value back.
+        return get_initial_values(self.record), _get_content(self.record.selection)
 
     def check_access(self) -> None:
         if self.request.method == "POST":

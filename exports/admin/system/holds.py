@@ -243,6 +243,10 @@ class OpenHoldPage(FormPage[Any]):
         data = form.cleaned_data
         pause = PauseRequest(id=data["hold_id"], created_by=self.actor, reason=data["reason"], **self.target.scope)
         match open_hold(pause):
+            case HoldOpened(hold) if hold.ended_at:
+                note = "This form belongs to an earlier hold, which has ended since."
+                links = (("Start again", self.request.get_full_path()),)
+                return self.render_notice(Notice("red", "Nothing was put on hold.", (note,), links))
             case HoldOpened():
                 return None
             case IdReused():

@@ -90,6 +90,10 @@ class ClientView(FormPage[Client]):
     template_name = "admin/exports/client.html"
     form_class = ClientForm
 
+    def read_state(self) -> object:
+        tenant_ids = sorted(tenant.id for tenant in self.record.tenants.all())
+        return self.record.is_active, self.record.scopes, tenant_ids
+
     def check_access(self) -> None:
         super().check_access()
         if self.request.method == "POST" and not may_change(self.request, self.record):

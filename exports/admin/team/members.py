@@ -65,6 +65,12 @@ class MemberView(MemberPage):
     refusals = (team.UnconfirmedAccountError,)
     success_message = "Saved the access of {record}."
 
+    def read_state(self) -> object:
+        member = self.record
+        roles = sorted(group.name for group in member.groups.all())
+        tenant_ids = sorted(membership.tenant_id for membership in member.memberships.all())
+        return member.is_active, member.is_superuser, roles, tenant_ids
+
     def get_form_kwargs(self) -> dict[str, Any]:
         return super().get_form_kwargs() | {"user": current_user(self.request), "member": self.record}
 

@@ -73,6 +73,9 @@ class EditTenantView(FormPage[Tenant]):
     form_class = TenantForm
     title = "Edit {record}"
 
+    def read_state(self) -> object:
+        return forms.model_to_dict(self.record, TenantForm.Meta.fields)
+
     def get_form_kwargs(self) -> dict[str, Any]:
         return super().get_form_kwargs() | {"instance": self.record}
 

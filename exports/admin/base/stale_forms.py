@@ -1,0 +1,39 @@
+"""Notices a form that was filled in for a state of the records that no longer holds.
+
+A page renders a digest of that state with components/shown_state.html, and the form posts it back. This prevents
+accidents, such as an old tab that enables a schedule again. It takes no lock, and a form without a digest passes.
+"""
+
+from typing import Final
+
+from django.contrib import messages
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
+
+from exports.admin.base.keyed_hashes import make_keyed_hash
+
+STALE_FORM: Final = (
+    "The form was not applied, because the records have changed since you opened it. This page shows them as they are "
+    "now. If you submitted the form twice, your change may already be there."
+)
+
+
+def get_shown_state(request: HttpRequest, state: object) -> str:
+    """Return the digest for a page's form. A form that comes back, as with an error, keeps the one that it had.
+
+    `state` must have the same `repr()` in every process, so it cannot contain a set.
+    """
+    return request.POST.get("shown_state") or _digest(state)
+
+
+def is_stale(request: HttpRequest, state: object) -> bool:
+    return get_shown_state(request, state) != _digest(state)
+
+
+def refuse_stale_form(request: HttpRequest, url: str) -> HttpResponse:
+    """Send the user to `url`, which must show what has changed."""
+    messages.warning(request, STALE_FORM)
+    return HttpResponseRedirect(url)
+
+
+def _digest(state: object) -> str:
+    return make_keyed_hash(__name__, repr(state)).hex()
