@@ -67,7 +67,9 @@ def pad_numbers(name: str) -> str:
 
 
 def has_lower_number(name: str, other: str) -> bool:
-    """Return whether two names differ only in their numbers, and those of the first are lower."""
+    """Return whether two names differ only in their numbers, no date decides, and those of the first are lower."""
+    if is_dated(name) and is_dated(other) and read_named_time(name) != read_named_time(other):
+        return False
     is_same_series = _NUMBER.split(name.lower()) == _NUMBER.split(other.lower())
     return is_same_series and pad_numbers(name) < pad_numbers(other)
 
@@ -75,9 +77,9 @@ def has_lower_number(name: str, other: str) -> bool:
 def find_overtaking_name(name: str, imported: Sequence[str]) -> str | None:
     """Return the imported file that has skipped this one's number, as 19 has skipped 18 if it came after 16.
 
-    `imported` has the earliest import first. Numbers that start again, such as 1 and 2 after 31, were not skipped.
+    `imported` has the earliest import first. If numbers start again, only one that an earlier round left out counts.
     """
-    if is_dated(name) or name in imported:
+    if name in imported:
         return None
     follows_lower_number = False
     for other in imported:

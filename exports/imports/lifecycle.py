@@ -10,6 +10,7 @@ unfinished import can become `Canceled`.
 import io
 from datetime import datetime
 from typing import IO, Any, Final
+from uuid import UUID
 
 from django.db import transaction
 from django.db.models import Q, Sum, Value
@@ -17,7 +18,7 @@ from django.db.models.functions import Least
 
 from exports.conf import get_settings
 from exports.errors import NoSpaceError
-from exports.imports.file_order import is_dated
+from exports.imports.file_order import get_position, has_lower_number, is_dated
 from exports.imports.reading.import_settings import ImportSettings
 from exports.imports.uploads import store_upload
 from exports.models import (
@@ -259,9 +260,24 @@ def _find_covered(record: ContactImport) -> ContactImportQuerySet:
         earlier = earlier.filter(request_digest=record.request_digest).exclude(request_digest="")
     if record.mode == ImportMode.MERGE and record.file_name:
         return earlier.filter(match_same_file(record))
+    if record.file_name:
+        earlier = earlier.exclude(id__in=_list_runs_of_newer_files(record))
     if record.target_list_id:
         return earlier.filter(target_list=record.target_list_id)
     return earlier.filter(target=record.target, source=record.source, sync=record.sync)
+
+
+def _list_runs_of_newer_files(record: ContactImport) -> list[UUID]:
+    """Return the sync's waiting or failed runs whose files have newer data, although they were fetched first."""
+    unsettled = ContactImport.objects.filter(
+        sync=record.sync_id, status__in=(ImportStatus.WAITING, ImportStatus.FAILED), is_dismissed=False
+    )
+    position = get_position(record.file_name, record.as_of)
+    newer = []
+    for run in unsettled.exclude(file_name=record.file_name).only("file_name", "as_of"):
+        if get_position(run.file_name, run.as_of) > position or has_lower_number(record.file_name, run.file_name):
+            newer.append(run.id)
+    return newer
 
 
 def match_same_file(record: ContactImport) -> Q:

@@ -50,7 +50,7 @@ class Upload:
 
 
 class Source:
-    """The sender, and its SFTP or HTTPS server. `content` is one of CONTENTS, and `naming` one of NAMINGS."""
+    """The sender, and its SFTP or HTTPS server. `content` is one of CONTENTS, and `make()` has the namings."""
 
     def __init__(self, content: str, naming: str, stack: Stack, relay: Relay, site: FileServer) -> None:
         self.content = content
@@ -65,7 +65,7 @@ class Source:
 
     @property
     def keeps_files(self) -> bool:
-        return self.naming in {"dated", "numbered"}
+        return self.naming not in {"overwritten", "https"}
 
     def describe(self) -> dict[str, object]:
         """Return the inputs of the sync's form."""
@@ -77,7 +77,11 @@ class Source:
 
     def make(self, day: int, text: str | None = None) -> Upload:
         """Return a day's file, or else one of its name that has only `text`."""
-        names = {"dated": f"crm-{date(2024, 12, 23) + timedelta(days=day)}.csv", "numbered": f"crm-{day + 7}.csv"}
+        names = {
+            "dated": f"crm-{date(2024, 12, 23) + timedelta(days=day)}.csv",
+            "numbered": f"crm-{day + 7}.csv",
+            "numbered within a date": f"crm-2024-12-23-no{day}.csv",
+        }
         name = names.get(self.naming, "crm.csv")
         if text is not None:
             return Upload(day, name, text, set())

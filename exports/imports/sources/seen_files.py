@@ -84,8 +84,6 @@ class SeenFiles:
             if not untried:
                 return []
             newest = untried[-1]  # A user may have skipped the newest file, but not the one before it.
-        if is_dated(newest.name):
-            return [newest]
         # If an old file has been uploaded again, the true newest one comes first, and the old one then has to wait.
         higher = [file for file in untried if has_lower_number(newest.name, file.name)]
         if not higher:

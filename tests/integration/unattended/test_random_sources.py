@@ -47,6 +47,8 @@ class History:
         self.due_now: set[Upload] = set()
         self.owed = set(self.source.files.values())
         self.skipped: set[Upload] = set()
+        self.skipped_texts: set[str] = set()
+        self.unread: set[Upload] = set()
         self.sightings: dict[UUID, Sighting] = {}
 
     def run(self, days: int) -> None:
@@ -62,6 +64,7 @@ class History:
         self.office.begin_day()
         self.write_files(event)
         self.due_now |= set(self.source.files.values())
+        self.unread |= self.due_now - self.owed
         self.owed |= self.due_now
         if event == "downtime":
             return
@@ -114,7 +117,11 @@ class History:
         self.send()
 
     def import_one(self) -> None:
+        completed = ContactImport.objects.filter(status="Completed")
+        count = completed.count()
         self.office.import_one()
+        if completed.count() > count:
+            self.unread = set()
         for problem in self.office.list_problems():
             self.sightings.setdefault(problem.id, Sighting(dict(self.source.files), self.due_now))
 
@@ -133,10 +140,19 @@ class History:
         self.office.skip(problem)
 
         self.note_skipped(problem)
-        # A full file that waited has given way to the next one, so the user's decision covers both.
-        earlier = ContactImport.objects.filter(created_at__lt=problem.created_at).order_by("-created_at")
-        for run in takewhile(lambda run: run.status != "Completed", earlier):
-            if run.detail.startswith("Superseded"):
+        if self.source.content == "full" and problem.file_version:
+            self.note_superseded(self.find_upload(problem))
+
+    def find_upload(self, problem: ContactImport) -> Upload:
+        name = problem.file_name if self.source.keeps_files else "crm.csv"
+        return self.sightings[problem.id].files[name]
+
+    def note_superseded(self, skipped: Upload) -> None:
+        """Count the older full files that waited and gave way to a skipped one: the user's decision covers them."""
+        self.skipped_texts.add(skipped.text)
+        runs = ContactImport.objects.order_by("-finished_at")
+        for run in takewhile(lambda run: run.status != "Completed", runs):
+            if run.detail.startswith("Superseded") and self.find_upload(run).day <= skipped.day:
                 self.note_skipped(run)
 
     def note_skipped(self, problem: ContactImport) -> None:
@@ -145,7 +161,7 @@ class History:
         if not problem.file_version:
             self.skipped |= sighting.due - present  # The page says that these files may have been missed.
         elif self.source.keeps_files:
-            file = sighting.files[problem.file_name]
+            file = self.find_upload(problem)
             self.skipped.add(file)
             # The file may have been corrected while it waited, without a change to its opt-outs.
             self.skipped |= {owed for owed in self.owed if (owed.name, owed.opt_outs) == (file.name, file.opt_outs)}
@@ -158,6 +174,9 @@ class History:
         if self.job is None or (sent := self.office.send(self.job)) is None:
             return
         self.job = None
+        only_file = self.source.files.get("crm.csv")
+        if only_file and only_file.text in self.skipped_texts:
+            self.skipped |= self.unread  # They were overwritten by the very content that the user has skipped.
         for upload in self.owed - self.skipped:
             assert upload.opt_outs.isdisjoint(sent), self.tell(f"An opt-out of day {upload.day} was sent.")
         assert set(PEOPLE[self.day + 1 :]) <= set(sent), self.tell("Someone without an opt-out is missing.")

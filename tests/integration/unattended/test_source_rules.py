@@ -239,6 +239,26 @@ def test_two_quiet_days_do_not_hide_the_file_between_them(quiet_day: str, make_o
     assert office.catch_up_and_send() is None
 
 
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("naming", ["https", "overwritten"])
+def test_dismissals_during_downtime_do_not_hide_the_file_that_it_missed(naming: str, make_office: MakeOffice) -> None:
+    office = make_office("objections", naming)
+    fetch(office, 1, ERROR_PAGE)
+    fetch(office, 2, f"{ERROR_PAGE}\n")
+    for day in (3, 4):  # Only the web process is running.
+        office.begin_day()
+        office.source.put(day)
+
+    for problem in office.list_problems():
+        office.skip(problem)
+    for _ in range(3):
+        run_imports()
+
+    assert office.catch_up_and_send() is None
+    (missed,) = office.list_problems()
+    assert "was late" in missed.detail
+
+
 # The newest time is not the newest data.
 
 
@@ -319,7 +339,7 @@ def test_repaired_file_keeps_its_place(naming: str, make_office: MakeOffice) -> 
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("naming", ["dated", "numbered"])
+@pytest.mark.parametrize("naming", ["dated", "numbered", "numbered within a date"])
 def test_late_file_does_not_clear_the_way_for_another_late_one(naming: str, make_office: MakeOffice) -> None:
     office = make_office("changes", naming)
     for day in (4, 1):
@@ -354,10 +374,11 @@ def test_numbers_that_start_again_are_questioned_once(make_office: MakeOffice) -
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("ends_with_a_bad_file", [False, True])
+@pytest.mark.parametrize("naming", ["numbered", "numbered within a date"])
 def test_full_file_with_the_highest_number_wins_over_later_uploads(
-    make_office: MakeOffice, *, ends_with_a_bad_file: bool
+    naming: str, make_office: MakeOffice, *, ends_with_a_bad_file: bool
 ) -> None:
-    office = make_office("full", "numbered")
+    office = make_office("full", naming)
     office.begin_day()
     for day in (3, 2, 1):
         office.source.put(day)
@@ -370,6 +391,24 @@ def test_full_file_with_the_highest_number_wins_over_later_uploads(
             office.skip(problem)
 
     assert office.catch_up_and_send() == PEOPLE[4:]
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("naming", ["dated", "numbered"])
+@pytest.mark.parametrize("older_day", [1, 14], ids=["completes", "waits too"])
+def test_older_full_file_does_not_supersede_a_newer_one_that_waits(
+    older_day: int, naming: str, make_office: MakeOffice
+) -> None:
+    office = make_office("full", naming)
+    fetch(office, 15)  # So many opt-outs need a confirmation.
+    (waiting,) = office.list_problems()
+    office.source.put(older_day)
+    fetch(office, 16, ERROR_PAGE)
+
+    office.skip(office.list_problems()[-1])
+
+    assert office.catch_up_and_send() is None
+    assert waiting in office.list_problems()
 
 
 @pytest.mark.exhaustive
