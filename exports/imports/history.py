@@ -60,7 +60,7 @@ def parse_as_of(text: str) -> datetime:
 def check_deletions(record: ContactImport, report: Report) -> Iterator[Risk]:
     """Yield a risk if a full import deletes a much larger share than its source usually does in as many days."""
     deleted = report.counts["deleted"]
-    if deleted < MIN_UNUSUAL_DELETIONS or report.settings.allows_deletions:
+    if record.mode != ImportMode.FULL or deleted < MIN_UNUSUAL_DELETIONS or report.settings.allows_deletions:
         return
     existing = deleted + report.counts["changed"] + report.counts["unchanged"]
     if deleted / existing > _get_deletion_limit(record):

@@ -73,7 +73,7 @@ class IdentifierImporter(Importer):
     def open(self, file: IO[bytes] | None) -> AbstractContextManager[Table]:
         if file is None:
             raise ContactDataError("The uploaded file no longer exists.")
-        return open_table(file, self.settings, has_only_identifiers=True)
+        return open_table(file, self.settings, has_only_identifiers=True, on_wait=self.check_stop)
 
     def map_columns(self, table: Table, parts: Collection[str]) -> Report:
         """Return an empty report, whose settings map the table's columns to those of `parts` that it has."""

@@ -153,7 +153,7 @@ class ListFileImporter(IdentifierImporter, ListImporter):
         if set(PARTS[kind]) - _OPTIONAL_PARTS - found:
             raise MappingError(_MISSING_COLUMNS[kind])
         self._hasher = hasher = get_hasher(self.record.tenant_id)
-        spellings = IdSpellings(self.record.tenant_id)
+        self._spellings = spellings = IdSpellings(self.record.tenant_id)
         for batch in self.read_rows(table, report):
             for line, row in _respell_ids(batch, spellings, report):
                 entry = _hash_row(row, kind, hasher)
@@ -168,8 +168,12 @@ class ListFileImporter(IdentifierImporter, ListImporter):
         kind = ListKind(self._list.kind)
         if kind.is_postal:  # several people's entries can have a hash in common
             report.reject(line, "a postal address cannot be deleted by itself; replace the list instead")
-        else:
-            self._entries.remove(_hash_row(row, kind, self._hasher).hashes)
+            return
+
+        self._entries.remove(_hash_row(row, kind, self._hasher).hashes)
+        if row.external_id:  # It may have been added in a contact's notation.
+            for stored_id in self._spellings.respell([row.external_id]).values():
+                self._entries.remove(_hash_row(row._replace(external_id=stored_id), kind, self._hasher).hashes)
 
 
 def _respell_ids(batch: list[tuple[int, Subject]], spellings: IdSpellings, report: Report) -> list[tuple[int, Subject]]:

@@ -99,6 +99,30 @@ def test_change_list_deletes_entries_once_its_column_is_confirmed(centre: CallCe
 
 
 @pytest.mark.exhaustive
+def test_change_list_deletes_an_id_in_the_notation_that_added_it(centre: CallCentre) -> None:
+    save_contacts(centre.tenant.id, CALLED)
+    others = "".join(f"other-{number}\n" for number in range(20))
+    path = centre.add_list("Members", "id", f"external_id\nann\n123\n{others}")
+    assert centre.receive_where(on("Members", "id")) == ["00123", "ann"]
+
+    centre.run_import(f'{path}imports/?columns={{"action":"change"}}', "external_id,action\n123,D\n")
+
+    assert centre.receive_where(on("Members", "id")) == ["ann"]
+
+
+@pytest.mark.exhaustive
+def test_deletions_of_a_change_list_are_measured_against_the_whole_list(centre: CallCentre) -> None:
+    path = centre.add_list("Members", "id")
+    ids = [f"member-{number}" for number in range(1_000)]
+    centre.run_import(f"{path}imports/?mode=full", "\n".join(["external_id", *ids]))
+    deletions = "".join(f"{external_id},D\n" for external_id in ids[:12])
+
+    result = centre.run_import(f'{path}imports/?columns={{"action":"change"}}', f"external_id,action\n{deletions}")
+
+    assert (result["status"], result["deleted"]) == ("Completed", 12)
+
+
+@pytest.mark.exhaustive
 def test_deletion_row_records_no_objection(centre: CallCentre) -> None:
     content = "email,action\nann@example.org,add\nbob@example.org,delete\n"
 
