@@ -182,7 +182,8 @@ def _read_origins(directory: Path) -> dict[str, dict[str, str]]:
     except FileNotFoundError:
         return {}
     except ValueError:
-        raise DevstackError(f"{file} is damaged. Delete this one file, and start again.") from None
+        advice = "Repair it. If you delete it, the servers may change to the wheels from PyPI."
+        raise DevstackError(f"{file} is damaged. {advice} {_GUIDE}") from None
 
 
 def _read_choice(requirement: Requirement) -> Source | Path | None:

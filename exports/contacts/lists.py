@@ -14,6 +14,7 @@ from django.db import transaction
 from django.db.models import Exists, F, OuterRef, Q
 
 from exports.choices import ListKind
+from exports.contacts.batches import format_numbers
 from exports.contacts.conditions import Stored, find_list_conditions, read_stored
 from exports.contacts.fields import ContactDataError
 from exports.contacts.list_matches import find_near_matches, find_released, match_all_contacts, match_contacts
@@ -199,7 +200,7 @@ def release_contact(target: IdentifierList, number: int, actor: str) -> None:
 
 
 def withdraw_release(target: IdentifierList, number: int, actor: str) -> None:
-    """Undo `release_contact()`, with the same errors."""
+    """Undo `release_contact()`, if the contact was released. Raise ContactDataError if the list was deleted."""
     with transaction.atomic():
         locked = _lock_matches(target)
         deleted, _ = ListRelease.objects.filter(list=locked, contact_id=number).delete()
@@ -340,16 +341,12 @@ class NewEntries:
     def _write(self, statement: str, hashes: list[int], **other_arrays: list[int]) -> None:
         if not hashes:
             return
-        parameters = {"list": self._list.id, "import": self._import_id, "hashes": _format_array(hashes)}
+        # psycopg adapts a list element by element, which is several times slower than an array literal.
+        parameters = {"list": self._list.id, "import": self._import_id, "hashes": format_numbers(hashes)}
         for name, numbers in other_arrays.items():
-            parameters[name] = _format_array(numbers)
+            parameters[name] = format_numbers(numbers)
         execute(statement, parameters, prepare=False)
         self.has_changes = True
-
-
-def _format_array(numbers: Iterable[int]) -> str:
-    # psycopg adapts a list element by element, which is several times slower than this array literal.
-    return "{" + ",".join(map(str, numbers)) + "}"
 
 
 def _get_bounds(range_number: int) -> tuple[int, int]:

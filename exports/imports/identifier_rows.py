@@ -212,12 +212,7 @@ class IdentifierImporter(Importer):
     def _suggest_country(self) -> str:
         """Return the country of the last import that had the same target, or else the one that contacts are in."""
         record = self.record
-        earlier = ContactImport.objects.filter(
-            tenant_id=record.tenant_id,
-            target=record.target,
-            target_list=record.target_list_id,
-            status=ImportStatus.COMPLETED,
-        )
+        earlier = ContactImport.objects.with_same_target(record).filter(status=ImportStatus.COMPLETED)
         latest = earlier.order_by("-created_at").only("settings").first()
         if latest and (country := latest.settings.get("default_country")):
             return str(country)

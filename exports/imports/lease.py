@@ -20,7 +20,7 @@ Progress = Callable[[int, int], None]
 
 
 class ImportStoppedError(ExportError):
-    """The import was cancelled, or its lease expired."""
+    """The import was cancelled, has lost its lease, or must give way to short imports."""
 
 
 def lease_expiry() -> Expression:

@@ -26,7 +26,7 @@ from exports.sql import execute
 def erasing(tenant_id: UUID) -> Iterator[None]:
     """Run a block in one transaction with the tenant's contacts locked.
 
-    Unfinished imports are cancelled and their files deleted, because they may contain the person.
+    Unfinished imports fail and lose their files, which may contain the person. A sync that is fetching starts again.
     """
     reason = "A person who may be in this file was erased. Import the file again."
     imports = ContactImport.objects.filter(tenant_id=tenant_id)

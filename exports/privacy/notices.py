@@ -124,8 +124,8 @@ def close_notice(notice: PrivacyNotice, content: Content, **values: str) -> bool
 
     `values` sets additional fields on the notice. Return False if the notice was already closed.
 
-    The notice covers only the exports in `content.export_ids`. Failed exports are never included, so the
-    partner gets a new notice if a failed export is later corrected to `Completed`.
+    The notice covers only the exports in `content.export_ids`. A failed export is among them only if it may have
+    arrived. For any other, the partner gets a new notice if it is later corrected to `Completed`.
     """
     # The partner deletes these rows, so deltas must resend them if the request is lifted or a key is reused (I12).
     resend_keys(notice.destination_id, content.list_values())

@@ -181,7 +181,7 @@ def seed_subscription(to: str, tenant: Tenant) -> str | None:
         kinds = [f"export.{status}" for status in sorted(TERMINAL)]
         subscription = Subscription(tenant=tenant, channel=channel.value, user=user, url=url, kinds=kinds)
         subscribe(subscription)
-    # The receiver of an earlier run used another port.
+    # An interrupted first start may have used another port.
     Subscription.objects.filter(id=subscription.id).update(url=url, due_at=ClockTimestamp())
     if user:
         return None

@@ -198,7 +198,7 @@ class EraseView(ActionView):
     busy_message = BUSY
     effect = (
         "The person's values are deleted permanently, and later imports skip them. Partners are notified again. "
-        "Unfinished imports are cancelled and stored downloads are deleted, because they may contain the person."
+        "Unfinished imports are stopped and stored downloads are deleted, because they may contain the person."
     )
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

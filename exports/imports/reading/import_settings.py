@@ -33,7 +33,7 @@ class ImportSettings(BaseModel):
 
     is_json_lines: bool = False
     is_query_result: bool = False
-    """Whether the file is the result of a sync, so that it has no titles, footers or irregular rows."""
+    """Whether the file is the result of a database query, so that it has no titles, footers or irregular rows."""
     sheet: str | None = None
     """The name of the workbook's sheet to read. By default, that is the first visible one."""
     encoding: str | None = None
