@@ -113,9 +113,10 @@ def add_version(
 def request_connection_test(version: DestinationContract, requested_by: str) -> bool:
     """Request a connection test of a contract version, unless one is already pending.
 
-    Return False if the test is not allowed, which happens in two cases:
+    Return False if the test is not allowed, which happens in these cases:
 
     - The version is neither active nor proposed.
+    - The partner has no server.
     - The version uses a credential that was stored for a different server or account.
     """
     with transaction.atomic():

@@ -59,7 +59,7 @@ def _split_name(file_name: str) -> tuple[str, ...]:
     return _PACKED_NAME.fullmatch(file_name).groups()  # type: ignore[union-attr] # always matches
 
 
-def match_extension(file_name: str, *, compression: str, is_encrypted: bool) -> str:
+def correct_extensions(file_name: str, *, compression: str, is_encrypted: bool) -> str:
     """Return a file name pattern whose extensions say how the file is packed, such as `x.csv.gz.pgp`.
 
     A name with an unknown extension or none, such as `FEED.DAT`, is taken to be required by the partner.

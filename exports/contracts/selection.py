@@ -98,7 +98,7 @@ class Column(ContractPart):
     def check_field(self) -> Self:
         """Check that the column has the `field` or `header` that its format requires.
 
-        A column of contact data requires `field`. A constant column or a delta file's `change` column
+        A column of contact data requires `field`. Any other (fixed text, entered text or a change marker)
         requires `header`, and its `field` must be empty.
         """
         if self.has_contact_data and not self.field:

@@ -381,8 +381,8 @@ def dismiss_removal(request: PrivacyRequest, destination: Destination, actor: st
     """Allow an erasure request to finish without waiting for the given partner.
 
     Normally, a person's identifier stays in the delta baseline (the record of the partner's contacts)
-    until a delta file reports the removal to the partner. After this call, the identifier can be erased
-    before that file is sent.
+    until a delta file reports the removal to the partner. After this call, a worker erases the identifier,
+    so no later file tells this partner to remove the person.
     """
     with transaction.atomic():
         in_force = PrivacyRequest.objects.filter(id=request.id, lifted_at=None)

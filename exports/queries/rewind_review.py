@@ -254,15 +254,16 @@ class Review:
         ]
 
     def _find_undecided_exports(self) -> Iterator[ReviewItem]:
-        released = set(self.rewind.releases.values_list("job_id", flat=True))
+        """Yield the exports that the reviewer must still send or drop. One whose file was found can only be dropped."""
+        chosen_for_sending = set(self.rewind.releases.values_list("job_id", flat=True))
         for item in self.unfinished:
             job = item.job
             if job is None or job.status == Status.DELIVERING or job.stop_request_id is not None:
                 continue
             # A newer replacement may come from a restored bulk action, and a newer export with a file at the partner
             # is a client's retry of a lost request.
-            predates_freeze = job.created_at <= self.rewind.detected_at or job.replaces_job_id is not None
-            if item.file or (predates_freeze and job.id not in released):
+            may_have_been_sent = job.created_at <= self.rewind.detected_at or job.replaces_job_id is not None
+            if item.file or (may_have_been_sent and job.id not in chosen_for_sending):
                 yield item
 
     def _find_missed_runs(self) -> Iterator[ReviewItem]:

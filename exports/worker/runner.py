@@ -107,7 +107,7 @@ def _claim_and_run(
     If the worker cannot determine whether the claim succeeded, the wake-up message is left unacknowledged.
     """
     attempt_id = uuid.uuid4()
-    sent_at = time.monotonic()
+    claimed_at = time.monotonic()  # Before the claim, so that the worker never overestimates its lease.
     writes = AttemptWrites(job.id, attempt_id, worker.worker_id, worker.drain.get_retry_deadline)
     limit = allowed.contract.concurrency_limit
     claim = writes.claim(job, allowed.contract_id, limit)
@@ -122,7 +122,7 @@ def _claim_and_run(
         with bound_contextvars(attempt_id=str(attempt_id)):
             logger.info("export_claimed", extra={"attempt": job.attempt_count + 1})
             attempt = Attempt(job, allowed.contract_id, allowed.contract, writes, worker, selection=selection)
-            run_attempt(attempt, claimed_at=sent_at)
+            run_attempt(attempt, claimed_at=claimed_at)
 
 
 def _reject(job: ExportJob, rejection: Reject) -> None:

@@ -18,7 +18,7 @@ from exports.actions import bulk_action
 from exports.actions.bulk_action import confirm
 from exports.admin.base.forms import ActionForm, long_text, posted_data, radio_choice, short_text
 from exports.admin.base.reauthentication import require_reauthentication
-from exports.admin.base.stale_forms import get_shown_state, is_stale, refuse_stale_form
+from exports.admin.base.stale_forms import get_shown_digest, is_stale, refuse_stale_form
 from exports.admin.exports.bulk import BULK_ACTION_TYPES, RESULTS, BulkActionType, BulkView, bulk_url
 from exports.models import BulkAction, ExportJob
 from exports.states import Status
@@ -225,7 +225,7 @@ def _handle_decision(request: HttpRequest, page: BulkView) -> HttpResponse:
         button="Record the outcomes",
         total=total,
         groups=shown,
-        shown_state=get_shown_state(request, preview),
+        shown_state=get_shown_digest(request, preview),
     )
 
 

@@ -17,7 +17,7 @@ STALE_FORM: Final = (
 )
 
 
-def get_shown_state(request: HttpRequest, state: object) -> str:
+def get_shown_digest(request: HttpRequest, state: object) -> str:
     """Return the digest for a page's form. A form that comes back, as with an error, keeps the one that it had.
 
     `state` must have the same `repr()` in every process, so it cannot contain a set.
@@ -26,7 +26,7 @@ def get_shown_state(request: HttpRequest, state: object) -> str:
 
 
 def is_stale(request: HttpRequest, state: object) -> bool:
-    return get_shown_state(request, state) != _digest(state)
+    return get_shown_digest(request, state) != _digest(state)
 
 
 def refuse_stale_form(request: HttpRequest, url: str) -> HttpResponse:

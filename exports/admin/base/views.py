@@ -30,7 +30,7 @@ from exports.admin.base.access import (
 )
 from exports.admin.base.navigation import Entry
 from exports.admin.base.reauthentication import require_reauthentication
-from exports.admin.base.stale_forms import get_shown_state, is_stale, refuse_stale_form
+from exports.admin.base.stale_forms import get_shown_digest, is_stale, refuse_stale_form
 from exports.contacts.locks import is_lock_timeout
 from exports.models import Tenant
 
@@ -282,7 +282,7 @@ class FormPage(Page[Record], FormView):  # type: ignore[type-arg] # generic to t
             "effects": self.effects,
         }
         if (state := self.read_state()) is not None:
-            defaults["shown_state"] = get_shown_state(self.request, state)
+            defaults["shown_state"] = get_shown_digest(self.request, state)
         return defaults | super().get_context_data(**kwargs)
 
     def form_valid(self, form: BaseForm) -> HttpResponse:

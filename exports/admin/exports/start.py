@@ -22,7 +22,7 @@ from exports.actions.repeats import RepeatError
 from exports.admin.base import navigation
 from exports.admin.base.access import authorize_preview, may, tenant_scope
 from exports.admin.base.forms import CONFIRMED, hidden_uuid
-from exports.admin.base.stale_forms import get_shown_state, is_stale, refuse_stale_form
+from exports.admin.base.stale_forms import get_shown_digest, is_stale, refuse_stale_form
 from exports.admin.base.views import Notice
 from exports.admin.contract_text import describe_counts
 from exports.admin.exports.action_page import ExportAction, export_url, render_busy
@@ -140,7 +140,7 @@ class StartExportView(SelectionFormView):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         context = super().get_context_data(**kwargs)
         if self.repeated_job:
-            context["shown_state"] = get_shown_state(self.request, self.is_repeated_job_given_up)
+            context["shown_state"] = get_shown_digest(self.request, self.is_repeated_job_given_up)
         form: StartForm = context["form"]
         if (partner := form.partner) is None:
             return context

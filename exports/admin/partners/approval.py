@@ -269,7 +269,7 @@ class VersionView(PartnerFormPage):
                 require_permission(request, "change_destination")
                 if request_connection_test(version, self.actor):
                     return redirect(version_url(version))
-                return self._refuse(Notice("amber", "This version cannot be tested, because it is not in force."))
+                return self._refuse(Notice("amber", "This version cannot be tested now."))
             case "adapt":
                 require_permission(request, "add_destinationcontract")
                 return self._adapt_to_server()

@@ -26,7 +26,7 @@ from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import Contract, get_term
 from exports.contracts.delivery import DeliveryTerms
 from exports.contracts.drafts import Draft, find_inapplicable, find_problems, get_defaults, list_conditions
-from exports.contracts.file_format import FileTerms, match_extension
+from exports.contracts.file_format import FileTerms, correct_extensions
 from exports.contracts.pgp import find_usable_keys
 from exports.contracts.presets import load_presets
 from exports.contracts.selection import SelectionTerms, add_default_marker
@@ -320,7 +320,7 @@ class FileForm(StepForm):
         The contract model does not check expiry, because a stored contract must still load after its key expires.
         """
         keys = self.cleaned_data.get("pgp_keys")
-        self.cleaned_data["file_name"] = match_extension(
+        self.cleaned_data["file_name"] = correct_extensions(
             self.cleaned_data.get("file_name") or get_term("file_name").default,
             compression=self.cleaned_data.get("compression", ""),
             is_encrypted=bool(keys),

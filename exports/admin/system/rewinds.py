@@ -128,6 +128,7 @@ class RewindReviewView(Page[Any]):
     def _finish_review(self, review: Review) -> HttpResponse:
         form = FinishForm(review, self.request.POST)
         if not form.is_valid():
+            # `form` fills the summary of errors, and `finish` takes the place of the blank form.
             return self.render(form=form, finish=form, status=400)
 
         reason = form.cleaned_data["reason"]

@@ -98,7 +98,7 @@ def _apply_mask(number: int, section: list[str]) -> str | None:
 
 
 def _read_literal(token: str) -> str:
-    if token.startswith(("_", "*", "[")):  # padding, a color or a condition
+    if token.startswith(("_", "*", "[")):  # padding, a color, a condition, or a locale with its currency
         return ""
     if token.startswith("\\"):
         return token[1:]
