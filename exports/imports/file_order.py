@@ -10,6 +10,7 @@ from datetime import UTC, date, datetime
 from typing import Final, NamedTuple
 
 UNKNOWN_TIME: Final = datetime.min.replace(tzinfo=UTC)
+MAX_SKIPPED_NUMBERS: Final = 30
 
 _YEAR: Final = r"(?P<year>20\d\d)"
 _MONTH: Final = r"(?P<month>\d\d)"
@@ -83,8 +84,19 @@ def find_overtaking_name(name: str, imported: Sequence[str]) -> str | None:
         return None
     follows_lower_number = False
     for other in imported:
+        if not _has_nearby_number(name, other):
+            continue
         if has_lower_number(other, name):
             follows_lower_number = True
         elif follows_lower_number and has_lower_number(name, other):
             return other
     return None
+
+
+def _has_nearby_number(name: str, other: str) -> bool:
+    """Return whether just one number differs, by a little. That tells a counter from a short date such as 301126."""
+    distances = []
+    for number, other_number in zip(_NUMBER.findall(name), _NUMBER.findall(other), strict=False):
+        if number != other_number:
+            distances.append(abs(int(number) - int(other_number)))
+    return len(distances) == 1 and distances[0] <= MAX_SKIPPED_NUMBERS

@@ -232,7 +232,7 @@ def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:
 
 def supersede_previews(record: ContactImport) -> None:
     """Cancel the unconfirmed imports whose place the waiting `record` takes, without ending a hold on exports."""
-    outdated = _find_covered(record).filter(mode=record.mode)
+    outdated = _find_covered(record).filter(mode=record.mode).exclude(id__in=_list_runs_of_newer_files(record))
     if not ContactImport.objects.filter(id=record.id, holds_exports=True).exists():
         outdated = outdated.filter(holds_exports=False)
     _cancel_unconfirmed(outdated)
@@ -241,6 +241,9 @@ def supersede_previews(record: ContactImport) -> None:
 def supersede_imports(record: ContactImport) -> None:
     """Of the earlier imports that `record` repeats or replaces, cancel the unconfirmed and dismiss the failed."""
     covered = _find_covered(record)
+    newer_ids = _list_runs_of_newer_files(record)
+    if newer_ids and not _starts_numbers_again(record):
+        covered = covered.exclude(id__in=newer_ids)
     _cancel_unconfirmed(covered)
     covered.filter(status=ImportStatus.FAILED, is_dismissed=False).update(is_dismissed=True)
 
@@ -260,8 +263,6 @@ def _find_covered(record: ContactImport) -> ContactImportQuerySet:
         earlier = earlier.filter(request_digest=record.request_digest).exclude(request_digest="")
     if record.mode == ImportMode.MERGE and record.file_name:
         return earlier.filter(match_same_file(record))
-    if record.file_name:
-        earlier = earlier.exclude(id__in=_list_runs_of_newer_files(record))
     if record.target_list_id:
         return earlier.filter(target_list=record.target_list_id)
     return earlier.filter(target=record.target, source=record.source, sync=record.sync)
@@ -269,6 +270,8 @@ def _find_covered(record: ContactImport) -> ContactImportQuerySet:
 
 def _list_runs_of_newer_files(record: ContactImport) -> list[UUID]:
     """Return the sync's waiting or failed runs whose files have newer data, although they were fetched first."""
+    if not record.file_name:
+        return []
     unsettled = ContactImport.objects.filter(
         sync=record.sync_id, status__in=(ImportStatus.WAITING, ImportStatus.FAILED), is_dismissed=False
     )
@@ -278,6 +281,13 @@ def _list_runs_of_newer_files(record: ContactImport) -> list[UUID]:
         if get_position(run.file_name, run.as_of) > position or has_lower_number(record.file_name, run.file_name):
             newer.append(run.id)
     return newer
+
+
+def _starts_numbers_again(record: ContactImport) -> bool:
+    """Return whether an imported file has a lower number than the one before, as on the first day of a month."""
+    completed = ContactImport.objects.filter(sync=record.sync_id, status=ImportStatus.COMPLETED).exclude(id=record.id)
+    previous = completed.order_by("finished_at").only("file_name").last()
+    return previous is not None and has_lower_number(record.file_name, previous.file_name)
 
 
 def match_same_file(record: ContactImport) -> Q:

@@ -357,19 +357,36 @@ def test_late_file_does_not_clear_the_way_for_another_late_one(naming: str, make
 
 
 @pytest.mark.exhaustive
-def test_numbers_that_start_again_are_questioned_once(make_office: MakeOffice) -> None:
+@pytest.mark.parametrize(
+    "numbers",
+    ["8 9 1 2 3", "011126 301126 011226 021226 031226", "0111 3011 0112 0212 0312", "1-11 30-11 1-12 2-12 3-12"],
+)
+def test_numbers_that_start_again_are_questioned_once(numbers: str, make_office: MakeOffice) -> None:
     office = make_office("changes", "numbered")
     questioned = []
-    for day, number in enumerate((8, 9, 1, 2, 3), start=1):
+    for day, number in enumerate(numbers.split(), start=1):
         office.begin_day()
         office.source.upload(replace(office.source.make(day), name=f"crm-{number}.csv"))
         run_imports()
         for waiting in office.list_problems():
-            questioned.append(number)
+            questioned.append(day)
             submit_form(office.user, f"/admin/imports/{waiting.id}/", action="confirm")
             run_imports()
 
-    assert (questioned, office.catch_up_and_send()) == ([1], PEOPLE[6:])
+    assert (questioned, office.catch_up_and_send()) == ([3], PEOPLE[6:])
+
+
+@pytest.mark.exhaustive
+def test_first_full_file_of_a_month_makes_up_for_a_bad_one_with_a_higher_number(make_office: MakeOffice) -> None:
+    office = make_office("full", "numbered")
+    fetch(office, 1, ERROR_PAGE)
+    office.begin_day()
+    office.source.upload(replace(office.source.make(2), name="crm-1.csv"))
+    run_imports()
+
+    submit_form(office.user, f"/admin/imports/{office.list_problems()[-1].id}/", action="confirm")
+
+    assert (office.catch_up_and_send(), office.list_problems()) == (PEOPLE[3:], [])
 
 
 @pytest.mark.exhaustive
