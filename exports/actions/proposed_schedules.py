@@ -82,14 +82,14 @@ def list_changed(current: Iterable[Schedule], proposed: list[Schedule]) -> list[
     unpaired_new = list(proposed)
     changes = []
     # Names need not be unique, so the closest matches are paired first.
-    for key in (_get_meaning, attrgetter("name", "cron_line"), attrgetter("name")):
+    for key in (get_meaning, attrgetter("name", "cron_line"), attrgetter("name")):
         for new in list(unpaired_new):
             old = _find_match(new, unpaired_old, key)
             if old is None:
                 continue
             unpaired_old.remove(old)
             unpaired_new.remove(new)
-            if _get_meaning(old) != _get_meaning(new):
+            if get_meaning(old) != get_meaning(new):
                 changes.append(ScheduleChange(old, new))
 
     for new in unpaired_new:
@@ -135,7 +135,7 @@ def _get_values(schedule: Schedule) -> dict[str, Any]:
     return {name: getattr(schedule, name) for name in _VALUES} | {"enabled": schedule.next_run_at is not None}
 
 
-def _get_meaning(schedule: Schedule) -> object:
+def get_meaning(schedule: Schedule) -> object:
     """Return a value that is equal for two schedules that do the same, whatever their IDs."""
     meaning = _get_values(schedule)
     if schedule.selection:

@@ -42,7 +42,7 @@ from exports.files.selections import load_query
 from exports.models import CreationRequest, Destination, ExportJob, Selection
 from exports.queries.exports import as_uuid
 from exports.queries.holds import find_hold
-from exports.queries.mailings import Mailing
+from exports.queries.mailings import Mailing, find_repeats
 from exports.queries.rewinds import find_recent_gaps
 from exports.states import UNDELIVERED, Status
 
@@ -91,6 +91,11 @@ class StartForm(SelectionForm):
         return own | self.conditions.get_displayed_data().dict()
 
 
+def _is_dealt_with(job: ExportJob) -> bool:
+    situation = load_situation(job)
+    return bool(situation.is_given_up or situation.replacement or situation.later_export)
+
+
 class StartExportView(SelectionFormView):
     """The "New export" page. It reviews the file as the user edits the selection, and starts the export."""
 
@@ -115,10 +120,6 @@ class StartExportView(SelectionFormView):
             return None
         return ExportJob.objects.select_related("tenant", "destination").get(id=self.repeated.job_id)
 
-    @cached_property
-    def is_repeated_job_given_up(self) -> bool:
-        return self.repeated_job is not None and load_situation(self.repeated_job).is_given_up
-
     def get_initial(self) -> dict[str, Any]:
         initial = super().get_initial() | {"request_id": uuid.uuid4(), "name": ""}
         if self.repeated:
@@ -140,7 +141,7 @@ class StartExportView(SelectionFormView):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         context = super().get_context_data(**kwargs)
         if self.repeated_job:
-            context["shown_state"] = get_shown_digest(self.request, self.is_repeated_job_given_up)
+            context["shown_state"] = get_shown_digest(self.request, _is_dealt_with(self.repeated_job))
         form: StartForm = context["form"]
         if (partner := form.partner) is None:
             return context
@@ -226,11 +227,13 @@ class StartExportView(SelectionFormView):
             form.column_values,
         )
         job_id = uuid.uuid5(form.cleaned_data["request_id"], " ".join(map(str, terms)))
+        mailing = self._get_mailing(form, partner)
 
-        # A colleague may have run it again with other contacts. `read_state()` would refuse a replay too.
-        is_overtaken = is_stale(self.request, self.is_repeated_job_given_up)
-        if self.repeated_job and is_overtaken and not ExportJob.objects.filter(id=job_id).exists():
-            return refuse_stale_form(self.request, export_url(self.repeated_job.id))
+        # A colleague may have sent it meanwhile with other contacts, which the check for repeats would not notice.
+        if self.repeated_job and is_stale(self.request, _is_dealt_with(self.repeated_job)):
+            is_replay = ExportJob.objects.filter(id=job_id).exists()
+            if not (is_replay or find_repeats(mailing)):
+                return refuse_stale_form(self.request, export_url(self.repeated_job.id))
 
         try:
             result = creation.create_export(
@@ -242,7 +245,7 @@ class StartExportView(SelectionFormView):
                 name=form.cleaned_data["name"],
                 column_values=form.column_values,
                 from_console=True,
-                repeat_check=read_check(self.request, self._get_mailing(form, partner)),
+                repeat_check=read_check(self.request, mailing),
             )
         except RepeatError:
             return self.render(status=409, form=form, is_repeat_refused=True)

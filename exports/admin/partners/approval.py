@@ -29,7 +29,7 @@ from exports.actions.change_contract import (
     request_connection_test,
 )
 from exports.actions.partner_files import NEEDS_CREDENTIAL
-from exports.actions.proposed_schedules import list_changed, list_portable, read_proposed
+from exports.actions.proposed_schedules import get_meaning, list_changed, list_portable, read_proposed
 from exports.admin.base import navigation
 from exports.admin.base.access import require_permission
 from exports.admin.base.forms import ActionForm, long_text, radio_choice
@@ -226,6 +226,12 @@ class VersionView(PartnerFormPage):
         if self.is_proposed and not self.is_testing:
             context |= self._describe_proposal(before, contract, schedules)
         return context
+
+    def read_state(self) -> object:
+        if not self.is_proposed or self.record.schedules is None:
+            return None
+        # An approval overwrites the partner's schedules.
+        return [get_meaning(schedule) for schedule in list_portable(self.destination)]
 
     def _find_previous_approved(self) -> DestinationContract | None:
         for approved in self.versions.approved:  # newest first

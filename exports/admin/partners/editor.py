@@ -17,6 +17,7 @@ from pydantic import ValidationError
 from exports.actions.change_contract import propose_contract
 from exports.admin.base.access import authorize_preview
 from exports.admin.base.forms import ActionForm, long_text
+from exports.admin.base.stale_forms import get_shown_digest, is_stale, refuse_stale_form
 from exports.admin.base.views import reject_null_characters
 from exports.admin.contract_text import get_label, list_changes
 from exports.admin.match_counts import WITHHELD, may_count
@@ -32,7 +33,7 @@ from exports.admin.partners.forms import ConnectionForm, FileForm, SelectionStep
 from exports.admin.partners.formsets import parse_header_row
 from exports.admin.partners.mailing import describe_suggestion, has_addresses, suggest_mailing
 from exports.contacts.fields import EXTERNAL_ID
-from exports.contracts.contract import ContentTerms, Contract, list_problems
+from exports.contracts.contract import ContentTerms, Contract, flatten, list_problems
 from exports.contracts.drafts import Draft, find_problems, make_preview_contract
 from exports.contracts.presets import load_presets
 from exports.contracts.versions import read_contract
@@ -130,6 +131,18 @@ class StepView(EditorPage):
     def get_form(self, terms: dict[str, Any], data: QueryDict | None = None, **kwargs: Any) -> StepForm:
         return self.step_forms[self.step](data, terms=terms, contact_fields=self.contact_fields, **kwargs)
 
+    @cached_property
+    def base_values(self) -> list[object]:
+        """This step's terms in the draft's base version. Whatever differs from them counts as the user's own edit."""
+        if self.versions.base is None:
+            return []
+        terms = flatten(self.versions.base.terms)
+        names = self.step_forms[self.step].list_terms(self.destination.kind)
+        return [terms.get(name) for name in sorted(names)]
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        return super().get_context_data(shown_state=get_shown_digest(self.request, self.base_values), **kwargs)
+
     def get(self, *_: Any, **__: Any) -> HttpResponse:
         return self.render_form(self.get_form(self.draft.terms), self.draft.terms)
 
@@ -142,6 +155,8 @@ class StepView(EditorPage):
         if command := request.POST.get("edit"):
             return self._edit_rows(form, command)
 
+        if is_stale(request, self.base_values):
+            return refuse_stale_form(request, request.path)
         if self.save(form):
             return redirect(request.path)
         target = request.POST.get("goto", "")

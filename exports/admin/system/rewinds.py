@@ -17,7 +17,7 @@ from exports.admin.base.navigation import Entry
 from exports.admin.base.views import AttentionItem, Page
 from exports.admin.system.rewind_forms import Decision, DecisionsForm, FinishForm
 from exports.models import RewindSignal, Tenant
-from exports.queries.rewind_review import Review
+from exports.queries.rewind_review import Review, ReviewItem
 from exports.queries.rewinds import find_open_rewind
 from exports.states import Status
 from exports.support.dates import format_utc
@@ -112,7 +112,7 @@ class RewindReviewView(Page[Any]):
 
         saved = 0
         try:
-            for item, decision in form.get_decisions():
+            for item, decision in [*form.get_decisions(), *self._find_late_drops(review)]:
                 if decision is Decision.SEND:
                     send_item(review.rewind, item, self.actor)
                 else:
@@ -124,6 +124,20 @@ class RewindReviewView(Page[Any]):
             messages.error(self.request, str(error))
         messages.info(self.request, f"Decisions saved: {saved}.")
         return redirect("admin:rewind")
+
+    def _find_late_drops(self, review: Review) -> Iterator[tuple[ReviewItem, Decision]]:
+        """Yield each posted "Do not send" for an export that a colleague has chosen to send since the page was opened.
+
+        The form no longer has its field. Nothing has been sent yet, so the cautious answer can still win.
+        """
+        posted = self.request.POST
+        undecided_ids = {item.export_id for item in review.undecided}
+        for item in review.unfinished:
+            name = str(item.export_id)
+            if name in posted and item.export_id not in undecided_ids:
+                answer = posted[name] or posted.get("others")
+                if answer == Decision.DROP:
+                    yield item, Decision.DROP
 
     def _finish_review(self, review: Review) -> HttpResponse:
         form = FinishForm(review, self.request.POST)

@@ -11,10 +11,13 @@ from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
 from exports.actions import run_schedules
+from exports.actions.partner_files import apply_partner_file, export_partner
+from exports.actions.partner_format import PartnerFile
 from exports.admin.base.stale_forms import STALE_FORM
 from exports.admin.exports.action_page import export_url
 from exports.admin.exports.remedies import repeat_url
-from exports.models import Client, Destination, ExportJob, Hold, Schedule, Sync, Tenant
+from exports.admin.partners.base import destination_url, version_url
+from exports.models import Client, ContractDraft, Destination, ExportJob, Hold, Schedule, Sync, Tenant
 from exports.states import Status
 from tests.support import decisions, transitions
 from tests.support import valid_histories as histories
@@ -30,6 +33,8 @@ from tests.support.console.pages import (
     text_of,
 )
 from tests.support.constants import ALIASES
+from tests.support.contracts import finish_test
+from tests.support.export_series import ExportSeries
 from tests.support.factories import ApiTestClientFactory, ContactFieldFactory, ExportFactory, Recipient, UserFactory
 from tests.support.queries import reload
 from tests.support.roles import RoleClient, run_as
@@ -225,3 +230,50 @@ def test_partners_list_does_not_override_a_saved_answer_by_omission(
     run_bulk_actions()
 
     assert (reload(answered).status, reload(unlisted).status) == (Status.OUTCOME_UNKNOWN, Status.FAILED)
+
+
+@pytest.mark.exhaustive
+def test_narrower_selection_is_not_sent_after_a_colleague_has_run_the_export_again(
+    operator: RoleClient, tenant: Tenant, approved_destination: Destination
+) -> None:
+    url = repeat_url(histories.canceled(approved_destination))
+    old_tab = fields_of(operator.get(url)) | CONFIRMED
+    submit_form(sign_in_as("Export operators", tenant), url, **CONFIRMED)
+
+    assert_refused(operator, url, old_tab | ONLY_ULM)
+    assert "is already in progress" in text_of(operator.post(url, old_tab))
+    assert count_queued() == 1
+
+
+@pytest.mark.exhaustive
+def test_approval_overwrites_only_the_schedules_that_its_page_showed(recipient: Recipient) -> None:
+    user = sign_in_with_all_roles(recipient.tenant)
+    schedule_url = submit_form(user, ADD_SCHEDULE, **WEEKLY, name="Weekly")["Location"]
+    file = PartnerFile.parse(export_partner(Destination.objects.get()).replace("30 6 ", "30 7 "))
+    version = run_as("api", apply_partner_file, recipient.tenant, file, author="user:zed", reason="Later").version
+    assert version is not None
+    finish_test(version)
+    approval = {"do": "approve", "reason": "Agreed"}
+    old_tab = fields_of(user.get(version_url(version)))
+    submit_form(user, schedule_url, is_on="")
+
+    assert_refused(user, version_url(version), old_tab | approval)
+    assert Schedule.objects.get().next_run_at is None
+
+    submit_form(user, version_url(version), **approval)
+    assert Schedule.objects.get().cron_line == "30 7 * * 1"
+
+
+@pytest.mark.exhaustive
+def test_old_step_of_the_editor_does_not_remove_a_colleagues_condition(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    series = ExportSeries(partner, local_worker, columns=["external_id"])
+    user = sign_in_with_all_roles(series.recipient.tenant)
+    url = destination_url(series.recipient.destination, "contract_selection")
+    old_tab = fields_of(user.get(url))
+    series.change_contract(filters=[{"field": "city", "values": ["Ulm"]}])
+
+    assert_refused(user, url, old_tab)
+
+    assert not ContractDraft.objects.exists()

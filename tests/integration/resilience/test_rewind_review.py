@@ -463,3 +463,22 @@ def test_new_export_warns_if_the_scan_found_the_mailing(
     assert response.status_code == (409 if is_found else 302)
     if is_found:
         assert "Its file was found at the partner" in text_of(response)
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("for_all", [False, True])
+def test_do_not_send_wins_over_a_colleagues_quicker_decision(
+    recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient, *, for_all: bool
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination)
+    rewind_and_scan()
+    old_tab = fields_of(administrator.get(REVIEW_URL), "decide-form")
+    submit_decisions(administrator, {job.id: "send"})
+
+    field = "others" if for_all else str(job.id)
+    administrator.post(REVIEW_URL, old_tab | {field: "drop"})
+    finish_review(administrator)
+    run_queued(local_worker)
+
+    assert ExportJob.objects.get().status == Status.CANCELED
+    assert not recipient.list_files()
