@@ -355,3 +355,12 @@ def _queue_next_file(record: ContactImport, sync: Sync) -> None:
             continue_sync(sync, due_at)
     elif record.has_files_behind:
         continue_sync(sync, due_at, record.last_file_name)
+    elif _repeats_skipped_full_file(record, sync):
+        continue_sync(sync, due_at)  # It is skipped again, so an unread file before it has the newest data.
+
+
+def _repeats_skipped_full_file(record: ContactImport, sync: Sync) -> bool:
+    if sync.mode != ImportMode.FULL or sync.engine == HTTPS:
+        return False
+    same_file = sync.imports.filter(file_name=record.file_name, request_digest=record.request_digest)
+    return not same_file.filter(status=ImportStatus.COMPLETED).exists()

@@ -429,6 +429,19 @@ def test_older_full_file_does_not_supersede_a_newer_one_that_waits(
 
 
 @pytest.mark.exhaustive
+def test_skipped_file_that_is_uploaded_again_does_not_hide_a_late_one(make_office: MakeOffice) -> None:
+    office = make_office("full", "dated")
+    fetch(office, 2, ERROR_PAGE)
+    office.skip(office.list_problems()[0])
+    run_imports()
+
+    office.source.put(1)
+    fetch(office, 2, ERROR_PAGE)
+
+    assert (office.catch_up_and_send(), office.list_problems()) == (PEOPLE[2:], [])
+
+
+@pytest.mark.exhaustive
 def test_names_that_go_round_are_questioned_once(make_office: MakeOffice) -> None:
     office = make_office("full", "overwritten")
     questioned = []
