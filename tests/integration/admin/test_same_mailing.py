@@ -103,7 +103,11 @@ def test_failure_that_was_started_anew_is_not_sent_again(recipient: Recipient, l
     omar.post(export_url(failed.id, "dismiss"), fields_of(omar.get(export_url(failed.id)), "dismiss-form"))
     assert find_suggested(omar.get("/admin/attention/")) == {}
 
-    ruth.post(export_url(failed.id, "replace"), fields_of(refused) | TICKED)
+    ruth.post(export_url(failed.id, "replace"), fields_of(refused) | TICKED)  # She has not seen the dismissal.
+    send_queued(omar, local_worker)
+    assert len(recipient.list_files()) == 1
+
+    submit_form(ruth, export_url(failed.id, "replace"), reason="fixed", **TICKED)
     send_queued(omar, local_worker)
     assert len(recipient.list_files()) == 2
 
