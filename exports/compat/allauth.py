@@ -22,7 +22,6 @@ requirements/base.in sets an upper bound on the django-allauth version.
 """
 
 from collections.abc import Sequence
-from copy import copy
 from typing import Any
 
 from allauth.account.adapter import DefaultAccountAdapter
@@ -55,9 +54,6 @@ class LockoutAdapter(DefaultAccountAdapter):
     def pre_authenticate(self, request: HttpRequest, **credentials: Any) -> None:
         """Enforce the rate limit on failed sign-ins. Failures are counted per `get_lockout_key()` value."""
         key = self.get_lockout_key(request, credentials.get("username", ""))
-        # The library adds the Host header to the key, and ALLOWED_HOSTS accepts any port and spelling of the host.
-        request = copy(request)
-        request.get_host = lambda: "console"  # type: ignore[method-assign] # only on this copy
         super().pre_authenticate(request, username=key)
 
     def authentication_failed(self, request: HttpRequest, **credentials: Any) -> None:  # noqa: ARG002 - the library's signature
