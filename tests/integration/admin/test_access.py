@@ -12,6 +12,7 @@ from django.contrib.auth.models import Group, Permission, User
 from django.contrib.contenttypes.models import ContentType
 from django.urls import reverse
 
+from exports.access import GROUPS
 from exports.admin.site import MODEL_ADMINS
 from exports.files.safety import Check, Finding
 from exports.models import (
@@ -30,7 +31,7 @@ from exports.models import (
 )
 from exports.queue.holds import hold_for_review
 from tests.support.console.crawler import list_custom_urls
-from tests.support.console.pages import list_roles, sign_in_as, signed_in
+from tests.support.console.pages import sign_in_as, signed_in
 from tests.support.constants import ALIASES
 from tests.support.factories import (
     ApiTestClientFactory,
@@ -139,8 +140,8 @@ def test_all_export_and_hold_urls_have_an_access_test() -> None:
     assert list_custom_urls("hold") == HOLD_PAGES
 
 
-@pytest.mark.representative
-@pytest.mark.parametrize("group", list_roles(OPERATORS))
+@pytest.mark.representative(OPERATORS)
+@pytest.mark.parametrize("group", GROUPS)
 def test_model_pages_enforce_role_and_tenant(group: str) -> None:
     mine = create_tenant_pages()
     own = mine.records()
@@ -160,8 +161,8 @@ def test_model_pages_enforce_role_and_tenant(group: str) -> None:
         assert len({response.content for response in responses}) == 1, name
 
 
-@pytest.mark.representative
-@pytest.mark.parametrize("group", list_roles(OPERATORS, ADMINISTRATORS))
+@pytest.mark.representative(OPERATORS)
+@pytest.mark.parametrize("group", GROUPS)
 def test_export_actions_enforce_role_and_tenant(group: str) -> None:
     own = create_tenant_pages()
     inaccessible = create_tenant_pages()
@@ -186,7 +187,7 @@ def test_export_actions_enforce_role_and_tenant(group: str) -> None:
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize("group", list_roles(STAFF))
+@pytest.mark.parametrize("group", GROUPS)
 def test_bulk_action_is_accessible_only_to_its_creator(group: str) -> None:
     own = create_tenant_pages()
     has_bulk_actions = any(may_act(group, *each) for each in BULK_ACTION_TYPES.items())
@@ -210,8 +211,8 @@ def test_bulk_action_is_accessible_only_to_its_creator(group: str) -> None:
     assert count_rows() == before
 
 
-@pytest.mark.representative
-@pytest.mark.parametrize("group", list_roles(OPERATORS, ADMINISTRATORS))
+@pytest.mark.representative(OPERATORS)
+@pytest.mark.parametrize("group", GROUPS)
 def test_hold_actions_enforce_role_and_tenant(group: str) -> None:
     own = create_tenant_pages()
     inaccessible = create_tenant_pages()
@@ -236,7 +237,8 @@ def test_hold_actions_enforce_role_and_tenant(group: str) -> None:
     assert count_rows() == before
 
 
-@pytest.mark.parametrize("group", list_roles(OPERATORS, ADMINISTRATORS))
+@pytest.mark.representative(OPERATORS, ADMINISTRATORS)
+@pytest.mark.parametrize("group", GROUPS)
 def test_freezing_all_exports_requires_administrator_role(group: str) -> None:
     web_client = sign_in_as(group, TenantFactory.create(), TenantFactory.create())
     freeze = reverse("admin:exports_hold_freeze")

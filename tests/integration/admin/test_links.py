@@ -6,8 +6,9 @@ from urllib.parse import parse_qs, urldefrag, urljoin, urlsplit
 
 import pytest
 
+from exports.access import GROUPS
 from tests.support.console.page_data import PageData
-from tests.support.console.pages import list_roles, signed_in
+from tests.support.console.pages import signed_in
 from tests.support.constants import ALIASES
 from tests.support.factories import UserFactory
 from tests.support.roles import RoleClient
@@ -52,7 +53,7 @@ def follow_all(web_client: RoleClient) -> dict[str, tuple[int, str]]:
     return failed
 
 
-@pytest.mark.parametrize("group", [*list_roles("Export viewers"), pytest.param("superuser", marks=pytest.mark.soak)])
+@pytest.mark.parametrize("group", [*GROUPS, "superuser"])
 def test_users_in_each_role_can_open_every_link_they_see(group: str) -> None:
     data = PageData()
     data.grow(1)

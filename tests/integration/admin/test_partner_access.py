@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from django.urls import reverse
 
+from exports.access import GROUPS
 from exports.admin.partners.editor import STEPS
 from exports.models import (
     AuditEntry,
@@ -21,7 +22,7 @@ from exports.models import (
     Membership,
 )
 from tests.support.console.crawler import list_custom_urls
-from tests.support.console.pages import list_roles, sign_in_as, signed_in
+from tests.support.console.pages import sign_in_as, signed_in
 from tests.support.constants import ALIASES
 from tests.support.contracts import propose
 from tests.support.factories import ApiTestClientFactory, DestinationFactory, TenantFactory, UserFactory
@@ -81,8 +82,8 @@ def test_every_partner_url_is_covered_by_an_access_test() -> None:
     assert covered == {(table, name) for table in tables for name in list_custom_urls(table)}
 
 
-@pytest.mark.representative
-@pytest.mark.parametrize("group", list_roles("Export operators", ADMINISTRATORS))
+@pytest.mark.representative("Export operators")
+@pytest.mark.parametrize("group", GROUPS)
 def test_partner_and_client_pages_are_restricted_to_administrators(group: str) -> None:
     mine = TenantFactory.create()
     own = create_records(mine)

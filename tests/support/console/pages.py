@@ -7,10 +7,8 @@ from html import unescape
 from html.parser import HTMLParser
 from typing import Any
 
-import pytest
 from django.contrib.auth.models import Group, Permission
 
-from exports.access import GROUPS
 from exports.actions import bulk_action
 from exports.models import Tenant
 from tests.support.factories import UserFactory
@@ -164,14 +162,6 @@ def run_bulk_actions() -> None:
     """Process all confirmed bulk actions, as the bulk worker does."""
     while run_as("api", bulk_action.run_batch):
         pass
-
-
-def list_roles(*in_ci: str) -> list[Any]:
-    """Return every console role as a pytest parameter.
-
-    Roles that are not listed in `in_ci` are marked `soak`, so the regular test suite omits them.
-    """
-    return [name if name in in_ci else pytest.param(name, marks=pytest.mark.soak) for name in GROUPS]
 
 
 def find_suggested(response: Any) -> dict[str, str]:
