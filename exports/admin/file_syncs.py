@@ -14,7 +14,7 @@ from pydantic import ValidationError
 from exports.admin.base import navigation
 from exports.admin.base.access import may
 from exports.admin.base.views import FormPage, Notice
-from exports.admin.contacts.imports import PERMISSIONS
+from exports.admin.contacts.imports import OVERWRITTEN_CHANGES, PERMISSIONS
 from exports.admin.contacts.syncs import SYNC, ScheduledForm, SyncFormView
 from exports.admin.partners.forms import make_input
 from exports.admin.schedules.forms import TimesForm
@@ -23,10 +23,13 @@ from exports.conf import get_settings
 from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import get_term, list_problems
 from exports.imports.sources.https import UrlSecret
-from exports.models import IdentifierList, ImportMode, ImportTarget, Sync
+from exports.models import IdentifierList, ImportMode, ImportTarget, Sync, SyncFile
 from exports.models.imports import HTTPS
 from exports.notifications.connections import NotificationError, find_addresses, split_url
 from exports.support.credentials import Credential, SecretError, decrypt_as, encrypt
+
+RUNNING_LIST: Final = "running"
+MAX_SHOWN_FILES: Final = 10
 
 
 def secret_input(label: str, help_text: str = "") -> forms.CharField:
@@ -53,7 +56,8 @@ class FileSyncForm(ScheduledForm):
         label="Each file holds",
         choices=[
             (ImportMode.FULL, "Everything: import the newest file, and delete what it lacks"),
-            (ImportMode.MERGE, "Only additions and changes: import every new file, oldest first"),
+            (ImportMode.MERGE, "New changes, each file under a name of its own"),
+            (RUNNING_LIST, "A running list that repeats the earlier changes"),
         ],
         initial=ImportMode.FULL,
         help_text="Objections are always added, never deleted.",
@@ -78,6 +82,8 @@ class FileSyncForm(ScheduledForm):
             self.initial = {}  # The blank instance's values would hide those of the inputs.
         else:
             self.initial |= sync.location | {"pattern": sync.pattern, "into": str(sync.target_list_id or sync.target)}
+        if sync.is_running_list:
+            self.initial["mode"] = RUNNING_LIST
         self.add_inputs()
         self.order_fields(
             ["name", "into", *self.server_inputs, *self.secret_inputs, "pattern", "mode", *TimesForm.base_fields]
@@ -111,7 +117,12 @@ class FileSyncForm(ScheduledForm):
             sync.target = ImportTarget.LIST
             sync.target_list_id = data["into"]
         sync.pattern = data.get("pattern", "")
-        if sync.target == ImportTarget.OBJECTIONS:
+        if data["mode"] == ImportMode.MERGE and sync.has_fixed_name:
+            raise forms.ValidationError({"mode": OVERWRITTEN_CHANGES})
+        # Objections are never deleted, so a file with all of them is a running list.
+        has_all_objections = sync.target == ImportTarget.OBJECTIONS and data["mode"] == ImportMode.FULL
+        sync.is_running_list = data["mode"] == RUNNING_LIST or has_all_objections
+        if sync.is_running_list:
             data["mode"] = ImportMode.MERGE
 
         self.changed = self.changed_data
@@ -259,6 +270,7 @@ class ChooseServerView(FormPage[Any]):
 class FileSyncView(SyncFormView):
     parent = SYNC
     title = "{record}"
+    template_name = "admin/exports/contacts/file_sync.html"
 
     @cached_property
     def sync(self) -> Sync:
@@ -279,6 +291,10 @@ class FileSyncView(SyncFormView):
             for target_list in lists.order_by("name"):
                 targets[str(target_list.id)] = f"List: {target_list.name}"
         return super().get_form_kwargs() | {"instance": self.sync, "targets": targets}
+
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        files = SyncFile.objects.filter(sync_id=self.sync.id).order_by("-id")[:MAX_SHOWN_FILES]
+        return super().get_context_data(files=files, **kwargs)
 
     def act(self, form: Any) -> HttpResponse:
         if form.next_step:

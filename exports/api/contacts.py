@@ -4,6 +4,7 @@ from dataclasses import replace
 from typing import Any, ClassVar, Final
 
 from drf_spectacular.utils import OpenApiParameter, extend_schema_field
+from pyroaring import BitMap64
 from rest_framework import exceptions, serializers
 from rest_framework.request import Request
 from rest_framework.response import Response
@@ -22,6 +23,7 @@ from exports.contacts.spreadsheets import unwrap
 from exports.contacts.store import MAX_ID_LENGTH, changing_contacts, delete_contacts, is_valid_id, save_contacts
 from exports.contacts.tags import TAG_SEPARATORS
 from exports.contacts.values import UNREADABLE, read_array, to_text
+from exports.contacts.write_log import Coverage, WriteTime, log_deletion, log_write
 from exports.imports.reading.import_settings import PARSE_SETTINGS
 from exports.imports.reading.phone_columns import join_phones
 from exports.models import AuditEntry, ClientScope, Contact
@@ -182,8 +184,15 @@ class ContactViewSet(ClientViewSet):
                 (saved,) = save_contacts(self.tenant.id, {normalize_id(external_id): values}, options)
             except ContactDataError as error:
                 raise exceptions.ValidationError({"values": [str(error)]}) from error
-            if saved.outcome is Outcome.ERASED:
+            if saved.number is None:
                 return error_response(409, "Erased", "This person was erased on request, so nothing was stored.")
+
+            # Only the given keys count: a client that does not know a field must not hide an older file's opt-out.
+            numbers = BitMap64([saved.number])
+            coverage = Coverage(dict.fromkeys(given, numbers))
+            if saved.outcome is Outcome.ADDED:
+                coverage.added = numbers
+            log_write(self.tenant.id, WriteTime.now(), coverage)
             status = 201 if saved.outcome is Outcome.ADDED else 200
             return Response(_represent(self._find(external_id)), status=status)
 
@@ -191,10 +200,17 @@ class ContactViewSet(ClientViewSet):
     def destroy(self, _request: Request, external_id: str) -> Response:
         """Delete a contact.
 
-        A later import can add the contact again. To prevent that, record an erasure request instead.
+        An import of newer data can add the contact again. To prevent that, record an erasure request instead.
         """
+        if not is_valid_id(external_id):
+            raise exceptions.NotFound
+        stored_id = normalize_id(external_id)
         with changing_contacts(self.tenant.id):  # a running import may be adding this contact
-            delete_contacts(self.tenant.id, [self._find(external_id).id])
+            log_deletion(self.tenant.id, stored_id)
+            contacts = Contact.objects.filter(tenant=self.tenant, external_id=stored_id)
+            deleted = delete_contacts(self.tenant.id, list(contacts.values_list("id", flat=True)))
+        if not deleted:
+            raise exceptions.NotFound
         return Response(status=204)
 
     def handle_exception(self, exc: Exception) -> Response:

@@ -72,7 +72,9 @@ class FileQuery(CountryQuery):
     delimiter = serializers.ChoiceField(DELIMITERS, required=False)
     header_line = serializers.IntegerField(min_value=1, max_value=100, required=False)
     as_of = serializers.CharField(
-        required=False, help_text="When the data was read, such as `2026-01-31T02:00:00Z`. Age limits count from it."
+        required=False,
+        help_text="When the data was read, such as `2026-01-31T02:00:00Z`. "
+        "Newer values are kept, and age limits count from it.",
     )
 
     def validate_as_of(self, text: str) -> datetime:
@@ -140,6 +142,7 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
     list = serializers.UUIDField(source="target_list_id", allow_null=True)
     status = serializers.CharField(help_text=f"One of {', '.join(ImportStatus.values)}.")
     detail = serializers.SerializerMethodField(help_text="Why the import is queued, is waiting, or has ended early.")
+    kept_newer = serializers.IntegerField(help_text="Contacts for which newer data takes precedence over this import.")
     columns = ImportColumnSerializer(many=True)
     problems = ImportProblemSerializer(many=True, help_text="The first 100 rows of each kind.")
     notes = serializers.ListField(child=serializers.CharField(), help_text="How the whole file was read.")
@@ -159,6 +162,7 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
             "rows_read",
             "percent",
             *COUNTS,
+            "kept_newer",
             "columns",
             "problems",
             "notes",

@@ -41,7 +41,7 @@ IMPORT_STATE = (
     "sync_id target_list_id status settings size sample needs_review added changed unchanged deleted invalid skipped"
     " unreadable problems ignored_columns preview_digest detail attempt_id lease_expires_at interruptions rows_read"
     " percent notes columns risks layout is_long queued_at started_at confirmed_by finished_at is_dismissed stalls_at"
-    " name request_digest file_name file_version last_file_name as_of failing_since"
+    " name file_id kept_newer kept_numbers as_of failing_since"
 )
 HOLD_REASON = "reason has_new_host_key is_outage"
 HOLD_END = "until retry_at ended_at ended_by ended_reason released_at"
@@ -190,8 +190,12 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "list_matches": insert(ALL) | {"DELETE": ALL},
         # Imports run under this role, so unlike a partner's credential, it can read a sync's encrypted password.
         "database_syncs": EDIT,
-        "contact_stores": insert("tenant_id ciphertext revision hashed_revision has_legacy_hashes imported_at")
-        | update("revision hashed_revision imported_at"),
+        "sync_files": insert(ALL) | update("state digest is_listed") | {"DELETE": ALL},
+        "contact_writes": insert(ALL) | {"DELETE": ALL},
+        "contact_stores": insert(
+            "tenant_id ciphertext revision hashed_revision has_legacy_hashes imported_at logged_since"
+        )
+        | update("revision hashed_revision imported_at logged_since"),
         "privacy_requests": insert(
             f"id tenant_id kind reference import_id line received_on created_by created_at problem {PRIVACY_PROGRESS}"
         )

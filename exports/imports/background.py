@@ -88,14 +88,8 @@ def schedule_imports() -> None:
 
 
 def _start_sync(sync: Sync, now: datetime) -> datetime | None:
-    due_at = cast("datetime", sync.next_run_at)
-    is_continuation = sync.imports.filter(due_at=due_at).exists()
-    if not start_scheduled_sync(sync, due_at):
+    if not start_scheduled_sync(sync, cast("datetime", sync.next_run_at)):
         return None
-    if is_continuation:
-        # `continue_sync()` has displaced the next regular run, which alone notices a file that downtime has missed.
-        last_regular_run = sync.imports.order_by("-due_at", "created_at")[0]
-        return last_regular_run.created_at
     return now  # One run makes up for all that were missed.
 
 

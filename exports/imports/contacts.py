@@ -8,9 +8,10 @@ from exports.contacts.currencies import suggest_currency
 from exports.contacts.fields import ContactDataError, add_field, get_fields
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, lock_store, wait_for_lock
 from exports.contacts.store import ContactWriter, changing_contacts
+from exports.contacts.write_log import NewerWrites, WriteTime, log_write
 from exports.files.list_conditions import find_listed
 from exports.files.temporary import open_temporary
-from exports.imports.age import compose_data_time
+from exports.imports.age import get_write_time, renew_age
 from exports.imports.field_changes import changing_field, read_field
 from exports.imports.importer import Importer
 from exports.imports.lifecycle import supersede_imports
@@ -24,7 +25,7 @@ from exports.imports.mapping import (
 from exports.imports.pipeline import Pipeline
 from exports.imports.reading.tables import Table, open_table
 from exports.imports.report import Report, Risk
-from exports.models import Contact, ContactField, ContactStore, ImportMode
+from exports.models import ContactField, ImportMode
 
 
 class ContactImporter(Importer):
@@ -39,7 +40,7 @@ class ContactImporter(Importer):
     def apply(self, table: Table) -> Report:
         report = Report(resolve_settings(self.record, table))
         self._add_fields(table, report)
-        _save_rows(self, table, report)
+        _save_rows(self, table, report, get_write_time(self.record))
         report.risks = self._check_mapping(report) + report.risks
         # `resolve_settings()` has refused an unattended import without these columns.
         if missing := describe_missing_columns(self.record, report.settings, table.header):
@@ -47,11 +48,8 @@ class ContactImporter(Importer):
         return report
 
     def on_completed(self, report: Report) -> None:
-        # A merge of no rows is what a broken export job produces, and says nothing about the contacts' age.
-        if report.imported or self.record.mode == ImportMode.FULL:
-            contacts = Contact.objects.filter(tenant_id=self.record.tenant_id)
-            imported_at = compose_data_time(self.record, report, "imported_at", contacts.count)
-            ContactStore.objects.filter(tenant_id=self.record.tenant_id).update(imported_at=imported_at)
+        renew_age(self.record, report.imported)
+        if report.imported or report.counts["kept_newer"] or self.record.mode == ImportMode.FULL:
             supersede_imports(self.record)
 
     def _add_fields(self, table: Table, report: Report) -> None:
@@ -87,7 +85,7 @@ class FieldImporter(Importer):
         wait_for_lock(lock_store, self.record.tenant_id, MAX_IMPORT_WAIT_SECONDS, self.check_stop)
         listed = find_listed(self.record.tenant_id)
         with changing_field(self.record.tenant_id, self.settings):
-            _save_rows(self, table, report)
+            _save_rows(self, table, report, time=None)
         report.risks.clear()  # the user asked for this change, and always sees its preview
         for name, numbers in find_listed(self.record.tenant_id).items():
             if released := len(listed.get(name, numbers) - numbers):
@@ -96,7 +94,8 @@ class FieldImporter(Importer):
         return report
 
 
-def _save_rows(importer: Importer, table: Table, report: Report) -> None:
+def _save_rows(importer: Importer, table: Table, report: Report, time: WriteTime | None) -> None:
+    """Import the rows. A field change has no `time`, because it brings no new data."""
     tenant_id = importer.record.tenant_id
     _detect_currencies(importer, table, report)
     is_full = importer.record.mode == ImportMode.FULL
@@ -106,7 +105,11 @@ def _save_rows(importer: Importer, table: Table, report: Report) -> None:
         pipeline.scan(spool)
         wait_for_lock(lock_store, tenant_id, MAX_IMPORT_WAIT_SECONDS, importer.check_stop)
         with changing_contacts(tenant_id) as linker:
-            pipeline.apply(spool, ContactWriter(tenant_id, report.settings.parse_options, linker))
+            newer = NewerWrites.load(tenant_id, time) if time else None
+            pipeline.apply(spool, ContactWriter(tenant_id, report.settings.parse_options, linker), newer)
+            if time:
+                sync = importer.record.sync
+                log_write(tenant_id, time, pipeline.get_coverage(is_running_list=bool(sync and sync.is_running_list)))
 
 
 def _detect_currencies(importer: Importer, table: Table, report: Report) -> None:

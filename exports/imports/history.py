@@ -112,6 +112,8 @@ def expect_next_change(record: ContactImport) -> None:
     """Set the time at which the source of a completed import counts as stalled, unless it brings another change."""
     if record.source in {ImportSource.CONSOLE, ImportSource.FIELD}:
         return
+    if record.file_id and record.mode == ImportMode.MERGE:
+        return  # Each new file of changes shows that its source is alive, and a missing one is reported by its run.
     completed = find_completed(record).filter(created_at__gt=Now() - HISTORY)
     # One time for each day, so that a source which changes by the minute may still pause for a weekend.
     days = completed.filter(_HAS_CHANGES).values(day=TruncDate("finished_at"))

@@ -41,6 +41,7 @@ class ImportLease:
     def __init__(self, record: ContactImport, on_progress: Progress | None = None) -> None:
         imports = ContactImport.objects
         self.owned = imports.filter(id=record.id, status=ImportStatus.RUNNING, attempt_id=record.attempt_id)
+        self._record = record
         self._on_progress = on_progress
         self._rows_read = self._percent = 0
         self._is_lost = False
@@ -64,6 +65,13 @@ class ImportLease:
             self._on_progress(rows_read, percent)
         if self._is_lost:
             raise ImportStoppedError
+
+    def save(self, **values: object) -> None:
+        """Save values on the import. Raise ImportStoppedError if it was cancelled or its lease was lost."""
+        if not self.owned.update(**values):
+            raise ImportStoppedError
+        for name, value in values.items():
+            setattr(self._record, name, value)
 
     def _renew(self) -> None:
         while not self._is_lost and not self._released.wait(RENEW_SECONDS):

@@ -10,30 +10,31 @@ unfinished import can become `Canceled`.
 import io
 from datetime import datetime
 from typing import IO, Any, Final
-from uuid import UUID
 
 from django.db import transaction
-from django.db.models import Q, Sum, Value
-from django.db.models.functions import Least
+from django.db.models import Q, QuerySet, Sum
 
 from exports.conf import get_settings
 from exports.errors import NoSpaceError
-from exports.imports.file_order import get_position, has_lower_number, is_dated
+from exports.imports import sync_files
 from exports.imports.reading.import_settings import ImportSettings
 from exports.imports.uploads import store_upload
 from exports.models import (
     AuditEntry,
     ContactImport,
+    FileState,
     ImportMode,
     ImportSource,
     ImportStatus,
     ImportTarget,
     Sync,
+    SyncFile,
 )
 from exports.models.base import ClockTimestamp
 from exports.models.imports import ACTIVE_STATUSES, PAUSED_STATUSES, ContactImportQuerySet
 from exports.queries.attention import STALLED_SOURCES
 
+_SUPERSEDED: Final = "Superseded by a later import."
 _IS_UNCONFIRMED: Final = Q(status=ImportStatus.WAITING, needs_review=False)
 """Matches waiting imports, except those that a user is in the middle of reviewing."""
 
@@ -86,14 +87,14 @@ def start_sync(sync: Sync, created_by: str, *, needs_review: bool = False) -> Co
         return _create_run(sync, created_by, needs_review=needs_review or _lacks_review(sync))
 
 
-def start_scheduled_sync(sync: Sync, due_at: datetime, last_file_name: str = "") -> bool:
+def start_scheduled_sync(sync: Sync, due_at: datetime) -> bool:
     """Queue an unattended run of a locked sync. Return False if another run must end first.
 
     The run fails if an earlier one still waits for a user's review, so that exports are held meanwhile.
     """
     unfinished = sync.imports.filter(finished_at=None).exclude(_IS_UNCONFIRMED).first()
     if unfinished is None:
-        _create_run(sync, sync.actor, needs_review=_lacks_review(sync), due_at=due_at, last_file_name=last_file_name)
+        _create_run(sync, sync.actor, needs_review=_lacks_review(sync), due_at=due_at)
         return True
     if unfinished.status in ACTIVE_STATUSES:
         return False
@@ -105,13 +106,21 @@ def start_scheduled_sync(sync: Sync, due_at: datetime, last_file_name: str = "")
     return True
 
 
-def continue_sync(sync: Sync, due_at: datetime, last_file_name: str = "") -> None:
-    """Have a locked sync read its next file. Call this in the transaction that settles the previous one.
+def continue_sync(sync: Sync, due_at: datetime) -> None:
+    """Have a locked sync run once more. Call this in the transaction that ends the previous run, or its hold.
 
-    Exports that waited for that file, or were held for it, then wait for the next without a gap.
+    Exports that waited for that run, or were held for it, then wait for the next without a gap.
     """
-    if not start_scheduled_sync(sync, due_at, last_file_name):
-        Sync.objects.filter(id=sync.id).update(next_run_at=Least("next_run_at", Value(due_at)))
+    is_queued = sync.imports.filter(status=ImportStatus.QUEUED, created_by=sync.actor, size=None, due_at__lte=due_at)
+    if not is_queued.exists() and not start_scheduled_sync(sync, due_at):
+        _create_run(sync, sync.actor, needs_review=_lacks_review(sync), due_at=due_at)
+
+
+def queue_next_file(sync: Sync) -> None:
+    """Have a locked file sync go on if a file is pending, unless a user has yet to confirm its mapping."""
+    files = sync_files.list_next(sync)
+    if files and not _lacks_review(sync):
+        continue_sync(sync, min(file.due_at for file in files))
 
 
 def lock_sync(record: ContactImport) -> Sync | None:
@@ -121,10 +130,10 @@ def lock_sync(record: ContactImport) -> Sync | None:
     return Sync.objects.select_for_update(no_key=True).filter(id=record.sync_id).first()
 
 
-def record_missed_run(sync: Sync, due_at: datetime, reason: str, file_name: str = "") -> None:
+def record_missed_run(sync: Sync, due_at: datetime, reason: str, file: SyncFile | None = None) -> None:
     """Add a failed run, which holds exports."""
     with transaction.atomic():
-        missed = _create_run(sync, sync.actor, due_at=due_at, file_name=file_name)
+        missed = _create_run(sync, sync.actor, due_at=due_at, file=file)
         sync.imports.filter(id=missed.id).finish(ImportStatus.FAILED, detail=reason)
 
 
@@ -170,6 +179,12 @@ def request_preview(record: ContactImport, settings: ImportSettings) -> bool:
     return _queue(paused, settings=settings.as_json(), needs_review=True, preview_digest="", confirmed_by="")
 
 
+def overwrite_newer(record: ContactImport) -> bool:
+    """Make the present the time of a waiting upload, and queue a new preview. Return False if it is no such upload."""
+    upload = ContactImport.objects.filter(id=record.id, status=ImportStatus.WAITING, source=ImportSource.CONSOLE)
+    return _queue(upload.filter(kept_newer__gt=0), as_of=ClockTimestamp(), preview_digest="")
+
+
 def confirm_import(record: ContactImport, preview_digest: str, confirmed_by: str) -> bool:
     """Queue an import after a user has confirmed its preview.
 
@@ -185,117 +200,95 @@ def confirm_import(record: ContactImport, preview_digest: str, confirmed_by: str
 
 
 def cancel_import(record: ContactImport, canceled_by: str) -> bool:
-    """Cancel an import, or return False if it has already finished.
-
-    A cancelled import changes no contacts, even if it was running. A sync skips data that waits for confirmation. A
-    scheduled run in any other state fails instead, and so holds exports: nobody has decided against its data.
-    """
+    """Cancel an import, or return False if it has already finished. It changes no contacts, even if it was running."""
     detail = f"Cancelled by {canceled_by.removeprefix('user:')}."
-    imports = ContactImport.objects.filter(id=record.id)
+    if record.sync_id and record.status == ImportStatus.WAITING and not record.needs_review:
+        return _reject_preview(record, detail)
+    # Nobody has decided against the data of a scheduled run, so it must go on holding exports.
+    status = ImportStatus.FAILED if record.is_scheduled else ImportStatus.CANCELED
+    return ContactImport.objects.filter(id=record.id).finish(status, detail=detail)
+
+
+def _reject_preview(record: ContactImport, detail: str) -> bool:
+    """Cancel a sync's run that waits for confirmation, and skip its file."""
     with transaction.atomic():
         sync = lock_sync(record)
-        if sync and record.status == ImportStatus.WAITING and not record.needs_review:
-            unconfirmed = imports.filter(_IS_UNCONFIRMED)
-            is_canceled = unconfirmed.finish(ImportStatus.CANCELED, detail=detail, is_dismissed=sync.fetches_files)
-            if is_canceled and sync.fetches_files:
-                continue_sync(sync, record.due_at)
-            return is_canceled
-        if record.is_scheduled:
-            return imports.finish(ImportStatus.FAILED, detail=detail)
-        return imports.finish(ImportStatus.CANCELED, detail=detail)
+        if not ContactImport.objects.filter(_IS_UNCONFIRMED, id=record.id).finish(ImportStatus.CANCELED, detail=detail):
+            return False
+        if sync and record.file:
+            close_files(sync.files.filter(id=record.file.id), FileState.SKIPPED)
+            continue_sync(sync, record.file.due_at)
+    return True
 
 
 def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:
     """Stop a failed import or a stalled source from needing attention, and the former from holding exports.
 
-    That skips only the import's own file, so its sync reads on. Return False if there is nothing to dismiss.
+    That skips only the import's own file. Return False if there is nothing to dismiss.
     """
     is_problem = Q(status=ImportStatus.FAILED) | Q(id__in=STALLED_SOURCES.find_due().values("id"))
-    undismissed = ContactImport.objects.filter(is_dismissed=False)
-    is_same = Q(id=record.id)
-    if record.sync_id and record.file_version:  # Each run has tried the file again.
-        is_same_file = Q(sync=record.sync_id, file_name=record.file_name, file_version=record.file_version)
-        is_same |= is_same_file & Q(status=ImportStatus.FAILED)
-
     with transaction.atomic():
         sync = lock_sync(record)
-        first_holding = undismissed.filter(is_same, holds_exports=True).order_by("due_at").first()
-        if not undismissed.filter(is_problem, id=record.id).update(is_dismissed=True):
+        if not ContactImport.objects.filter(is_problem, id=record.id, is_dismissed=False).update(is_dismissed=True):
             return False
-        undismissed.filter(is_same).update(is_dismissed=True)
         AuditEntry.objects.record(dismissed_by, "Dismissed import", record)
-        # Without a schedule, a server that is gone for good does not hold exports again.
-        if first_holding and sync and (sync.next_run_at or record.file_version):
-            continue_sync(sync, first_holding.due_at)
+        if sync is None or record.status != ImportStatus.FAILED:
+            return True
+
+        if record.file:
+            close_files(sync.files.filter(id=record.file.id), FileState.SKIPPED)
+            continue_sync(sync, record.file.due_at)
+        elif record.holds_exports and sync.next_run_at:  # Otherwise, a server that is gone would hold exports again.
+            continue_sync(sync, record.due_at)
     return True
+
+
+def close_files(files: QuerySet[SyncFile], state: FileState) -> None:
+    """Give the open ones of some files a final state, and end the holds of their imports."""
+    _end_holds(ContactImport.objects.filter(file__in=files))
+    SyncFile.objects.filter(id__in=files).mark(state)
 
 
 def supersede_previews(record: ContactImport) -> None:
     """Cancel the unconfirmed imports whose place the waiting `record` takes, without ending a hold on exports."""
-    outdated = _find_covered(record).filter(mode=record.mode).exclude(id__in=_list_runs_of_newer_files(record))
+    outdated = _find_covered(record).filter(_IS_UNCONFIRMED, mode=record.mode)
     if not ContactImport.objects.filter(id=record.id, holds_exports=True).exists():
         outdated = outdated.filter(holds_exports=False)
-    _cancel_unconfirmed(outdated)
+    # Their files are needed again if a user skips this one.
+    SyncFile.objects.filter(imports__in=outdated).exclude(imports=record).mark(FileState.PENDING)
+    outdated.finish(ImportStatus.CANCELED, detail=_SUPERSEDED)
 
 
 def supersede_imports(record: ContactImport) -> None:
-    """Of the earlier imports that `record` repeats or replaces, cancel the unconfirmed and dismiss the failed."""
+    """End the holds of the imports that the completed `record` repeats or replaces."""
     covered = _find_covered(record)
-    newer_ids = _list_runs_of_newer_files(record)
-    if newer_ids and not _starts_numbers_again(record):
-        covered = covered.exclude(id__in=newer_ids)
-    _cancel_unconfirmed(covered)
-    covered.filter(status=ImportStatus.FAILED, is_dismissed=False).update(is_dismissed=True)
+    SyncFile.objects.filter(imports__in=covered).mark(FileState.SUPERSEDED)
+    _end_holds(covered)
 
 
-def _cancel_unconfirmed(imports: ContactImportQuerySet) -> None:
-    imports.filter(_IS_UNCONFIRMED).finish(ImportStatus.CANCELED, detail="Superseded by a later import.")
+def _end_holds(imports: ContactImportQuerySet) -> None:
+    imports.filter(_IS_UNCONFIRMED).finish(ImportStatus.CANCELED, detail=_SUPERSEDED)
+    imports.filter(status=ImportStatus.FAILED, is_dismissed=False).update(is_dismissed=True)
 
 
 def _find_covered(record: ContactImport) -> ContactImportQuerySet:
     """Return the earlier imports whose data `record` repeats or replaces.
 
-    They have the same list, or else the same target and source. A merge of a file covers only the same request, because
+    They have the same source, unless `record` replaces a list. A merge of a file covers only the same request, because
     the next day's file does not repeat an opt-out.
     """
-    earlier = ContactImport.objects.filter(tenant_id=record.tenant_id, created_at__lt=record.created_at)
+    earlier = ContactImport.objects.with_same_target(record).filter(created_at__lt=record.created_at)
     if record.mode == ImportMode.MERGE and not record.sync_id:
-        earlier = earlier.filter(request_digest=record.request_digest).exclude(request_digest="")
-    if record.mode == ImportMode.MERGE and record.file_name:
-        return earlier.filter(match_same_file(record))
-    if record.target_list_id:
-        return earlier.filter(target_list=record.target_list_id)
-    return earlier.filter(target=record.target, source=record.source, sync=record.sync)
+        return earlier.filter(request_digest=record.request_digest).exclude(request_digest="")
 
-
-def _list_runs_of_newer_files(record: ContactImport) -> list[UUID]:
-    """Return the sync's waiting or failed runs whose files have newer data, although they were fetched first."""
-    if not record.file_name:
-        return []
-    unsettled = ContactImport.objects.filter(
-        sync=record.sync_id, status__in=(ImportStatus.WAITING, ImportStatus.FAILED), is_dismissed=False
-    )
-    position = get_position(record.file_name, record.as_of)
-    newer = []
-    for run in unsettled.exclude(file_name=record.file_name).only("file_name", "as_of"):
-        if get_position(run.file_name, run.as_of) > position or has_lower_number(record.file_name, run.file_name):
-            newer.append(run.id)
-    return newer
-
-
-def _starts_numbers_again(record: ContactImport) -> bool:
-    """Return whether an imported file has a lower number than the one before, as on the first day of a month."""
-    completed = ContactImport.objects.filter(sync=record.sync_id, status=ImportStatus.COMPLETED).exclude(id=record.id)
-    previous = completed.order_by("finished_at").only("file_name").last()
-    return previous is not None and has_lower_number(record.file_name, previous.file_name)
-
-
-def match_same_file(record: ContactImport) -> Q:
-    """Return a filter for the runs whose file is the same as that of `record`, or is repaired by it."""
-    has_same_name = Q(sync=record.sync_id, file_name=record.file_name)
-    if is_dated(record.file_name):
-        return has_same_name
-    return has_same_name & Q(file_version=record.file_version)
+    is_same_source = Q(source=record.source, sync=record.sync_id)
+    has_no_newer_data = Q(as_of=None) | Q(as_of__lte=record.as_of or record.created_at)
+    is_covered = is_same_source & has_no_newer_data
+    if record.file:
+        is_covered = Q(file__in=sync_files.find_replaced(record.file))
+    if record.target_list_id and record.mode == ImportMode.FULL:
+        is_covered |= ~is_same_source & has_no_newer_data
+    return earlier.filter(is_covered)
 
 
 def _queue(imports: ContactImportQuerySet, **values: Any) -> bool:

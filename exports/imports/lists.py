@@ -19,7 +19,7 @@ from exports.contacts.matching.identifiers import (
 from exports.contacts.normalization import normalize_id
 from exports.contacts.spreadsheets import IdSpellings
 from exports.files.list_conditions import count_on_list
-from exports.imports.age import compose_data_time
+from exports.imports.age import renew_age
 from exports.imports.identifier_rows import IdentifierImporter, describe_invalid_phone, list_phones
 from exports.imports.importer import Importer
 from exports.imports.lifecycle import supersede_imports
@@ -108,8 +108,8 @@ class ListImporter(Importer):
     def on_completed(self, report: Report) -> None:
         target = self._list
         record = self.record
-        # Adding nothing is what a broken job does, and must not make the list look current.
         if not (report.imported or report.counts["deleted"] or record.mode == ImportMode.FULL):
+            renew_age(record, rows=0)
             return
 
         added = report.counts["added"]
@@ -117,9 +117,8 @@ class ListImporter(Importer):
         if self._entries.has_changes or not target.version:
             target.version += 1
         target.size += added - deleted
-        lists = IdentifierList.objects.filter(id=target.id)
-        filled_at = compose_data_time(record, report, "filled_at", lambda: target.size)
-        lists.update(version=target.version, size=target.size, filled_at=filled_at)
+        target.save(update_fields=["version", "size"])
+        renew_age(record, report.imported + deleted)
 
         action = "Replaced list" if record.mode == ImportMode.FULL else "Added to list"
         detail = f"Version {target.version}: {added:,} added, {deleted:,} removed. {record}."

@@ -6,6 +6,7 @@ longer than reading the file, and contacts are locked only briefly.
 """
 
 import pickle
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from itertools import chain, islice
@@ -23,6 +24,7 @@ from exports.contacts.matching.identifiers import get_hasher
 from exports.contacts.spreadsheets import ROUNDED_ID, IdSpellings, is_rounded, may_be_wrapped, unwrap, unwrap_cells
 from exports.contacts.store import BATCH_SIZE, ContactWriter, Prepared
 from exports.contacts.values import describe_unreadable, is_readable, read_array
+from exports.contacts.write_log import Coverage, NewerWrites
 from exports.imports.checks import Checks
 from exports.imports.column_plan import VALUE_SEPARATOR, ColumnPlan
 from exports.imports.lease import Progress
@@ -68,8 +70,7 @@ class _Parsing(NamedTuple):
 class Pipeline:
     """Imports one `Table`. Call `scan()` under the lock from `lock_fields()`, then `apply()` in `changing_contacts()`.
 
-    Another process can change a contact between the two steps. The import preserves the change, unless `scan()` has
-    already marked the contact to be updated or deleted.
+    Another process can change a contact between the two steps. That is a newer write, which `apply()` leaves alone.
 
     Args:
         report: Receives the results. Its settings must be complete, and their fields must exist.
@@ -92,6 +93,11 @@ class Pipeline:
         self._repeats: list[int] = []  # the lines that have the ID of another row, with different values
         self._imported = BitMap64()  # the contacts that are saved or known to be unchanged
         self._unreadable = BitMap64()  # the contacts whose rows have a readable ID and an unreadable value
+        self._added = BitMap64()
+        self._changed = BitMap64()
+        self._overruled_hashes: set[bytes | None] = set()  # of the rows that were not applied in full
+        self._may_omit_keys = report.settings.is_json_lines and not is_full
+        self._omitted: defaultdict[str, BitMap64] = defaultdict(BitMap64)  # the contacts whose rows lack each key
 
     def scan(self, spool: IO[bytes]) -> None:
         """Read the table, and write its new and changed rows to `spool`, a private temporary file.
@@ -130,7 +136,7 @@ class Pipeline:
         self._existing = BitMap64(stored.numbers)
         self._stored_hashes = stored.hashes
 
-    def apply(self, spool: IO[bytes], writer: ContactWriter) -> None:
+    def apply(self, spool: IO[bytes], writer: ContactWriter, newer: NewerWrites | None) -> None:
         """Save the rows that `scan()` wrote to `spool`, delete what a full import lacks, and run the checks.
 
         Raises:
@@ -144,11 +150,13 @@ class Pipeline:
             unwritten: dict[str, Change] = {}
             for rows, percent in _read_spool(spool):
                 batch = self._load(rows, writer, unwritten)
+                unwritten = batch.changes
+                if newer:
+                    batch = self._drop_covered(batch, newer)
                 result = parser.submit(writer.prepare, list(batch.changes.values()), batch.stored)
                 if previous:
                     self._write_batch(previous, writer, checks)
                 previous = _Parsing(batch.lines, result, percent)
-                unwritten = batch.changes
             if previous:
                 self._write_batch(previous, writer, checks)
 
@@ -158,8 +166,16 @@ class Pipeline:
                 f"Rows that do so: {len(self._repeats):,}. Remove them, or choose another ID column."
             )
         execute("SET CONSTRAINTS ALL DEFERRED", prepare=False)
-        self._delete_missing(writer)
+        self._delete_missing(writer, newer)
         self._report.risks += checks.find_risks(self._report, self._total, self._imported)
+
+    def get_coverage(self, *, is_running_list: bool) -> Coverage:
+        """Return what the applied table says about which contacts. A running list's unchanged rows are no news."""
+        named = self._added | self._changed if is_running_list else self._imported
+        coverage = Coverage({key: named - self._omitted[key] for key in self._plan.keys}, self._added)
+        if self._is_full:
+            coverage.everyone = self._imported | self._unreadable
+        return coverage
 
     def report_progress(self) -> None:
         self._checkpoint(self._rows_read, self._percent)
@@ -196,9 +212,25 @@ class Pipeline:
         if with_invalid := unchanged & stored.with_invalid:
             lines = dict(zip(matches, batch.lines, strict=True))
             self._count_stored_invalid({number: lines[number] for number in with_invalid})
+        if self._may_omit_keys:
+            self._note_omitted(batch.records, matches)
 
         unknown = [index for index, match in enumerate(matches) if match is None]
         return [(batch.lines[index], hashes[index], batch.records[index]) for index in unknown]
+
+    def _note_omitted(self, records: Sequence[str], numbers: Sequence[int | None]) -> None:
+        """Note which keys the unchanged JSON objects lack. `numbers` has the contact of each, or None."""
+        incomplete = {
+            number: record.split(SEPARATOR)
+            for number, record in zip(numbers, records, strict=True)
+            if number and ABSENT in record
+        }
+        lacking: dict[str, BitMap64] = {}
+        for _header, index, field, _type in self._plan.columns:
+            without_cell = BitMap64([number for number, row in incomplete.items() if row[index] == ABSENT])
+            lacking[field.key] = lacking.get(field.key, without_cell) & without_cell  # Columns may share a field.
+        for key, contacts in lacking.items():
+            self._omitted[key] |= contacts
 
     def _count_stored_invalid(self, lines: dict[int, int]) -> None:
         """Count the invalid values in unchanged rows. `lines` maps contact numbers to line numbers."""
@@ -246,6 +278,37 @@ class Pipeline:
                 self._skip_duplicate(lines.pop(external_id), is_identical=self._is_same_row(change, contact))
         return _Loaded(lines, changes, stored)
 
+    def _drop_covered(self, batch: _Loaded, newer: NewerWrites) -> _Loaded:
+        """Return a batch without the contacts and values that newer writes have covered."""
+        changes = {}
+        for external_id, change in batch.changes.items():
+            contact = batch.stored.get(external_id)
+            is_covered = newer.covers_contact(external_id, contact)
+            if contact and contact.is_live:
+                keys = change.values if is_covered else newer.list_covered_keys(contact.number, change.values)
+                changes[external_id] = self._drop_values(change, contact, set(keys))
+            elif is_covered:
+                self._report.keep_newer(None)
+                self._report.skip(batch.lines[external_id], "newer data no longer has this contact")
+            else:
+                changes[external_id] = change
+        lines = {external_id: batch.lines[external_id] for external_id in changes}
+        return _Loaded(lines, changes, batch.stored)
+
+    def _drop_values(self, change: Change, contact: Stored, keys: set[str]) -> Change:
+        if not keys:
+            return change
+        for key in keys:
+            stored_text = contact.originals[self._plan.fields[key].position - 1] or ""
+            if stored_text.strip() != change.values[key].strip():
+                self._report.keep_newer(contact.number)
+                break
+
+        # Without its hash, the same row counts again in tomorrow's file.
+        self._overruled_hashes.add(change.row_hash)
+        values = {key: text for key, text in change.values.items() if key not in keys}
+        return change._replace(values=values, row_hash=None, complete=set(change.complete) - keys)
+
     def _split(self, records: list[str]) -> list[list[str]]:
         """Return each record's cells, without wrappers, and with whole phone numbers."""
         rows = [record.split(SEPARATOR) for record in records]
@@ -275,6 +338,8 @@ class Pipeline:
                 row[id_index] = wrapped_id
 
     def _is_same_row(self, change: Change, contact: Stored) -> bool:
+        if change.row_hash in self._overruled_hashes:
+            return True
         if contact.row_hash is None:  # another process has changed the contact since the scan
             return int.from_bytes(change.row_hash or b"") in self._stored_hashes
         return change.row_hash == contact.row_hash
@@ -325,9 +390,10 @@ class Pipeline:
         self._report.skip(line, f"exact duplicate of an earlier row{limit}")
 
     def _write_batch(self, batch: _Parsing, writer: ContactWriter, checks: Checks) -> None:
-        results = writer.write(batch.result.result())
+        prepared = batch.result.result()
+        results = writer.write(prepared)
         changed, added_ids = [], []
-        for (external_id, line), saved in zip(batch.lines.items(), results, strict=True):
+        for line, change, saved in zip(batch.lines.values(), prepared.changes, results, strict=True):
             if saved.number is None:
                 self._report.skip(line, "this person was erased")
                 continue
@@ -335,10 +401,15 @@ class Pipeline:
             self._report.counts[saved.outcome] += 1
             if saved.outcome is Outcome.ADDED:
                 self._report.record_replaced(line)
-                added_ids.append(external_id)
+                self._added.add(saved.number)
+                added_ids.append(change.external_id)
             elif saved.outcome is Outcome.CHANGED:
+                self._changed.add(saved.number)
                 changed.append(saved)
                 self._count_changes(line, saved)
+            if self._may_omit_keys:
+                for key in self._plan.keys - change.values.keys():
+                    self._omitted[key].add(saved.number)
             if saved.invalid:
                 self._count_invalid(line, saved, saved.number)
         checks.observe(changed, added_ids)
@@ -372,11 +443,17 @@ class Pipeline:
         if has_invalid:
             self._report.counts["invalid"] += 1
 
-    def _delete_missing(self, writer: ContactWriter) -> None:
+    def _delete_missing(self, writer: ContactWriter, newer: NewerWrites | None) -> None:
         if not self._is_full:
             return
-        missing = iter(self._existing - self._imported - self._unreadable)
-        while numbers := list(islice(missing, BATCH_SIZE)):
+        missing = self._existing - self._imported - self._unreadable
+        if newer:
+            for number in newer.find_undeletable(missing):
+                missing.remove(number)
+                self._report.keep_newer(number)
+
+        remaining = iter(missing)
+        while numbers := list(islice(remaining, BATCH_SIZE)):
             last_change = Contact.objects.filter(id__in=numbers).aggregate(Max("updated_at"))
             self._report.record_replaced((numbers, last_change))
             self._report.deleted_numbers += numbers[: MAX_PROBLEM_ROWS - len(self._report.deleted_numbers)]

@@ -97,6 +97,7 @@ class Report:
     joined_columns: set[str] = field(default_factory=set)
     """The columns that are read as a part of another, and so are not ignored even without a field."""
     deleted_numbers: list[int] = field(default_factory=list)
+    kept_numbers: list[int] = field(default_factory=list)
     _lines: defaultdict[str, list[int]] = field(default_factory=lambda: defaultdict(list))
     _replaced: blake2b = field(default_factory=lambda: blake2b(digest_size=16))
 
@@ -104,6 +105,16 @@ class Report:
     def imported(self) -> int:
         """The number of rows that were neither skipped nor unreadable."""
         return self.counts["added"] + self.counts["changed"] + self.counts["unchanged"]
+
+    @property
+    def has_changes(self) -> bool:
+        return bool(self.counts["added"] or self.counts["changed"] or self.counts["deleted"])
+
+    def keep_newer(self, number: int | None) -> None:
+        """Record a contact that differs from the file because of newer data. A deleted one has no number."""
+        self.counts["kept_newer"] += 1
+        if number and len(self.kept_numbers) < MAX_LISTED_LINES:
+            self.kept_numbers.append(number)
 
     def skip(self, line: int, reason: str) -> None:
         """Record a row that is skipped on purpose, such as a footer or an exact duplicate."""
@@ -166,6 +177,8 @@ class Report:
         ignored = [name for name in table.header if name not in used and name != settings.id_column]
         return {
             **counts,
+            "kept_newer": self.counts["kept_newer"],
+            "kept_numbers": self.kept_numbers,
             "settings": settings.as_json(),
             "layout": ", ".join(layout),
             "notes": table.notes,

@@ -7,7 +7,7 @@ exactly what the import would do. What an import changes is up to its `Importer`
 import hashlib
 import logging
 import uuid
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from datetime import datetime
 from io import BufferedIOBase
@@ -22,7 +22,7 @@ from exports.contacts.matching.identifiers import get_hasher, get_store
 from exports.database.sessions import waiting_longer
 from exports.errors import NewerDataError, NoSpaceError, redact
 from exports.files.temporary import open_temporary
-from exports.imports.age import check_age, describe_outdated_preview
+from exports.imports.age import check_age, renew_age
 from exports.imports.contacts import ContactImporter, FieldImporter
 from exports.imports.history import check_deletions, expect_next_change
 from exports.imports.importer import Importer
@@ -33,12 +33,21 @@ from exports.imports.objections import ObjectionImporter
 from exports.imports.problem_rows import write_problem_rows
 from exports.imports.reading.import_settings import AUTOMATIC, ImportSettings
 from exports.imports.reading.tables import EmptyFileError, Table
-from exports.imports.report import MAX_LISTED_LINES, UNREADABLE, Report
+from exports.imports.report import MAX_LISTED_LINES, UNREADABLE, Report, Risk
 from exports.imports.sources.database import download
-from exports.imports.sources.files import NoNewFileError, fetch, finish_without_file, follow_up
+from exports.imports.sources.files import NoNewFileError, fetch, finish_file, finish_without_file, pass_stuck_file
 from exports.imports.sources.retries import SourceUnavailableError, retry_or_fail
 from exports.imports.uploads import DELETED, open_upload, store_excerpt, store_upload
-from exports.models import ContactImport, IdentifierList, ImportMode, ImportSource, ImportStatus, ImportTarget
+from exports.models import (
+    ContactImport,
+    FileState,
+    IdentifierList,
+    ImportMode,
+    ImportSource,
+    ImportStatus,
+    ImportTarget,
+    SyncFile,
+)
 from exports.sql import execute
 from exports.support.credentials import SecretError
 
@@ -121,7 +130,6 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
 
     Omit `file` if the data comes from a stored upload, a sync or a contact field.
     """
-    outages: list[UUID] = []
     with ImportLease(record, on_progress) as lease, ExitStack() as files:
         try:
             if record.size is not None:
@@ -130,10 +138,11 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
                 # Download first, so that a slow server does not keep the tenant's contacts locked.
                 file = files.enter_context(open_temporary())
                 if record.sync.fetches_files:
-                    outages = fetch(record, record.sync, file, lease)
+                    fetch(record, record.sync, file, lease)
                 else:
+                    lease.save(as_of=record.started_at)
                     download(record.sync, file, lease.checkpoint)
-            _run(_get_importer(record, lease.checkpoint), file, lease, outages)
+            _run(_get_importer(record, lease.checkpoint), file, lease)
         except SourceUnavailableError as error:
             retry_or_fail(record, str(error), lease)
         except NoNewFileError as error:
@@ -145,6 +154,8 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
             raise
         except Exception as error:  # noqa: BLE001 - recorded without its message, which may quote a contact
             _record_failure(record, error, lease)
+    if record.file_id:
+        pass_stuck_file(record)
 
 
 def _record_failure(record: ContactImport, error: Exception, lease: ImportLease) -> None:
@@ -169,19 +180,20 @@ def _get_importer(record: ContactImport, checkpoint: Progress) -> Importer:
     return ContactImporter(record, checkpoint)
 
 
-def _run(importer: Importer, file: IO[bytes] | None, lease: ImportLease, outages: Sequence[UUID]) -> None:
+def _run(importer: Importer, file: IO[bytes] | None, lease: ImportLease) -> None:
     record = importer.record
     try:
-        _import_rows(importer, file, lease, outages)
+        _import_rows(importer, file, lease)
     except EmptyFileError:
         # On a day without changes, many systems write a file without even a header.
-        if not record.file_name or record.mode == ImportMode.FULL or record.needs_review:
+        if not record.file_id or record.mode == ImportMode.FULL or record.needs_review:
             raise
         with transaction.atomic():
-            _complete(record, lease, outages, notes=["The file is empty, so it has no rows."])
+            _complete(record, lease, notes=["The file is empty, so it has no rows."])
+            renew_age(record, rows=0)
 
 
-def _import_rows(importer: Importer, file: IO[bytes] | None, lease: ImportLease, outages: Sequence[UUID]) -> None:
+def _import_rows(importer: Importer, file: IO[bytes] | None, lease: ImportLease) -> None:
     """Complete the import, or pause it if a user must map its columns or confirm its preview."""
     record = importer.record
     with importer.open(file) as table:
@@ -192,7 +204,7 @@ def _import_rows(importer: Importer, file: IO[bytes] | None, lease: ImportLease,
             with _import_transaction(importer):
                 report, values = _apply(importer, table)
                 if _may_complete(record, report, values):
-                    _complete(record, lease, outages, **values)
+                    _complete(record, lease, **values)
                     importer.on_completed(report)
                     expect_next_change(record)
                     return
@@ -209,15 +221,17 @@ def _import_rows(importer: Importer, file: IO[bytes] | None, lease: ImportLease,
         # The changes have been rolled back. Their report becomes the preview.
         risks = list(report.risks)
         if record.confirmed_by:
-            risks.insert(0, describe_outdated_preview(record, report))
+            risks.insert(0, Risk("The data changed after the preview, so it was computed again."))
         values["risks"] = [risk.as_json() for risk in risks]
         values["detail"] = " ".join(map(str, risks))
         problem_rows = _collect_problem_rows(importer, file, table, report)
         excerpt = {**report.choose_examples(), DELETED: report.deleted_numbers[:MAX_LISTED_LINES]}
 
         with transaction.atomic():
+            lock_sync(record)
             _pause(record, file, table, lease, status=ImportStatus.WAITING, confirmed_by="", **values)
             store_excerpt(record.id, excerpt, problem_rows)
+            SyncFile.objects.filter(imports=record).mark(FileState.WAITING)
             supersede_previews(record)
 
 
@@ -245,7 +259,7 @@ def _apply(importer: Importer, table: Table) -> tuple[Report, dict[str, Any]]:
         report.risks += check_deletions(importer.record, report)
     report.risks += check_age(importer.record, report)
     values = report.as_fields(table, get_hasher(importer.record.tenant_id))
-    if report.counts["unreadable"] and not report.imported:
+    if report.counts["unreadable"] and not (report.imported or report.counts["kept_newer"]):
         for problem in values["problems"]:
             if problem["message"].startswith(UNREADABLE):
                 raise MappingError(f"No row could be read. Line {problem['line']}: {problem['message']}")
@@ -259,12 +273,12 @@ def _may_complete(record: ContactImport, report: Report, values: dict[str, Any])
     return not (record.needs_review or report.risks)
 
 
-def _complete(record: ContactImport, lease: ImportLease, outages: Sequence[UUID], **values: Any) -> None:
+def _complete(record: ContactImport, lease: ImportLease, **values: Any) -> None:
     sync = lock_sync(record)
     if not lease.owned.finish(ImportStatus.COMPLETED, percent=100, **values):
         raise ImportStoppedError
-    if sync and sync.fetches_files:
-        follow_up(record, sync, outages)
+    if sync and record.file:
+        finish_file(record.file, sync)
 
 
 def _pause(record: ContactImport, file: IO[bytes] | None, table: Table, lease: ImportLease, **values: Any) -> None:

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from django.core.management.base import BaseCommand, CommandError
+from django.utils import timezone
 from tqdm import tqdm
 
 from exports.contacts.fields import ContactDataError
@@ -120,6 +121,7 @@ class ImportCommand(BaseCommand):
                     source=ImportSource.COMMAND,
                     settings=settings.as_json(),
                     confirmed_by=confirmed_by,
+                    created_at=timezone.now(),
                     **target,
                 )
                 return check_file(record, file, show_progress)
@@ -139,6 +141,8 @@ class ImportCommand(BaseCommand):
             self.stdout.write(line)
         for problem in record.problems:
             self.stdout.write(f"Line {problem['line']}: {problem['message']}")
+        if record.kept_newer:
+            self.stdout.write(f"Contacts that keep newer data: {record.kept_newer:,}. To overwrite it, omit --as-of.")
         counts = ", ".join(f"{getattr(record, name):,} {name}" for name in COUNTS)
         self.stdout.write(f"{label}: {counts}. {record.detail}".strip())
 

@@ -4,7 +4,7 @@ The five tables of the export protocol are defined in the module `exports.models
 """
 
 from exports.models.audit import AuditEntry
-from exports.models.contacts import Contact, ContactField, ContactLookup, ContactStore
+from exports.models.contacts import Contact, ContactField, ContactLookup, ContactStore, ContactWrite, WriteKind
 from exports.models.decisions import BulkAction, BulkActionItem, Dismissal
 from exports.models.destinations import (
     ConnectionTest,
@@ -23,11 +23,14 @@ from exports.models.imports import (
     ContactImport,
     ContactImportChunk,
     DatabaseEngine,
+    FileState,
     ImportMode,
     ImportSource,
     ImportStatus,
     ImportTarget,
     Sync,
+    SyncFile,
+    TimeSource,
     TlsMode,
 )
 from exports.models.lists import Closeness, IdentifierList, ListEntry, ListMatch, ListRelease
@@ -68,6 +71,7 @@ __all__ = [
     "ContactImportChunk",
     "ContactLookup",
     "ContactStore",
+    "ContactWrite",
     "ContractDecision",
     "ContractDraft",
     "CreationRequest",
@@ -90,6 +94,7 @@ __all__ = [
     "ExportedContacts",
     "FeedEvent",
     "FileName",
+    "FileState",
     "FormerIdentifiers",
     "Hold",
     "IdentifierList",
@@ -124,8 +129,11 @@ __all__ = [
     "Subscription",
     "SubscriptionSecret",
     "Sync",
+    "SyncFile",
     "Tenant",
     "TermsChange",
+    "TimeSource",
     "TlsMode",
     "UnconfirmedAccount",
+    "WriteKind",
 ]

@@ -55,6 +55,8 @@ class ContactStore(models.Model):
     has_legacy_hashes = models.BooleanField(db_default=True)
     """Whether release 1.0 created the row. Lists, tombstones and requests may then have only that release's hashes."""
     imported_at = models.DateTimeField(null=True)
+    logged_since = models.DateTimeField(null=True)
+    """`ContactWrite` has every write whose data is newer than this. NULL if it has all."""
 
     class Meta:
         db_table = "contact_stores"
@@ -280,3 +282,34 @@ class ContactLookup(models.Model):
 
     def __str__(self) -> str:
         return f"Lookup of contact {self.contact_id}"
+
+
+class WriteKind(models.TextChoices):
+    VALUES = "values", "These contacts got values for these fields"
+    ADDITION = "addition", "These contacts were added"
+    FULL = "full", "Only these contacts exist"
+    DELETION = "deletion", "The contact with this ID hash was deleted"
+
+
+class ContactWrite(models.Model):
+    """One fact about a recent write to a tenant's contacts. It has no values. See `exports.contacts.write_log`."""
+
+    tenant = models.ForeignKey(Tenant, on_delete=models.PROTECT, related_name="+", db_index=False)
+    data_time = models.DateTimeField()
+    arrived_at = models.DateTimeField()
+    kind = models.TextField()
+    contacts = models.BinaryField()
+    """Contact numbers, as a serialized 64-bit Roaring bitmap."""
+    field_ids = ArrayField(models.BigIntegerField(), default=list)
+    id_hash = models.BigIntegerField(null=True)
+
+    class Meta:
+        db_table = "contact_writes"
+        default_permissions = ()
+        constraints = (
+            models.CheckConstraint(condition=models.Q(kind__in=WriteKind.values), name="ck_contact_writes_kind"),
+        )
+        indexes = (models.Index(fields=("tenant", "data_time"), name="ix_x_contact_writes_time"),)
+
+    def __str__(self) -> str:
+        return f"Write of {self.data_time}"

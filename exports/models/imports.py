@@ -1,10 +1,11 @@
 """Contact imports, their uploaded files, and the syncs that run them."""
 
 import uuid
-from datetime import timedelta
+from datetime import datetime, timedelta
 from fnmatch import fnmatchcase
 from typing import Any, Final
 
+from django.contrib.postgres.fields import ArrayField
 from django.db import models, transaction
 
 from exports.models.base import ClockTimestamp, VersionedJSONField
@@ -51,6 +52,7 @@ class ImportStatus(models.TextChoices):
 PAUSED_STATUSES: Final = (ImportStatus.MAPPING, ImportStatus.WAITING)
 """The states in which an import needs a user's input."""
 ACTIVE_STATUSES: Final = (ImportStatus.QUEUED, ImportStatus.RUNNING)
+_IS_UNFINISHED: Final = models.Q(status__in=[status.value for status in (*PAUSED_STATUSES, *ACTIVE_STATUSES)])
 RESTART_DELAY: Final = timedelta(seconds=30)
 """How long a sync that was stopped for an erasure stays out of its way."""
 
@@ -84,9 +86,9 @@ class Sync(Recurring):
             to `query`, except `ciphertext`.
         location: The connection terms that lead to the files' folder, or the `url` and `user` for HTTPS.
         pattern: The names of the files, with shell wildcards.
-        stale_after_hours: How long after the last imported file a scheduled run may find nothing new unreported.
-        pending_files: The names of the files that were still to be imported when a run last listed the folder.
-        listed_at: When that was.
+        is_running_list: Whether each file of a merge repeats the earlier changes.
+        stale_after_hours: How long after the last new file a scheduled run may find nothing new unreported.
+        listed_at: When a run last listed the files.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -107,7 +109,7 @@ class Sync(Recurring):
     location = models.JSONField(default=dict, db_default={})
     pattern = models.TextField(default="", db_default="")
     stale_after_hours = models.PositiveIntegerField(default=0, db_default=0)
-    pending_files = models.JSONField(default=list, db_default=models.Value([], models.JSONField()))
+    is_running_list = models.BooleanField(default=False, db_default=False)
     listed_at = models.DateTimeField(null=True)
 
     class Meta:
@@ -127,9 +129,86 @@ class Sync(Recurring):
         return self.engine not in DatabaseEngine.values
 
     @property
+    def repeats_earlier_files(self) -> bool:
+        return self.mode == ImportMode.FULL or self.is_running_list
+
+    @property
+    def has_fixed_name(self) -> bool:
+        """Whether each file overwrites the previous one. An HTTPS sync has no pattern, and so no wildcard."""
+        return self.fetches_files and set(self.pattern).isdisjoint("*?[")
+
+    @property
     def actor(self) -> str:
         """The `created_by` of the runs that nobody attends."""
         return f"schedule:{self.id}"
+
+
+class FileState(models.TextChoices):
+    PENDING = "pending"
+    WAITING = "waiting", "Needs confirmation"
+    FAILED = "failed"
+    LOST = "lost"
+    IMPORTED = "imported"
+    SUPERSEDED = "superseded"
+    SKIPPED = "skipped"
+
+
+OPEN_FILE_STATES: Final = (FileState.PENDING, FileState.WAITING, FileState.FAILED, FileState.LOST)
+"""The states of a file whose data is still needed."""
+
+
+class TimeSource(models.TextChoices):
+    MODIFICATION = "modification", "Its modification time"
+    NAME = "name", "Its name"
+    FETCH = "fetch", "When it was fetched"
+    UPGRADE = "upgrade", "Its import before the upgrade"
+    EARLIER_VERSION = "earlier_version", "The file that it repairs"
+
+
+class SyncFileQuerySet(models.QuerySet["SyncFile"]):
+    def mark(self, state: FileState) -> None:
+        """Give the open files among these another state."""
+        self.filter(state__in=OPEN_FILE_STATES).update(state=state)
+
+
+class SyncFile(models.Model):
+    """One version of a file that a sync has listed. The oldest data sorts first. See `exports.imports.sync_files`."""
+
+    sync = models.ForeignKey(Sync, on_delete=models.CASCADE, related_name="files", db_index=False)
+    name = models.TextField(null=True)
+    """NULL if it is unknown, because the file may have come and gone during an outage."""
+    version = models.TextField(default="")
+    digest = models.TextField(default="")
+    """The SHA-256 of its content, once it has been downloaded."""
+    state = models.TextField(choices=FileState.choices, default=FileState.PENDING.value)
+    data_time = models.DateTimeField()
+    time_source = models.TextField(choices=TimeSource.choices)
+    listed_at = models.DateTimeField()
+    """When a run first saw it."""
+    is_listed = models.BooleanField(default=True)
+    """Whether it was still on the server when a run last looked."""
+    due_at = models.DateTimeField()
+    """Exports that become ready after this time wait for it."""
+
+    objects = SyncFileQuerySet.as_manager()
+
+    class Meta:
+        db_table = "sync_files"
+        default_permissions = ()
+        ordering = ("data_time", "id")
+        constraints = (
+            models.CheckConstraint(condition=models.Q(state__in=FileState.values), name="ck_sync_files_state"),
+            models.UniqueConstraint(
+                fields=("sync", "name"), condition=models.Q(is_listed=True), name="uq_sync_files_listed"
+            ),
+        )
+        indexes = (
+            models.Index(fields=("sync", "name"), name="ix_x_sync_files_name"),
+            models.Index(fields=("sync", "state", "data_time"), name="ix_x_sync_files_state"),
+        )
+
+    def __str__(self) -> str:
+        return self.name or "Unknown files"
 
 
 class ContactImportQuerySet(models.QuerySet["ContactImport"]):
@@ -149,6 +228,8 @@ class ContactImportQuerySet(models.QuerySet["ContactImport"]):
                 status=status, finished_at=ClockTimestamp(), sample=[], **values
             )
             ContactImportChunk.objects.filter(contact_import_id__in=ids).delete()
+            if ids and status == ImportStatus.FAILED:
+                SyncFile.objects.filter(imports__in=ids).exclude(state=FileState.LOST).mark(FileState.FAILED)
         return bool(ids)
 
     def discard_files(self, reason: str) -> None:
@@ -183,13 +264,8 @@ class ContactImport(models.Model):
     settings = VersionedJSONField(IMPORT_SETTINGS, default=dict)
     """An `exports.imports.reading.import_settings.ImportSettings` object, serialized as JSON."""
     request_digest = models.TextField(default="")
-    """A digest of the API request, or of a file that a command merges or a sync fetches. It identifies a repetition."""
-    file_name = models.TextField(default="", db_default="")
-    """The name on its server of the file that a sync has chosen."""
-    file_version = models.TextField(default="", db_default="")
-    """What tells that file from others of its name. Dismissing the import skips the file."""
-    last_file_name = models.TextField(default="", db_default="")
-    """The last file that was waiting when the sync's due run began. Each file up to it gets a run of its own."""
+    """A digest of the API request, or of a file that a command merges. It identifies a repetition."""
+    file = models.ForeignKey(SyncFile, on_delete=models.SET_NULL, related_name="imports", null=True)
     size = models.BigIntegerField(null=True)
     """The size of the stored file in bytes, or None if the file was never stored."""
     sample = models.JSONField(default=list)
@@ -209,6 +285,10 @@ class ContactImport(models.Model):
     skipped = models.IntegerField(default=0)
     """The number of rows that were not imported, including unreadable rows."""
     unreadable = models.IntegerField(default=0)
+    kept_newer = models.IntegerField(default=0, db_default=0)
+    """The number of contacts that the import would have added, changed or deleted, but for newer data."""
+    kept_numbers = ArrayField(models.BigIntegerField(), default=list, db_default=[])
+    """The numbers of the first of those contacts."""
     problems = models.JSONField(default=list)
     """The first rows of each kind that were skipped or need a remark, as `{"line": ..., "message": ...}`."""
     notes = models.JSONField(default=list)
@@ -249,10 +329,11 @@ class ContactImport(models.Model):
     confirmed_by = models.TextField(default="")
     finished_at = models.DateTimeField(null=True)
     as_of = models.DateTimeField(null=True)
-    """When the data was read from its origin, if the sender said so."""
+    """When the data was read from its origin, if that is known. See `data_time`."""
     stalls_at = models.DateTimeField(null=True)
     """On a source's latest import with changes: when the source counts as stalled unless it brings more."""
     is_dismissed = models.BooleanField(default=False)
+    """Whether its failure, or its stalled source, no longer needs attention."""
     holds_exports = models.GeneratedField(
         expression=(models.Q(source__in=("api", "command")) | models.Q(created_by__startswith="schedule:"))  # type: ignore[arg-type]
         & (
@@ -274,6 +355,30 @@ class ContactImport(models.Model):
     class Meta:
         db_table = "contact_imports"
         default_permissions = ("view", "add")
+        constraints = (
+            models.CheckConstraint(
+                condition=models.Q(
+                    status__in=ImportStatus.values,
+                    source__in=ImportSource.values,
+                    target__in=ImportTarget.values,
+                    mode__in=ImportMode.values,
+                ),
+                name="ck_contact_imports_choices",
+            ),
+            models.CheckConstraint(
+                condition=(_IS_UNFINISHED & models.Q(finished_at=None, is_dismissed=False))
+                | (~_IS_UNFINISHED & models.Q(finished_at__isnull=False)),
+                name="ck_contact_imports_finished",
+            ),
+            models.CheckConstraint(
+                condition=~models.Q(status="Running") | models.Q(lease_expires_at__isnull=False),
+                name="ck_contact_imports_lease",
+            ),
+            models.CheckConstraint(
+                condition=models.Q(source="sync") | (models.Q(sync=None, file=None) & ~models.Q(status="Unchanged")),
+                name="ck_contact_imports_sync",
+            ),
+        )
         indexes = (
             models.Index(fields=("tenant", "created_at"), name="ix_x_contact_imports_tenant"),
             models.Index(fields=("status", "is_dismissed"), name="ix_x_contact_imports_status"),
@@ -289,8 +394,11 @@ class ContactImport(models.Model):
         return f"Import {self.id.hex[:8]}"
 
     @property
-    def has_files_behind(self) -> bool:
-        return bool(self.file_name and self.last_file_name) and self.file_name != self.last_file_name
+    def data_time(self) -> datetime:
+        """The time that decides whether the import's data is newer than other data."""
+        if self.as_of and self.source in {ImportSource.API, ImportSource.COMMAND}:
+            return min(self.as_of, self.created_at)  # The sender's clock may be a little ahead.
+        return self.as_of or self.created_at
 
     @property
     def is_scheduled(self) -> bool:

@@ -1,35 +1,38 @@
 """A sender who puts a file on a real server every day, a sync that fetches it, and a partner who gets an export."""
 
 import os
-import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from unittest.mock import patch
+from urllib.parse import quote
 from uuid import uuid4
+from zlib import crc32
 
-from django.db.models import DateTimeField, F
 from django.utils import timezone
+from django.utils.http import http_date
 
 from config.dev.stack import Stack
 from exports.contacts.store import save_contacts
 from exports.imports import background
-from exports.models import ContactImport, ExportJob, Hold, Sync
+from exports.models import ContactImport, ExportJob, FeedEvent, Hold, Sync
+from exports.notifications import watch
 from exports.queue import holds
 from exports.states import Status
 from exports.transports.remote.session import RemoteFile
 from exports.worker import rechecks
+from tests.support.clock import Clock
 from tests.support.console.pages import sign_in_with_all_roles, submit_form, text_of
 from tests.support.contacts import delete, preview_and_confirm, run_imports
 from tests.support.export_series import ExportSeries
-from tests.support.factories import ContactFieldFactory, ExportFactory, ListFactory
+from tests.support.factories import ApiTestClientFactory, ContactFieldFactory, ExportFactory, ListFactory
 from tests.support.faults.relay import AcceptMode, Relay
 from tests.support.lists import not_on
 from tests.support.queries import reload
 from tests.support.recovery import recover
-from tests.support.roles import run_as
+from tests.support.roles import RoleClient, run_as
 from tests.support.servers.file_server import FileServer, serve_files
 from tests.support.servers.tls import make_certificate
 from tests.support.worker import LocalWorker
@@ -38,19 +41,24 @@ PEOPLE = [f"p{number:02}" for number in range(30)]
 """Each of them opts out on the day of their number."""
 ERROR_PAGE = "<!DOCTYPE html>\n<html><body><h1>502 Bad Gateway</h1></body></html>\n"
 CONTENTS = ("objections", "list", "changes", "full")
-NAMINGS = ("dated", "numbered", "overwritten", "https")
+NAMINGS = ("dated", "month name", "numbered", "short date", "random", "overwritten", "https")
+FIRST_DAY = datetime(2036, 12, 28, tzinfo=UTC)
+"""Day 0. The month and the year change on day 4."""
+SYNC_HOUR = 5
+
+
+def at(day: int, hour: float) -> datetime:
+    return FIRST_DAY + timedelta(days=day, hours=hour)
 
 
 @dataclass(eq=False)
 class Upload:
-    day: int
     name: str
     text: str
-    opt_outs: set[str]
 
 
 class Source:
-    """The sender, and its SFTP or HTTPS server. `content` is one of CONTENTS, and `make()` has the namings."""
+    """The sender, and its SFTP or HTTPS server. Under a fixed name, it sends changes as a running list."""
 
     def __init__(self, content: str, naming: str, stack: Stack, relay: Relay, site: FileServer) -> None:
         self.content = content
@@ -61,7 +69,7 @@ class Source:
         self._relay = relay
         self._site = site
         self._is_up = True
-        self._writes = 0
+        self._written_at = 0
 
     @property
     def keeps_files(self) -> bool:
@@ -75,24 +83,28 @@ class Source:
         server = {"host": account.host, "port": self._relay.port, "user": account.username, "folder": "/"}
         return server | {"host_keys": account.host_key, "password": account.password, "pattern": "crm*.csv"}
 
+    def name_file(self, day: int) -> str:
+        names = {
+            "dated": f"crm-{at(day, 0):%Y-%m-%d}.csv",
+            "month name": f"crm_{at(day, 0):%d%b%Y}.csv",
+            "numbered": f"crm-{day + 7}.csv",
+            "short date": f"crm_{at(day, 0):%m%d%y}.csv",
+            "random": f"crm-{crc32(bytes([day])) % 1_000_000}.csv",
+        }
+        return names.get(self.naming, "crm.csv")
+
     def make(self, day: int, text: str | None = None) -> Upload:
         """Return a day's file, or else one of its name that has only `text`."""
-        names = {
-            "dated": f"crm-{date(2024, 12, 23) + timedelta(days=day)}.csv",
-            "numbered": f"crm-{day + 7}.csv",
-            "numbered within a date": f"crm-2024-12-23-no{day}.csv",
-        }
-        name = names.get(self.naming, "crm.csv")
         if text is not None:
-            return Upload(day, name, text, set())
+            return Upload(self.name_file(day), text)
+        first_day = day if self.keeps_files else 0
         if self.content in {"objections", "list"}:
-            return Upload(day, name, f"external_id\n{PEOPLE[day]}\n", {PEOPLE[day]})
+            return self.make(day, "\n".join(["external_id", *PEOPLE[first_day : day + 1], ""]))
 
-        # A file of changes also has the next two objectors, so importing it late undoes their opt-outs.
-        people = PEOPLE if self.content == "full" else PEOPLE[day : day + 3]
-        opt_outs = {person for person in people if person <= PEOPLE[day]}
-        rows = "".join(f"{person},{person not in opt_outs}\n" for person in people)
-        return Upload(day, name, f"external_id,consent\n{rows}", opt_outs)
+        # A file of changes also has the next two objectors, so it could undo their opt-outs if it came late.
+        people = PEOPLE if self.content == "full" else PEOPLE[first_day : day + 3]
+        rows = "".join(f"{person},{person > PEOPLE[day]}\n" for person in people)
+        return self.make(day, f"external_id,consent\n{rows}")
 
     def put(self, day: int, text: str | None = None) -> None:
         self.upload(self.make(day, text))
@@ -131,44 +143,56 @@ class Source:
     def _write(self, upload: Upload) -> None:
         path = self.account.directory / upload.name
         path.write_text(upload.text[:5] if upload is self.growing else upload.text)
-        self._writes += 1  # SFTP has whole seconds.
-        modified_at = time.time() - 3_600 + self._writes
-        os.utime(path, (modified_at, modified_at))
+        self._written_at = max(int(timezone.now().timestamp()) - 60, self._written_at + 1)  # SFTP has whole seconds.
+        os.utime(path, (self._written_at, self._written_at))
         self._publish()
 
     def _publish(self) -> None:
         if not self._is_up:
             self._site.responses["/crm.csv"] = b"HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n"
         elif upload := self.files.get("crm.csv"):
-            self._site.publish("/crm.csv", upload.text, missing_bytes=5 if upload is self.growing else 0)
+            missing = 5 if upload is self.growing else 0
+            self._site.publish(
+                "/crm.csv", upload.text, missing_bytes=missing, last_modified=http_date(self._written_at)
+            )
 
 
 class Office:
     """An organization whose daily sync has imported the file of day 0. Each method is one process's or user's step."""
 
-    def __init__(self, source: Source, stack: Stack, worker: LocalWorker) -> None:
+    def __init__(self, source: Source, stack: Stack, clock: Clock, worker: LocalWorker) -> None:
         self.source = source
+        self.clock = clock
+        self.day = 0
         account = stack.partner.add_account(f"mailer-{uuid4().hex[:8]}")
         filters = [{"field": "consent", "values": ["yes"]}]
         self.partner = ExportSeries(account, worker, columns=["external_id"], filters=filters)
         self.tenant = self.partner.recipient.tenant
-        self.user = sign_in_with_all_roles(self.tenant)
         delete(self.tenant)
         ContactFieldFactory.create(tenant=self.tenant, key="consent", type="boolean")
         save_contacts(self.tenant.id, {person: {"consent": "True"} for person in PEOPLE})
         self._set_up_sync()
 
+    @property
+    def user(self) -> RoleClient:
+        """A new session each time, because none lasts for days."""
+        return sign_in_with_all_roles(self.tenant)
+
+    @property
+    def _headers(self) -> dict[str, str]:
+        return ApiTestClientFactory.create(tenants=[self.tenant], scopes=["import", "write_contacts"]).headers
+
     def _set_up_sync(self) -> None:
         source = self.source
-        now = timezone.now()
-        values = {"name": "CRM", "cron_line": f"{now.minute} {now.hour} * * *", "mode": "merge", **source.describe()}
+        mode = "merge" if source.keeps_files else "running"
+        values = {"name": "CRM", "cron_line": f"0 {SYNC_HOUR} * * *", "mode": mode, **source.describe()}
         if source.content == "full":
             values["mode"] = "full"
         elif source.content == "objections":
             values["into"] = "objections"
         elif source.content == "list":
             values["into"] = ListFactory.create(tenant=self.tenant, name="Robinson", kind="id").id
-            self.partner.change_contract(filters=[not_on("Robinson", "id")])
+            self.partner.change_contract(filters=[*self.partner.terms["filters"], not_on("Robinson", "id")])
         source.put(0)
         engine = "https" if source.naming == "https" else "sftp"
         response = submit_form(self.user, f"/admin/imports/files/new/?engine={engine}", **values)
@@ -177,24 +201,26 @@ class Office:
         preview_and_confirm(self.user, response.url)
 
     def pass_time(self, duration: timedelta) -> None:
-        """Move all files, imports and holds into the past, while no process runs."""
-        for path in self.source.account.directory.glob("crm*"):
-            modified_at = path.stat().st_mtime - duration.total_seconds()
-            os.utime(path, (modified_at, modified_at))
-        for model in (ContactImport, Hold):
-            times = [field.name for field in model._meta.fields if isinstance(field, DateTimeField)]
-            model.objects.update(**{name: F(name) - duration for name in times})
-        Sync.objects.filter(next_run_at__lte=timezone.now()).update(next_run_at=F("next_run_at") - duration)
-        Sync.objects.update(listed_at=F("listed_at") - duration)
-        runs = list(ContactImport.objects.filter(file_version__contains=" ").only("file_version"))
-        for run in runs:
-            size, _, written_at = run.file_version.partition(" ")
-            run.file_version = f"{size} {datetime.fromisoformat(written_at) - duration}"
-        ContactImport.objects.bulk_update(runs, ["file_version"])
+        self.clock.set(self.clock.now() + duration)
 
-    def begin_day(self) -> None:
-        self.pass_time(timedelta(days=1))
-        self.make_sync_due()
+    def begin_day(self, hour: float = SYNC_HOUR + 0.001) -> None:
+        """Go to the next day, while no process runs. By default, its sync has just become due."""
+        self.day += 1
+        self.clock.set(at(self.day, hour))
+
+    def put_contact(self, person: str, **values: str) -> None:
+        url = f"/api/v1/contacts/{person}/"
+        assert RoleClient().put(url, {"values": values}, "application/json", headers=self._headers).status_code == 200
+
+    def post_merge(self, text: str) -> None:
+        url = "/api/v1/imports/?columns=" + quote('{"consent": "consent"}')
+        assert RoleClient().post(url, text, "text/csv", headers=self._headers).status_code == 201
+
+    def list_alarms(self) -> list[str]:
+        """Return the kinds of all events so far that would have called a person."""
+        run_as("worker", watch.run)
+        events = FeedEvent.objects.exclude(kind__in=("export.Completed", "contract.Proposed"))
+        return list(events.values_list("kind", flat=True))
 
     def make_sync_due(self) -> None:
         Sync.objects.filter(next_run_at__gt=timezone.now()).update(next_run_at=timezone.now())
@@ -235,13 +261,20 @@ class Office:
         return self.send(job or self.create_export())
 
 
+MakeOffice = Callable[[str, str], Office]
+
+
 @contextmanager
-def open_office(content: str, naming: str, stack: Stack, worker: LocalWorker, directory: Path) -> Iterator[Office]:
+def open_office(
+    content: str, naming: str, *, stack: Stack, clock: Clock, worker: LocalWorker, directory: Path
+) -> Iterator[Office]:
+    clock.set(at(0, SYNC_HOUR + 1))
     certificate = make_certificate(directory)
     with Relay("127.0.0.1", stack.partner.port) as relay, serve_files(certificate) as site:
         source = Source(content, naming, stack, relay, site)
         with (
+            patch("django.utils.timezone.now", clock.now),
             patch.dict(os.environ, SSL_CERT_FILE=str(certificate)),
             patch("exports.imports.sources.files._wait_until_quiet", source.write_more),
         ):
-            yield Office(source, stack, worker)
+            yield Office(source, stack, clock, worker)

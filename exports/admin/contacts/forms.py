@@ -1,10 +1,12 @@
 """The forms for uploading a file and mapping its columns."""
 
+from datetime import datetime
 from operator import itemgetter
 from typing import Any, Final
 
 import pycountry
 from django import forms
+from django.utils import timezone
 
 from exports.admin.base.rows import sort_fields
 from exports.choices import FieldType, ListKind
@@ -12,6 +14,7 @@ from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.normalization import DateOrder, fold, is_ambiguous_number
 from exports.contacts.tags import TAG_SEPARATORS
 from exports.contacts.values import ARRAY_SEPARATOR, ARRAY_SUFFIX
+from exports.imports.file_times import MIN_MODIFICATION_TIME
 from exports.imports.identifier_rows import ROW_PARTS, label_part, list_mappable
 from exports.imports.lists import PARTS
 from exports.imports.mapping import (
@@ -54,7 +57,19 @@ def _list_countries() -> list[tuple[str, str]]:
     return [(codes_by_name[name], name) for name in sorted(codes_by_name, key=fold)]
 
 
-class UploadForm(forms.Form):
+class DatedFileForm(forms.Form):
+    """A form whose script reports when the chosen file was last modified."""
+
+    modified_at = forms.DateTimeField(required=False, widget=forms.HiddenInput)
+
+    def clean_modified_at(self) -> datetime | None:
+        modified_at: datetime | None = self.cleaned_data["modified_at"]
+        if modified_at and MIN_MODIFICATION_TIME < modified_at < timezone.now():
+            return modified_at
+        return None
+
+
+class UploadForm(DatedFileForm):
     """The form for an uploaded file and its format.
 
     Validation sets the attributes `settings`, `sample` and `notes`. A workbook or an archive is left to a worker to
@@ -98,7 +113,7 @@ class UploadForm(forms.Form):
             self.add_error("file", str(error))
 
 
-class IdentifierFileForm(forms.Form):
+class IdentifierFileForm(DatedFileForm):
     file = forms.FileField(
         help_text="CSV or XLSX, with one person in each row. Use any of the columns external_id, email and phone, "
         "or name with street and postal_code."

@@ -25,7 +25,14 @@ from exports.admin.base.views import (
 from exports.admin.contacts.forms import ColumnsForm, IdentifierFileForm, IdentifierMappingForm, MappingForm, UploadForm
 from exports.admin.contacts.preview import Preview
 from exports.imports.background import describe_wait
-from exports.imports.lifecycle import cancel_import, confirm_import, dismiss_import, request_preview, submit_import
+from exports.imports.lifecycle import (
+    cancel_import,
+    confirm_import,
+    dismiss_import,
+    overwrite_newer,
+    request_preview,
+    submit_import,
+)
 from exports.imports.reading.import_settings import ImportSettings
 from exports.imports.uploads import find_problem_rows
 from exports.models import AuditEntry, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget, Sync
@@ -51,6 +58,10 @@ PERMISSIONS: Final[dict[str, str]] = {
     ImportTarget.OBJECTIONS: "add_privacyrequest",
 }
 """The permission to confirm, cancel or dismiss an import."""
+OVERWRITTEN_CHANGES: Final = (
+    "Each file overwrites the last, so new changes can be lost unnoticed between two runs. "
+    "Ask the sender for a running list, or for a date in each name and use a star for it."
+)
 _MODES: Final[dict[tuple[str, str], str]] = {
     (ImportTarget.LIST, ImportMode.MERGE): "Add to the list",
     (ImportTarget.LIST, ImportMode.FULL): "Replace the list",
@@ -86,6 +97,14 @@ def list_import_problems(request: HttpRequest, scope: TenantScope) -> Iterator[A
         label = "Import failed" if record.status == ImportStatus.FAILED else "Import waiting"
         summary = record.detail or f"{item.status}."
         yield AttentionItem(item.tone, label, item.name, summary, record.created_at, "Review", item.url)
+
+    # Earlier releases accepted these syncs.
+    for sync in scope.narrow(Sync.objects.filter(mode=ImportMode.MERGE, is_running_list=False)):
+        if sync.has_fixed_name and may(request, "change_databasesync") and may(request, PERMISSIONS[sync.target]):
+            summary = f"{OVERWRITTEN_CHANGES} If it is a running list already, say so under “Each file holds”."
+            url = reverse("admin:file_sync_edit", args=[sync.id])
+            since = sync.listed_at or timezone.now()
+            yield AttentionItem("amber", "Sync may miss changes", sync.name, summary, since, "Edit sync", url)
 
 
 class ImportListView(Page[Any]):
@@ -128,6 +147,7 @@ class UploadView(FormPage[Any]):
             tenant=self.tenant,
             source=ImportSource.CONSOLE,
             name=file.name,
+            as_of=form.cleaned_data["modified_at"],
             mode=form.cleaned_data["mode"],
             status=status,
             settings=form.settings.as_json(),
@@ -145,6 +165,7 @@ def submit_identifiers(request: HttpRequest, form: IdentifierFileForm, **values:
     record = ContactImport(
         source=ImportSource.CONSOLE,
         name=file.name,
+        as_of=form.cleaned_data["modified_at"],
         settings=ImportSettings(default_country=form.cleaned_data.get("default_country") or None).as_json(),
         created_by=actor_name(request.user),
         **values,
@@ -257,6 +278,8 @@ class ImportView(Page[ContactImport]):
         match request.POST.get("action"):
             case "confirm":
                 is_done = confirm_import(record, request.POST.get("preview_digest", ""), self.actor)
+            case "overwrite":
+                is_done = overwrite_newer(record)
             case "cancel":
                 is_done = cancel_import(record, self.actor)
             case "dismiss":

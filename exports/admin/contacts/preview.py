@@ -91,6 +91,8 @@ class Preview:
         deleted_numbers = self._examples.pop(DELETED, [])
         deleted = Contact.objects.filter(tenant_id=record.tenant_id, id__in=deleted_numbers)
         self.deleted = list(deleted.order_by("external_id"))
+        kept = Contact.objects.filter(tenant_id=record.tenant_id, id__in=record.kept_numbers if shows_file else [])
+        self.kept = list(kept.order_by("external_id"))
         self.has_examples = bool(self._examples)
         # Without the download, the page is the only place that lists the lines.
         self._max_runs = _MAX_SHOWN_RUNS if self.has_download else None

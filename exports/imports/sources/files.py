@@ -3,14 +3,12 @@
 import hashlib
 import re
 import time
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import closing
 from datetime import datetime, timedelta
-from typing import IO, Any, Final, cast
-from uuid import UUID
+from typing import IO, Final, cast
 
 from django.db import transaction
-from django.db.models import QuerySet
 from django.utils import timezone
 
 from exports.conf import get_settings
@@ -18,14 +16,20 @@ from exports.contacts.fields import ContactDataError
 from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
 from exports.contracts.connection import get_terms_class
 from exports.errors import ExportError, PartnerUnavailableError
-from exports.imports.file_order import is_dated
+from exports.imports import sync_files
+from exports.imports.history import find_completed
 from exports.imports.lease import ImportLease, ImportStoppedError
-from exports.imports.lifecycle import continue_sync, lock_sync, match_same_file, record_missed_run
+from exports.imports.lifecycle import (
+    close_files,
+    lock_sync,
+    queue_next_file,
+    record_missed_run,
+)
 from exports.imports.sources import https
 from exports.imports.sources.retries import SourceUnavailableError
-from exports.imports.sources.seen_files import SeenFiles, get_version
-from exports.models import ContactImport, ImportMode, ImportStatus, Sync
-from exports.models.base import ClockTimestamp
+from exports.imports.sync_files import Version
+from exports.imports.uploads import store_upload
+from exports.models import ContactImport, FileState, ImportMode, ImportStatus, Sync, SyncFile
 from exports.models.imports import HTTPS
 from exports.support.credentials import decrypt_as
 from exports.support.dates import format_utc
@@ -38,8 +42,7 @@ MAX_STEP_SECONDS: Final = 120.0
 MIN_QUIET_SECONDS: Final = 30.0
 """How long a file must have stayed the same to count as complete."""
 
-_MISSED_FILE: Final = "/"
-"""The `file_name` of a run whose file is gone. No file has this name, so no later run makes up for it."""
+_REPEATED: Final = "The file is the same as when it was last fetched."
 _TEMPORARY: Final = re.compile(r"^[.~]|\.(part|partial|filepart|tmp|temp|uploading)$", re.IGNORECASE)
 
 
@@ -47,23 +50,16 @@ class NoNewFileError(ExportError):
     """A run has nothing to import. The message says why."""
 
 
-def fetch(record: ContactImport, sync: Sync, file: IO[bytes], lease: ImportLease) -> list[UUID]:
+def fetch(record: ContactImport, sync: Sync, file: IO[bytes], lease: ImportLease) -> None:
     """Write the sync's next file to `file`, and note on `record` which one it is.
-
-    A run that a user reviews takes the newest file again if none is new, so that its mapping can be changed.
-
-    Returns:
-        The failed runs that have missed nothing once this file is imported. See `follow_up`.
 
     Raises:
         NoNewFileError: There is nothing to import now.
         SourceUnavailableError: The server cannot be reached, or does not give the whole file.
         ContactDataError: Another try would not help.
     """
-    # An earlier try may have chosen another file. `Sync.pending_files` remembers it.
-    _note(record, lease, name=sync.name, file_name="", file_version="", request_digest="", as_of=None)
-    seen = SeenFiles.load(sync)
-    fetcher = _Fetcher(record, sync, seen, file, lease)
+    lease.save(name=sync.name, file=None, as_of=None)  # An earlier try may have chosen another file.
+    fetcher = _Fetcher(record, sync, file, lease)
     try:
         if sync.engine == HTTPS:
             fetcher.fetch_url()
@@ -74,25 +70,16 @@ def fetch(record: ContactImport, sync: Sync, file: IO[bytes], lease: ImportLease
             raise ContactDataError(str(error)) from None
         raise SourceUnavailableError(str(error)) from None
 
-    # A CRM without changes overwrites its full file with an equal one, which shows that the data is still current.
-    is_renewed = sync.mode == ImportMode.FULL and sync.engine != HTTPS and not is_dated(record.file_name)
-    if record.request_digest == seen.get_last_digest(record.file_name) and not (is_renewed or record.needs_review):
-        _dismiss(fetcher.harmless_outages)
-        raise NoNewFileError("The file is the same as when it was last fetched.")
-    return fetcher.harmless_outages
-
 
 class _Fetcher:
-    """One try of a run to get its file. `harmless_outages` has the failed runs that this file makes up for."""
+    """One try of a run to get its file."""
 
-    def __init__(self, record: ContactImport, sync: Sync, seen: SeenFiles, file: IO[bytes], lease: ImportLease) -> None:
+    def __init__(self, record: ContactImport, sync: Sync, file: IO[bytes], lease: ImportLease) -> None:
         self._record = record
         self._sync = sync
-        self._seen = seen
         self._file = file
         self._lease = lease
         self._deadline = time.monotonic() + MAX_FETCH_SECONDS
-        self.harmless_outages: list[UUID] = []
 
     def fetch_url(self) -> None:
         sync = self._sync
@@ -104,45 +91,32 @@ class _Fetcher:
         with closing(download.stream()) as blocks:
             digest = self._save(blocks)
 
-        _note(
-            self._record,
-            self._lease,
-            file_name=sync.host,
-            file_version=digest,
-            request_digest=digest,
-            as_of=download.modified_at,
-        )
-        present = {}
-        if self._is_known_download(digest, download.modified_at):
-            present[sync.host] = digest
-        # A server that generates the file on request states the present time, so its time proves no replacement.
-        self._report_missed_file(present, modified_at=None)
-        self.harmless_outages = self._find_harmless_outages(present)
-
-    def _is_known_download(self, digest: str, modified_at: datetime | None) -> bool:
-        """Return whether a download is evidently the very file that an earlier run has fetched."""
-        same_content = self._sync.imports.filter(file_version=digest).exclude(id=self._record.id)
-        if same_content.with_rows().exists():
-            return True
-        # The files of two quiet days are equal, even if one with opt-outs came between them.
-        return modified_at is not None and same_content.filter(as_of=modified_at).exists()
+        self._record_listing({sync.host: Version(f"{digest} {download.modified_at}", download.modified_at)})
+        chosen = self._choose()
+        self._lease.save(file=chosen, as_of=chosen.data_time)
+        self._accept(chosen, digest)
 
     def fetch_from_folder(self) -> None:
         with closing(self._open_folder()) as folder:
-            chosen = self._choose(self._list_matching(folder))
-            if chosen.problem:
-                raise SourceUnavailableError(chosen.problem)
-            if chosen.size is not None and chosen.size > MAX_FILE_BYTES:
+            listing = self._list_matching(folder)
+            self._record_listing({name: _get_version(remote) for name, remote in listing.items()})
+            chosen = self._choose(empty_names={name for name, remote in listing.items() if remote.size == 0})
+            self._lease.save(name=f"{self._sync.name}: {chosen}", file=chosen, as_of=chosen.data_time)
+
+            remote = listing[str(chosen)]
+            if remote.problem:
+                raise SourceUnavailableError(remote.problem)
+            if remote.size is not None and remote.size > MAX_FILE_BYTES:
                 raise ContactDataError(TOO_LARGE)
             folder.set_deadline(MIN_QUIET_SECONDS + MAX_STEP_SECONDS)
-            _wait_until_quiet(chosen, self._check_stop)
-            digest = self._save(_stream(folder, chosen.name))
+            _wait_until_quiet(remote, self._check_stop)
+            digest = self._save(_stream(folder, remote.name))
+            afterwards = self._list_matching(folder).get(remote.name)
 
-            is_unchanged = chosen in self._list_matching(folder)
-            has_listed_size = chosen.size is None or chosen.size == self._file.tell()
-            if not (is_unchanged and has_listed_size):
-                raise SourceUnavailableError(f"{chosen.name} is still being written.")
-        _note(self._record, self._lease, request_digest=digest)
+        has_listed_size = remote.size in {None, self._file.tell()}
+        if not has_listed_size or afterwards not in {None, remote}:
+            raise SourceUnavailableError(f"{remote.name} is still being written.")
+        self._accept(chosen, digest, is_only_copy=afterwards is None)
 
     def _open_folder(self) -> RemoteSession:
         sync = self._sync
@@ -152,100 +126,50 @@ class _Fetcher:
         folder: RemoteSession = transport.open_folder(terms, credential, sync.tenant_id)
         return folder
 
-    def _list_matching(self, folder: RemoteSession) -> list[RemoteFile]:
+    def _list_matching(self, folder: RemoteSession) -> dict[str, RemoteFile]:
         folder.set_deadline(MAX_STEP_SECONDS)
         matching = [file for file in folder.list_files() if self._sync.matches_pattern(file.name)]
-        return [file for file in matching if not _TEMPORARY.search(file.name)]
+        return {file.name: file for file in matching if not _TEMPORARY.search(file.name)}
 
-    def _choose(self, listing: Sequence[RemoteFile]) -> RemoteFile:
-        """Return the file to import now, and note on the run what is queued behind it."""
-        record = self._record
-        present = {file.name: get_version(file) for file in listing}
-        self._report_missed_file(present, max(_list_times(listing), default=None))
-        files = self._seen.sort(listing)
-        pending = self._seen.choose(files)
-        self._track_pending(listing, pending)
-        if not listing:
-            pattern = self._sync.pattern
-            raise NoNewFileError(f"No file in the folder matches “{pattern}”. Check the pattern and the folder.")
-
-        # An outage is made up for only with the last of the files that came meanwhile.
-        if len(pending) <= 1:
-            self.harmless_outages = self._find_harmless_outages(present)
-        if record.needs_review:
-            pending = self._choose_for_review(files, pending)
-        if not pending:
-            _dismiss(self.harmless_outages)
-            raise NoNewFileError(f"The newest file is still {files[-1].name}.")
-
-        chosen = pending[0]
-        # A repaired file's data is no newer than that of the files behind it.
-        as_of = None
-        if times := _list_times(pending):
-            as_of = min(*times, timezone.now())
-        _note(
-            record,
-            self._lease,
-            name=f"{self._sync.name}: {chosen.name}",
-            file_name=chosen.name,
-            file_version=get_version(chosen),
-            as_of=as_of,
-            last_file_name=self._find_last_name(pending),
-        )
-        return chosen
-
-    def _track_pending(self, listing: Sequence[RemoteFile], pending: Sequence[RemoteFile]) -> None:
-        """Remember which files are still to be imported, and hold exports for each one that has been lost meanwhile."""
-        sync = self._sync
-        lost_names = self._seen.list_lost(listing)
-        if sync.mode == ImportMode.FULL and pending:
-            lost_names = []  # The next file has everything.
-
+    def _record_listing(self, listing: Mapping[str, Version]) -> None:
         with transaction.atomic():
-            pending_names = [file.name for file in pending]
-            Sync.objects.filter(id=sync.id).update(pending_files=pending_names, listed_at=ClockTimestamp())
-            if not self._lease.owned.exists():
+            sync = lock_sync(self._record)
+            if sync is None or not self._lease.owned.exists():
                 raise ImportStoppedError
-            for name in lost_names:
-                reason = f"{name} was removed or overwritten on the server before it could be imported."
-                record_missed_run(sync, self._record.due_at, reason, file_name=name)
+            for lost in sync_files.record_listing(sync, listing, cast("datetime", self._record.started_at)):
+                reason = f"{lost} was removed from the server before it could be imported."
+                if lost.name is None:
+                    reason = f"The run of {format_utc(lost.due_at)} was late, and the server has removed files since."
+                record_missed_run(sync, lost.due_at, reason, lost)
 
-    def _choose_for_review(self, files: list[RemoteFile], pending: list[RemoteFile]) -> list[RemoteFile]:
-        """Return the pending files, or else the newest. An empty file of additions has no columns to map."""
-        if self._sync.mode == ImportMode.MERGE and any(file.size != 0 for file in files):
-            files = [file for file in files if file.size != 0]
-            pending = [file for file in pending if file.size != 0]
-        if pending:
-            return pending
-        return files[-1:]
-
-    def _find_last_name(self, pending: Sequence[RemoteFile]) -> str:
-        """Return where this series of runs ends. Files that came since it began wait, or it might never end."""
-        last_name = self._record.last_file_name
-        names = [file.name for file in pending]
-        if last_name not in names:
-            return names[-1]
-
-        # A file that was still being written has a later time now, which may have moved it behind the last one.
-        series = {last_name, *self._seen.list_unfinished_before(last_name)}
-        return next(name for name in reversed(names) if name in series)
-
-    def _find_harmless_outages(self, present: Mapping[str, str]) -> list[UUID]:
-        """Return the runs that could not reach the server, but have missed no data."""
-        outages = _find_outages(self._sync).only("sync_id", "created_at")
-        if self._sync.mode == ImportMode.FULL:
-            return [outage.id for outage in outages]
-        return [outage.id for outage in outages if self._seen.has_kept_files(outage.created_at, present)]
-
-    def _report_missed_file(self, present: Mapping[str, str], modified_at: datetime | None) -> None:
-        """Hold exports if the run is so late, as after downtime, that a file of additions may have come and gone."""
+    def _choose(self, empty_names: Collection[str] = ()) -> SyncFile:
+        """Return the file to import now. A run that a user reviews takes the newest one again if none is pending."""
         sync = self._sync
-        due_at = self._record.due_at
-        if sync.mode == ImportMode.FULL or not _is_regular_run(self._record):
-            return
-        if self._seen.is_too_late(due_at, modified_at) and not self._seen.has_kept_files(due_at, present):
-            reason = f"The run of {format_utc(due_at)} was late, and the server has replaced or removed a file since."
-            record_missed_run(sync, due_at, reason, file_name=_MISSED_FILE)
+        listed = sync.files.filter(is_listed=True)
+        newest = listed.last()
+        if newest is None:
+            raise NoNewFileError(f"No file in the folder matches “{sync.pattern}”. Check the pattern and the folder.")
+
+        candidates = sync_files.list_next(sync)
+        if self._record.needs_review:
+            candidates += listed.reverse()
+            if sync.mode == ImportMode.MERGE:  # An empty file has no columns to map.
+                candidates.sort(key=lambda file: file.name in empty_names)
+        if not candidates:
+            raise NoNewFileError(_REPEATED if sync.engine == HTTPS else f"The newest file is still {newest}.")
+        return candidates[0]
+
+    def _accept(self, chosen: SyncFile, digest: str, *, is_only_copy: bool = False) -> None:
+        """Record a complete download. Raise NoNewFileError if it only repeats the last version of its name."""
+        chosen.digest = digest
+        chosen.is_listed = not is_only_copy
+        is_repeat = not self._record.needs_review and sync_files.find_original(chosen) is not None
+        with transaction.atomic():
+            if is_only_copy and not is_repeat:  # A mailbox server removes a file once it has been read.
+                self._lease.save(size=store_upload(self._record.id, self._file))
+            chosen.save(update_fields=["digest", "is_listed"])
+        if is_repeat:
+            raise NoNewFileError(_REPEATED)
 
     def _save(self, blocks: Iterable[bytes]) -> str:
         """Write the blocks to the file, and return their SHA-256."""
@@ -264,15 +188,8 @@ class _Fetcher:
             raise ContactDataError("The file was not received within an hour. Ask for a compressed file.")
 
 
-def _note(record: ContactImport, lease: ImportLease, **values: Any) -> None:
-    """Save values on a running import, unless it has been cancelled or has lost its lease."""
-    if not lease.owned.update(**values):
-        raise ImportStoppedError
-    record.refresh_from_db(fields=list(values))
-
-
-def _list_times(files: Iterable[RemoteFile]) -> list[datetime]:
-    return [file.modified_at for file in files if file.modified_at]
+def _get_version(file: RemoteFile) -> Version:
+    return Version(f"{file.size} {file.modified_at}", file.modified_at)
 
 
 def _stream(folder: RemoteSession, name: str) -> Iterator[bytes]:
@@ -280,21 +197,6 @@ def _stream(folder: RemoteSession, name: str) -> Iterator[bytes]:
     for block in folder.stream(name):
         folder.set_deadline(MAX_STEP_SECONDS)
         yield block
-
-
-def _is_regular_run(record: ContactImport) -> bool:
-    """Return whether the schedule has started a run, and not a user or the run before it."""
-    same_time = ContactImport.objects.filter(sync=record.sync_id, due_at=record.due_at).exclude(id=record.id)
-    return record.is_scheduled and not same_time.exists()
-
-
-def _find_outages(sync: Sync) -> QuerySet[ContactImport]:
-    """Return the failed runs that saw no file."""
-    return sync.imports.filter(status=ImportStatus.FAILED, file_name="", is_dismissed=False)
-
-
-def _dismiss(ids: Sequence[UUID]) -> None:
-    ContactImport.objects.filter(id__in=ids).update(is_dismissed=True)
 
 
 def _wait_until_quiet(file: RemoteFile, check_stop: Callable[[], None]) -> None:
@@ -310,57 +212,57 @@ def _wait_until_quiet(file: RemoteFile, check_stop: Callable[[], None]) -> None:
 
 def finish_without_file(record: ContactImport, error: NoNewFileError, lease: ImportLease) -> None:
     """End a run that found nothing new. If a file is overdue, the run reports the sync as a stalled source."""
-    sync = cast("Sync", record.sync)
-    last = sync.imports.filter(status=ImportStatus.COMPLETED).order_by("-finished_at").first()
+    last = find_completed(record).order_by("-finished_at").first()
     if record.needs_review or last is None or last.finished_at is None:
         lease.owned.finish(ImportStatus.FAILED, detail=str(error))
         return
 
-    idle = sync.imports.filter(status=ImportStatus.UNCHANGED, finished_at__gt=last.finished_at)
-    is_overdue = timezone.now() - last.finished_at >= timedelta(hours=sync.stale_after_hours)
-    is_reported = idle.exclude(stalls_at=None).exists()
-    stalls_at = None
-    if is_overdue and not is_reported and not record.has_files_behind and _is_regular_run(record):
-        stalls_at = timezone.now()
-
     detail = f"No file has been imported since {format_utc(last.finished_at)}. {error}"
     with transaction.atomic():
-        lock_sync(record)
-        if not lease.owned.finish(ImportStatus.UNCHANGED, detail=detail, stalls_at=stalls_at):
+        sync = lock_sync(record)
+        if sync is None or not lease.owned.finish(ImportStatus.UNCHANGED, detail=detail):
             return
-        if stalls_at:
+        if record.file:
+            close_files(sync_files.find_repeated(record.file), FileState.SUPERSEDED)
+            _end_stall(sync)
+        elif _is_newly_overdue(record, sync):
             # The sync's history would report the same pause again.
-            sync.imports.filter(status=ImportStatus.COMPLETED).exclude(stalls_at=None).update(stalls_at=None)
-        if record.file_name:
-            _queue_next_file(record, sync)
-            sync.imports.filter(match_same_file(record), status=ImportStatus.FAILED).update(is_dismissed=True)
+            sync.imports.exclude(stalls_at=None).update(stalls_at=None)
+            sync.imports.filter(id=record.id).update(stalls_at=timezone.now())
+        queue_next_file(sync)
+        sync_files.end_outages(sync)
 
 
-def follow_up(record: ContactImport, sync: Sync, outages: Sequence[UUID]) -> None:
-    """In the transaction that completes a file, queue the next one, and end the problems that this one solves."""
-    _queue_next_file(record, sync)
-    _dismiss(outages)
-    earlier_tries = sync.imports.filter(file_name=record.file_name, file_version=record.file_version)
-    earlier_tries.filter(status=ImportStatus.FAILED).update(is_dismissed=True)
+def _is_newly_overdue(record: ContactImport, sync: Sync) -> bool:
+    """Return whether a scheduled run is the first to find that no file has come for a whole period of the schedule."""
+    is_continuation = (
+        sync.files.filter(due_at=record.due_at).exists() or sync.imports.filter(due_at=record.due_at).count() > 1
+    )
+    is_reported = sync.imports.filter(status=ImportStatus.UNCHANGED).exclude(stalls_at=None).exists()
+    last = sync.files.order_by("id").last()
+    if not record.is_scheduled or is_continuation or is_reported or last is None:
+        return False
+    # A user's run may have fetched this period's file early.
+    had_its_turn = sync.imports.filter(created_by=sync.actor, due_at__gte=last.due_at).exclude(id=record.id).exists()
+    return had_its_turn and timezone.now() - last.listed_at >= timedelta(hours=sync.stale_after_hours)
+
+
+def _end_stall(sync: Sync) -> None:
     sync.imports.filter(status=ImportStatus.UNCHANGED).exclude(stalls_at=None).update(stalls_at=None)
 
 
-def _queue_next_file(record: ContactImport, sync: Sync) -> None:
-    holding = sync.imports.filter(holds_exports=True)
-    # This file may end the hold of an earlier run, whose exports must then wait for the next file.
-    due_at = min([record.due_at, *holding.values_list("due_at", flat=True)])
-    if record.confirmed_by:
-        # The run has waited for a user, so what it saw on the server is out of date.
-        if record.has_files_behind or holding.exists():
-            continue_sync(sync, due_at)
-    elif record.has_files_behind:
-        continue_sync(sync, due_at, record.last_file_name)
-    elif _repeats_skipped_full_file(record, sync):
-        continue_sync(sync, due_at)  # It is skipped again, so an unread file before it has the newest data.
+def finish_file(file: SyncFile, sync: Sync) -> None:
+    """In the transaction that imports a file, end the problems that it solves, and queue the next one."""
+    sync.files.filter(id=file.id).update(state=FileState.IMPORTED)
+    close_files(sync_files.find_replaced(file), FileState.SUPERSEDED)
+    _end_stall(sync)
+    queue_next_file(sync)
+    sync_files.end_outages(sync)
 
 
-def _repeats_skipped_full_file(record: ContactImport, sync: Sync) -> bool:
-    if sync.mode != ImportMode.FULL or sync.engine == HTTPS:
-        return False
-    same_file = sync.imports.filter(file_name=record.file_name, request_digest=record.request_digest)
-    return not same_file.filter(status=ImportStatus.COMPLETED).exists()
+def pass_stuck_file(record: ContactImport) -> None:
+    """If a run's file has failed or needs a confirmation, go on with the files behind it."""
+    with transaction.atomic():
+        sync = lock_sync(record)
+        if sync and sync.files.filter(imports=record, state__in=(FileState.FAILED, FileState.WAITING)).exists():
+            queue_next_file(sync)

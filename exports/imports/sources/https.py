@@ -10,7 +10,6 @@ from typing import Final
 from urllib.parse import urljoin
 
 import h11
-from django.utils import timezone
 from django.utils.http import parse_http_date_safe
 from urllib3.util import make_headers
 
@@ -24,8 +23,6 @@ from exports.support.network import OutboundConnection
 MAX_REDIRECTS: Final = 5
 MAX_SILENCE_SECONDS: Final = 60
 BLOCK_BYTES: Final = 256 * 1024
-MIN_TIMESTAMP: Final = datetime(2001, 1, 1, tzinfo=UTC).timestamp()
-"""An earlier `Last-Modified`, such as 1970 or 1980, is a server's placeholder."""
 
 _REMEDIES: Final[dict[int, str]] = {
     HTTPStatus.UNAUTHORIZED: "Check the user name and the password or token.",
@@ -125,9 +122,9 @@ class Download:
 def _read_last_modified(response: h11.Response) -> datetime | None:
     header = dict(response.headers).get(b"last-modified", b"")
     timestamp = parse_http_date_safe(header.decode("latin-1"))
-    if timestamp is None or timestamp < MIN_TIMESTAMP:
+    if timestamp is None:
         return None
-    return min(datetime.fromtimestamp(timestamp, UTC), timezone.now())
+    return datetime.fromtimestamp(timestamp, UTC)
 
 
 def _get_origin(url: str) -> tuple[str | None, str, int]:

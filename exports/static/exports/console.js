@@ -168,6 +168,9 @@
 
     document.addEventListener("change", ({ target }) => {
         if (target.matches("[data-submit] select")) target.form.requestSubmit(target.form.querySelector("[data-refresh]"));
+        // An upload does not carry its file's modification time, which decides whether its data is the newest.
+        const modifiedAt = target.files?.length && target.form.elements.modified_at;
+        if (modifiedAt) modifiedAt.value = new Date(target.files[0].lastModified).toISOString();
         if (target.matches("[data-select-all]")) {
             for (const checkbox of document.getElementsByName(target.dataset.selectAll)) checkbox.checked = target.checked;
         }

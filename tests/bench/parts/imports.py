@@ -19,7 +19,7 @@ from django.test import override_settings
 from config import startup
 from config.processes import PROCESSES
 from exports.imports.lifecycle import cancel_import
-from exports.models import Contact, ContactImport, ExportJob, ImportStatus, Tenant
+from exports.models import Contact, ContactImport, ExportJob, ImportMode, ImportStatus, Tenant
 from tests.bench import deployment
 from tests.bench.bench import Bench
 from tests.bench.contacts import get_tenant, time_import, upload, vacuum
@@ -63,6 +63,7 @@ def run(bench: Bench) -> Iterator[Figure]:
         yield from _measure_first_import(bench, tenant, worker)
         yield from _measure_daily_job(bench, tenant, worker)
         yield from _measure_worst_night(bench, tenant, worker)
+        yield _measure_idle_merge(bench, tenant, worker)
         peak = worker.submit(get_peak_memory).result()
     detail = f"{small_peak:.0f} MiB after {small_count:,} rows"
     yield Figure("worker's peak memory", peak, "MiB", at_most=MAX_MEMORY_MIB, detail=detail)
@@ -153,6 +154,21 @@ def _measure_worst_night(bench: Bench, tenant: Tenant, worker: Executor) -> Iter
         vacuum(bench)
     yield _describe_costs("full import, one number changed in every row", costs)
     yield Figure("database growth on those nights", _get_database_mib(bench) - size_before, "MiB")
+
+
+def _measure_idle_merge(bench: Bench, tenant: Tenant, worker: Executor) -> Figure:
+    """Measure a merge that repeats every contact. All that it writes is its entry in the write log."""
+    last_day = bench.rounds % 2
+    file = get_crm_file(bench.directory, bench.sizes.contacts, last_day, score_increase=last_day)
+    costs = []
+    for _ in range(bench.rounds + 1):
+        upload(tenant, file)
+        ContactImport.objects.filter(status=ImportStatus.QUEUED).update(mode=ImportMode.MERGE)
+        costs.append(_run_import(bench, worker))
+        assert ContactImport.objects.latest("created_at").unchanged == bench.sizes.contacts
+        vacuum(bench)
+    # A merge hashes its rows differently from a full import, so the first one parses them all.
+    return _describe_costs("merge of every contact, nothing changed", costs[1:])
 
 
 def _run_import(bench: Bench, worker: Executor) -> Cost:

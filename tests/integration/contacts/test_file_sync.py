@@ -127,7 +127,7 @@ def test_full_sync_imports_the_newest_file_once_and_reports_a_missing_one(
 
 
 @pytest.mark.exhaustive
-def test_merge_sync_imports_every_file_in_order_and_stops_at_a_broken_one(
+def test_merge_sync_imports_every_file_in_order_and_passes_a_broken_one(
     manager: RoleClient, tenant: Tenant, partner: PartnerAccount
 ) -> None:
     put(partner, "crm-8.csv", notes(a="8"), hours_ago=9)
@@ -141,8 +141,8 @@ def test_merge_sync_imports_every_file_in_order_and_stops_at_a_broken_one(
     put(partner, "crm-12.csv", notes(c="12"), hours_ago=4)
     run_on_schedule()
     failed = run_on_schedule()
-    assert (failed.status, failed.file_name, holds_exports()) == ("Failed", "crm-11.csv", True)
-    assert read_values(tenant, "notes") == {"a": "10", "b": "9"}
+    assert (failed.status, str(failed.file), holds_exports()) == ("Failed", "crm-11.csv", True)
+    assert read_values(tenant, "notes") == {"a": "10", "b": "9", "c": "12"}
     assert "secret" not in failed.detail
 
     assert "skipped for good" in text_of(manager.get(f"/admin/imports/{failed.id}/"))
@@ -233,40 +233,6 @@ def test_unreachable_server_holds_exports_until_it_answers(manager: RoleClient, 
     assert (run_on_schedule().status, holds_exports()) == ("Unchanged", False)
 
 
-def run_during_outage() -> None:
-    location = Sync.objects.get().location
-    Sync.objects.update(location=location | {"host_keys": [UNUSED_HOST_KEY]})
-    assert run_on_schedule().status == "Failed"
-    Sync.objects.update(location=location)
-
-
-@pytest.mark.exhaustive
-@pytest.mark.parametrize(
-    ("is_kept", "written", "is_held"),
-    [
-        pytest.param(True, [], False, id="unchanged"),
-        pytest.param(True, ["crm-2.csv", "crm-3.csv"], False, id="dated"),
-        pytest.param(True, ["crm-1.csv"], True, id="overwritten"),
-        pytest.param(False, ["crm-3.csv"], True, id="only the newest is kept"),
-        pytest.param(False, [], True, id="emptied"),
-    ],
-)
-def test_outage_of_a_merge_ends_only_if_no_file_was_missed(
-    *, is_kept: bool, written: list[str], is_held: bool, manager: RoleClient, partner: PartnerAccount
-) -> None:
-    first = put(partner, "crm-1.csv", notes(a="1"), hours_ago=9)
-    preview_and_confirm(manager, set_up(manager, "sftp", mode="merge", **describe_folder(partner)))
-    run_during_outage()
-    if not is_kept:
-        first.unlink()
-    for name in written:
-        put(partner, name, notes(b=name), hours_ago=5)
-
-    for _ in range(2 if is_held else 1):
-        assert run_on_schedule().status != "Failed"
-        assert holds_exports() == is_held
-
-
 @pytest.mark.exhaustive
 @pytest.mark.parametrize(("hours_ago", "is_held"), [(None, False), (5, True)])
 def test_broken_download_is_made_up_for_only_by_the_same_file(
@@ -290,21 +256,6 @@ def test_broken_download_is_made_up_for_only_by_the_same_file(
         put(partner, "crm-1.csv", notes(c="3"), hours_ago=hours_ago)
 
     assert (run_on_schedule().status, holds_exports()) == ("Completed", is_held)
-
-
-@pytest.mark.exhaustive
-def test_next_days_objections_do_not_make_up_for_a_failed_fetch(owner: RoleClient, site: FileServer) -> None:
-    site.publish("/optouts.csv", sunday := "email\nann@example.org\n")
-    confirm(owner, set_up(owner, "https", into="objections", url=f"{site.url}/optouts.csv"))
-
-    for text, expected in ((sunday, ("Unchanged", False)), ("email\ncy@example.org\n", ("Completed", True))):
-        site.responses.clear()
-        failed = run_on_schedule()
-        site.publish("/optouts.csv", text)
-        assert (run_on_schedule().status, holds_exports()) == expected
-
-    assert (run_on_schedule().status, holds_exports()) == ("Unchanged", True)
-    assert "may have missed a file" in text_of(owner.get(f"/admin/imports/{failed.id}/"))
 
 
 @pytest.mark.exhaustive
@@ -340,7 +291,7 @@ def test_query_of_an_address_is_stored_like_a_credential(manager: RoleClient, si
     assert submit_form(manager, page, name="Nightly").url == "/admin/imports/"
     submit_form(manager, page, password="t0ken")
     run_imports()
-    assert ContactImport.objects.latest("created_at").file_version
+    assert ContactImport.objects.latest("created_at").file
     assert b"Bearer t0ken" in site.received
 
     site.received.clear()
@@ -438,12 +389,14 @@ def test_register_is_fetched_over_https_with_the_confirmed_mapping(
 
 
 @pytest.mark.exhaustive
-def test_web_server_that_returns_an_older_file_is_questioned(manager: RoleClient, site: FileServer) -> None:
+def test_web_server_that_returns_an_older_file_undoes_nothing(
+    manager: RoleClient, tenant: Tenant, site: FileServer
+) -> None:
     site.publish("/all.csv", notes(a="Tuesday"), last_modified="Tue, 24 Dec 2024 02:00:00 GMT")
     preview_and_confirm(manager, set_up(manager, "https", url=f"{site.url}/all.csv"))
 
     site.publish("/all.csv", notes(a="Monday"), last_modified="Mon, 23 Dec 2024 02:00:00 GMT")
-    assert "older than that of the previous import" in run_on_schedule().detail
+    assert (run_on_schedule().status, read_values(tenant, "notes")) == ("Unchanged", {"a": "Tuesday"})
 
     site.publish("/all.csv", notes(a="unknown"), last_modified="Tue, 01 Jan 1980 00:00:01 GMT")
     assert (run_on_schedule().status, holds_exports()) == ("Completed", False)

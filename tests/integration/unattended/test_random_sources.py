@@ -1,38 +1,30 @@
-"""Random histories of a careless sender, in which the processes and a user take their steps in any order.
+"""Random weeks around New Year, in which the processes and a user take their steps in any order.
 
-Nobody may be sent whose opt-out was at the source when its sync was due, unless the user skipped that very file.
+A sender uploads files at night, a second source merges changes by day, and single consents are withdrawn over REST.
+The partner must get exactly those who have not opted out. The only excuse is a broken file that the user has skipped.
+Without a broken file or a lasting outage, nobody may be asked or warned.
 """
 
 import random
-from dataclasses import replace
 from datetime import timedelta
-from itertools import product, takewhile
-from pathlib import Path
-from typing import NamedTuple
-from uuid import UUID
+from itertools import product
 
 import pytest
 from django.utils import timezone
 
-from config.dev.stack import Stack
-from exports.models import ContactImport, ExportJob, Sync
+from exports.choices import HoldCause
+from exports.models import ContactImport, ExportJob, Hold, Sync
 from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
 from tests.support.scale import SCALE, SEED
-from tests.support.sources import CONTENTS, ERROR_PAGE, NAMINGS, PEOPLE, Office, Upload, open_office
-from tests.support.worker import LocalWorker
+from tests.support.sources import CONTENTS, ERROR_PAGE, NAMINGS, PEOPLE, SYNC_HOUR, MakeOffice, Office, Upload, at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
-EVENTS = ("usual", "late", "repeated", "bad", "corrected", "empty", "half-written", "outage", "downtime")
-MAX_ROUNDS = 200
-
-
-class Sighting(NamedTuple):
-    """The server's files when a run failed or began to wait, and all files that were due for that run."""
-
-    files: dict[str, Upload]
-    due: set[Upload]
+HARMLESS = ("usual", "quiet", "late", "repeated", "half-written", "short outage", "downtime")
+FAULTS = ("broken", "broken", "lasting outage")
+DAYS = 6
+MAX_ROUNDS = 100
 
 
 class History:
@@ -41,145 +33,165 @@ class History:
         self.source = office.source
         self.random = random.Random(seed)  # noqa: S311 - sample data
         self.story = [f"EXPORT_TEST_SEED={SEED}"]
-        self.day = 0
         self.job: ExportJob | None = None
+        self.next_objectors = PEOPLE[1:]
+        self.opted_out = {PEOPLE[0]}  # in truth
+        self.told = {PEOPLE[0]}  # over REST, or in an intact file on the server
+        self.in_broken_files: dict[str, set[str]] = {}  # until the user skips the file
+        self.opt_outs: dict[Upload, set[str]] = {}
         self.postponed: list[Upload] = []
-        self.due_now: set[Upload] = set()
-        self.owed = set(self.source.files.values())
-        self.skipped: set[Upload] = set()
-        self.skipped_texts: set[str] = set()
-        self.unread: set[Upload] = set()
-        self.sightings: dict[UUID, Sighting] = {}
+        self.is_healthy = True
 
-    def run(self, days: int) -> None:
-        events = self.random.sample(EVENTS, len(EVENTS)) + self.random.choices(EVENTS, k=days)
-        for event in events[:days]:
+    def run(self, events: tuple[str, ...]) -> None:
+        for event in self.random.sample(events, DAYS - 1):
             self.live(event, is_attended=self.random.random() < 0.5)
         self.live("usual", is_attended=True)
         assert self.job is None, self.tell("The export is still held.")
+        assert find_violations() == []
 
     def live(self, event: str, *, is_attended: bool) -> None:
-        self.day += 1
-        self.story.append(f"Day {self.day}: {event}")
-        self.office.begin_day()
+        office = self.office
+        office.begin_day(hour=2)
+        self.story.append(f"Day {office.day}: {event}")
+        self.is_healthy &= event in HARMLESS
         self.write_files(event)
-        self.due_now |= set(self.source.files.values())
-        self.unread |= self.due_now - self.owed
-        self.owed |= self.due_now
         if event == "downtime":
             return
 
-        self.job = self.job or self.office.create_export()
-        self.work(is_attended=is_attended)
+        office.clock.set(at(office.day, 4))
+        if event != "quiet":
+            self.withdraw_over_rest()
+        office.clock.set(at(office.day, SYNC_HOUR + 0.001))
+        self.job = self.job or office.create_export()
+        self.work(event, is_attended=is_attended)
         self.source.recover()
-        self.due_now = set()
+
+        if self.is_healthy:
+            safety_holds = Hold.objects.filter(cause=HoldCause.GUARD).count()
+            alarms = (office.list_problems(), safety_holds, office.list_alarms(), self.job)
+            assert alarms == ([], 0, [], None), self.tell(f"A false alarm: {alarms}")
+
+    def opt_out(self) -> str:
+        person = self.next_objectors.pop(0)
+        self.opted_out.add(person)
+        return person
+
+    def withdraw_over_rest(self) -> None:
+        """Withdraw a consent that tonight's file, written two hours ago, still has."""
+        if self.random.random() < 0.3:
+            return
+        person = self.opt_out()
+        self.told.add(person)
+        if self.random.random() < 0.5:
+            self.story.append(f"  PUT withdraws {person}")
+            self.office.put_contact(person, consent="False")
+        else:
+            self.story.append(f"  the second source withdraws {person}")
+            self.office.post_merge(f"external_id,consent\n{person},False\n")
+            self.office.import_one()
+
+    def make_files(self, *, is_quiet: bool) -> list[Upload]:
+        """Return tonight's files, which tell the truth as of now."""
+        source = self.source
+        name = source.name_file(self.office.day)
+        news = [] if is_quiet else [self.opt_out()]
+        if source.content == "full":
+            return [self.make_file(name, PEOPLE)]
+        if not source.keeps_files:
+            return [self.make_file(name, sorted(self.opted_out))]
+        if is_quiet:
+            return [self.make_file(name, [])]
+        # The second part has people who still consent, so it could undo their opt-outs. Someone may opt out at 04:00,
+        # and a name with only a date does not protect that if the file is late.
+        parts = [
+            self.make_file(name, news),
+            self.make_file(name.replace(".csv", "_part2.csv"), self.next_objectors[1:3]),
+        ]
+        return self.random.sample(parts, len(parts))
+
+    def make_file(self, name: str, people: list[str]) -> Upload:
+        opt_outs = self.opted_out.intersection(people)
+        lines = ["external_id", *sorted(opt_outs)]
+        if self.source.content in {"full", "changes"}:
+            lines = ["external_id,consent", *(f"{person},{person not in opt_outs}" for person in people)]
+        upload = Upload(name, "".join(f"{line}\r\n" for line in lines))
+        self.opt_outs[upload] = opt_outs
+        return upload
 
     def write_files(self, event: str) -> None:
         source = self.source
-        earlier = self.random.choice(list(source.files.values()))
-        match event:
-            case "bad":
-                source.put(self.day, ERROR_PAGE)
-            case "empty":
-                source.put(self.day, "")
-            case "half-written":
-                source.start_writing(self.day)
-            case "usual" | "outage" | "downtime":
-                source.put(self.day)
-            case "repeated":
-                source.upload(earlier)
-            case "corrected":
-                source.upload(replace(earlier, text=f"{earlier.text}\n"))
-        if event == "outage":
+        uploads = self.make_files(is_quiet=event == "quiet")
+        overdue, self.postponed = self.postponed, []
+        has_dates = source.naming in {"dated", "month name"}
+        if event == "late" and has_dates and len(uploads) > 1:
+            self.postponed.append(uploads.pop())
+        elif event == "broken":
+            intended = uploads.pop()
+            source.upload(Upload(intended.name, f"{ERROR_PAGE}<!-- {timezone.now()} -->\n"))
+            self.in_broken_files.setdefault(intended.name, set()).update(self.opt_outs[intended])
+            can_repair = has_dates or (source.keeps_files and source.content != "full")
+            if can_repair and self.random.random() < 0.5:
+                self.postponed.append(intended)
+        elif event == "half-written":
+            source.growing = uploads[0]
+        elif event == "repeated" and source.keeps_files:
+            overdue.insert(0, self.random.choice([file for file in source.files.values() if "html" not in file.text]))
+        elif "outage" in event:
             source.go_down()
-        if self.postponed and self.random.random() < 0.5:
-            upload = self.postponed.pop(0)
-            self.story.append(f"  {upload.name} comes late, or is repaired")
-            source.upload(upload)
-        if event in {"late", "bad"} and source.keeps_files:
-            self.postponed.append(source.make(self.day))
 
-    def work(self, *, is_attended: bool) -> None:
+        for upload in uploads + overdue:
+            self.story.append(f"  {upload.name} is uploaded")
+            source.upload(upload)
+            self.told |= self.opt_outs.get(upload, set())
+
+    def work(self, event: str, *, is_attended: bool) -> None:
         office = self.office
-        steps = [office.start_due_sync, self.import_one, office.review_holds, self.send, self.wait_for_retry]
+        steps = [office.start_due_sync, office.import_one, self.send, lambda: self.wait_for_retry(event)]
         if is_attended:
-            steps.append(self.skip_problem)
+            steps.append(self.skip_broken_file)
         for _ in range(MAX_ROUNDS):
             for step in self.random.sample(steps, len(steps)):
                 step()
             is_due = Sync.objects.filter(next_run_at__lte=timezone.now()).exists()
             is_queued = ContactImport.objects.filter(status="Queued").exists()
-            if not (is_due or is_queued or (is_attended and office.list_problems())):
+            if not (is_due or is_queued or (is_attended and self.list_broken())):
                 break
         else:
             pytest.fail(self.tell("The sync never comes to rest."))
-        office.review_holds()
         self.send()
 
-    def import_one(self) -> None:
-        completed = ContactImport.objects.filter(status="Completed")
-        count = completed.count()
-        self.office.import_one()
-        if completed.count() > count:
-            self.unread = set()
-        for problem in self.office.list_problems():
-            self.sightings.setdefault(problem.id, Sighting(dict(self.source.files), self.due_now))
-
-    def wait_for_retry(self) -> None:
-        if ContactImport.objects.filter(status="Queued", queued_at__gt=timezone.now()).exists():
-            self.office.pass_time(timedelta(minutes=11))
-            if self.random.random() < 0.5:
-                self.story.append("  the source recovers")
-                self.source.recover()
-
-    def skip_problem(self) -> None:
-        if not (problems := self.office.list_problems()):
+    def wait_for_retry(self, event: str) -> None:
+        if not ContactImport.objects.filter(status="Queued", queued_at__gt=timezone.now()).exists():
             return
-        problem = self.random.choice(problems)
-        self.story.append(f"  the user skips {problem.name}: {problem.detail}")
-        self.office.skip(problem)
-
-        self.note_skipped(problem)
-        if self.source.content == "full" and problem.file_version:
-            self.note_superseded(self.find_upload(problem))
-
-    def find_upload(self, problem: ContactImport) -> Upload:
-        name = problem.file_name if self.source.keeps_files else "crm.csv"
-        return self.sightings[problem.id].files[name]
-
-    def note_superseded(self, skipped: Upload) -> None:
-        """Count the older full files that waited and gave way to a skipped one: the user's decision covers them."""
-        self.skipped_texts.add(skipped.text)
-        runs = ContactImport.objects.order_by("-finished_at")
-        for run in takewhile(lambda run: run.status != "Completed", runs):
-            if run.detail.startswith("Superseded") and self.find_upload(run).day <= skipped.day:
-                self.note_skipped(run)
-
-    def note_skipped(self, problem: ContactImport) -> None:
-        sighting = self.sightings[problem.id]
-        present = set(self.source.files.values())
-        if not problem.file_version:
-            self.skipped |= sighting.due - present  # The page says that these files may have been missed.
-        elif self.source.keeps_files:
-            file = self.find_upload(problem)
-            self.skipped.add(file)
-            # The file may have been corrected while it waited, without a change to its opt-outs.
-            self.skipped |= {owed for owed in self.owed if (owed.name, owed.opt_outs) == (file.name, file.opt_outs)}
-        elif self.source.content == "full":
-            self.skipped |= sighting.due  # The skipped file had taken the place of the others.
+        if event == "lasting outage":
+            self.office.pass_time(timedelta(minutes=11))
         else:
-            self.skipped |= set(sighting.files.values())
+            written_at = self.office.clock.now()
+            self.office.clock.set(at(self.office.day, 2.1))  # A change during the upload would not be protected.
+            self.source.recover()
+            self.office.clock.set(written_at + timedelta(minutes=2))
+
+    def list_broken(self) -> list[ContactImport]:
+        """Return the failed imports of error pages. The user skips nothing else."""
+        return [problem for problem in self.office.list_problems() if "web page" in problem.detail]
+
+    def skip_broken_file(self) -> None:
+        if broken := self.list_broken():
+            problem = self.random.choice(broken)
+            self.story.append(f"  the user skips {problem.name}")
+            self.office.skip(problem)
+            self.in_broken_files.pop(problem.name.partition(": ")[2] or "crm.csv", None)
 
     def send(self) -> None:
-        if self.job is None or (sent := self.office.send(self.job)) is None:
+        if self.job is None:
+            return
+        self.office.review_holds()
+        if (sent := self.office.send(self.job)) is None:
             return
         self.job = None
-        only_file = self.source.files.get("crm.csv")
-        if only_file and only_file.text in self.skipped_texts:
-            self.skipped |= self.unread  # They were overwritten by the very content that the user has skipped.
-        for upload in self.owed - self.skipped:
-            assert upload.opt_outs.isdisjoint(sent), self.tell(f"An opt-out of day {upload.day} was sent.")
-        assert set(PEOPLE[self.day + 1 :]) <= set(sent), self.tell("Someone without an opt-out is missing.")
+        objectors = self.told.union(*self.in_broken_files.values()).intersection(sent)
+        assert not objectors, self.tell(f"Objectors were sent: {objectors}")
+        assert set(PEOPLE) - self.opted_out <= set(sent), self.tell("Someone without an opt-out is missing.")
 
     def tell(self, problem: str) -> str:
         runs = [f"{run.name}: {run.status}. {run.detail}" for run in ContactImport.objects.order_by("created_at")]
@@ -187,22 +199,21 @@ class History:
 
 
 @pytest.mark.exhaustive
+@pytest.mark.parametrize("events", [HARMLESS, HARMLESS + FAULTS], ids=["healthy", "faulty"])
 @pytest.mark.parametrize(
     ("content", "naming"),
-    [("changes", "dated"), ("objections", "overwritten"), ("full", "numbered"), ("list", "https")],
+    [("changes", "month name"), ("objections", "overwritten"), ("full", "short date"), ("list", "https")],
 )
-def test_opt_out_is_never_sent_in_a_short_history(
-    content: str, naming: str, stack: Stack, local_worker: LocalWorker, tmp_path: Path
+def test_week_sends_no_objector_and_raises_no_false_alarm(
+    content: str, naming: str, events: tuple[str, ...], make_office: MakeOffice
 ) -> None:
-    with open_office(content, naming, stack, local_worker, tmp_path) as office:
-        History(office, f"{SEED} {content} {naming}").run(days=len(EVENTS))
+    History(make_office(content, naming), f"{SEED} {content} {naming}").run(events)
 
 
 @pytest.mark.soak
+@pytest.mark.parametrize("events", [HARMLESS, HARMLESS + FAULTS], ids=["healthy", "faulty"])
 @pytest.mark.parametrize(("content", "naming", "number"), list(product(CONTENTS, NAMINGS, range(SCALE))))
-def test_opt_out_is_never_sent_in_a_long_history(
-    *, content: str, naming: str, number: int, stack: Stack, local_worker: LocalWorker, tmp_path: Path
+def test_week_of_each_kind_of_feed_sends_no_objector_and_raises_no_false_alarm(
+    content: str, naming: str, number: int, events: tuple[str, ...], make_office: MakeOffice
 ) -> None:
-    with open_office(content, naming, stack, local_worker, tmp_path) as office:
-        History(office, f"{SEED} {content} {naming} {number}").run(days=18)
-    assert find_violations() == []
+    History(make_office(content, naming), f"{SEED} {content} {naming} {number}").run(events)

@@ -155,15 +155,14 @@ def test_waiting_confirms_no_deletions(tenant: Tenant) -> None:
     assert Contact.objects.count() == 475
 
 
-def test_import_states_the_time_of_its_data_and_older_data_waits(tenant: Tenant) -> None:
+def test_import_states_the_time_of_its_data_and_older_data_changes_nothing(tenant: Tenant) -> None:
     post(tenant, range(5), "--as-of=2025-03-02T03:00:00+01:00")
     post(tenant, range(5), "--as-of=2025-03-02T02:00:00Z")
     assert str(ContactStore.objects.get().imported_at) == "2025-03-02 02:00:00+00:00"
 
-    with pytest.raises(CommandError, match="Nothing was changed"):
-        post(tenant, range(6), "--as-of=2025-03-01T02:00:00Z")
+    post(tenant, range(6), "--as-of=2025-03-01T02:00:00Z")
 
-    assert "older than that of the previous import" in ContactImport.objects.get(status="Waiting").detail
+    assert (Contact.objects.count(), str(ContactStore.objects.get().imported_at)) == (5, "2025-03-02 02:00:00+00:00")
 
 
 def test_time_that_is_ambiguous_or_in_the_future_is_rejected(tenant: Tenant) -> None:

@@ -1,17 +1,12 @@
 """The real processes and PostgreSQL, with default settings, under a clock that a test sets forward with libfaketime."""
 
-import platform
-import tempfile
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import UTC, datetime
-from functools import partial
 from pathlib import Path
-from unittest.mock import patch
 
 from django.conf import settings
-from django.db import connections
 from django.db.models import Exists, OuterRef
 
 from config.dev.stack import Stack
@@ -21,7 +16,7 @@ from exports.models import BackgroundJob, ContactImport, ExportJob, FeedEvent, H
 from exports.models.base import ClockTimestamp
 from exports.notifications.sending import MESSAGES
 from exports.states import UNFINISHED, Status
-from tests.support.dependencies import skip_or_fail
+from tests.support.clock import Clock, control_clock, restart_database
 from tests.support.services import Services
 from tests.support.waiting import wait_until
 
@@ -31,18 +26,10 @@ SETTLE_SECONDS = 120
 class Installation:
     """Beat sleeps in real time, so this class sends its messages instead."""
 
-    def __init__(self, stack: Stack, spool: Path, clock: Path, mail_url: str) -> None:
-        libraries = sorted(Path("/usr/lib").glob(f"{platform.machine()}-*/faketime/libfaketimeMT.so.1"))
-        if not libraries:
-            skip_or_fail("faketime is not installed")
+    def __init__(self, stack: Stack, spool: Path, clock: Clock, mail_url: str) -> None:
         self._stack, self._spool, self._clock = stack, spool, clock
-        self._faketime = {"LD_PRELOAD": str(libraries[0]), "FAKETIME_TIMESTAMP_FILE": str(clock)}
-        self._faketime["FAKETIME_FORCE_MONOTONIC_FIX"] = "0"  # It distorts the timed waits of threads.
-        self._faketime |= dict.fromkeys(
-            ("FAKETIME_NO_CACHE", "FAKETIME_DONT_FAKE_MONOTONIC", "FAKETIME_DISABLE_SHM"), "1"
-        )
         self.address = f"127.0.0.1:{find_free_port()}"
-        self._variables = self._faketime | {
+        self._variables = clock.variables | {
             "PYTHONPATH": str(Path(__file__).parents[1] / "machines/clock"),
             "MAIL_URL": mail_url,
         }
@@ -51,10 +38,7 @@ class Installation:
 
     def set_clock(self, now: datetime) -> None:
         self.now = now
-        draft = self._clock.with_suffix(".new")
-        draft.write_text(f"{now.timestamp() - time.time():+.3f}\n")
-        draft.chmod(0o644)
-        draft.replace(self._clock)
+        self._clock.set(now)
 
     def start(self) -> None:
         names = ("worker", "maintenance", "dispatcher", "partners", "bulk", "imports", "web")
@@ -64,12 +48,8 @@ class Installation:
         self._services.stop()
         self._services = Services(self._stack.broker.url(), self._spool)
 
-    def restart_database(self, *, is_simulated: bool = True) -> None:
-        connections.close_all()
-        self._stack.postgres.stop()
-        start = partial(self._stack.processes.start, environment=self._faketime if is_simulated else {})
-        with patch.object(self._stack.processes, "start", start):
-            self._stack.postgres.start()
+    def restart_database(self) -> None:
+        restart_database(self._stack, self._clock.variables)
 
     def manage(self, role: str, *arguments: str) -> None:
         status, output = self._services.manage(role, *arguments, **self._variables)
@@ -120,12 +100,9 @@ def _find_busy() -> tuple[str, ...]:
 
 @contextmanager
 def simulate_time(stack: Stack, spool: Path, mail_url: str) -> Iterator[Installation]:
-    with tempfile.TemporaryDirectory() as directory:
-        Path(directory).chmod(0o755)  # PostgreSQL may run as another user.
-        installation = Installation(stack, spool, Path(directory, "clock"), mail_url)
+    with control_clock(stack) as clock:
+        installation = Installation(stack, spool, clock, mail_url)
         try:
-            installation.restart_database()
             yield installation
         finally:
             installation.kill()
-            installation.restart_database(is_simulated=False)

@@ -1,0 +1,212 @@
+"""Decides which file a sync imports next, and when a failed or lost file stops holding exports.
+
+Each listed version of a file has a `SyncFile`. A run lists the folder, imports one pending file, and queues another run
+if more are pending. Exports wait for those runs.
+
+A file that fails, waits or is lost has an import that holds exports. The hold ends when a user skips the file, or when
+a file that replaces it is imported; see `find_replaced()`. Lock the sync before you change its files.
+"""
+
+import re
+from collections.abc import Mapping
+from datetime import datetime, timedelta
+from typing import Final, NamedTuple
+
+from django.db.models import Q, QuerySet
+
+from exports.imports.file_times import FileTime, get_file_time, is_dated
+from exports.models import FileState, ImportMode, ImportStatus, Sync, SyncFile, TimeSource
+from exports.models.imports import HTTPS, OPEN_FILE_STATES
+
+MAX_DELAY: Final = timedelta(minutes=30)
+"""How late a run may reach its server before that counts as an outage. This leaves room for its retries."""
+
+
+class Version(NamedTuple):
+    """A file as its server shows it. `tag` differs from that of any other file of the same name."""
+
+    tag: str
+    modified_at: datetime | None
+
+
+def record_listing(sync: Sync, listing: Mapping[str, Version], now: datetime) -> list[SyncFile]:
+    """Bring a sync's files up to date with the versions on its server, given by name. Return the newly lost ones."""
+    due_at = _find_unserved_time(sync, now)
+    lost = []
+    if due_at and _may_have_missed_files(sync, listing, due_at, now):
+        times = {"data_time": now, "time_source": TimeSource.FETCH, "listed_at": now, "due_at": due_at}
+        lost.append(sync.files.create(name=None, state=FileState.LOST, is_listed=False, **times))
+
+    _add_versions(sync, listing, due_at or now, now)
+    if due_at:  # Each due run tries the failed files again, but the runs that continue it do not.
+        asking = sync.imports.filter(status=ImportStatus.WAITING, holds_exports=True)
+        retried = sync.files.filter(state__in=OPEN_FILE_STATES, is_listed=True).exclude(imports__in=asking)
+        retried.update(state=FileState.PENDING)
+    if sync.mode == ImportMode.FULL and (last := find_last_imported(sync)):
+        sync.files.filter(state=FileState.PENDING, data_time__lt=last.data_time).update(state=FileState.SUPERSEDED)
+    lost += _close_vanished(sync)
+
+    sync.listed_at = now
+    sync.save(update_fields=["listed_at"])
+    return lost
+
+
+def list_next(sync: Sync) -> list[SyncFile]:
+    """Return the files to import, in that order: all pending ones, oldest first, but of full files only the newest."""
+    files = list(sync.files.filter(state__in=OPEN_FILE_STATES, is_listed=True))
+    if sync.mode == ImportMode.FULL:
+        files = files[-1:]
+    return [file for file in files if file.state == FileState.PENDING]
+
+
+def find_last_imported(sync: Sync) -> SyncFile | None:
+    return sync.files.filter(state=FileState.IMPORTED).last()
+
+
+def find_replaced(file: SyncFile) -> QuerySet[SyncFile]:
+    """Return the files that are no longer needed once `file` is imported, including itself."""
+    sync = file.sync
+    # An empty running list is what a broken job writes, and repeats nothing.
+    if sync.mode == ImportMode.FULL or (sync.is_running_list and file.imports.all().with_rows().exists()):
+        return sync.files.filter(Q(data_time__lt=file.data_time) | Q(data_time=file.data_time, id__lte=file.id))
+    return _find_repaired(file)
+
+
+def _find_repaired(file: SyncFile) -> QuerySet[SyncFile]:
+    """Return a downloaded file and its earlier versions, except those that may have had other days' data."""
+    versions = file.sync.files.filter(name=file.name, id__lte=file.id)
+    if _is_reused(file.sync, str(file.name), before=file.listed_at):
+        return versions.filter(digest=file.digest)
+    return versions
+
+
+def find_original(file: SyncFile) -> SyncFile | None:
+    """Return the last imported or skipped version of a downloaded file, if the file only repeats it."""
+    sync = file.sync
+    earlier = sync.files.filter(name=file.name, id__lt=file.id, state__in=(FileState.IMPORTED, FileState.SKIPPED))
+    original = earlier.exclude(digest="").order_by("id").last()
+    if original is None or original.digest != file.digest:
+        return None
+    if original.state == FileState.IMPORTED and _confirms_quiet_day(file, original):
+        return None
+    return original
+
+
+def find_repeated(file: SyncFile) -> QuerySet[SyncFile]:
+    """Return the files that are no longer needed because `file` repeats its original, including itself."""
+    original = find_original(file)
+    if original and original.state == FileState.IMPORTED:
+        return _find_repaired(file)
+    return file.sync.files.filter(id=file.id)
+
+
+def _confirms_quiet_day(file: SyncFile, original: SyncFile) -> bool:
+    """Return whether an equal file shows that the data is still current, rather than being an old one sent again."""
+    sync = file.sync
+    if sync.mode == ImportMode.MERGE:
+        return not original.imports.all().with_rows().exists()
+    if sync.engine == HTTPS or is_dated(str(file.name)):
+        return False
+    last = find_last_imported(sync)
+    has_other_news = sync.files.filter(state__in=OPEN_FILE_STATES).exclude(name=file.name).exists()
+    return last is not None and last.digest == file.digest and not has_other_news
+
+
+def end_outages(sync: Sync) -> None:
+    """End the holds of the runs that did not reach the server, once all that came meanwhile has been dealt with."""
+    unread = sync.files.filter(state__in=OPEN_FILE_STATES).exclude(imports__holds_exports=True)
+    if sync.listed_at and not unread.exists():
+        outages = sync.imports.filter(status=ImportStatus.FAILED, file=None, is_dismissed=False)
+        outages.filter(created_at__lte=sync.listed_at).update(is_dismissed=True)
+
+
+def _find_unserved_time(sync: Sync, now: datetime) -> datetime | None:
+    """Return when the first run since the last listing was due, if any was."""
+    if sync.listed_at is None:
+        return min(sync.imports.values_list("due_at", flat=True), default=None)
+    times = list(sync.imports.filter(due_at__gt=sync.listed_at).values_list("due_at", flat=True))
+    if sync.next_run_at and sync.listed_at < sync.next_run_at <= now:  # Its run has not been queued yet.
+        times.append(sync.next_run_at)
+    return min(times, default=None)
+
+
+def _may_have_missed_files(sync: Sync, listing: Mapping[str, Version], due_at: datetime, now: datetime) -> bool:
+    """Return whether a file of new changes may have come and gone during an outage that began at `due_at`."""
+    if sync.repeats_earlier_files or now <= due_at + MAX_DELAY:
+        return False
+    last = find_last_imported(sync)
+    if last is None or not last.is_listed:
+        return False
+    # Senders remove their oldest files first, so one that is left from before the outage vouches for the later ones.
+    for name, version in listing.items():
+        if (name, version.tag) == (last.name, last.version) or (version.modified_at or now) <= due_at:
+            return False
+    return True
+
+
+def _add_versions(sync: Sync, listing: Mapping[str, Version], due_at: datetime, now: datetime) -> None:
+    """Add a pending row for each new version, and note which of the known ones are still on the server."""
+    last_versions = sync.files.filter(name__in=listing).order_by("name", "-id").distinct("name")
+    known = {file.name: file for file in last_versions}
+    listed_ids = []
+    new_files = []
+    # The order of the IDs decides between files with equal times.
+    for name in sorted(listing, key=lambda name: (listing[name].modified_at or now, _pad_numbers(name))):
+        version = listing[name]
+        previous = known.get(name)
+        if previous and previous.version == version.tag:
+            listed_ids.append(previous.id)
+            continue
+
+        file = SyncFile(sync=sync, name=name, version=version.tag, listed_at=now, due_at=due_at)
+        file_time = get_file_time(sync, name, version.modified_at, now)
+        if previous and previous.state in OPEN_FILE_STATES:
+            file.due_at = previous.due_at
+        if previous and _keeps_time(sync, previous, now):
+            file_time = min(file_time, FileTime(previous.data_time, TimeSource.EARLIER_VERSION))
+        file.data_time, file.time_source = file_time
+        new_files.append(file)
+
+    sync.files.filter(is_listed=True).exclude(id__in=listed_ids).update(is_listed=False)
+    sync.files.filter(is_listed=False, id__in=listed_ids).update(is_listed=True)
+    SyncFile.objects.bulk_create(new_files)
+
+
+def _keeps_time(sync: Sync, previous: SyncFile, now: datetime) -> bool:
+    """Return whether the next version of a file is a repair, whose changes are no newer than before."""
+    if sync.repeats_earlier_files or _is_reused(sync, str(previous.name), before=now):
+        return False
+    is_first_upload = previous.state == FileState.PENDING and previous.time_source != TimeSource.EARLIER_VERSION
+    return not is_first_upload and previous.state != FileState.IMPORTED
+
+
+def _is_reused(sync: Sync, name: str, *, before: datetime) -> bool:
+    """Return whether a sender has put different days' data under one name, such as `monday.csv`."""
+    if is_dated(name):
+        return False
+    return sync.files.filter(name=name, state=FileState.IMPORTED, listed_at__lt=before).exists()
+
+
+def _close_vanished(sync: Sync) -> list[SyncFile]:
+    """Give a final state to each pending file that has left the server unread. Return those that are lost."""
+    with_copy = sync.imports.filter(finished_at=None, size__isnull=False)
+    lost = []
+    for file in sync.files.filter(state=FileState.PENDING, is_listed=False).exclude(imports__in=with_copy):
+        is_successor = Q(name=file.name)
+        if sync.repeats_earlier_files:
+            is_successor |= Q(data_time__gte=file.data_time)
+
+        if sync.files.filter(is_successor, is_listed=True).exists():
+            file.state = FileState.SUPERSEDED
+        elif sync.matches_pattern(str(file.name)):
+            file.state = FileState.LOST
+            lost.append(file)
+        else:  # A user has changed the pattern to leave it out.
+            file.state = FileState.SKIPPED
+        file.save(update_fields=["state"])
+    return lost
+
+
+def _pad_numbers(name: str) -> str:
+    """Return a name in a form that sorts `9` before `10`."""
+    return re.sub(r"\d+", lambda number: number[0].zfill(20), name.lower())

@@ -1,0 +1,51 @@
+-- Otherwise, the pending checks of foreign keys would keep the old columns from being dropped.
+SET CONSTRAINTS ALL IMMEDIATE;
+
+-- No earlier write is in the log. An import that was questioned must also be questioned when it is fetched again.
+UPDATE contact_stores s
+SET logged_since = (
+    SELECT max(least(coalesce(i.as_of, i.created_at), i.finished_at)
+               + CASE WHEN i.status = 'Completed' THEN interval '0' ELSE interval '1 microsecond' END)
+    FROM contact_imports i
+    WHERE i.tenant_id = s.tenant_id AND i.target = 'contacts' AND i.source <> 'field'
+      AND (i.status = 'Completed' OR (i.holds_exports AND i.file_version <> '' AND i.risks <> '[]')));
+
+UPDATE database_syncs s
+SET listed_at = (SELECT max(i.started_at) FROM contact_imports i WHERE i.sync_id = s.id AND i.file_version <> '')
+WHERE s.listed_at IS NULL;
+
+-- A failed run that no later one has made up for may have missed a file. Release 1.2 calls an unknown file '/'.
+UPDATE contact_imports i SET file_name = '/'
+WHERE i.status = 'Failed' AND i.holds_exports AND i.file_name = '' AND i.mode = 'merge'
+  AND EXISTS (SELECT FROM contact_imports later
+              WHERE later.sync_id = i.sync_id AND later.created_at > i.created_at
+                AND (later.file_version <> '' OR later.status = 'Unchanged'));
+
+-- Each version that a run has chosen. One that was only cancelled gets its row from the next listing.
+INSERT INTO sync_files (sync_id, name, version, digest, state, data_time, time_source, listed_at, is_listed, due_at)
+SELECT sync_id, nullif(file_name, '/'), file_version, max(request_digest),
+       CASE WHEN bool_or(status = 'Completed') THEN 'imported'
+            WHEN bool_or(status = 'Unchanged') THEN 'superseded'
+            WHEN bool_or(status = 'Waiting') THEN 'waiting'
+            WHEN bool_or(finished_at IS NULL) THEN 'pending'
+            WHEN bool_and(is_dismissed) OR bool_or(status = 'Canceled') THEN 'skipped'
+            WHEN file_version = '' THEN 'lost'
+            ELSE 'failed' END,
+       min(coalesce(as_of, created_at)), 'upgrade', min(created_at), false, min(due_at)
+FROM contact_imports
+WHERE sync_id IS NOT NULL AND file_name <> '' AND (status <> 'Canceled' OR is_dismissed)
+GROUP BY sync_id, file_name, file_version
+ORDER BY max(created_at);
+
+UPDATE contact_imports i SET file_id = f.id
+FROM sync_files f
+WHERE (f.sync_id, coalesce(f.name, '/'), f.version) = (i.sync_id, i.file_name, i.file_version);
+
+-- Of the files that no run has reached, only the names are known. The next listing replaces them, or finds them lost.
+INSERT INTO sync_files (sync_id, name, version, digest, state, data_time, time_source, listed_at, is_listed, due_at)
+SELECT s.id, pending.name, '', '', 'pending', s.listed_at, 'fetch', s.listed_at, false, s.listed_at
+FROM database_syncs s, jsonb_array_elements_text(s.pending_files) pending (name)
+WHERE NOT EXISTS (SELECT FROM sync_files f WHERE (f.sync_id, f.name) = (s.id, pending.name));
+
+UPDATE sync_files SET is_listed = true
+WHERE id IN (SELECT max(id) FROM sync_files WHERE name IS NOT NULL GROUP BY sync_id, name) AND state <> 'lost';

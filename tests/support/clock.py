@@ -1,0 +1,62 @@
+"""A clock that a test sets forward, for PostgreSQL and for child processes. It uses libfaketime."""
+
+import platform
+import tempfile
+import time
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from datetime import UTC, datetime, timedelta
+from functools import partial
+from pathlib import Path
+from unittest.mock import patch
+
+from django.db import connections
+
+from config.dev.stack import Stack
+from tests.support.dependencies import skip_or_fail
+
+
+class Clock:
+    """It keeps running between two settings. A process follows it if it is started with `variables`."""
+
+    def __init__(self, file: Path) -> None:
+        libraries = sorted(Path("/usr/lib").glob(f"{platform.machine()}-*/faketime/libfaketimeMT.so.1"))
+        if not libraries:
+            skip_or_fail("faketime is not installed")
+        self._file = file
+        self.variables = {
+            "LD_PRELOAD": str(libraries[0]),
+            "FAKETIME_TIMESTAMP_FILE": str(file),
+            "FAKETIME_FORCE_MONOTONIC_FIX": "0",  # It distorts the timed waits of threads.
+            **dict.fromkeys(("FAKETIME_NO_CACHE", "FAKETIME_DONT_FAKE_MONOTONIC", "FAKETIME_DISABLE_SHM"), "1"),
+        }
+        self.set(datetime.now(UTC))
+
+    def now(self) -> datetime:
+        return datetime.now(UTC) + timedelta(seconds=self._offset)
+
+    def set(self, now: datetime) -> None:
+        self._offset = round(now.timestamp() - time.time(), 3)
+        draft = self._file.with_suffix(".new")
+        draft.write_text(f"{self._offset:+.3f}\n")
+        draft.chmod(0o644)
+        draft.replace(self._file)
+
+
+def restart_database(stack: Stack, variables: Mapping[str, str]) -> None:
+    connections.close_all()
+    stack.postgres.stop()
+    with patch.object(stack.processes, "start", partial(stack.processes.start, environment=variables)):
+        stack.postgres.start()
+
+
+@contextmanager
+def control_clock(stack: Stack) -> Iterator[Clock]:
+    with tempfile.TemporaryDirectory() as directory:
+        Path(directory).chmod(0o755)  # PostgreSQL may run as another user.
+        clock = Clock(Path(directory, "clock"))
+        try:
+            restart_database(stack, clock.variables)
+            yield clock
+        finally:
+            restart_database(stack, {})
