@@ -16,6 +16,8 @@ from redis import Redis, RedisError, Sentinel
 from redis.backoff import NoBackoff
 from redis.retry import Retry
 
+from exports.support.redis_failover import PrimaryConnection, PrimarySSLConnection
+
 logger = logging.getLogger(__name__)
 
 TIMEOUT_SECONDS = 0.5
@@ -31,7 +33,8 @@ def _get_client(url: str, master_name: str) -> Redis:
         "retry": Retry(NoBackoff(), 0),
     }
     if not url.startswith("sentinel://"):
-        return Redis.from_url(url, **options)
+        connection_class = PrimarySSLConnection if url.startswith("rediss://") else PrimaryConnection
+        return Redis.from_url(url, connection_class=connection_class, **options)
     nodes = [url_to_parts(node) for node in url.split(";")]
     addresses = [(node.hostname, node.port or SENTINEL_PORT) for node in nodes]
     sentinel = Sentinel(addresses, sentinel_kwargs=options, **options)  # type: ignore[no-untyped-call]

@@ -26,6 +26,7 @@ from exports.compat.celery_connections import PERSISTENT_CONNECTION_SETTINGS
 from exports.compat.kombu_redis import get_redis_client
 from exports.conf import QUEUES, QUEUES_BY_ROLE, get_settings
 from exports.support.periodic import BackgroundTask
+from exports.support.redis_failover import read_queue_length
 
 MAX_QUEUE_LENGTH = 100
 """The queue length at which Celery beat stops sending periodic tasks.
@@ -54,11 +55,13 @@ app = Celery("contact-exports")
 
 def configure() -> dict[str, Any]:
     export_settings = get_settings()
+    has_sentinel = settings.CELERY_BROKER_URL.startswith("sentinel://")
     return {
         # The `celery` command overrides `broker_url` with the raw BROKER_URL variable, which lacks the options that
         # verify the server's certificate. These two settings take precedence over it.
         "broker_read_url": settings.CELERY_BROKER_URL,
         "broker_write_url": settings.CELERY_BROKER_URL,
+        "broker_transport": None if has_sentinel else "exports.support.redis_failover:PrimaryTransport",
         "broker_connection_retry_on_startup": True,
         "broker_connection_max_retries": None,  # with the default of 100, a worker exits after an hour
         "broker_connection_timeout": export_settings.broker_timeout_seconds,
@@ -141,7 +144,7 @@ class BoundedScheduler(Scheduler):
         The task is skipped if the broker is unavailable, or if its queue already has MAX_QUEUE_LENGTH messages.
         """
         try:
-            if get_redis_client(producer.channel).llen(entry.options["queue"]) < MAX_QUEUE_LENGTH:
+            if read_queue_length(get_redis_client(producer.channel), entry.options["queue"]) < MAX_QUEUE_LENGTH:
                 return super().apply_async(entry, producer=producer, advance=advance, **options)
         except (RedisError, SchedulingError) as error:  # omit the traceback; beat retries at the next interval
             logger.warning("periodic_task_not_sent", extra={"task": entry.task, "error": type(error).__name__})

@@ -137,10 +137,13 @@ def _read_mark() -> Mark | None:
 
 def _write_mark(installation_id: UUID, checked_at: datetime) -> None:
     mark = Mark(installation_id=installation_id, checked_at=checked_at)
+    client = get_redis_client(_get_channel())
     try:
-        get_redis_client(_get_channel()).set(MARK_KEY, mark.model_dump_json())
+        client.set(MARK_KEY, mark.model_dump_json())
     except _REDIS_ERRORS as error:
         logger.warning("high_water_mark_not_written", extra={"error": type(error).__name__})
+        # After a failover, an idle connection would read the old server's mark, perhaps days later.
+        client.connection_pool.disconnect(inuse_connections=False)
 
 
 @cache
