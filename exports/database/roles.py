@@ -101,7 +101,15 @@ _ROLE_DEFAULTS: dict[Role, dict[str, str]] = {
         "client_connection_check_interval": "1s",
     },
 }
-DEFAULTS = {role: own | {"default_transaction_isolation": ISOLATION_LEVEL} for role, own in _ROLE_DEFAULTS.items()}
+_SHARED_DEFAULTS = {
+    "default_transaction_isolation": ISOLATION_LEVEL,
+    # Free the connections of a machine that has vanished after a minute, instead of the kernel's two hours.
+    # tcp_user_timeout is not set, because it would also end a session whose client pauses while it reads a result.
+    "tcp_keepalives_idle": "30",
+    "tcp_keepalives_interval": "10",
+    "tcp_keepalives_count": "3",
+}
+DEFAULTS = {role: own | _SHARED_DEFAULTS for role, own in _ROLE_DEFAULTS.items()}
 """The default PostgreSQL session settings of each database role.
 
 Operators can override all but the isolation level with `ALTER ROLE … IN DATABASE`.

@@ -141,6 +141,8 @@ def test_each_database_role_has_default_session_timeouts(provisioned: Connection
         assert settings.keys() == (roles.DEFAULTS[role] | roles.FIXED_SETTINGS).keys()
         assert settings.keys() >= TIMEOUTS
         assert all(int(settings[name][0]) > 0 and settings[name][1] == "ms" for name in TIMEOUTS)
+        idle, interval, count = (int(settings[f"tcp_keepalives_{name}"][0]) for name in ("idle", "interval", "count"))
+        assert idle + interval * count == 60
 
 
 WRONG = {
