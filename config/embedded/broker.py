@@ -1,10 +1,15 @@
 """The embedded broker: a Valkey or Redis server."""
 
-from functools import cached_property
+import re
+import shutil
+import sys
+from functools import cached_property, partial
+from pathlib import Path
 
-from config.embedded.builds import BROKER, Build, Origin, Source, choose_build, read_origin, save_origin
+from config.embedded.builds import BROKER, Build, choose_build
 from config.embedded.directory import LOOPBACK, StackDirectory
-from config.embedded.processes import write_private
+from config.embedded.processes import DevstackError, write_private
+from exports.database.rewinds import MARK_KEY
 
 # With noeviction, a full server rejects new messages instead of dropping stored ones.
 # Without the preamble, the data is a list of commands, which both Valkey and Redis can read.
@@ -18,6 +23,8 @@ appendfsync everysec
 aof-use-rdb-preamble no
 maxmemory-policy noeviction
 """
+# The mark's key and its value, a complete JSON object, as they appear in that list of commands.
+_STORED_MARK = re.compile(re.escape(MARK_KEY) + r'\r\n\$\d+\r\n(\{[\w":,.+-]+\})\r\n')
 
 
 class Broker:
@@ -28,26 +35,55 @@ class Broker:
 
     @cached_property
     def build(self) -> Build:
-        """The server's programs, installed if necessary. Existing data keeps the source that made it."""
-        if not self._root.exists():
-            return choose_build(BROKER)
-        origin = read_origin(self._directory.path, BROKER)
-        if origin is None:
-            origin = Origin(Source.WHEELS)  # Releases 1.0 and 1.1 had no other source.
-        return choose_build(BROKER, origin)
+        """The server's programs, installed if necessary. They need not be the ones that wrote the data."""
+        return choose_build(BROKER)
 
     def start(self) -> None:
-        save_origin(self._directory.path, BROKER, self.build)
+        """Start the server, without its messages if it cannot load them. The sweeper sends them again (I5)."""
         self._root.mkdir(mode=0o700, exist_ok=True)
         password = self._directory.get_password("broker")
         configuration = self._root / "valkey.conf"
         write_private(configuration, _CONFIGURATION.format(host=LOOPBACK, password=password))
-        self.port = self._directory.start_server(
+        program = self.build.program
+        start_server = partial(
+            self._directory.start_server,
             "broker",
-            lambda port: [self.build.program, configuration, "--port", str(port)],
+            lambda port: [program, configuration, "--port", str(port)],
             ready="Ready to accept connections",
             cwd=self._root,
         )
+        try:
+            self.port = start_server()
+        except DevstackError:
+            self._discard_all_but_mark()
+            self.port = start_server()
+            sys.stderr.write("The broker could not load its data, and has started empty. No export is lost.\n")
+
+    def _discard_all_but_mark(self) -> None:
+        """Replace the data with one command that sets the high-water mark.
+
+        An external database has no other mark. It must be there before any process can connect, because a check
+        that finds no mark accepts the database as it is.
+        """
+        command = ""
+        if mark := self._find_last_mark():
+            command = f"*3\r\n$3\r\nSET\r\n${len(MARK_KEY)}\r\n{MARK_KEY}\r\n${len(mark)}\r\n{mark}\r\n"
+        # A server that has no appendonlydir creates one from this file.
+        write_private(self._root / "appendonly.aof", command)
+        shutil.rmtree(self._root / "appendonlydir", ignore_errors=True)
+
+    def _find_last_mark(self) -> str | None:
+        files = sorted(self._root.rglob("appendonly*.aof"), key=_get_load_order)
+        for file in reversed(files):
+            if marks := _STORED_MARK.findall(file.read_bytes().decode("ascii", errors="replace")):
+                return str(marks[-1])
+        return None
 
     def url(self) -> str:
         return f"redis://:{self._directory.get_password('broker')}@{LOOPBACK}:{self.port}/0"
+
+
+def _get_load_order(file: Path) -> int:
+    """Return 0 for a base file, and N for appendonly.aof.N.incr.aof, which holds later commands."""
+    incremental = re.search(r"(\d+)\.incr\.aof$", file.name)
+    return int(incremental[1]) if incremental else 0

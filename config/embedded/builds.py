@@ -135,7 +135,9 @@ def choose_build(requirement: Requirement, origin: Origin | None = None) -> Buil
         if choice is None:
             raise DevstackError(
                 f"This directory needs {requirement} from {_SOURCE_NAMES[origin.source]}, which is not available. "
-                f"Its data is unchanged. Install that again, or name another source in {SOURCE_VARIABLE}. {_GUIDE}"
+                "Its data is unchanged. Copy the directory first, as a backup. Then install that version again, "
+                f"or set {SOURCE_VARIABLE} to its bin directory, or install micromamba and set "
+                f"{SOURCE_VARIABLE}=conda. Another major version cannot read the data. {_GUIDE}"
             )
 
     if choice is not None:
@@ -182,7 +184,7 @@ def _read_origins(directory: Path) -> dict[str, dict[str, str]]:
     except FileNotFoundError:
         return {}
     except ValueError:
-        advice = "Repair it. If you delete it, the servers may change to the wheels from PyPI."
+        advice = "Repair it. If you delete it, PostgreSQL may change to the wheel from PyPI."
         raise DevstackError(f"{file} is damaged. {advice} {_GUIDE}") from None
 
 

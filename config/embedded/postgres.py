@@ -205,13 +205,14 @@ class Postgres:
 
 
 def _remove_stale_pid_file(data: Path) -> None:
-    """Delete postmaster.pid if the PID in it now belongs to a program other than PostgreSQL.
+    """Delete a postmaster.pid that would keep PostgreSQL from starting although no server is running.
 
-    This can happen after a container restart. PostgreSQL would then refuse to start, because it checks only
-    whether some process has that PID.
+    After a power failure, the file may hold no PID. After a container restart, its PID may belong to another
+    program, and PostgreSQL checks only whether some process has it.
     """
     file = data / "postmaster.pid"
     with contextlib.suppress(FileNotFoundError, psutil.NoSuchProcess):
-        pid = int(file.read_text().split()[0])
-        if "postgres" not in psutil.Process(pid).name():
+        first_line, _, _ = file.read_bytes().partition(b"\n")
+        pid = first_line.removeprefix(b"-")  # It is negative in single-user mode.
+        if not pid.isdigit() or "postgres" not in psutil.Process(int(pid)).name():
             file.unlink()
