@@ -29,4 +29,5 @@ class FeedViewSet(ClientViewSet):
         """
         number_events()
         events = self.scope.narrow(FeedEvent.objects.filter(number__gt=self.query["after"]))
-        return Response({"results": [as_json(event) for event in events.order_by("number")[:PAGE_SIZE]]})
+        page = list(events.order_by("number")[:PAGE_SIZE])
+        return Response({"results": as_json(page)})

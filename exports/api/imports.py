@@ -10,7 +10,6 @@ from typing import IO, Any, ClassVar, Final
 from django.db import IntegrityError
 from django.db.models import QuerySet
 from django.utils.http import parse_header_parameters
-from drf_spectacular.types import OpenApiTypes
 from drf_spectacular.utils import OpenApiParameter, extend_schema, extend_schema_view
 from rest_framework import exceptions, serializers
 from rest_framework.request import Request
@@ -35,13 +34,15 @@ from exports.models import ClientScope, ContactImport, ImportMode, ImportSource,
 from exports.queries.exports import as_uuid
 
 JSON_LINES_TYPES: Final = ("application/x-ndjson", "application/jsonl")
-MEDIA_TYPES: Final = (
+DETECTED_TYPES: Final = (
+    "application/octet-stream",
     "text/csv",
     "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
     "application/zip",
     "application/gzip",
-    *JSON_LINES_TYPES,
 )
+"""The media types of a body whose format is recognized by its content."""
+MEDIA_TYPES: Final = (*DETECTED_TYPES, *JSON_LINES_TYPES)
 CONTENT_CODINGS: Final = ("identity", "gzip", "x-gzip")
 LAYOUT_OPTIONS: Final = ("sheet", "encoding", "delimiter", "header_line", "decimal_separator")
 
@@ -192,7 +193,13 @@ DECISION_RESPONSES: Final = {
     200: ImportSerializer,
     409: schema.response("`NotChanged`: the import's status or preview is different now."),
 }
-FILE_BODY: Final = dict.fromkeys(MEDIA_TYPES, OpenApiTypes.BINARY)
+_FILE_SCHEMA: Final = {
+    "type": "string",
+    "format": "binary",
+    "description": f"CSV or XLSX, which may be compressed. Send JSON Lines as `{JSON_LINES_TYPES[0]}`.",
+}
+# A generated client sends every file as the first type that has "json" in its name, or else as the first type.
+FILE_BODY: Final = dict.fromkeys(DETECTED_TYPES, _FILE_SCHEMA)
 
 
 class FileViewSet(ClientViewSet):
@@ -288,7 +295,10 @@ class ImportViewSet(FileViewSet):
 
     @schema.operation("create_import", CREATE_RESPONSES, ImportQuery, schema.LOCATION, request=FILE_BODY)
     def create(self, _request: Request) -> Response:
-        """Queue an import of the request body, which is CSV, XLSX or JSON Lines, and may be compressed."""
+        """Queue an import of the request body, which is CSV, XLSX or JSON Lines, and may be compressed.
+
+        Send JSON Lines as `application/x-ndjson`. The other formats are recognized by their content.
+        """
         return self.submit(tenant=self.tenant)
 
     @schema.operation("confirm_import", DECISION_RESPONSES, IMPORT_ID, request=ImportConfirmation)

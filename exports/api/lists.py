@@ -3,7 +3,7 @@
 from typing import Any, ClassVar, Final
 from uuid import UUID
 
-from drf_spectacular.utils import OpenApiParameter, extend_schema_field
+from drf_spectacular.utils import OpenApiParameter, extend_schema_field, extend_schema_serializer
 from rest_framework import exceptions, serializers
 from rest_framework.request import Request
 from rest_framework.response import Response
@@ -56,6 +56,7 @@ class ListContractSerializer(serializers.Serializer[Any]):
     version = serializers.IntegerField()
 
 
+@extend_schema_serializer(component_name="IdentifierList")  # `List` would shadow a type in generated clients.
 class ListSerializer(serializers.ModelSerializer[IdentifierList]):
     """A named set of identifiers of one kind. `version` is 0 until its first import, and increases when it changes."""
 

@@ -1,11 +1,11 @@
 """Request and response serializers. Their docstrings are published in the API reference."""
 
-import re
 from collections.abc import Iterable
 from datetime import datetime
 from enum import StrEnum
 from typing import Any, ClassVar
 
+from django.db.models import BigIntegerField
 from django.utils.dateparse import parse_datetime
 from drf_spectacular.utils import OpenApiExample, extend_schema_field, extend_schema_serializer
 from rest_framework import serializers
@@ -29,6 +29,7 @@ MAX_REASON_LENGTH = 2_000
 MAX_LINE_LENGTH = 255
 EXPORT_ID = "7d3e3d0e-6a64-4c1e-9d59-3a9a3f0b5a11"
 DESTINATION_ID = "5b0c9f0e-0d0a-4f0c-8a56-1f6f1c1de5a2"
+_REPLACEMENT_HELP = "The export that now replaces this one. If all replacements have ended unsent, the newest of them."
 
 
 def _one_of(values: type[StrEnum]) -> dict[str, Any]:
@@ -224,6 +225,7 @@ class ExportSerializer(serializers.ModelSerializer[ExportJob]):
         allow_null=True, help_text="When processing ended. Reconciling or correcting the outcome does not change it."
     )
     not_before = serializers.DateTimeField(allow_null=True, help_text="The start time that was requested.")
+    replacement_id = serializers.UUIDField(allow_null=True, help_text=_REPLACEMENT_HELP)
     name = serializers.CharField(allow_blank=True)
     selection = SelectionSerializer(allow_null=True)
     column_values = serializers.DictField(child=serializers.CharField())
@@ -398,27 +400,22 @@ class CancellationRequestSerializer(serializers.ModelSerializer[CancellationRequ
         ]
 
 
-class DigitsField(serializers.IntegerField):
-    """An integer field that accepts only digits.
-
-    DRF's `IntegerField` also accepts `1.0` and `1_0`, which the OpenAPI schema does not allow.
-    """
-
-    def to_internal_value(self, data: float | str) -> int:
-        if not re.fullmatch("[0-9]+", str(data)):
-            self.fail("invalid")
-        return int(super().to_internal_value(data))
-
-
 class FeedQuery(StrictSerializer):
     """The query parameters that specify where to start reading the event feed."""
 
-    after = DigitsField(
-        default=0,
-        min_value=0,
-        max_value=2**63 - 1,
+    # A string, like the `id` that a client passes back.
+    after = serializers.RegexField(
+        r"^[0-9]{1,19}\Z",
+        default="0",
+        trim_whitespace=False,
+        error_messages={"invalid": "Pass the `id` of an event."},
         help_text="The ID of the last event that you received. Omit it to start with the oldest event.",
     )
+
+    def validate_after(self, digits: str) -> int:
+        if int(digits) > BigIntegerField.MAX_BIGINT:
+            self.fields["after"].fail("invalid")
+        return int(digits)
 
 
 class FeedDataSerializer(serializers.Serializer[Any]):
@@ -427,6 +424,8 @@ class FeedDataSerializer(serializers.Serializer[Any]):
     tenant_id = serializers.UUIDField()
     destination_id = serializers.UUIDField(allow_null=True)
     job_id = serializers.UUIDField(allow_null=True)
+    replaces_job_id = serializers.UUIDField(allow_null=True, help_text="The original, if the export is a replacement.")
+    replacement_id = serializers.UUIDField(allow_null=True, help_text=_REPLACEMENT_HELP)
     detail = serializers.CharField(allow_null=True)
 
 
@@ -434,7 +433,8 @@ class FeedEventSerializer(serializers.Serializer[Any]):
     """An event, in the format used by both the feed and webhooks."""
 
     id = serializers.CharField(help_text="Equals the `webhook-id` header. Use it to detect duplicates.")
-    type = serializers.ChoiceField(choices=[kind.value for kind in FeedKind])
+    # With an enum, a generated client would reject the whole page once a type is added.
+    type = serializers.CharField(help_text=f"Ignore types that you do not know. So far: {', '.join(FeedKind)}.")
     timestamp = serializers.DateTimeField()
     data = FeedDataSerializer()  # type: ignore[assignment] # the metaclass removes declared fields
 

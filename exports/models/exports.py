@@ -78,6 +78,7 @@ class ExportJob(StatementOwned):
     counts: dict[str, Any] | None
     contact_count: int | None
     ended_at: datetime | None
+    replacement_id: UUID | None
 
     objects: ClassVar[ExportJobManager[Self]] = ExportJobManager()
 

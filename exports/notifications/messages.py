@@ -14,6 +14,7 @@ from exports.conf import get_settings
 from exports.feed_kinds import EXPORT_LIST_PAGE, PAGES, FeedKind
 from exports.models import Channel, ExportJob, FeedEvent
 from exports.queries.evidence_text import failure_detail
+from exports.queries.replacement_links import ReplacementLinks, find_replacement_links
 from exports.support.printable import make_printable
 
 MAX_SUMMARIES = 20
@@ -84,14 +85,19 @@ def as_text(summaries: Sequence[Summary]) -> str:
     return "\n\n".join(f"{summary.headline}\n{summary.explanation}\n{summary.url}" for summary in summaries)
 
 
-def as_json(event: FeedEvent) -> dict[str, Any]:
-    """Return an event's payload in the Standard Webhooks format.
+def as_json(events: Sequence[FeedEvent]) -> list[dict[str, Any]]:
+    """Return each event's payload in the Standard Webhooks format.
 
     Both webhooks and the API's event feed use this payload.
     """
-    data = {name: getattr(event, name) for name in ("tenant_id", "destination_id", "job_id", "detail")}
-    timestamp = event.recorded_at.isoformat()
-    return {"id": str(event.number), "type": event.kind, "timestamp": timestamp, "data": data}
+    links = find_replacement_links([event.job_id for event in events if event.job_id])
+    payloads = []
+    for event in events:
+        data = {name: getattr(event, name) for name in ("tenant_id", "destination_id", "job_id", "detail")}
+        data |= links.get(event.job_id, ReplacementLinks())._asdict()
+        timestamp = event.recorded_at.isoformat()
+        payloads.append({"id": str(event.number), "type": event.kind, "timestamp": timestamp, "data": data})
+    return payloads
 
 
 def as_chat(channel: Channel, summaries: Sequence[Summary]) -> dict[str, Any]:

@@ -153,7 +153,7 @@ def _send(subscription: Subscription, events: Sequence[FeedEvent]) -> None:
     """Send one message. Raise NotificationError, SecretError or OSError on failure."""
     channel = Channel(subscription.channel)
     if channel is Channel.WEBHOOK:
-        body = json.dumps(as_json(events[0]), default=str).encode()
+        body = json.dumps(as_json(events)[0], default=str).encode()
         post(subscription.url, body, sign(subscription, str(events[0].number), body))
         return
     destinations = Destination.objects.filter(id__in={event.destination_id for event in events})

@@ -9,10 +9,11 @@ from rest_framework import serializers
 
 from exports.files.counts import BuildCounts, StepKind, WaterfallLine
 from exports.models import ExportJob, Selection
+from exports.queries.replacement_links import REPLACEMENT_ID
 from exports.sql import execute
 from exports.states import TERMINAL
 
-_SUMMARIES: Final = """
+_SUMMARIES: Final = f"""
     SELECT j.id, r.not_before, r.selection_id, r.name, r.column_values::json,
            (SELECT f.rows FROM authorized_files f WHERE f.attempt_id = j.attempt_id),
            (SELECT f.counts::json FROM authorized_files f WHERE f.attempt_id = j.attempt_id),
@@ -23,7 +24,8 @@ _SUMMARIES: Final = """
                                  WHERE x.job_id = j.id AND x.version = j.version)
            ELSE (SELECT max(e.recorded_at) FILTER (WHERE e.kind NOT IN ('DeliveryEvidence', 'Reconciled', 'Corrected'))
                  FROM export_attempt_events e WHERE e.job_id = j.id)
-           END
+           END,
+           ({REPLACEMENT_ID})
     FROM export_jobs j LEFT JOIN creation_requests r ON r.job_id = j.id
     WHERE j.id = ANY (%(ids)s::uuid[])"""
 
@@ -37,6 +39,7 @@ class _Summary(NamedTuple):
     contact_count: int | None
     counts: dict[str, Any] | None
     last_transition_at: datetime | None
+    replacement_id: UUID | None
 
 
 def attach_summaries(jobs: Sequence[ExportJob]) -> None:
@@ -53,6 +56,7 @@ def attach_summaries(jobs: Sequence[ExportJob]) -> None:
         job.name = summary.name or ""
         job.column_values = summary.column_values or {}
         job.selection = selections.get(summary.selection_id)
+        job.replacement_id = summary.replacement_id
         # The export may have advanced since its row was read. Stay consistent with that row.
         job.contact_count = summary.contact_count if job.delivery_authorized_at else None
         job.counts = summary.counts if job.delivery_authorized_at else None

@@ -17,6 +17,8 @@ from exports.models import ClientToken, ExportAttemptEvent, ExportJob, Hold
 from exports.states import Claim, FailureReason
 from tests.support import transitions
 from tests.support.console.query_plans import capture_queries, find_full_scans
+from tests.support.constants import ALIASES
+from tests.support.decisions import correct_to_delivered
 from tests.support.factories import (
     ApiTestClient,
     ApiTestClientFactory,
@@ -355,3 +357,16 @@ def test_reading_exports_requires_view_scope(tenant: Tenant, destination: Destin
     api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=("create",))
 
     assert api_client.get().status_code == api_client.get(f"{job.id}/").status_code == 403
+
+
+@pytest.mark.django_db(transaction=True, databases=ALIASES)
+def test_export_links_to_the_replacement_that_counts(approved_destination: Destination) -> None:
+    crm = ApiTestClientFactory.create(tenants=[approved_destination.tenant])
+    original = ExportFactory.create(destination=approved_destination, failed=True)
+    first = ExportFactory.create(original=original, reconciled_to_failed=True)
+    second = ExportFactory.create(original=original, canceled=True)
+    assert crm.get(f"{original.id}/").json()["replacement_id"] == str(second.id)
+
+    correct_to_delivered(first)
+
+    assert crm.get(f"{original.id}/").json()["replacement_id"] == str(first.id)

@@ -153,7 +153,7 @@ def test_event_feed_uses_the_standard_webhooks_format(tenant: Tenant, destinatio
         "id": str(recorded.number),
         "type": "export.Failed",
         "timestamp": recorded.recorded_at.isoformat(),
-        "data": {**data, "detail": "BuildFailed"},
+        "data": {**data, "detail": "BuildFailed", "replaces_job_id": None, "replacement_id": None},
     }
     assert read(ApiTestClientFactory.create(tenants=[TenantFactory.create()])) == []
     assert RoleClient().get(FEED).status_code == 401

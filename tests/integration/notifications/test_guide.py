@@ -35,19 +35,22 @@ def run(script: str, **variables: str) -> str:
     return done.stdout
 
 
-def test_python_example_verifies_webhook_signatures(
+def test_python_example_verifies_signatures_and_follows_a_replacement(
     tenant: Tenant, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     guide: dict[str, Any] = {}
     exec(get_example("guides/receive-events.md", "def read_webhook"), guide)  # noqa: S102 - the guide's own example
     sent: list[Any] = []
     monkeypatch.setattr(sending, "post", lambda _url, body, headers: sent.append((headers, body)))
+    original = ExportFactory.create(destination=destination, failed=True)
+    send_all()
     secret = run_as("api", issue_secret, SubscriptionFactory.create(tenant=tenant, url="https://crm.example.org/"))
-    job = cancel(ExportFactory.create(destination=destination)).job_id
+    ExportFactory.create(original=original, completed=True)
     send_all()
 
     ((headers, body),) = sent
-    assert guide["read_webhook"](secret, headers, body)["data"]["job_id"] == str(job)
+    event = guide["read_webhook"](secret, headers, body)
+    assert guide["find_delivered_export"](event) == str(original.id)
     with pytest.raises(WebhookVerificationError):
         guide["read_webhook"](SECRET, headers, body)
 
