@@ -117,8 +117,12 @@ lint: .venv/.has-test
 lock: .venv/.has-test
 	@sh requirements/lock.sh $(ARGS)
 
+# Deleting a data directory stops its servers and spares a real installation, which takes the application's code.
 clean:
-	@if [ -d "$$DEMO_DIR" ]; then exec $(PYTHON) -m config.embedded.directory "$$DEMO_DIR"; fi
-	@if [ -d bench-data ]; then exec $(PYTHON) -m config.embedded.directory bench-data; fi
+	@set -e; for directory in "$$DEMO_DIR" bench-data; do \
+		[ -d "$$directory" ] || continue; \
+		$(PYTHON) -c "import config.embedded.directory" 2>/dev/null || sh requirements/install.sh base demo; \
+		$(PYTHON) -m config.embedded.directory "$$directory"; \
+	done
 	@rm -rf .venv .mypy_cache .ruff_cache .pytest_cache .import_linter_cache .hypothesis test-artifacts bench-results site
 	@find config exports reconciliation tests -name __pycache__ -prune -exec rm -rf {} +

@@ -64,7 +64,7 @@ def make_uv_environment(pip_options: dict[str, str]) -> dict[str, str] | None:
     """Return an environment in which uv downloads as pip would, or None if an option has no translation."""
     environment = {name: value for name, value in os.environ.items() if not name.startswith("UV_")}
     # Like pip, look for a version in every index. The hashes rule out another package of the same name.
-    environment["UV_INDEX_STRATEGY"] = "unsafe-first-match"
+    environment["UV_INDEX_STRATEGY"] = "unsafe-best-match"
     # uv always verifies the pins' hashes. If it required hashes, it would reject constraints that have none.
     if "constraint" not in pip_options:
         environment["UV_REQUIRE_HASHES"] = "true"

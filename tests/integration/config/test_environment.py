@@ -93,3 +93,19 @@ def test_make_clean_preserves_the_data_of_a_local_installation(tmp_path: Path, a
 
     assert all(file.exists() for file in kept)
     assert b"real installation" in result.stderr if arguments else not (tmp_path / "site").exists()
+
+
+@pytest.mark.exhaustive
+def test_make_clean_deletes_demo_data_without_a_virtual_environment(tmp_path: Path) -> None:
+    for name in ("config", "exports", "reconciliation", "tests", "requirements", "demo-data"):
+        (tmp_path / name).mkdir()
+    (tmp_path / "demo-data/passwords-and-ports.json").write_text("{}")
+    (tmp_path / "requirements/install.sh").write_text(f'ln -s "{sys.prefix}" .venv')  # Saves the downloads.
+    shutil.copy(PROJECT / "Makefile", tmp_path)
+
+    environment = {"PATH": os.environ["PATH"], "PYTHONPATH": str(PROJECT)}
+    command = ["make", "clean"]
+    subprocess.run(command, cwd=tmp_path, env=environment, check=True, timeout=60)
+
+    assert not (tmp_path / "demo-data").exists()
+    assert not (tmp_path / ".venv").exists()

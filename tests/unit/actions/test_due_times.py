@@ -82,3 +82,11 @@ def test_cron_schedule_is_due_on_the_expected_dates(line: str, days: list[str]) 
 def test_invalid_or_impossible_cron_expression_is_rejected(line: str) -> None:
     with pytest.raises(CronSimError):
         next(due_times(line, "UTC", START))
+
+
+def test_schedule_with_a_wildcard_hour_follows_the_clock() -> None:
+    spring = datetime(2026, 3, 28, 22, tzinfo=UTC)
+    autumn = datetime(2026, 10, 24, 23, tzinfo=UTC)
+
+    assert format_due_times("0 */2 * * *", "Europe/Berlin", spring, 2) == ["03-29 00:00 CET", "03-29 04:00 CEST"]
+    assert format_due_times("0 */2 * * *", "Europe/Berlin", autumn, 2) == ["10-25 02:00 CEST", "10-25 02:00 CET"]

@@ -43,14 +43,14 @@ def test_uv_is_not_used_if_it_would_ignore_an_option(option: str) -> None:
     assert make_uv_environment({option: "value"}) is None
 
 
-def publish_sample(index: Path) -> str:
+def publish_sample(index: Path, tag: str = "py3-none-any") -> str:
     """Create an index with one package, and return the hash of its wheel."""
-    wheel = index / "sample/sample-1-py3-none-any.whl"
+    wheel = index / f"sample/sample-1-{tag}.whl"
     wheel.parent.mkdir(parents=True)
     wheel.with_name("index.html").write_text(f'<!DOCTYPE html><a href="{wheel.name}">{wheel.name}</a>')
     with zipfile.ZipFile(wheel, "w") as archive:
         archive.writestr("sample-1.dist-info/METADATA", "Metadata-Version: 2.1\nName: sample\nVersion: 1\n")
-        archive.writestr("sample-1.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n")
+        archive.writestr("sample-1.dist-info/WHEEL", f"Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: {tag}\n")
         archive.writestr("sample-1.dist-info/RECORD", "")
     return hashlib.sha256(wheel.read_bytes()).hexdigest()
 
@@ -60,6 +60,7 @@ def publish_sample(index: Path) -> str:
     ("option", "is_tampered", "installers"),
     [
         pytest.param("", False, ["uv"], id="uv"),
+        pytest.param("extra-index-url = {extra}", False, ["uv"], id="an extra index without a suitable wheel"),
         pytest.param("prefer-binary = yes", False, ["pip"], id="an option without a translation"),
         pytest.param("timeout = 7.5", False, ["pip"], id="a value that uv rejects"),
         pytest.param("", True, [], id="another hash"),
@@ -70,6 +71,8 @@ def test_packages_come_from_the_index_in_pips_configuration(
     pip_file: Path, tmp_path: Path, option: str, installers: list[str], *, is_tampered: bool
 ) -> None:
     checksum = publish_sample(tmp_path / "index")
+    publish_sample(tmp_path / "extra", tag="py3-none-win32")
+    option = option.format(extra=(tmp_path / "extra").as_uri())
     if is_tampered:
         checksum = checksum[::-1]
     pip_file.write_text(f"[global]\nindex-url = {(tmp_path / 'index').as_uri()}\nno-cache-dir = true\n{option}\n")
