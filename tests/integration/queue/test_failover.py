@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack, closing
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
 import pytest
 import redis
@@ -86,7 +87,7 @@ def test_rewind_check_keeps_no_idle_connection_to_the_old_server(
 ) -> None:
     with app.connection_for_write(managed.url) as connection:
         monkeypatch.setattr(rewinds, "_get_channel", lambda: connection.default_channel)
-        client = get_redis_client(connection.default_channel)
+        client: Any = get_redis_client(connection.default_channel)
         with client.client(), client.client():  # Two threads have checked at once.
             managed.fail_over()
 

@@ -85,7 +85,7 @@ def test_systemd_unit_file_is_valid(tmp_path: Path) -> None:
 
 def test_documented_commands_install_a_valid_unit_for_make_run(tmp_path: Path) -> None:
     analyze = require_program("systemd-analyze")
-    for name in ("loginctl", "systemctl"):
+    for name in ("sudo", "systemctl"):
         (tmp_path / name).symlink_to(require_program("true"))
     environment = {"PATH": f"{tmp_path}:{os.defpath}", "HOME": str(tmp_path), "XDG_RUNTIME_DIR": str(tmp_path)}
     script = get_example("guides/install.md", "enable-linger", "sh")
