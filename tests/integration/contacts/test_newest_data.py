@@ -53,7 +53,9 @@ class Crm:
 
     def __init__(self, tenant: Tenant) -> None:
         self.tenant = tenant
-        self._headers = ApiTestClientFactory.create(tenants=[tenant], scopes=["import", "write_contacts"]).headers
+        headers = ApiTestClientFactory.create(tenants=[tenant], scopes=["import", "write_contacts"]).headers
+        self.client = RoleClient()
+        self.client.defaults["HTTP_AUTHORIZATION"] = headers["Authorization"]
 
     def send(self, *writes: Write) -> None:
         for write in writes:
@@ -63,13 +65,13 @@ class Crm:
             [(person, values)] = write.rows.items()
             url = f"/api/v1/contacts/{person}/"
             if write.kind == "put":
-                response = RoleClient().put(url, {"values": values}, "application/json", headers=self._headers)
+                response = self.client.put(url, {"values": values}, "application/json")
             else:
-                response = RoleClient().delete(url, headers=self._headers)
+                response = self.client.delete(url)
             assert response.status_code in {200, 201, 204, 404}
 
     def post_file(self, write: Write) -> Any:
-        client = RoleClient(headers=self._headers)
+        client = self.client
         query = urlencode({"mode": write.kind, "as_of": write.time.isoformat()})
         media_type = "application/jsonl" if write.is_json_lines else "text/csv"
         url = client.post(f"/api/v1/imports/?{query}", write.format(), media_type)["Location"]
@@ -77,7 +79,7 @@ class Crm:
         result = client.get(url).json()
         if result["status"] == "Waiting":
             assert "could undo" not in result["detail"]
-            client.post(f"{url}confirm/", {"preview_digest": result["preview_digest"]}, "application/json")
+            client.post(f"{url}confirmation/", {"preview_digest": result["preview_digest"]}, "application/json")
             run_imports()
             result = client.get(url).json()
         assert result["status"] == "Completed", result["detail"]
@@ -171,7 +173,7 @@ def test_delayed_and_repeated_writes_give_the_result_of_their_order_in_time(
         crm.send(*chance.sample(on_the_way, len(on_the_way)))
         assert crm.read() == expected, f"EXPORT_TEST_SEED={SEED}"
 
-    exported = series.path(series.export()).read_text(encoding="utf-8-sig").split()[1:]
+    exported = series.path(series.deliver()).read_text(encoding="utf-8-sig").split()[1:]
     assert sorted(exported) == sorted(person for person, values in expected.items() if values.get("notes") == "yes")
     assert find_violations() == []
 
@@ -275,7 +277,7 @@ def test_data_from_before_a_pruned_write_waits(crm: Crm, tenant: Tenant) -> None
 @pytest.mark.exhaustive
 def test_older_list_waits_only_if_something_is_or_was_deleted(tenant: Tenant) -> None:
     path = f"/api/v1/lists/{ListFactory.create(tenant=tenant, kind='id').id}/imports/"
-    client = RoleClient(headers=ApiTestClientFactory.create(tenants=[tenant], scopes=["import"]).headers)
+    client = Crm(tenant).client
     statuses = []
     for mode, day, size in (("full", 5, 20), ("merge", 2, 21), ("full", 4, 20), ("full", 6, 20), ("merge", 3, 21)):
         text = "external_id\n" + "".join(f"p{number}\n" for number in range(size))

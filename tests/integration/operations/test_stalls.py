@@ -9,6 +9,7 @@ from unittest.mock import patch
 
 import pytest
 from django.core.mail import EmailMessage
+from django.utils import timezone
 
 from exports.actions import run_schedules
 from exports.background.jobs import find_task
@@ -167,7 +168,7 @@ def test_missed_run_is_reported_until_the_partners_next_export(
 def test_failed_sync_is_reported_once_until_it_is_dismissed(tenant: Tenant, tmp_path: Path) -> None:
     sync = SyncFactory.create(tenant=tenant)
     failure = {"source": "sync", "status": "Failed", "detail": "No route to host.", "created_at": ago(125)}
-    ImportFactory.create(tenant=tenant, sync=sync, name=sync.name, **failure)
+    ImportFactory.create(tenant=tenant, sync=sync, name=sync.name, finished_at=timezone.now(), **failure)
 
     assert read_overview(tenant).count("No route to host.") == 1
     assert read_stalls() == {("failed", "syncs")}

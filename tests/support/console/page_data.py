@@ -82,7 +82,7 @@ class PageData:
         SyncFactory.create(
             tenant=self.tenant, engine="https", location={"url": "https://crm.example/all.csv", "user": ""}
         )
-        ImportFactory.create(tenant=self.tenant, sync=SyncFactory.create(tenant=self.tenant))
+        ImportFactory.create(tenant=self.tenant, source="sync", sync=SyncFactory.create(tenant=self.tenant))
         ImportFactory.create(tenant=self.tenant, target="list", target_list=ListFactory.create(tenant=self.tenant))
         SubscriptionFactory.create(tenant=self.tenant, url="https://127.0.0.1/")
 
