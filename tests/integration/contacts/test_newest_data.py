@@ -55,7 +55,7 @@ class Crm:
         self.tenant = tenant
         headers = ApiTestClientFactory.create(tenants=[tenant], scopes=["import", "write_contacts"]).headers
         self.client = RoleClient()
-        self.client.defaults["HTTP_AUTHORIZATION"] = headers["Authorization"]
+        self.client.defaults["HTTP_AUTHORIZATION"] = headers["authorization"]
 
     def send(self, *writes: Write) -> None:
         for write in writes:

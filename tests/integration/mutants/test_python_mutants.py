@@ -33,7 +33,34 @@ _BUCKETS = "s3/test_faults.py::test_"
 _FAULTY_RESPONSES = f"{_BUCKETS}no_faulty_response_causes_a_duplicate_or_a_false_outcome"
 _UNCHANGED_DATA = "contacts/test_unchanged_data.py"
 _POSTAL_LISTS = "lists/test_postal_lists.py"
+_NEWEST = "contacts/test_newest_data.py::test_"
+_OTHER_FIELD = f"{_NEWEST}newer_write_does_not_hide_an_opt_out_in_a_field_that_it_lacks"
+_OLDER_DELETION = f"{_NEWEST}older_deletion_beats_an_update_but_not_an_addition"
 GUARDS = [
+    (
+        "imports.pipeline",
+        "if is_running_list else",
+        "if True else",
+        f"{_NEWEST}newer_row_counts_even_if_it_changed_nothing",
+    ),
+    ("imports.pipeline", "row_hash=None, ", "", f"{_NEWEST}row_that_was_overruled_counts_in_the_next_file"),
+    ("imports.pipeline", "self._omitted[key] |= contacts", "pass", _OTHER_FIELD),
+    ("contacts.write_log", "if number in self._by_field_id[self._fields[key].id]:", "if True:", _OTHER_FIELD),
+    (
+        "contacts.write_log",
+        "if coverage.everyone is not None:",
+        "if False:",
+        f"{_NEWEST}older_row_does_not_add_whom_a_newer_full_import_lacked",
+    ),
+    ("contacts.write_log", "numbers & self._added", "numbers & self._with_values", _OLDER_DELETION),
+    ("contacts.write_log", "return not contact.is_live and", "return False and", _OLDER_DELETION),
+    ("api.contacts", "dict.fromkeys(given,", "dict.fromkeys(values,", _OTHER_FIELD),
+    (
+        "imports.contacts",
+        "sync and sync.is_running_list",
+        "",
+        "unattended/test_source_rules.py::test_repeated_row_of_a_running_list_does_not_hide_an_older_opt_out",
+    ),
     (
         "contacts.list_matches",
         "wait_for_lock(share_store,",
