@@ -26,7 +26,7 @@ from exports.compat.celery_connections import PERSISTENT_CONNECTION_SETTINGS
 from exports.compat.kombu_redis import get_redis_client
 from exports.conf import QUEUES, QUEUES_BY_ROLE, get_settings
 from exports.support.periodic import BackgroundTask
-from exports.support.redis_failover import read_queue_length
+from exports.support.redis_failover import read_from_primary
 
 MAX_QUEUE_LENGTH = 100
 """The queue length at which Celery beat stops sending periodic tasks.
@@ -144,7 +144,8 @@ class BoundedScheduler(Scheduler):
         The task is skipped if the broker is unavailable, or if its queue already has MAX_QUEUE_LENGTH messages.
         """
         try:
-            if read_queue_length(get_redis_client(producer.channel), entry.options["queue"]) < MAX_QUEUE_LENGTH:
+            waiting = read_from_primary(get_redis_client(producer.channel), "LLEN", entry.options["queue"])
+            if waiting < MAX_QUEUE_LENGTH:
                 return super().apply_async(entry, producer=producer, advance=advance, **options)
         except (RedisError, SchedulingError) as error:  # omit the traceback; beat retries at the next interval
             logger.warning("periodic_task_not_sent", extra={"task": entry.task, "error": type(error).__name__})

@@ -24,7 +24,7 @@ from exports.compat.celery_requests import get_current_request
 from exports.compat.kombu_redis import get_redis_client
 from exports.managers import WakeUp
 from exports.support.periodic import BackgroundTask
-from exports.support.redis_failover import read_queue_length
+from exports.support.redis_failover import read_from_primary
 
 logger = logging.getLogger(__name__)
 
@@ -75,7 +75,7 @@ def open_producer() -> AbstractContextManager[Producer]:
 
 def count_waiting(producer: Producer, queue: str = EXPORTS_QUEUE) -> int:
     """Return the number of messages waiting in `queue`, excluding those that a worker has received."""
-    return read_queue_length(get_redis_client(producer.channel), queue)
+    return int(read_from_primary(get_redis_client(producer.channel), "LLEN", queue))
 
 
 def publish(wake_ups: Sequence[WakeUp], producer: Any) -> None:

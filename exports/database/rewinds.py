@@ -38,6 +38,7 @@ from exports.compat.kombu_redis import get_redis_client
 from exports.conf import get_settings
 from exports.sql import execute
 from exports.states import Role
+from exports.support.redis_failover import read_from_primary
 
 logger = logging.getLogger(__name__)
 
@@ -127,7 +128,7 @@ def _read_mark() -> Mark | None:
     Return an empty `Mark` if no valid value is stored, or None if Redis is unreachable.
     """
     try:
-        return Mark.model_validate_json(get_redis_client(_get_channel()).get(MARK_KEY) or "{}")
+        return Mark.model_validate_json(read_from_primary(get_redis_client(_get_channel()), "GET", MARK_KEY) or "{}")
     except ValidationError:
         return Mark()
     except _REDIS_ERRORS as error:
@@ -137,13 +138,10 @@ def _read_mark() -> Mark | None:
 
 def _write_mark(installation_id: UUID, checked_at: datetime) -> None:
     mark = Mark(installation_id=installation_id, checked_at=checked_at)
-    client = get_redis_client(_get_channel())
     try:
-        client.set(MARK_KEY, mark.model_dump_json())
+        get_redis_client(_get_channel()).set(MARK_KEY, mark.model_dump_json())
     except _REDIS_ERRORS as error:
         logger.warning("high_water_mark_not_written", extra={"error": type(error).__name__})
-        # After a failover, an idle connection would read the old server's mark, perhaps days later.
-        client.connection_pool.disconnect(inuse_connections=False)
 
 
 @cache

@@ -43,14 +43,13 @@ def _is_from_replica(error: ResponseError) -> bool:
     return isinstance(error, ReadOnlyError | MasterDownError) or str(error).startswith("UNBLOCKED")
 
 
-def read_queue_length(client: redis.Redis, queue: str) -> int:
-    """Return the length of a queue on the primary.
+def read_from_primary(client: redis.Redis, command: str, key: str) -> Any:
+    """Run a reading command together with a write that changes nothing, which a replica rejects.
 
-    A publisher writes nothing while its queue is full, and the old server's copy may stay full forever. So the read
-    goes with a write that changes nothing, which a replica rejects.
+    A caller that only reads would otherwise see the old server's copy forever, such as a queue that stays full.
     """
     with client.pipeline(transaction=False) as pipeline:
         pipeline.delete(_UNUSED_KEY)
-        pipeline.llen(queue)
-        _deleted, length = pipeline.execute()
-    return int(length)
+        pipeline.execute_command(command, key)
+        _deleted, result = pipeline.execute()
+    return result

@@ -82,7 +82,7 @@ def test_cache_is_shared_again_after_a_failover(managed: ManagedRedis) -> None:
 
 
 @pytest.mark.django_db(transaction=True, databases=ALIASES)
-def test_rewind_check_keeps_no_idle_connection_to_the_old_server(
+def test_rewind_check_does_not_trust_the_mark_on_the_old_server(
     managed: ManagedRedis, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     with app.connection_for_write(managed.url) as connection:
@@ -91,10 +91,9 @@ def test_rewind_check_keeps_no_idle_connection_to_the_old_server(
         with client.client(), client.client():  # Two threads have checked at once.
             managed.fail_over()
 
-        run_as("worker", rewinds.check_for_rewind)
-
-        with client.client() as first, client.client() as second:
-            assert first.info()["role"] == second.info()["role"] == "master"
+        assert not run_as("worker", rewinds.check_for_rewind)
+        assert any(run_as("worker", rewinds.check_for_rewind) for _ in range(2))
+        assert managed.new.exists(MARK_KEY)
 
 
 @pytest.mark.exhaustive
