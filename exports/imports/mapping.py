@@ -92,7 +92,7 @@ def suggest_settings(record: ContactImport, header: Sequence[str]) -> ImportSett
     if not given.column_order:
         inherited["column_order"] = remembered.column_order
     if given.is_json_lines:
-        inherited["decimal_separator"] = None  # Numbers in JSON have no locale.
+        inherited.pop("decimal_separator", None)  # Numbers in JSON have no locale.
     return given.replace(id_column=id_column, columns=columns, **inherited)
 
 
