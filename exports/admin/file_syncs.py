@@ -60,7 +60,7 @@ class FileSyncForm(ScheduledForm):
             (RUNNING_LIST, "A running list that repeats the earlier changes"),
         ],
         initial=ImportMode.FULL,
-        help_text="Objections are always added, never deleted.",
+        help_text="Objections are never deleted, so a file with all of them is a running list.",
     )
     stale_after_hours = forms.IntegerField(
         label="Hours to wait for a new file",
@@ -117,13 +117,11 @@ class FileSyncForm(ScheduledForm):
             sync.target = ImportTarget.LIST
             sync.target_list_id = data["into"]
         sync.pattern = data.get("pattern", "")
-        if data["mode"] == ImportMode.MERGE and sync.has_fixed_name:
-            raise forms.ValidationError({"mode": OVERWRITTEN_CHANGES})
-        # Objections are never deleted, so a file with all of them is a running list.
-        has_all_objections = sync.target == ImportTarget.OBJECTIONS and data["mode"] == ImportMode.FULL
-        sync.is_running_list = data["mode"] == RUNNING_LIST or has_all_objections
-        if sync.is_running_list:
+        sync.is_running_list = data["mode"] == RUNNING_LIST
+        if sync.is_running_list or sync.target == ImportTarget.OBJECTIONS:
             data["mode"] = ImportMode.MERGE
+        if data["mode"] == ImportMode.MERGE and not sync.is_running_list and sync.has_fixed_name:
+            raise forms.ValidationError({"mode": OVERWRITTEN_CHANGES})
 
         self.changed = self.changed_data
         # The query of an address is stored with the credential, but may select other data.

@@ -200,7 +200,8 @@ class ContactViewSet(ClientViewSet):
     def destroy(self, _request: Request, external_id: str) -> Response:
         """Delete a contact.
 
-        An import of newer data can add the contact again. To prevent that, record an erasure request instead.
+        An import of older data will not add the contact, even if the answer was 404 because it had not arrived yet.
+        Newer data can add it again. To prevent that, record an erasure request instead.
         """
         if not is_valid_id(external_id):
             raise exceptions.NotFound

@@ -8,17 +8,16 @@ from django.db.models.functions import Coalesce, Greatest, Least
 
 from exports.contacts.write_log import WriteTime
 from exports.imports.report import Report, Risk
+from exports.imports.sync_files import describe_doubt
 from exports.models import (
     Contact,
     ContactImport,
     ContactStore,
-    FileState,
     IdentifierList,
     ImportMode,
     ImportSource,
     ImportStatus,
     ImportTarget,
-    SyncFile,
 )
 from exports.models.imports import ContactImportQuerySet
 from exports.support.dates import format_utc
@@ -42,10 +41,8 @@ def check_age(record: ContactImport, report: Report) -> Iterator[Risk]:
 
     if _precedes_unlogged_data(record):
         yield Risk(f"This data is from {format_utc(record.data_time)}, and newer data has arrived since.", UNDO_WARNING)
-    elif record.file and _has_returned(record.file):
-        yield Risk(
-            "This file has the same content as an earlier one, and another has been imported since.", UNDO_WARNING
-        )
+    elif record.file and (doubt := describe_doubt(record.file)):
+        yield Risk(doubt, UNDO_WARNING)
 
 
 def _precedes_unlogged_data(record: ContactImport) -> bool:
@@ -55,13 +52,6 @@ def _precedes_unlogged_data(record: ContactImport) -> bool:
     others = _find_same_target(record).with_rows().exclude(id=record.id)
     dated = others.alias(time=Least(Coalesce("as_of", "created_at"), "finished_at"))
     return dated.filter(time__gt=record.data_time).exists()
-
-
-def _has_returned(file: SyncFile) -> bool:
-    """Return whether a name has its old content again. A cache or a restored backup gives that a new time."""
-    earlier = file.sync.files.filter(name=file.name, state=FileState.IMPORTED)
-    last = earlier.order_by("id").last()
-    return last is not None and last.digest != file.digest and earlier.filter(digest=file.digest).exists()
 
 
 def renew_age(record: ContactImport, rows: int) -> None:
@@ -82,10 +72,12 @@ def renew_age(record: ContactImport, rows: int) -> None:
 
 def _stands_for_all(record: ContactImport, rows: int) -> bool:
     """Return whether an import can be taken to have all changes, and not only a correction beside the regular ones."""
-    if record.mode == ImportMode.FULL or record.file_id:
+    if record.mode == ImportMode.FULL:
         return True
-    if not rows:  # That is what a broken export job produces.
-        return False
+    if not rows:
+        # A fetched file says that its own source is quiet. That must not hide another source that has stopped.
+        other_syncs = _find_same_target(record).filter(sync__next_run_at__isnull=False).exclude(sync=record.sync_id)
+        return record.file_id is not None and not other_syncs.exists()
     if record.source == ImportSource.SYNC:
         return True
 

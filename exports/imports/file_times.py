@@ -34,8 +34,9 @@ _DATES: Final = (
     f"{_SHORT_DAY}{_GAP}{_MONTH_NAME}{_GAP}{_YEAR}",
     f"{_MONTH_NAME}{_GAP}{_SHORT_DAY}{_GAP}{_YEAR}",
 )
+# `_0001` after a date is far more often the number of a part than a minute past midnight.
 _TIME: Final = (
-    r"[t_ -]?(?P<hour>[01]\d|2[0-3])[-_.:]?(?P<minute>[0-5]\d)(?:[-_.:]?(?P<second>[0-5]\d))?"
+    r"(?:t|[_ -]?(?!00\d))(?P<hour>[01]\d|2[0-3])[-_.:]?(?P<minute>[0-5]\d)(?:[-_.:]?(?P<second>[0-5]\d))?"
     r"(?:[-_ ]?(?P<suffix>z|utc|am|pm)(?![a-z]))?"
 )
 _NOTATIONS: Final = [re.compile(rf"(?<!\d){notation}(?:{_TIME})?(?!\d)") for notation in _DATES]
@@ -51,7 +52,7 @@ def get_file_time(sync: Sync, name: str, modified_at: datetime | None, fetched_a
     file_time = FileTime(fetched_at, TimeSource.FETCH)
     if modified_at and MIN_MODIFICATION_TIME < modified_at <= fetched_at:
         file_time = FileTime(modified_at, TimeSource.MODIFICATION)
-    if sync.is_running_list:  # Its name may say when it began.
+    if sync.is_running_list or sync.has_fixed_name:  # Such a name can only say when the feed began.
         return file_time
 
     readings = _read_last_date(name, ZoneInfo(sync.time_zone))

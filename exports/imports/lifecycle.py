@@ -9,10 +9,10 @@ unfinished import can become `Canceled`.
 
 import io
 from datetime import datetime
-from typing import IO, Any, Final
+from typing import IO, Any
 
 from django.db import transaction
-from django.db.models import Q, QuerySet, Sum
+from django.db.models import Q, Sum
 
 from exports.conf import get_settings
 from exports.errors import NoSpaceError
@@ -31,12 +31,8 @@ from exports.models import (
     SyncFile,
 )
 from exports.models.base import ClockTimestamp
-from exports.models.imports import ACTIVE_STATUSES, PAUSED_STATUSES, ContactImportQuerySet
+from exports.models.imports import ACTIVE_STATUSES, IS_UNCONFIRMED, PAUSED_STATUSES, ContactImportQuerySet
 from exports.queries.attention import STALLED_SOURCES
-
-_SUPERSEDED: Final = "Superseded by a later import."
-_IS_UNCONFIRMED: Final = Q(status=ImportStatus.WAITING, needs_review=False)
-"""Matches waiting imports, except those that a user is in the middle of reviewing."""
 
 
 def submit_import(record: ContactImport, file: IO[bytes]) -> None:
@@ -82,7 +78,7 @@ def start_sync(sync: Sync, created_by: str, *, needs_review: bool = False) -> Co
         # The user has probably fixed the cause for which a run waits for its next try.
         _queue(unfinished.filter(status=ImportStatus.QUEUED, queued_at__gt=ClockTimestamp()))
         # An unconfirmed run keeps holding exports until the new one has a result.
-        if in_progress := unfinished.exclude(_IS_UNCONFIRMED).first():
+        if in_progress := unfinished.exclude(IS_UNCONFIRMED).first():
             return in_progress
         return _create_run(sync, created_by, needs_review=needs_review or _lacks_review(sync))
 
@@ -92,7 +88,7 @@ def start_scheduled_sync(sync: Sync, due_at: datetime) -> bool:
 
     The run fails if an earlier one still waits for a user's review, so that exports are held meanwhile.
     """
-    unfinished = sync.imports.filter(finished_at=None).exclude(_IS_UNCONFIRMED).first()
+    unfinished = sync.imports.filter(finished_at=None).exclude(IS_UNCONFIRMED).first()
     if unfinished is None:
         _create_run(sync, sync.actor, needs_review=_lacks_review(sync), due_at=due_at)
         return True
@@ -213,10 +209,10 @@ def _reject_preview(record: ContactImport, detail: str) -> bool:
     """Cancel a sync's run that waits for confirmation, and skip its file."""
     with transaction.atomic():
         sync = lock_sync(record)
-        if not ContactImport.objects.filter(_IS_UNCONFIRMED, id=record.id).finish(ImportStatus.CANCELED, detail=detail):
+        if not ContactImport.objects.filter(IS_UNCONFIRMED, id=record.id).finish(ImportStatus.CANCELED, detail=detail):
             return False
         if sync and record.file:
-            close_files(sync.files.filter(id=record.file.id), FileState.SKIPPED)
+            sync_files.record_skip(record.file)
             continue_sync(sync, record.file.due_at)
     return True
 
@@ -236,39 +232,28 @@ def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:
             return True
 
         if record.file:
-            close_files(sync.files.filter(id=record.file.id), FileState.SKIPPED)
+            sync_files.record_skip(record.file)
             continue_sync(sync, record.file.due_at)
         elif record.holds_exports and sync.next_run_at:  # Otherwise, a server that is gone would hold exports again.
             continue_sync(sync, record.due_at)
     return True
 
 
-def close_files(files: QuerySet[SyncFile], state: FileState) -> None:
-    """Give the open ones of some files a final state, and end the holds of their imports."""
-    _end_holds(ContactImport.objects.filter(file__in=files))
-    SyncFile.objects.filter(id__in=files).mark(state)
-
-
 def supersede_previews(record: ContactImport) -> None:
     """Cancel the unconfirmed imports whose place the waiting `record` takes, without ending a hold on exports."""
-    outdated = _find_covered(record).filter(_IS_UNCONFIRMED, mode=record.mode)
+    outdated = _find_covered(record).filter(IS_UNCONFIRMED, mode=record.mode)
     if not ContactImport.objects.filter(id=record.id, holds_exports=True).exists():
         outdated = outdated.filter(holds_exports=False)
     # Their files are needed again if a user skips this one.
     SyncFile.objects.filter(imports__in=outdated).exclude(imports=record).mark(FileState.PENDING)
-    outdated.finish(ImportStatus.CANCELED, detail=_SUPERSEDED)
+    outdated.supersede()
 
 
 def supersede_imports(record: ContactImport) -> None:
     """End the holds of the imports that the completed `record` repeats or replaces."""
     covered = _find_covered(record)
     SyncFile.objects.filter(imports__in=covered).mark(FileState.SUPERSEDED)
-    _end_holds(covered)
-
-
-def _end_holds(imports: ContactImportQuerySet) -> None:
-    imports.filter(_IS_UNCONFIRMED).finish(ImportStatus.CANCELED, detail=_SUPERSEDED)
-    imports.filter(status=ImportStatus.FAILED, is_dismissed=False).update(is_dismissed=True)
+    covered.supersede()
 
 
 def _find_covered(record: ContactImport) -> ContactImportQuerySet:

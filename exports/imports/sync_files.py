@@ -8,14 +8,14 @@ a file that replaces it is imported; see `find_replaced()`. Lock the sync before
 """
 
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from datetime import datetime, timedelta
 from typing import Final, NamedTuple
 
 from django.db.models import Q, QuerySet
 
 from exports.imports.file_times import FileTime, get_file_time, is_dated
-from exports.models import FileState, ImportMode, ImportStatus, Sync, SyncFile, TimeSource
+from exports.models import ContactImport, FileState, ImportMode, ImportStatus, Sync, SyncFile, TimeSource
 from exports.models.imports import HTTPS, OPEN_FILE_STATES
 
 MAX_DELAY: Final = timedelta(minutes=30)
@@ -32,19 +32,16 @@ class Version(NamedTuple):
 def record_listing(sync: Sync, listing: Mapping[str, Version], now: datetime) -> list[SyncFile]:
     """Bring a sync's files up to date with the versions on its server, given by name. Return the newly lost ones."""
     due_at = _find_unserved_time(sync, now)
-    lost = []
-    if due_at and _may_have_missed_files(sync, listing, due_at, now):
+    has_gap = due_at and _may_have_missed_files(sync, listing, due_at, now)
+    _add_versions(sync, listing, due_at or now, now)
+    _retry_stuck(sync, is_due=due_at is not None)
+    if sync.mode == ImportMode.FULL and (last := _find_last_imported(sync)):
+        sync.files.filter(state=FileState.PENDING, data_time__lt=last.data_time).update(state=FileState.SUPERSEDED)
+
+    lost = _close_vanished(sync)
+    if has_gap:
         times = {"data_time": now, "time_source": TimeSource.FETCH, "listed_at": now, "due_at": due_at}
         lost.append(sync.files.create(name=None, state=FileState.LOST, is_listed=False, **times))
-
-    _add_versions(sync, listing, due_at or now, now)
-    if due_at:  # Each due run tries the failed files again, but the runs that continue it do not.
-        asking = sync.imports.filter(status=ImportStatus.WAITING, holds_exports=True)
-        retried = sync.files.filter(state__in=OPEN_FILE_STATES, is_listed=True).exclude(imports__in=asking)
-        retried.update(state=FileState.PENDING)
-    if sync.mode == ImportMode.FULL and (last := find_last_imported(sync)):
-        sync.files.filter(state=FileState.PENDING, data_time__lt=last.data_time).update(state=FileState.SUPERSEDED)
-    lost += _close_vanished(sync)
 
     sync.listed_at = now
     sync.save(update_fields=["listed_at"])
@@ -59,7 +56,41 @@ def list_next(sync: Sync) -> list[SyncFile]:
     return [file for file in files if file.state == FileState.PENDING]
 
 
-def find_last_imported(sync: Sync) -> SyncFile | None:
+def list_for_review(sync: Sync, empty_names: Collection[str]) -> list[SyncFile]:
+    """Return the files on which a user can check the mapping, best first: the next ones, and then the newest again."""
+    listed = sync.files.filter(is_listed=True).reverse()
+    # A repeat has the time of its second upload, at which it would undo newer data.
+    files = [*list_next(sync), *listed.exclude(state=FileState.SUPERSEDED), *listed]
+    if sync.mode == ImportMode.MERGE:  # An empty file has no columns to map.
+        files.sort(key=lambda file: file.name in empty_names)
+    return files
+
+
+def record_import(file: SyncFile) -> None:
+    file.state = FileState.IMPORTED
+    file.save(update_fields=["state"])
+    _close(find_replaced(file), FileState.SUPERSEDED)
+
+
+def record_repeat(file: SyncFile) -> None:
+    """Close a file that has an original. If that was imported, the broken versions in between do not matter."""
+    original = find_original(file)
+    if original and original.state == FileState.IMPORTED:
+        _close(_find_repaired(file), FileState.SUPERSEDED)
+    else:
+        record_skip(file)
+
+
+def record_skip(file: SyncFile) -> None:
+    _close(SyncFile.objects.filter(id=file.id), FileState.SKIPPED)
+
+
+def _close(files: QuerySet[SyncFile], state: FileState) -> None:
+    ContactImport.objects.filter(file__in=files).supersede()
+    SyncFile.objects.filter(id__in=files).mark(state)
+
+
+def _find_last_imported(sync: Sync) -> SyncFile | None:
     return sync.files.filter(state=FileState.IMPORTED).last()
 
 
@@ -92,14 +123,6 @@ def find_original(file: SyncFile) -> SyncFile | None:
     return original
 
 
-def find_repeated(file: SyncFile) -> QuerySet[SyncFile]:
-    """Return the files that are no longer needed because `file` repeats its original, including itself."""
-    original = find_original(file)
-    if original and original.state == FileState.IMPORTED:
-        return _find_repaired(file)
-    return file.sync.files.filter(id=file.id)
-
-
 def _confirms_quiet_day(file: SyncFile, original: SyncFile) -> bool:
     """Return whether an equal file shows that the data is still current, rather than being an old one sent again."""
     sync = file.sync
@@ -107,9 +130,30 @@ def _confirms_quiet_day(file: SyncFile, original: SyncFile) -> bool:
         return not original.imports.all().with_rows().exists()
     if sync.engine == HTTPS or is_dated(str(file.name)):
         return False
-    last = find_last_imported(sync)
+    last = _find_last_imported(sync)
     has_other_news = sync.files.filter(state__in=OPEN_FILE_STATES).exclude(name=file.name).exists()
     return last is not None and last.digest == file.digest and not has_other_news
+
+
+def describe_doubt(file: SyncFile) -> str:
+    """Return why a downloaded file's data may be older than its time says, or an empty string."""
+    earlier_versions = file.sync.files.filter(name=file.name, id__lt=file.id).order_by("id")
+    digests = list(earlier_versions.filter(state=FileState.IMPORTED).values_list("digest", flat=True))
+    if file.digest in digests and file.digest != digests[-1]:  # as from a cache, or a restored backup
+        return "This file has the same content as an earlier one, and another has been imported since."
+
+    previous = earlier_versions.last()
+    if (
+        previous
+        and previous.state != FileState.IMPORTED
+        and previous.imports.filter(status=ImportStatus.FAILED).exists()
+    ):
+        between = file.sync.files.filter(data_time__gt=previous.data_time, data_time__lt=file.data_time)
+        if overtaking := between.filter(state=FileState.IMPORTED).last():
+            return (
+                f"A file of this name failed before {overtaking} was imported. This may be its repair, with older data."
+            )
+    return ""
 
 
 def end_outages(sync: Sync) -> None:
@@ -134,12 +178,16 @@ def _may_have_missed_files(sync: Sync, listing: Mapping[str, Version], due_at: d
     """Return whether a file of new changes may have come and gone during an outage that began at `due_at`."""
     if sync.repeats_earlier_files or now <= due_at + MAX_DELAY:
         return False
-    last = find_last_imported(sync)
-    if last is None or not last.is_listed:
+    last = _find_last_imported(sync)
+    known = dict(sync.files.filter(is_listed=True).values_list("name", "version"))
+    if last is None or last.name not in known:
         return False
-    # Senders remove their oldest files first, so one that is left from before the outage vouches for the later ones.
+    # Senders remove their oldest files first. So nothing is missing if the last one is left, or one that followed it.
     for name, version in listing.items():
-        if (name, version.tag) == (last.name, last.version) or (version.modified_at or now) <= due_at:
+        is_known = known.get(name) == version.tag
+        if is_known and name == last.name:
+            return False
+        if not is_known and (version.modified_at or now) <= due_at:
             return False
     return True
 
@@ -150,7 +198,6 @@ def _add_versions(sync: Sync, listing: Mapping[str, Version], due_at: datetime, 
     known = {file.name: file for file in last_versions}
     listed_ids = []
     new_files = []
-    # The order of the IDs decides between files with equal times.
     for name in sorted(listing, key=lambda name: (listing[name].modified_at or now, _pad_numbers(name))):
         version = listing[name]
         previous = known.get(name)
@@ -158,12 +205,15 @@ def _add_versions(sync: Sync, listing: Mapping[str, Version], due_at: datetime, 
             listed_ids.append(previous.id)
             continue
 
-        file = SyncFile(sync=sync, name=name, version=version.tag, listed_at=now, due_at=due_at)
+        # Between equal times, the later arrival wins, so the files of one listing arrive in the order of their upload.
+        listed_at = now + timedelta(microseconds=len(new_files))
+        file = SyncFile(sync=sync, name=name, version=version.tag, listed_at=listed_at, due_at=due_at)
         file_time = get_file_time(sync, name, version.modified_at, now)
         if previous and previous.state in OPEN_FILE_STATES:
             file.due_at = previous.due_at
-        if previous and _keeps_time(sync, previous, now):
-            file_time = min(file_time, FileTime(previous.data_time, TimeSource.EARLIER_VERSION))
+            if _keeps_time(sync, previous, now):
+                file_time = min(file_time, FileTime(previous.data_time, TimeSource.EARLIER_VERSION))
+                file.listed_at = previous.listed_at
         file.data_time, file.time_source = file_time
         new_files.append(file)
 
@@ -172,12 +222,20 @@ def _add_versions(sync: Sync, listing: Mapping[str, Version], due_at: datetime, 
     SyncFile.objects.bulk_create(new_files)
 
 
+def _retry_stuck(sync: Sync, *, is_due: bool) -> None:
+    """Make the stuck files pending again, unless they hold exports. A due run also retries those that have failed."""
+    holding = sync.imports.filter(holds_exports=True)
+    if is_due:
+        holding = holding.exclude(status=ImportStatus.FAILED)
+    sync.files.filter(is_listed=True).exclude(imports__in=holding).mark(FileState.PENDING)
+
+
 def _keeps_time(sync: Sync, previous: SyncFile, now: datetime) -> bool:
-    """Return whether the next version of a file is a repair, whose changes are no newer than before."""
+    """Return whether the next version of an open file is a repair, whose changes are no newer than before."""
     if sync.repeats_earlier_files or _is_reused(sync, str(previous.name), before=now):
         return False
-    is_first_upload = previous.state == FileState.PENDING and previous.time_source != TimeSource.EARLIER_VERSION
-    return not is_first_upload and previous.state != FileState.IMPORTED
+    # A pending file was still being uploaded.
+    return previous.state != FileState.PENDING or previous.time_source == TimeSource.EARLIER_VERSION
 
 
 def _is_reused(sync: Sync, name: str, *, before: datetime) -> bool:
@@ -188,10 +246,11 @@ def _is_reused(sync: Sync, name: str, *, before: datetime) -> bool:
 
 
 def _close_vanished(sync: Sync) -> list[SyncFile]:
-    """Give a final state to each pending file that has left the server unread. Return those that are lost."""
-    with_copy = sync.imports.filter(finished_at=None, size__isnull=False)
+    """Decide on each file that has left the server unimported and holds no exports yet. Return the lost ones."""
+    has_copy = Q(finished_at=None, size__isnull=False)
+    accounted_for = sync.imports.filter(has_copy | Q(holds_exports=True))
     lost = []
-    for file in sync.files.filter(state=FileState.PENDING, is_listed=False).exclude(imports__in=with_copy):
+    for file in sync.files.filter(state__in=OPEN_FILE_STATES, is_listed=False).exclude(imports__in=accounted_for):
         is_successor = Q(name=file.name)
         if sync.repeats_earlier_files:
             is_successor |= Q(data_time__gte=file.data_time)

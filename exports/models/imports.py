@@ -53,6 +53,8 @@ PAUSED_STATUSES: Final = (ImportStatus.MAPPING, ImportStatus.WAITING)
 """The states in which an import needs a user's input."""
 ACTIVE_STATUSES: Final = (ImportStatus.QUEUED, ImportStatus.RUNNING)
 _IS_UNFINISHED: Final = models.Q(status__in=[status.value for status in (*PAUSED_STATUSES, *ACTIVE_STATUSES)])
+IS_UNCONFIRMED: Final = models.Q(status=ImportStatus.WAITING, needs_review=False)
+"""Matches waiting imports, except those that a user is in the middle of reviewing."""
 RESTART_DELAY: Final = timedelta(seconds=30)
 """How long a sync that was stopped for an erasure stays out of its way."""
 
@@ -184,7 +186,7 @@ class SyncFile(models.Model):
     data_time = models.DateTimeField()
     time_source = models.TextField(choices=TimeSource.choices)
     listed_at = models.DateTimeField()
-    """When a run first saw it."""
+    """When a run first saw it, or the version that it repairs."""
     is_listed = models.BooleanField(default=True)
     """Whether it was still on the server when a run last looked."""
     due_at = models.DateTimeField()
@@ -231,6 +233,11 @@ class ContactImportQuerySet(models.QuerySet["ContactImport"]):
             if ids and status == ImportStatus.FAILED:
                 SyncFile.objects.filter(imports__in=ids).exclude(state=FileState.LOST).mark(FileState.FAILED)
         return bool(ids)
+
+    def supersede(self) -> None:
+        """End the holds of imports whose data is no longer needed: cancel the unconfirmed, and dismiss the failed."""
+        self.filter(IS_UNCONFIRMED).finish(ImportStatus.CANCELED, detail="Superseded by a later import.")
+        self.filter(status=ImportStatus.FAILED, is_dismissed=False).update(is_dismissed=True)
 
     def discard_files(self, reason: str) -> None:
         """Stop the unfinished imports that have read or stored any data, and delete their files.

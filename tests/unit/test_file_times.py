@@ -9,7 +9,7 @@ from exports.models import Sync
 
 UPLOADED_AT = datetime(2037, 3, 6, 2, tzinfo=UTC)
 FETCHED_AT = UPLOADED_AT + timedelta(hours=3)
-BERLIN = Sync(time_zone="Europe/Berlin")
+BERLIN = Sync(pattern="*", time_zone="Europe/Berlin")
 
 
 @pytest.mark.parametrize(
@@ -21,6 +21,7 @@ BERLIN = Sync(time_zone="Europe/Berlin")
         ("crm_20361224030512.csv", "2036-12-24 02:05"),
         ("export-2036-12-24T03-00-00Z.csv", "2036-12-24 03:00"),
         ("Contacts 12-24-2036 03-15-00 PM.xlsx", "2036-12-24 14:15"),
+        ("optouts_20361224_0001.csv", "2036-12-24 22:59"),
         ("Kunden 24.12.2036.csv", "2036-12-24 22:59"),
         ("03-04-2037.csv", "2037-03-04 22:59"),
         ("04-03-2037.csv", "2037-03-04 22:59"),
@@ -46,6 +47,6 @@ def test_fetch_stands_in_for_a_missing_or_impossible_time(modified_at: datetime 
     assert get_file_time(BERLIN, "crm.csv", modified_at, FETCHED_AT) == (FETCHED_AT, "fetch")
 
 
-def test_name_of_a_running_list_does_not_count() -> None:
-    sync = Sync(time_zone="UTC", is_running_list=True)
+@pytest.mark.parametrize("sync", [Sync(pattern="*", is_running_list=True), Sync(pattern="since-2030-01-01.csv")])
+def test_fixed_name_and_name_of_a_running_list_do_not_count(sync: Sync) -> None:
     assert get_file_time(sync, "since-2030-01-01.csv", UPLOADED_AT, FETCHED_AT).data_time == UPLOADED_AT

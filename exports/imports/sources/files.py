@@ -20,7 +20,6 @@ from exports.imports import sync_files
 from exports.imports.history import find_completed
 from exports.imports.lease import ImportLease, ImportStoppedError
 from exports.imports.lifecycle import (
-    close_files,
     lock_sync,
     queue_next_file,
     record_missed_run,
@@ -29,7 +28,7 @@ from exports.imports.sources import https
 from exports.imports.sources.retries import SourceUnavailableError
 from exports.imports.sync_files import Version
 from exports.imports.uploads import store_upload
-from exports.models import ContactImport, FileState, ImportMode, ImportStatus, Sync, SyncFile
+from exports.models import ContactImport, FileState, ImportStatus, Sync, SyncFile
 from exports.models.imports import HTTPS
 from exports.support.credentials import decrypt_as
 from exports.support.dates import format_utc
@@ -103,7 +102,7 @@ class _Fetcher:
             chosen = self._choose(empty_names={name for name, remote in listing.items() if remote.size == 0})
             self._lease.save(name=f"{self._sync.name}: {chosen}", file=chosen, as_of=chosen.data_time)
 
-            remote = listing[str(chosen)]
+            remote = listing[cast("str", chosen.name)]
             if remote.problem:
                 raise SourceUnavailableError(remote.problem)
             if remote.size is not None and remote.size > MAX_FILE_BYTES:
@@ -143,18 +142,15 @@ class _Fetcher:
                 record_missed_run(sync, lost.due_at, reason, lost)
 
     def _choose(self, empty_names: Collection[str] = ()) -> SyncFile:
-        """Return the file to import now. A run that a user reviews takes the newest one again if none is pending."""
+        """Return the file to import now, or raise NoNewFileError."""
         sync = self._sync
-        listed = sync.files.filter(is_listed=True)
-        newest = listed.last()
+        newest = sync.files.filter(is_listed=True).last()
         if newest is None:
             raise NoNewFileError(f"No file in the folder matches “{sync.pattern}”. Check the pattern and the folder.")
 
         candidates = sync_files.list_next(sync)
         if self._record.needs_review:
-            candidates += listed.reverse()
-            if sync.mode == ImportMode.MERGE:  # An empty file has no columns to map.
-                candidates.sort(key=lambda file: file.name in empty_names)
+            candidates = sync_files.list_for_review(sync, empty_names)
         if not candidates:
             raise NoNewFileError(_REPEATED if sync.engine == HTTPS else f"The newest file is still {newest}.")
         return candidates[0]
@@ -223,7 +219,7 @@ def finish_without_file(record: ContactImport, error: NoNewFileError, lease: Imp
         if sync is None or not lease.owned.finish(ImportStatus.UNCHANGED, detail=detail):
             return
         if record.file:
-            close_files(sync_files.find_repeated(record.file), FileState.SUPERSEDED)
+            sync_files.record_repeat(record.file)
             _end_stall(sync)
         elif _is_newly_overdue(record, sync):
             # The sync's history would report the same pause again.
@@ -239,7 +235,7 @@ def _is_newly_overdue(record: ContactImport, sync: Sync) -> bool:
         sync.files.filter(due_at=record.due_at).exists() or sync.imports.filter(due_at=record.due_at).count() > 1
     )
     is_reported = sync.imports.filter(status=ImportStatus.UNCHANGED).exclude(stalls_at=None).exists()
-    last = sync.files.order_by("id").last()
+    last = sync.files.order_by("listed_at").last()
     if not record.is_scheduled or is_continuation or is_reported or last is None:
         return False
     # A user's run may have fetched this period's file early.
@@ -253,8 +249,7 @@ def _end_stall(sync: Sync) -> None:
 
 def finish_file(file: SyncFile, sync: Sync) -> None:
     """In the transaction that imports a file, end the problems that it solves, and queue the next one."""
-    sync.files.filter(id=file.id).update(state=FileState.IMPORTED)
-    close_files(sync_files.find_replaced(file), FileState.SUPERSEDED)
+    sync_files.record_import(file)
     _end_stall(sync)
     queue_next_file(sync)
     sync_files.end_outages(sync)

@@ -291,7 +291,7 @@ def test_query_of_an_address_is_stored_like_a_credential(manager: RoleClient, si
     assert submit_form(manager, page, name="Nightly").url == "/admin/imports/"
     submit_form(manager, page, password="t0ken")
     run_imports()
-    assert ContactImport.objects.latest("created_at").file
+    assert ContactImport.objects.latest("created_at").status == "Unchanged"
     assert b"Bearer t0ken" in site.received
 
     site.received.clear()
@@ -460,7 +460,7 @@ def test_sync_cannot_read_from_a_network_that_was_opened_for_partners(
 def test_new_sync_starts_from_the_settings_of_an_upload(
     header: str, manager: RoleClient, tenant: Tenant, partner: PartnerAccount
 ) -> None:
-    mapping = ("--id-column=Kunde", "--map=Draht=phone", "--default-country=DE")
+    mapping = ("--id-column=Kunde", "--map=Draht=phone", "--default-country=DE", "--as-of=2025-01-01T00:00:00Z")
     import_text(tenant, "Kunde,Draht\na,030 1234567\n", *mapping)
     put(partner, "crm-1.csv", "", hours_ago=2)
     put(partner, "crm-2.csv", f"{header}\na,030 7654321\n", hours_ago=1)

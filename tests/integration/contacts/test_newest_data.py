@@ -45,7 +45,8 @@ class Write:
         rows = [{"external_id": person, **values} for person, values in self.rows.items()]
         if self.is_json_lines:
             return "".join(f"{json.dumps(row)}\n" for row in rows)
-        return "".join(f"{','.join(cells)}\n" for cells in [rows[0].keys(), *(row.values() for row in rows)])
+        lines = [",".join(rows[0]), *(",".join(row.values()) for row in rows)]
+        return "".join(f"{line}\n" for line in lines)
 
 
 class Crm:
@@ -236,7 +237,8 @@ def test_unreadable_row_covers_only_existence(crm: Crm) -> None:
 
 def test_row_that_was_overruled_counts_in_the_next_file(crm: Crm) -> None:
     tonight = Write("full", notes(a="no"))
-    crm.send(Write("put", notes(a="yes")), tonight, Write("full", notes(a="no")))
+    crm.send(Write("put", notes(a="yes")), tonight)
+    crm.send(Write("full", notes(a="no")))
     assert crm.read() == notes(a="no")
 
 

@@ -6,6 +6,7 @@ Without a broken file or a lasting outage, nobody may be asked or warned.
 """
 
 import random
+from collections.abc import Callable
 from datetime import timedelta
 from itertools import product
 
@@ -59,7 +60,7 @@ class History:
             return
 
         office.clock.set(at(office.day, 4))
-        if event != "quiet":
+        if event not in {"quiet", "half-written"}:  # Only a time in the name would protect a change during the upload.
             self.withdraw_over_rest()
         office.clock.set(at(office.day, SYNC_HOUR + 0.001))
         self.job = self.job or office.create_export()
@@ -69,7 +70,7 @@ class History:
         if self.is_healthy:
             safety_holds = Hold.objects.filter(cause=HoldCause.GUARD).count()
             alarms = (office.list_problems(), safety_holds, office.list_alarms(), self.job)
-            assert alarms == ([], 0, [], None), self.tell(f"A false alarm: {alarms}")
+            assert not any(alarms), self.tell(f"A false alarm: {alarms}")
 
     def opt_out(self) -> str:
         person = self.next_objectors.pop(0)
@@ -135,7 +136,9 @@ class History:
         elif event == "half-written":
             source.growing = uploads[0]
         elif event == "repeated" and source.keeps_files:
-            overdue.insert(0, self.random.choice([file for file in source.files.values() if "html" not in file.text]))
+            intact = [file for file in source.files.values() if "html" not in file.text]
+            # An undated file that was never read would count from its second upload. The first one has been read.
+            overdue.insert(0, self.random.choice(intact) if has_dates else intact[0])
         elif "outage" in event:
             source.go_down()
 
@@ -146,7 +149,12 @@ class History:
 
     def work(self, event: str, *, is_attended: bool) -> None:
         office = self.office
-        steps = [office.start_due_sync, office.import_one, self.send, lambda: self.wait_for_retry(event)]
+        steps: list[Callable[[], None]] = [
+            office.start_due_sync,
+            office.import_one,
+            self.send,
+            lambda: self.wait_for_retry(event),
+        ]
         if is_attended:
             steps.append(self.skip_broken_file)
         for _ in range(MAX_ROUNDS):
@@ -166,10 +174,8 @@ class History:
         if event == "lasting outage":
             self.office.pass_time(timedelta(minutes=11))
         else:
-            written_at = self.office.clock.now()
-            self.office.clock.set(at(self.office.day, 2.1))  # A change during the upload would not be protected.
+            self.office.pass_time(timedelta(minutes=2))
             self.source.recover()
-            self.office.clock.set(written_at + timedelta(minutes=2))
 
     def list_broken(self) -> list[ContactImport]:
         """Return the failed imports of error pages. The user skips nothing else."""

@@ -33,6 +33,12 @@ def fetch(office: Office, day: int, text: str | None = None) -> None:
     run_imports()
 
 
+def change_mapping(office: Office) -> None:
+    remapping = office.user.post(f"/admin/imports/syncs/{Sync.objects.get().id}/run/", {"review": "yes"})
+    run_imports()
+    preview_and_confirm(office.user, remapping["Location"])
+
+
 def without(*days: int) -> list[str]:
     return [person for day, person in enumerate(PEOPLE) if day not in days]
 
@@ -185,6 +191,40 @@ def test_outage_holds_exports_only_if_a_file_may_have_come_and_gone(
         assert "Opt-outs may be missing" in text_of(office.user.get(f"/admin/imports/{problem.id}/"))
 
 
+def test_file_that_failed_in_a_users_run_is_lost_if_it_then_vanishes(make_office: MakeOffice) -> None:
+    office = make_office("objections", "dated")
+    office.source.put(1, ERROR_PAGE)
+    office.user.post(f"/admin/imports/syncs/{Sync.objects.get().id}/run/")
+    run_imports()
+    office.source.remove(1)
+
+    fetch(office, 2)
+
+    assert office.catch_up_and_send() is None
+
+
+def test_due_run_retries_the_file_that_a_users_run_has_just_failed_on(make_office: MakeOffice) -> None:
+    office = make_office("objections", "dated")
+    office.begin_day()
+    office.source.put(1, ERROR_PAGE)
+    office.user.post(f"/admin/imports/syncs/{Sync.objects.get().id}/run/")
+    run_imports()
+
+    assert office.catch_up_and_send() is None
+
+
+@pytest.mark.parametrize("last_day", [0, 1], ids=["uploaded twice", "an older file stays"])
+def test_downtime_holds_exports_if_the_last_file_has_gone(last_day: int, make_office: MakeOffice) -> None:
+    office = make_office("objections", "dated")
+    fetch(office, last_day)
+    office.begin_day()
+    office.source.remove(last_day)
+
+    fetch(office, 3)
+
+    assert office.catch_up_and_send() is None
+
+
 def test_file_that_a_mailbox_removes_on_reading_survives_an_interruption(make_office: MakeOffice) -> None:
     office = make_office("objections", "dated")
     office.source.remove(0)
@@ -254,9 +294,7 @@ def test_withdrawal_outlasts_the_file_that_was_written_before_it(make_office: Ma
     office.clock.set(at(1, 6))
     assert (office.catch_up_and_send(), office.list_alarms()) == (without(0, 1, 9), [])
 
-    remapping = office.user.post(f"/admin/imports/syncs/{Sync.objects.get().id}/run/", {"review": "yes"})
-    run_imports()
-    preview_and_confirm(office.user, remapping["Location"])
+    change_mapping(office)
 
     assert office.catch_up_and_send() == without(0, 1, 9)
 
@@ -280,6 +318,40 @@ def test_repeated_row_of_a_running_list_does_not_hide_an_older_opt_out(make_offi
     import_text(office.tenant, "external_id,consent\np01,yes\np02,no\n", "--confirm", f"--as-of={at(1, 2).isoformat()}")
 
     assert office.catch_up_and_send() == without(0, 1, 2)
+
+
+def test_repaired_part_keeps_its_place_among_the_parts_of_its_day(make_office: MakeOffice) -> None:
+    office = make_office("changes", "dated")
+    office.begin_day()
+    first, second = (f"crm-{at(0, 0):%F}-part{number}.csv" for number in (1, 2))
+    office.source.upload(Upload(first, ERROR_PAGE))
+    office.source.upload(Upload(second, "external_id,consent\np20,no\n"))
+    run_imports()
+
+    office.begin_day()
+    office.source.upload(Upload(first, "external_id,consent\np20,yes\np21,no\n"))
+
+    assert office.catch_up_and_send() == without(0, 20, 21)
+
+
+@pytest.mark.parametrize("content", ["full", "changes"])
+def test_late_repair_without_a_known_time_waits(content: str, make_office: MakeOffice) -> None:
+    office = make_office(content, "numbered")
+    fetch(office, 1, ERROR_PAGE)
+    office.skip(office.list_problems()[0])
+    for day in (2, 1):
+        fetch(office, day)
+
+    assert office.catch_up_and_send() is None
+    assert "may be its repair" in office.list_problems()[0].detail
+
+
+def test_new_mapping_is_not_tried_on_an_old_file_that_was_uploaded_again(make_office: MakeOffice) -> None:
+    office = make_office("changes", "numbered")
+    for day in (1, 0):
+        fetch(office, day)
+    change_mapping(office)
+    assert office.catch_up_and_send() == without(0, 1)
 
 
 def test_last_full_file_that_is_sent_again_does_not_hide_an_unread_one(make_office: MakeOffice) -> None:
