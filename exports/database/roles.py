@@ -30,6 +30,8 @@ FIXED_SETTINGS = {
     "transform_null_equals": "off",
     # A crash must not undo an authorization after the file has been sent.
     "synchronous_commit": "on",
+    # Estimates grow with the tables, and with `enable_seqscan = off`. Compiling would take longer than the queries.
+    "jit": "off",
 }
 """The settings that the application relies on in every session, whatever the server's or database's defaults are."""
 
@@ -53,8 +55,6 @@ _WORKER_DEFAULTS = {
     "client_connection_check_interval": "1s",
     # See "Planner hints" in exports.sql.
     "enable_seqscan": "off",
-    # Disabling sequential scans inflates some cost estimates, which would trigger needless JIT compilation.
-    "jit": "off",
 }
 
 _ROLE_DEFAULTS: dict[Role, dict[str, str]] = {

@@ -56,7 +56,7 @@ TIMEOUT_SECONDS: Final = 60
 
 # Statistics lag behind a table that grows inside this transaction, and would make every batch scan all of it.
 _CONFIGURE: Final = """
-SELECT set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true),
+SELECT set_config('enable_seqscan', 'off', true),
        set_config('statement_timeout', %(timeout)s, true),
        set_config('idle_in_transaction_session_timeout', %(timeout)s, true)
 """

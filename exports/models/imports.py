@@ -388,6 +388,7 @@ class ContactImport(models.Model):
         )
         indexes = (
             models.Index(fields=("tenant", "created_at"), name="ix_x_contact_imports_tenant"),
+            models.Index(fields=("created_at",), name="ix_x_contact_imports_recent"),
             models.Index(fields=("status", "is_dismissed"), name="ix_x_contact_imports_status"),
             models.Index(
                 fields=("tenant",), condition=models.Q(holds_exports=True), name="ix_x_contact_imports_holding"

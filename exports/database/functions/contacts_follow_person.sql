@@ -4,7 +4,7 @@
 -- Locks: none.
 -- Role: the caller's.
 -- Returns: the new row.
-CREATE OR REPLACE FUNCTION contacts_follow_person() RETURNS trigger LANGUAGE plpgsql SET jit = off SET enable_seqscan = off AS $$
+CREATE OR REPLACE FUNCTION contacts_follow_person() RETURNS trigger LANGUAGE plpgsql SET enable_seqscan = off AS $$
 BEGIN
     NEW.former_email_hashes := ARRAY(
         SELECT unnest(OLD.former_email_hashes || OLD.email_hashes) EXCEPT SELECT unnest(NEW.email_hashes) ORDER BY 1);

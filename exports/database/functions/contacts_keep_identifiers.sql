@@ -5,7 +5,7 @@
 -- Role: exports_owner (SECURITY DEFINER).
 -- Returns: nothing.
 CREATE OR REPLACE FUNCTION contacts_keep_identifiers() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog SET jit = off AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
 DECLARE
     store record;
     indexes int[];

@@ -5,7 +5,7 @@
 -- Role: exports_owner (SECURITY DEFINER).
 -- Returns: nothing.
 CREATE OR REPLACE FUNCTION contacts_log_changes() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog SET jit = off SET enable_nestloop = off AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog SET enable_nestloop = off AS $$
 BEGIN
     INSERT INTO public.contact_changes (tenant_id, last_revision, is_deletion, contact_ids)
     SELECT n.tenant_id, (SELECT s.revision FROM public.contact_stores s WHERE s.tenant_id = n.tenant_id),

@@ -5,7 +5,7 @@
 -- Returns: whether the file contains a contact that is left out now, or one that may have dropped a request's address
 -- only after the build's snapshot.
 CREATE OR REPLACE FUNCTION exports_contains_suppressed(tenant uuid, built_revision bigint, parts int[], members bytea) RETURNS boolean
-LANGUAGE plpgsql VOLATILE SET jit = off AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     RETURN EXISTS (
         SELECT FROM public.privacy_requests r JOIN public.privacy_links l ON l.request_id = r.id

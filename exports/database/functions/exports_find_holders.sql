@@ -5,7 +5,7 @@
 -- value, and those that once had a value, are returned only if it was entered.
 CREATE OR REPLACE FUNCTION exports_find_holders(hashes bigint[], entered boolean[], min_names int)
 RETURNS TABLE (hash bigint, is_entered boolean, is_shared boolean, numbers bigint[])
-LANGUAGE sql STABLE SET jit = off SET enable_seqscan = off AS $$
+LANGUAGE sql STABLE SET enable_seqscan = off AS $$
     SELECT given.hash, given.is_entered, holders.names >= min_names,
            coalesce(CASE WHEN given.is_entered OR holders.names < min_names THEN holders.numbers END, '{}')
     FROM unnest(hashes, entered) given (hash, is_entered),

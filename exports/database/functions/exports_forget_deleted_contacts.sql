@@ -6,7 +6,7 @@
 -- Returns: nothing.
 CREATE OR REPLACE FUNCTION exports_forget_deleted_contacts() RETURNS void LANGUAGE sql AS $$
     WITH recorded AS (
-        SELECT f.attempt_id, f.revision, j.destination_id, e.recorded_at,
+        SELECT f.attempt_id, j.destination_id, e.recorded_at,
                d.kind = 'download' OR f.counts ->> 'before_narrowing' IS NOT NULL AS is_partial,
                j.status NOT IN ('Queued', 'Running', 'Delivering', 'OutcomeUnknown')
                AND e.recorded_at < clock_timestamp() - make_interval(days => c.keep_days) AS is_expired
@@ -15,23 +15,17 @@ CREATE OR REPLACE FUNCTION exports_forget_deleted_contacts() RETURNS void LANGUA
         JOIN public.export_attempt_events e ON (e.job_id, e.attempt_id, e.kind) = (j.id, f.attempt_id, 'Claimed')
         JOIN public.destination_contracts c ON c.id = e.contract_id
         JOIN public.destinations d ON d.id = j.destination_id),
-    needed AS MATERIALIZED (
-        SELECT attempt_id, revision
+    lapsed AS (
+        SELECT attempt_id
         FROM (SELECT *, bool_or(is_partial AND is_expired)
                             OVER (PARTITION BY destination_id ORDER BY recorded_at DESC) AS is_followed
               FROM recorded) files
-        WHERE NOT (is_expired AND is_followed))
+        WHERE is_expired AND is_followed)
     UPDATE public.former_identifiers i SET external_id = NULL, originals = '{}', normalized = '{}'
-    FROM (SELECT contact_id, last_revision,
-                 lag(last_revision + 1, 1, 0) OVER (PARTITION BY contact_id ORDER BY last_revision) AS first_revision
-          FROM public.former_identifiers) span
-    JOIN public.contacts contact ON contact.id = span.contact_id AND contact.external_id IS NULL
-    WHERE (i.contact_id, i.last_revision) = (span.contact_id, span.last_revision)
+    FROM public.exports_unsent_identifiers(ARRAY(TABLE lapsed)) unsent
+    JOIN public.contacts contact ON contact.id = unsent.contact_id AND contact.external_id IS NULL
+    WHERE (i.contact_id, i.last_revision) = (unsent.contact_id, unsent.last_revision)
       AND (i.external_id IS NOT NULL OR i.originals <> '{}')
       AND i.recorded_at < clock_timestamp() - interval '2 days'
       AND i.contact_id NOT IN (SELECT unnest(contact_ids) FROM public.privacy_notices WHERE closed_at IS NULL)
-      AND NOT EXISTS (
-          SELECT FROM public.exported_contacts l JOIN needed f USING (attempt_id)
-          WHERE l.part = i.contact_id >> 16 AND f.revision BETWEEN span.first_revision AND span.last_revision
-            AND get_bit(l.members, i.contact_id & 65535) = 1)
 $$;

@@ -59,15 +59,8 @@ BEGIN
     SELECT (SELECT count(*) FROM list), (SELECT count(*) FROM text);
 
     -- Former identifiers that no recorded file contains. Recent ones may be in a file that is not authorized yet.
-    DELETE FROM public.former_identifiers i
-    USING (SELECT contact_id, last_revision,
-                  lag(last_revision + 1, 1, 0) OVER (PARTITION BY contact_id ORDER BY last_revision) AS first_revision
-           FROM public.former_identifiers) span
-    WHERE (i.contact_id, i.last_revision) = (span.contact_id, span.last_revision)
-      AND i.recorded_at < clock_timestamp() - interval '2 days'
-      AND NOT EXISTS (
-          SELECT FROM public.exported_contacts l JOIN public.authorized_files f USING (attempt_id)
-          WHERE l.part = i.contact_id >> 16 AND f.revision BETWEEN span.first_revision AND span.last_revision
-            AND get_bit(l.members, i.contact_id & 65535) = 1);
+    DELETE FROM public.former_identifiers i USING public.exports_unsent_identifiers('{}') unsent
+    WHERE (i.contact_id, i.last_revision) = (unsent.contact_id, unsent.last_revision)
+      AND i.recorded_at < clock_timestamp() - interval '2 days';
     PERFORM public.exports_forget_deleted_contacts();
 END $$;
