@@ -201,12 +201,6 @@ class PrivacyLink(models.Model):
     def __str__(self) -> str:
         return f"{self.state} contact {self.contact_id} of {self.request_id}"
 
-    def covers(self, revision: int) -> bool:
-        """Return whether the contact was confirmed to be the person in a file that was built from `revision`."""
-        if self.confirmed_at is None or revision < self.first_revision:
-            return False
-        return self.last_revision is None or revision <= self.last_revision
-
 
 class PrivacyNotice(models.Model):
     """A notice that informs one partner of a privacy request. `export_ids` lists the exports that the notice covers.

@@ -4,31 +4,62 @@ See invariant I14 and GDPR article 15.
 """
 
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import Final, NamedTuple
 from uuid import UUID
 
 from exports.contracts.selection import Column
 from exports.contracts.versions import read_contract
-from exports.models import DestinationContract, ExportJob, PrivacyRequest
+from exports.models import DestinationContract, ExportJob, PrivacyNotice, PrivacyRequest
 from exports.sql import execute
 from exports.states import Status
 
+# Tenants share the parts of the bitmaps, so the search starts from the tenant's exports. An authorized attempt is its
+# export's last. OFFSET 0 keeps each step an index lookup, made only for the exports that passed the one before.
 _FILES: Final = """
-SELECT f.job_id, claim.contract_id, f.revision, array_agg(contact.id), exports_never_left(j),
-       EXISTS (SELECT FROM downloads WHERE file_id = j.id AND is_presumed),
-       exports_failed_but_arrived(j),
-       bool_or(j.status = 'Failed') AND NOT EXISTS (
-           SELECT FROM exports_history(f.job_id, f.attempt_id)
+WITH notified AS (
+    SELECT unnest(export_ids), contact_id FROM privacy_notices, unnest(contact_ids) contact_id
+    WHERE request_id = %(unless_notified_of)s::uuid),
+file AS (
+    SELECT found.job_id, found.revision, d.kind, array_agg(wanted.id) AS contact_ids
+    FROM destinations d,
+    unnest(%(contact_ids)s::bigint[], %(first_revisions)s::bigint[], %(last_revisions)s::bigint[])
+        AS wanted (id, first_revision, last_revision),
+    LATERAL (
+        SELECT f.job_id, f.revision
+        FROM (SELECT attempt_id, delivery_authorized_at FROM export_jobs
+              WHERE destination_id = d.id AND delivery_authorized_at IS NOT NULL
+                AND (%(among)s::uuid[] IS NULL OR id = ANY (%(among)s::uuid[]))
+                AND (id, wanted.id) NOT IN (TABLE notified)
+              ORDER BY delivery_authorized_at DESC) sent,
+        LATERAL (SELECT attempt_id FROM exported_contacts
+                 WHERE (part, attempt_id) = ((wanted.id >> 16)::int, sent.attempt_id)
+                   AND get_bit(members, wanted.id & 65535) = 1 OFFSET 0) bitmap,
+        LATERAL (SELECT job_id, revision FROM authorized_files WHERE attempt_id = bitmap.attempt_id OFFSET 0) f
+        WHERE f.revision >= wanted.first_revision
+          AND (wanted.last_revision IS NULL OR f.revision <= wanted.last_revision)
+        ORDER BY sent.delivery_authorized_at DESC LIMIT %(max_per_partner)s::int) found
+    WHERE d.tenant_id = %(tenant_id)s
+    GROUP BY found.job_id, found.revision, d.kind)
+SELECT j.id,
+       (SELECT contract_id FROM export_attempt_events WHERE attempt_id = j.attempt_id AND kind = 'Claimed'),
+       file.revision, file.contact_ids, file.kind = 'download' AND exports_never_left(j),
+       EXISTS (SELECT FROM downloads WHERE file_id = j.id AND is_presumed OFFSET 0),
+       j.status = 'Failed' AND exports_failed_but_arrived(j),
+       j.status = 'Failed' AND NOT EXISTS (
+           SELECT FROM exports_history(j.id, j.attempt_id)
            WHERE kind = 'DeliveryEvidence' AND exports_evidence(detail) ->> 'kind' = 'cleaned_up')
-FROM unnest(%(contact_ids)s::bigint[]) contact (id)
-JOIN exported_contacts c ON c.part = (contact.id >> 16)::int AND get_bit(c.members, contact.id & 65535) = 1
-JOIN authorized_files f ON f.attempt_id = c.attempt_id
-JOIN export_jobs j ON j.id = f.job_id AND j.tenant_id = %(tenant_id)s
-JOIN export_attempt_events claim ON (claim.job_id, claim.attempt_id, claim.kind) = (f.job_id, f.attempt_id, 'Claimed')
-GROUP BY f.attempt_id, claim.contract_id, j.id
+FROM file, LATERAL (SELECT * FROM export_jobs WHERE id = file.job_id OFFSET 0) j
 ORDER BY j.delivery_authorized_at DESC
 """
+
+
+class _Wanted(NamedTuple):
+    """A contact to search for, in the files that were built from these revisions."""
+
+    contact_id: int
+    first_revision: int = 0
+    last_revision: int | None = None
 
 
 class _File(NamedTuple):
@@ -80,14 +111,59 @@ class Disclosure:
         return [column for column in contract.columns if column.has_contact_data]
 
 
-def find_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> list[Disclosure]:
+def find_disclosures(
+    tenant_id: UUID, contact_ids: Sequence[int], *, max_per_partner: int | None = None
+) -> list[Disclosure]:
     """Return the exports whose files contained any of the given contacts, newest first.
 
     An export is included once its delivery has been authorized, even if the export later failed.
+    `max_per_partner` ends the search for a contact after that many of a partner's exports.
     """
-    parameters = {"tenant_id": tenant_id, "contact_ids": list(contact_ids)}
+    return _search(tenant_id, [_Wanted(number) for number in contact_ids], max_per_partner=max_per_partner)
+
+
+def find_confirmed_disclosures(request: PrivacyRequest, *, max_per_partner: int | None = None) -> list[Disclosure]:
+    """Return the exports that contained a request's confirmed contacts, while their IDs were the person's (I16)."""
+    return _search(request.tenant_id, _list_confirmed(request), max_per_partner=max_per_partner)
+
+
+def find_uncovered_disclosures(request: PrivacyRequest) -> list[Disclosure]:
+    """Return the confirmed disclosures, each with only the contacts that no notice names for its export yet."""
+    return _search(request.tenant_id, _list_confirmed(request), unless_notified_of=request.id)
+
+
+def find_covered_disclosures(notice: PrivacyNotice, contact_ids: Collection[int]) -> list[Disclosure]:
+    """Return the confirmed disclosures of the given contacts in a notice's exports."""
+    wanted = [contact for contact in _list_confirmed(notice.request) if contact.contact_id in contact_ids]
+    return _search(notice.request.tenant_id, wanted, among=notice.export_ids)
+
+
+def _list_confirmed(request: PrivacyRequest) -> list[_Wanted]:
+    confirmed = [link for link in request.links.all() if link.confirmed_at]
+    return [_Wanted(link.contact_id, link.first_revision, link.last_revision) for link in confirmed]
+
+
+def _search(
+    tenant_id: UUID,
+    wanted: list[_Wanted],
+    *,
+    max_per_partner: int | None = None,
+    among: list[UUID] | None = None,
+    unless_notified_of: UUID | None = None,
+) -> list[Disclosure]:
+    if not wanted:
+        return []
+    parameters = {
+        "tenant_id": tenant_id,
+        "contact_ids": [contact.contact_id for contact in wanted],
+        "first_revisions": [contact.first_revision for contact in wanted],
+        "last_revisions": [contact.last_revision for contact in wanted],
+        "max_per_partner": max_per_partner,
+        "among": among,
+        "unless_notified_of": unless_notified_of,
+    }
     files = [_File(*row) for row in execute(_FILES, parameters, prepare=False)]
-    exports = ExportJob.objects.select_related("destination").in_bulk([file.job_id for file in files])
+    exports = ExportJob.objects.prefetch_related("destination").in_bulk([file.job_id for file in files])
     contracts = DestinationContract.objects.in_bulk({file.contract_id for file in files})
     return [
         Disclosure(
@@ -107,23 +183,3 @@ def find_disclosures(tenant_id: UUID, contact_ids: Sequence[int]) -> list[Disclo
 def _may_leave_files(contract_id: UUID) -> bool:
     contract = read_contract(contract_id)
     return contract is None or contract.proof.uses_temporary_files
-
-
-def find_confirmed_disclosures(request: PrivacyRequest, numbers: Collection[int] | None = None) -> list[Disclosure]:
-    """Return the exports that contained a request's confirmed contacts, while their IDs were the person's (I16).
-
-    If `numbers` is given, only those contacts count.
-    """
-    links = {}
-    for link in request.links.all():
-        if link.confirmed_at and (numbers is None or link.contact_id in numbers):
-            links[link.contact_id] = link
-    if not links:
-        return []
-
-    disclosures = []
-    for disclosure in find_disclosures(request.tenant_id, list(links)):
-        own = [number for number in disclosure.contact_ids if links[number].covers(disclosure.revision)]
-        if own:
-            disclosures.append(replace(disclosure, contact_ids=own))
-    return disclosures

@@ -29,7 +29,7 @@ from exports.models import Channel, PrivacyNotice, PrivacyRequest, RequestKind, 
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import post
 from exports.notifications.sending import sign
-from exports.privacy.disclosures import Disclosure, find_confirmed_disclosures
+from exports.privacy.disclosures import Disclosure, find_covered_disclosures
 from exports.privacy.identifiers import Identifiers, find_identifiers
 from exports.queries.rewinds import find_open_rewind
 from exports.support.printable import make_printable
@@ -86,9 +86,7 @@ def get_content(notice: PrivacyNotice) -> Content:
 
 
 def _find_received(notice: PrivacyNotice, contact_ids: list[int]) -> list[Disclosure]:
-    covered = set(notice.export_ids)
-    disclosures = find_confirmed_disclosures(notice.request, contact_ids)
-    return [disclosure for disclosure in disclosures if disclosure.export.id in covered and disclosure.may_have_arrived]
+    return [disclosure for disclosure in find_covered_disclosures(notice, contact_ids) if disclosure.may_have_arrived]
 
 
 def _separate_unnamed(notice: PrivacyNotice) -> None:

@@ -2,7 +2,6 @@
 
 import logging
 from collections import defaultdict
-from dataclasses import replace
 from datetime import timedelta
 from typing import Final, NamedTuple
 from uuid import UUID
@@ -16,7 +15,7 @@ from exports.background.tenant_threads import TenantThreads, list_tenants
 from exports.errors import describe_internal_error, redact
 from exports.models import DeletionCause, ExportAttemptEvent, PrivacyNotice, PrivacyRequest, RequestKind, StoredFile
 from exports.models.base import ClockTimestamp
-from exports.privacy.disclosures import Disclosure, find_confirmed_disclosures
+from exports.privacy.disclosures import Disclosure, find_uncovered_disclosures
 from exports.privacy.erasure import continue_erasure
 from exports.privacy.notices import NOTICES, find_due_notices, send_next_notice
 from exports.queries.rewinds import find_disclosure_gaps, find_open_rewind
@@ -148,17 +147,11 @@ def _plan_notices(request: PrivacyRequest) -> bool:
 
 def _find_uncovered(request: PrivacyRequest) -> dict[_Account, list[Disclosure]]:
     """Return the files that may have arrived, each with only the contacts that no notice names for it yet."""
-    covered: dict[UUID, set[int]] = defaultdict(set)
-    for notice in request.notices.all():
-        for export_id in notice.export_ids:
-            covered[export_id].update(notice.contact_ids)
-
     uncovered = defaultdict(list)
-    for disclosure in find_confirmed_disclosures(request):
-        numbers = set(disclosure.contact_ids) - covered[disclosure.export.id]
-        if numbers and disclosure.may_have_arrived:
+    for disclosure in find_uncovered_disclosures(request):
+        if disclosure.may_have_arrived:
             account = _Account(disclosure.export.destination_id, disclosure.contract.account)
-            uncovered[account].append(replace(disclosure, contact_ids=sorted(numbers)))
+            uncovered[account].append(disclosure)
     return uncovered
 
 
@@ -175,5 +168,5 @@ def _find_possible_recipients(request: PrivacyRequest) -> set[UUID]:
     recipients: set[UUID] = set()
     for gap in find_disclosure_gaps(request.tenant_id):
         recipients.update(scan.destination_id for scan in gap.scans)
-    notified = {notice.destination_id for notice in request.notices.all()}
+    notified = set(request.notices.values_list("destination_id", flat=True))
     return recipients - notified

@@ -18,7 +18,7 @@ from exports.admin.base.rows import RowFormSet
 from exports.admin.base.views import Page, RecordType, reject_null_characters
 from exports.admin.conditions import ConditionForm, ConditionFormSet
 from exports.admin.contract_text import describe_explanation
-from exports.admin.privacy.disclosures import get_disclosure_context
+from exports.admin.privacy.disclosures import MAX_LOADED, get_disclosure_context
 from exports.choices import FieldRole, FieldType
 from exports.contacts.conditions import Entry
 from exports.contacts.fields import get_fields, get_summary_fields
@@ -160,12 +160,13 @@ class ContactView(Page[Contact]):
         answers = []
         if contact.external_id:  # A deleted contact has none.
             answers = [self._describe(answer) for answer in explain_for_partners(contact)]
+        disclosures = find_disclosures(contact.tenant_id, [contact.id], max_per_partner=MAX_LOADED)
         return super().get_context_data(
             contact=contact,
             values=values,
             answers=answers,
             privacy_requests=find_suppressing_requests(contact),
-            **get_disclosure_context(contact.tenant_id, find_disclosures(contact.tenant_id, [contact.id])),
+            **get_disclosure_context(contact.tenant_id, disclosures),
             **kwargs,
         )
 

@@ -17,6 +17,8 @@ from exports.states import Status
 
 MAX_SHOWN: Final = 10
 """The number of exports shown for each partner. The downloaded file lists all exports."""
+MAX_LOADED: Final = MAX_SHOWN + 1
+"""One more than is shown tells that there are older ones."""
 BADGES: Final[dict[str, tuple[str, str]]] = {
     Status.COMPLETED: ("Delivered", "green"),
     Status.DELIVERING: ("Sending", "blue"),
@@ -50,7 +52,7 @@ def get_disclosure_context(tenant_id: UUID, disclosures: Sequence[Disclosure]) -
             rows.append((disclosure, label, tone))
     return {
         "disclosures": rows,
-        "older_disclosures": len(disclosures) - len(rows),
+        "has_older_disclosures": len(disclosures) > len(rows),
         "disclosure_gaps": find_disclosure_gaps(tenant_id),
     }
 

@@ -20,7 +20,7 @@ from exports.admin.base.views import (
     RecordType,
 )
 from exports.admin.privacy.decisions import DecisionForm, audit_viewing, filter_undecided, view_matches
-from exports.admin.privacy.disclosures import download_disclosures, get_disclosure_context
+from exports.admin.privacy.disclosures import MAX_LOADED, download_disclosures, get_disclosure_context
 from exports.admin.privacy.matches import (
     ContactNumbersField,
     ask_about,
@@ -98,7 +98,7 @@ class RequestView(Page[PrivacyRequest]):
             removals=removals,
             is_preparing=is_unfinished and not notices and not removals,
             **self._get_contacts_context(similar),
-            **get_disclosure_context(shown.tenant_id, find_confirmed_disclosures(shown)),
+            **get_disclosure_context(shown.tenant_id, find_confirmed_disclosures(shown, max_per_partner=MAX_LOADED)),
             **kwargs,
         )
 

@@ -27,7 +27,7 @@ from exports.admin.base.access import (
     tenant_scope,
 )
 from exports.admin.base.views import FormPage
-from exports.admin.privacy.disclosures import download_disclosures, get_disclosure_context
+from exports.admin.privacy.disclosures import MAX_LOADED, download_disclosures, get_disclosure_context
 from exports.admin.privacy.matches import ContactNumbersField, describe_contacts, describe_matches, preselect
 from exports.contacts.search import find_by_name, split_terms
 from exports.models import Contact, PrivacyLink, PrivacyRequest, RequestKind, Tenant
@@ -235,7 +235,7 @@ class SearchView(FormPage[Any]):
             if findings.matches or tenant == self.home:
                 self._audit("Viewed disclosure records", tenant, findings.numbers)
             rows = describe_matches(tenant.id, findings.matches)
-            disclosures = find_disclosures(tenant.id, findings.numbers)
+            disclosures = find_disclosures(tenant.id, findings.numbers, max_per_partner=MAX_LOADED)
             sections.append({"findings": findings, "rows": rows, **get_disclosure_context(tenant.id, disclosures)})
             earlier_requests += findings.earlier
 

@@ -17,7 +17,7 @@ from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import Contract, flatten, list_groups
 from exports.delivery.evidence import AboutToPublish
 from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
-from exports.models import Contact, Destination, ExportJob
+from exports.models import Destination, ExportJob
 from exports.models.base import ClockTimestamp
 from exports.privacy.disclosures import find_confirmed_disclosures
 from exports.queries.delivery_case import load_case
@@ -230,5 +230,4 @@ def test_crash_leaves_no_contact_data_behind_after_a_poll(
 
     assert counterpart.receive() == []
     request = suppress(destination.tenant, external_id="ann")
-    ann = Contact.objects.get(tenant=destination.tenant, external_id="ann")
-    assert not any(each.may_have_arrived for each in find_confirmed_disclosures(request, [ann.id]))
+    assert not any(each.may_have_arrived for each in find_confirmed_disclosures(request))
