@@ -23,11 +23,13 @@ from exports.sql import execute
 
 # The planner chooses between an index lookup for each contact and a hash table of the list, but only for an equality.
 _CONTAINS: Final = sql.SQL("EXISTS (SELECT FROM list_entries entry WHERE entry.list_id = {} AND entry.hash = {})")
+# IS TRUE keeps EXISTS a filter. As a join, it would compare every contact with every entry while the statistics know
+# neither the tenant's contacts nor the list.
 _COUNT: Final = sql.SQL("""
 SELECT count(*) FROM (SELECT FROM contacts contact
-                      WHERE tenant_id = {} AND external_id IS NOT NULL AND {} LIMIT {}) listed""")
+                      WHERE tenant_id = {} AND external_id IS NOT NULL AND {} IS TRUE LIMIT {}) listed""")
 _FIND: Final = sql.SQL("""
-SELECT array_agg(id) FROM contacts contact WHERE tenant_id = {} AND external_id IS NOT NULL AND {}""")
+SELECT array_agg(id) FROM contacts contact WHERE tenant_id = {} AND external_id IS NOT NULL AND {} IS TRUE""")
 _HASHES: Final = {
     ListKind.ID: "contact.id_hash",
     ListKind.POSTAL: "contact.address_hash",
