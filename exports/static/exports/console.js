@@ -1,6 +1,7 @@
 /* Progressive enhancements. Every action also works without this script.
 
    data-live        Replace this element (it needs an id) periodically, unless it is in use. "always" skips that check.
+   data-interval    While this element is present, wait this many seconds between those replacements.
    data-load        Load this element's text from the given URL.
    data-preview     On input, post this form with preview=yes and replace the elements with the listed ids.
    data-key         Keep this element and its inputs during a preview, unless the attribute's value has changed.
@@ -65,8 +66,13 @@
             || (!selection.isCollapsed && region.contains(selection.anchorNode));
     }
 
+    function getInterval() {
+        const seconds = document.querySelector("[data-interval]")?.dataset.interval;
+        return seconds ? seconds * 1000 : REFRESH_MS;
+    }
+
     class LiveUpdates {
-        delay = REFRESH_MS;
+        delay = getInterval();
         paused = false;
 
         constructor() {
@@ -74,7 +80,7 @@
             this.button.title = "Pause or resume automatic updates";
             this.button.addEventListener("click", () => this.toggle());
             document.querySelector(".page-actions").prepend(this.button);
-            document.addEventListener("visibilitychange", () => this.schedule());
+            document.addEventListener("visibilitychange", () => this.schedule(REFRESH_MS));
             this.indicate("Live", "green");
             this.schedule();
         }
@@ -87,12 +93,12 @@
         toggle() {
             this.paused = !this.paused;
             this.indicate(this.paused ? "Paused" : "Live", this.paused ? "grey" : "green");
-            this.schedule();
+            this.schedule(REFRESH_MS);
         }
 
-        schedule() {
+        schedule(delay = this.delay) {
             clearTimeout(this.timer);
-            if (!this.paused && !document.hidden) this.timer = setTimeout(() => this.refresh(), this.delay);
+            if (!this.paused && !document.hidden) this.timer = setTimeout(() => this.refresh(), delay);
         }
 
         async refresh() {
@@ -101,7 +107,7 @@
                 if (response.type === "opaqueredirect") return this.indicate("Signed out: reload the page", "red");
                 if (!response.ok) throw new Error(String(response.status));
                 this.update(await parse(response));
-                this.delay = REFRESH_MS;
+                this.delay = getInterval();
             } catch {
                 this.delay = Math.min(this.delay * 2, MAX_REFRESH_MS);
                 this.indicate("Out of date: reconnecting", "amber");

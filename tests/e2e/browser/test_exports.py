@@ -1,5 +1,6 @@
 """The export pages in a browser: live updates, keyboard use, and operation without JavaScript."""
 
+import re
 from collections.abc import Callable
 
 import pytest
@@ -106,6 +107,26 @@ def test_export_list_is_not_refreshed_while_rows_are_selected(operator: BrowserT
     page.evaluate("document.activeElement.blur()")
     page.get_by_label(f"Select {arrived.id}").wait_for()
     assert box.count() == 0
+
+
+@pytest.mark.exhaustive
+def test_overview_refreshes_rarely_until_an_export_is_in_progress(
+    operator: BrowserTab, destination: Destination
+) -> None:
+    page = operator.page
+    page.clock.install(time=0)
+    page.clock.pause_at(3_600)
+    operator.open("/admin/")
+    page.evaluate("() => { const send = fetch; window.sent = 0; fetch = (...args) => (sent++, send(...args)); }")
+    ExportFactory.create(destination=destination)
+
+    page.clock.run_for(29_000)
+    assert page.evaluate("sent") == 0
+    page.clock.run_for(1_000)
+    expect(page.locator("#numbers")).to_contain_text(re.compile(r"In progress\s*1"), timeout=30_000)
+
+    page.clock.run_for(5_000)
+    assert page.evaluate("sent") == 2
 
 
 @pytest.mark.exhaustive
