@@ -55,7 +55,7 @@ def _parse(arguments: Sequence[str]) -> argparse.Namespace:
     parser.add_argument("--directory", type=Path, default=Path("bench-data"), help="caches servers and data sets")
     parser.add_argument("--results", type=Path, default=Path("bench-results"), help="receives the JSON report")
     parser.add_argument("--rounds", type=int, default=3, help="repetitions of each comparison")
-    parser.add_argument("--jobs", type=int, default=1_000_000, help="scales the export history of the console part")
+    parser.add_argument("--jobs", type=int, default=67_000, help="exports in the long history of the console part")
     parser.add_argument("--rows", type=int, default=1_000_000, help="contacts in the large data set")
     parser.add_argument("--small-rows", type=int, help="contacts in the small data set (default: 5%% of --rows)")
     parser.add_argument("--megabytes", type=int, default=1_024, help="file size for the packing and upload parts")

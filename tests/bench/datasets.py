@@ -1,4 +1,4 @@
-"""Builds large data sets once, with triggers disabled, and caches them as template databases."""
+"""Builds large data sets in databases of their own, with triggers disabled."""
 
 import time
 from collections.abc import Callable, Iterator
@@ -14,35 +14,18 @@ from tests.bench.bench import Bench
 FillFunction = Callable[[Bench, psycopg.Connection], None]
 
 
-def get_or_create(bench: Bench, name: str, fill: FillFunction) -> str:
-    """Return the name of a cached database, creating it if necessary.
-
-    A new database is populated by calling `fill`.
-    """
-    with bench.session(database="postgres") as superuser_connection:
-        if superuser_connection.execute("SELECT 1 FROM pg_database WHERE datname = %s", [name]).fetchone():
-            return name
-        draft = f"{name}_draft"
-        _copy(superuser_connection, DATABASE, draft)
-        start = time.monotonic()
-        with _as_owner_without_triggers(bench, draft) as owner:
-            fill(bench, owner)
-            owner.execute("RESET ROLE")
-            owner.execute("VACUUM ANALYZE")
-        superuser_connection.execute(
-            sql.SQL("ALTER DATABASE {} RENAME TO {}").format(sql.Identifier(draft), sql.Identifier(name))
-        )
-    bench.report(f"built {name} in {time.monotonic() - start:.0f} s and cached it")
-    return name
-
-
 @contextmanager
-def copy_of(bench: Bench, template: str) -> Iterator[str]:
-    """Yield the name of a writable copy of a database, and drop the copy afterwards."""
-    name = f"{template}_copy"
+def create(bench: Bench, name: str, fill: FillFunction) -> Iterator[str]:
+    """Yield the name of a new database that `fill` has populated, and drop the database afterwards."""
     with bench.session(database="postgres") as superuser_connection:
-        _copy(superuser_connection, template, name)
+        _copy(superuser_connection, DATABASE, name)
         try:
+            start = time.monotonic()
+            with _as_owner_without_triggers(bench, name) as owner:
+                fill(bench, owner)
+                owner.execute("RESET ROLE")
+                owner.execute("VACUUM ANALYZE")
+            bench.report(f"built {name} in {time.monotonic() - start:.0f} s")
             yield name
         finally:
             superuser_connection.execute(sql.SQL("DROP DATABASE {} WITH (FORCE)").format(sql.Identifier(name)))

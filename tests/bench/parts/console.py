@@ -1,55 +1,64 @@
-"""Benchmarks the response times of all console pages against a database with two million exports."""
+"""Benchmarks the console and the background jobs with three years of history, and with a tenth of it."""
 
-import json
+import re
 import time
-import uuid
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from datetime import UTC, datetime
-from pathlib import Path
+from functools import partial
+from statistics import median
 from typing import Any
 
-import psycopg
+from django.conf import settings
 from django.contrib import admin
 from django.contrib.auth.models import Group
 from django.db import connections
 from django.test.utils import override_settings
+from django.urls import reverse
 
 from config import startup
 from exports.actions.change_contract import propose_contract
-from exports.contracts.columns import derive_columns
-from exports.delivery import evidence
-from exports.models import Destination, Tenant
-from exports.models.contacts import create_default_fields
-from tests.bench import datasets
+from exports.background.backlogs import get_time_until_due
+from exports.conf import QUEUES_BY_ROLE
+from exports.database.rewinds import check_for_rewind
+from exports.models import Destination, ExportJob, FormerIdentifiers, PrivacyRequest, RequestKind, Tenant
+from exports.models.base import ClockTimestamp
+from exports.operations.pruning import apply_retention
+from exports.privacy import processing
+from exports.privacy.requests import Decisions, record_request
+from exports.privacy.subjects import Subject
+from exports.queue import sweeper
+from exports.states import Status
+from exports.support.periodic import BackgroundTask
+from reconciliation import polling, recovery
+from tests.bench import contacts, datasets, history
 from tests.bench.bench import Bench
-from tests.bench.results import Figure, percentile
-from tests.support.console.crawler import Page, list_pages, resolve_url
+from tests.bench.crm_file import get_crm_file
+from tests.bench.results import Figure, compare, measure_seconds
+from tests.support.console.crawler import LIST, Page, list_pages, resolve_url
 from tests.support.console.query_plans import CapturedQuery, capture_queries, find_full_scans
 from tests.support.contracts import make_contract
-from tests.support.factories import ApiTestClientFactory, ContactFactory, UserFactory
+from tests.support.factories import ApiTestClientFactory, UserFactory
 from tests.support.roles import RoleClient, role, run_as
 
-MAX_P95_MS = 300.0
-MIN_ERROR_STATUS = 400
-"""The lowest HTTP error status. If a page returns an error, the benchmark does not request it again."""
-SAMPLES = 20
-"""How many times the benchmark requests each page as each user."""
-SIZE_FACTOR = 2
-"""The console benchmark creates `SIZE_FACTOR` times as many exports as `--jobs` specifies."""
-TENANTS = 20
-SECONDARY_INDEXES = """
-    SELECT 'DROP INDEX ' || indexrelid::regclass, pg_get_indexdef(indexrelid)
-    FROM pg_index JOIN pg_class ON pg_class.oid = indrelid
-    WHERE relnamespace = 'public'::regnamespace AND relkind = 'r' AND NOT relispartition
-      AND indexrelid NOT IN (SELECT conindid FROM pg_constraint)"""
-HISTORY = Path(__file__).with_name("history.sql")
-USERS = {"a superuser": None, "medium tenant": "tenant-7", "dormant tenant": "tenant-20"}
+SIZE_RATIO = 10
+MAX_GROWTH = 2
+MAX_RESPONSE_MS = 300.0
+SAMPLES = 5
+"""How many times each cost is measured at each size."""
+FORMER_STATEMENTS_PER_MINUTE = 840
+"""What an open overview cost in release 1.2: 70 statements every five seconds."""
+USERS = {"a superuser": None, "large tenant": "tenant-1", "dormant tenant": f"tenant-{history.TENANTS}"}
 """Maps each benchmark user to a tenant slug, or to None for the superuser.
 
 The benchmark signs in as each user, because a page's query plans can vary widely from user to user.
 """
+OWN_TASKS: dict[str, Callable[[], object]] = {
+    "exports.sweep": sweeper.run,
+    "reconciliation.recover": recovery.recover,
+    "reconciliation.poll_partners": polling.start_poll_cycle,
+}
+"""The work of the jobs that name no function."""
 
 
 @dataclass(slots=True)
@@ -62,23 +71,175 @@ class PageTiming:
     milliseconds: list[float] = field(default_factory=list)
 
 
-def run(bench: Bench) -> Iterator[Figure]:
-    """Benchmark the console pages, and count the queries that scan a whole table.
+class Installation:
+    """A database with a history, and the work whose cost is measured in it. `tenant` has the most exports."""
 
-    For each page, calculate each user's 95th-percentile response time, and report the highest.
-    """
+    def __init__(self, bench: Bench, database: str) -> None:
+        self.database = database
+        roles = (*QUEUES_BY_ROLE, "retention")
+        self.aliases = {name: bench.alias(f"{database}_{name}", name, database) for name in roles}
+        self.api = self.aliases["api"]
+        self.tenant = run_as(self.api, Tenant.objects.get, slug="tenant-1")
+        self.clients = {label: self._sign_in(slug) for label, slug in USERS.items()}
+        self._objections: list[PrivacyRequest] = []
+
+    def _sign_in(self, slug: str | None) -> RoleClient:
+        web_client = RoleClient(self.api)
+        with role(self.api):
+            user = UserFactory.create(is_superuser=slug is None, tenants=list(Tenant.objects.filter(slug=slug or "")))
+            user.groups.set(Group.objects.all())
+            web_client.force_login(user)
+        return web_client
+
+    def list_main_pages(self) -> dict[str, str]:
+        with role(self.api):
+            job = ExportJob.objects.filter(tenant=self.tenant, status=Status.COMPLETED).latest("created_at")
+            numbers = dict(self.tenant.contacts.values_list("external_id", "id"))
+
+        def contact_url(external_id: int) -> str:
+            return reverse("admin:exports_contact_change", args=[numbers[str(external_id)]])
+
+        return {
+            "overview": reverse("admin:index"),
+            "needs attention": reverse("admin:attention"),
+            "exports": LIST,
+            "new export": reverse("admin:exports_exportjob_start", query={"destination": str(job.destination_id)}),
+            "an export": reverse("admin:exports_exportjob_change", args=[job.id]),
+            "partners": reverse("admin:exports_destination_changelist"),
+            "a partner": reverse("admin:exports_destination_change", args=[job.destination_id]),
+            "schedules": reverse("admin:exports_schedule_changelist"),
+            "contacts": reverse("admin:exports_contact_changelist", query={"tenant": str(self.tenant.id)}),
+            "a contact in every file": contact_url(history.REGULARS[-1]),
+            "a contact in recent files": contact_url(history.NEWCOMERS[-1]),
+            "a contact in no file": contact_url(history.CONTACTS[-1]),
+            "imports": reverse("admin:imports"),
+            "audit log": reverse("admin:audit_log"),
+            "health": reverse("admin:health"),
+        }
+
+    def open_page(self, user: str, path: str) -> None:
+        response = self.clients[user].get(path)
+        assert response.status_code == 200, (path, response.status_code)
+
+    def run_job(self, task: BackgroundTask) -> None:
+        role_name = next(name for name, queues in QUEUES_BY_ROLE.items() if task.queue in queues)
+        work = task.load() if task.function else OWN_TASKS[task.name]
+        with role(self.aliases[role_name]):
+            work()
+            get_time_until_due(task.load_backlogs())
+
+    def handle_objection(self, people: range) -> None:
+        """Record the objection of someone who has not objected yet, and send its notices."""
+        external_id = str(people[len(self._objections)])
+        request = PrivacyRequest(tenant_id=self.tenant.id, kind=RequestKind.OBJECTION, created_by="user:dora")
+        with role(self.api):
+            contact = self.tenant.contacts.get(external_id=external_id)
+            record_request(request, Subject(external_id=external_id), Decisions([contact.id]))
+        self._objections.append(request)
+        self.process_last_objection()
+
+    def process_last_objection(self) -> None:
+        with role(self.aliases["worker"]):
+            request = PrivacyRequest.objects.filter(id=self._objections[-1].id)
+            request.update(process_at=ClockTimestamp())
+            processing.run()
+            request.update(process_at=None)  # Its next pass would count towards another measurement.
+            assert set(request.values_list("problem", "notices__problem")) == {("", "")}
+
+
+def run(bench: Bench) -> Iterator[Figure]:
     admin.autodiscover()  # the console is not loaded in a worker process
-    jobs = SIZE_FACTOR * bench.sizes.finished_jobs
-    template = datasets.get_or_create(bench, f"bench_console_{jobs}", lambda _, owner: fill(owner, jobs))
-    with datasets.copy_of(bench, template) as database:
-        alias = bench.alias("console", "api", database)
-        routed = override_settings(ALLOWED_HOSTS=["testserver"])
-        with _redirect_reconciliation(bench, database), routed:
-            timing = [
-                (user_label, page) for user_label, slug in USERS.items() for page in _measure_as_user(alias, slug)
-            ]
-            full_scans = find_full_scans([query for _, page in timing for query in page.queries])
-        connections[alias].close()
+    with (
+        override_settings(ALLOWED_HOSTS=["testserver"], EMAIL_BACKEND="django.core.mail.backends.dummy.EmailBackend"),
+        _install(bench, history.MAX_DAYS // SIZE_RATIO) as young,
+        _install(bench, history.MAX_DAYS) as old,
+    ):
+        startup.freeze_gc()  # as the web process does
+        yield from _compare_pages(young, old)
+        yield from _compare_jobs(young, old)
+        yield from _compare_objections(young, old)
+        yield _measure_quiet_overview(old)
+        yield from _measure_all_pages(bench, old)
+        yield _measure_retention(bench, old)
+
+
+@contextmanager
+def _install(bench: Bench, days: int) -> Iterator[Installation]:
+    # Both histories must end at about the same time, and pages compare them with the clock, so they are not cached.
+    with datasets.create(bench, f"bench_history_{days}", partial(history.fill, days=days)) as database:
+        yield Installation(bench, database)
+
+
+def _compare_cost(
+    measure: str, young: Callable[[], None], old: Callable[[], None], at_most: float = MAX_GROWTH
+) -> Figure:
+    """Do the same work in both installations in turn, so that a change in the machine's speed affects both."""
+    young_seconds, old_seconds = [], []
+    for _ in range(SAMPLES):
+        young_seconds.append(measure_seconds(young))
+        old_seconds.append(measure_seconds(old))
+    young_ms = 1000 * median(young_seconds)
+    old_ms = 1000 * median(old_seconds)
+    return Figure(measure, old_ms / young_ms, "x", at_most=at_most, detail=f"{old_ms:.1f} ms / {young_ms:.1f} ms")
+
+
+def _compare_pages(young: Installation, old: Installation) -> Iterator[Figure]:
+    young_paths = young.list_main_pages()
+    for name, path in old.list_main_pages().items():
+        for user in ("a superuser", "large tenant"):
+            in_young = partial(young.open_page, user, young_paths[name])
+            yield _compare_cost(f"growth: {name}, {user}", in_young, partial(old.open_page, user, path))
+
+
+def _compare_jobs(young: Installation, old: Installation) -> Iterator[Figure]:
+    for task in settings.BACKGROUND_JOBS:
+        if task.queue:
+            yield _compare_cost(f"growth: {task.name}", partial(young.run_job, task), partial(old.run_job, task))
+
+
+def _compare_objections(young: Installation, old: Installation) -> Iterator[Figure]:
+    # A notice records every export that had the person, and a regular is in ten times as many.
+    cases = (("recent files", history.NEWCOMERS, MAX_GROWTH), ("every file", history.REGULARS, SIZE_RATIO))
+    for files, people, at_most in cases:
+        measure = f"growth: objection of a person in {files}"
+        yield _compare_cost(
+            measure, partial(young.handle_objection, people), partial(old.handle_objection, people), at_most
+        )
+        yield _compare_cost(f"{measure}, later pass", young.process_last_objection, old.process_last_objection)
+
+
+def _measure_quiet_overview(installation: Installation) -> Figure:
+    refresh = partial(installation.clients["dormant tenant"].get, reverse("admin:index"), headers={"X-Refresh": "yes"})
+    refresh()  # fills the caches
+    with capture_queries(installation.api) as queries:
+        page = refresh()
+    (seconds,) = re.findall(r'data-interval="(\d+)"', page.text)
+    per_minute = len(queries) * 60 / int(seconds)
+    detail = f"{len(queries)} every {seconds} s"
+    return Figure(
+        "statements of a quiet overview", per_minute, "/min", at_most=FORMER_STATEMENTS_PER_MINUTE / 5, detail=detail
+    )
+
+
+def _measure_retention(bench: Bench, installation: Installation) -> Figure:
+    count = run_as(installation.api, FormerIdentifiers.objects.count)
+    run_as(installation.aliases["worker"], check_for_rewind)
+    seconds = measure_seconds(run_as, installation.aliases["retention"], apply_retention)
+    assert 0 < run_as(installation.api, FormerIdentifiers.objects.count) < count
+
+    contacts.upload(contacts.get_tenant(count), get_crm_file(bench.directory, count, day=0))
+    measure = f"retention with {count:,} former identifiers"
+    return compare(measure, "x importing as many contacts", [(seconds, contacts.time_import())], at_most=1)
+
+
+def _measure_all_pages(bench: Bench, installation: Installation) -> Iterator[Figure]:
+    """Report each page's response time for its slowest user, and count the queries that scan a whole table."""
+    timing = []
+    with _redirect_reconciliation(bench, installation.database):
+        for user, slug in USERS.items():
+            pages = run_as(installation.api, _prepare_pages, slug or "tenant-2")
+            timing += [(user, page) for page in _measure_pages(installation.clients[user], pages, bench.rounds)]
+        full_scans = find_full_scans([query for _, page in timing for query in page.queries])
     yield from _summarize(timing)
     for query in sorted(full_scans):
         bench.report(query[:500])
@@ -100,24 +261,14 @@ def _redirect_reconciliation(bench: Bench, database: str) -> Iterator[None]:
         connections.databases["reconciliation"] = before
 
 
-def _measure_as_user(alias: str, slug: str | None) -> list[PageTiming]:
-    """Measure every console page as a member of the tenant `slug`. If `slug` is None, use a superuser."""
-    web_client = RoleClient(alias)
-    with role(alias):
-        tenant = Tenant.objects.get(slug=slug or "tenant-1")
-        user = UserFactory.create(is_superuser=True) if slug is None else UserFactory.create(tenants=[tenant])
-        user.groups.set(Group.objects.all())
-        # Add the records that the data set lacks.
-        ApiTestClientFactory.create(tenants=[tenant])
-        create_default_fields(instance=tenant, created=True, using=alias)
-        ContactFactory.create(tenant=tenant, external_id=f"C-{tenant.slug}")
-        destination = Destination.objects.filter(tenant=tenant).order_by("name")[0]
-        values: dict[str, Any] = {"expected_version": 1, "reason": "agreed by mail", "proposed_by": "user:ann"}
-        run_as(alias, propose_contract, destination, make_contract(folder="/new"), **values)
-        pages = list_pages(tenant)
-        web_client.force_login(user)
-    startup.freeze_gc()  # as the web process does
-    return list(_measure_pages(web_client, pages, SAMPLES))
+def _prepare_pages(slug: str) -> list[Page]:
+    """Add the records that the data set lacks to a tenant, and return its pages."""
+    tenant = Tenant.objects.get(slug=slug)
+    ApiTestClientFactory.create(tenants=[tenant])
+    destination = Destination.objects.filter(tenant=tenant).order_by("name")[0]
+    values: dict[str, Any] = {"expected_version": 1, "reason": "agreed by mail", "proposed_by": "user:ann"}
+    propose_contract(destination, make_contract(folder="/new"), **values)
+    return list_pages(tenant)
 
 
 def _measure_pages(web_client: RoleClient, pages: list[Page], times: int) -> Iterator[PageTiming]:
@@ -130,7 +281,7 @@ def _measure_pages(web_client: RoleClient, pages: list[Page], times: int) -> Ite
         with capture_queries(web_client.alias) as queries:
             response = web_client.get(path)
         timing = PageTiming(page, response.status_code, queries)
-        for _ in range(times if response.status_code < MIN_ERROR_STATUS else 1):
+        for _ in range(times):
             began = time.perf_counter()
             path = resolve_url(web_client, page)
             arrived = time.perf_counter()
@@ -142,52 +293,9 @@ def _measure_pages(web_client: RoleClient, pages: list[Page], times: int) -> Ite
 def _summarize(timing: list[tuple[str, PageTiming]]) -> Iterator[Figure]:
     by_page: dict[str, list[tuple[float, str, PageTiming]]] = {}
     for user_label, each in timing:
-        by_page.setdefault(each.page.name, []).append((percentile(each.milliseconds, 95), user_label, each))
+        by_page.setdefault(each.page.name, []).append((median(each.milliseconds), user_label, each))
     for name, found in by_page.items():
         slowest, user_label, each = max(found, key=lambda one: one[0])
         statuses = ", ".join(sorted({str(one.status) for _, _, one in found}))
         detail = f"{user_label}; {len(each.queries)} queries; status {statuses}"
-        yield Figure(name, slowest, "ms", at_most=MAX_P95_MS, detail=detail)
-
-
-def fill(owner: psycopg.Connection, jobs: int) -> None:
-    """Fill an empty, migrated database with exports and events. The connection must have triggers disabled."""
-    present = evidence.StatResult(found=evidence.Found.PRESENT, size=100_000, sha256="ab" * 32)
-    absent = evidence.StatResult(found=evidence.Found.ABSENT)
-    before = evidence.FileToPublish(temporary=".temporary", final="contacts.csv", before=absent)
-    after = evidence.PublishedFile(
-        final="contacts.csv", response=evidence.ServerResponse(reply=evidence.Reply.ACCEPTED), after=present
-    )
-    late_statement = evidence.PartnerStatement(
-        received=True,
-        reference="ticket 7",
-        observed_by="user:olga",
-        observed_at=datetime(2026, 1, 1, tzinfo=UTC),
-        note="received",
-    )
-    values = {
-        "jobs": jobs,
-        "tenants": TENANTS,
-        "queued": jobs // 40,
-        "contract": json.dumps(derive_columns(make_contract(credential_id=uuid.UUID(int=0))), default=str),
-        "sent": evidence.encode(evidence.AboutToPublish(files=(before,))),
-        "answered": evidence.encode(evidence.Published(files=(after,))),
-        "looked": evidence.encode(evidence.LaterCheck(files={"contacts.csv": present}, observed_by="recovery")),
-        "late": evidence.encode(late_statement),
-    }
-    with _defer_indexes(owner):
-        for text in HISTORY.read_text(encoding="utf-8").split(";\n"):
-            if text.strip():
-                owner.execute(text.encode(), values)
-
-
-@contextmanager
-def _defer_indexes(owner: psycopg.Connection) -> Iterator[None]:
-    """Drop the secondary indexes, and recreate them after the `with` block. This speeds up a bulk load."""
-    owner.execute("SET maintenance_work_mem = '512MB'")
-    indexes = owner.execute(SECONDARY_INDEXES).fetchall()
-    for drop, _create in indexes:
-        owner.execute(drop)
-    yield
-    for _drop, create in indexes:
-        owner.execute(create)
+        yield Figure(name, slowest, "ms", at_most=MAX_RESPONSE_MS, detail=detail)

@@ -92,6 +92,22 @@ def find_full_scans(queries: list[CapturedQuery], tables: frozenset[str] = GROWS
     }
 
 
+def count_rows_handled(queries: list[CapturedQuery]) -> int:
+    """Run the reading queries again, and return how many rows all steps of their plans produce or discard."""
+    total = 0
+    for query in queries:
+        if query.text.lstrip().startswith(("SELECT", "WITH")) and "INSERT" not in query.text:
+            with connections[query.alias].cursor() as cursor:
+                cursor.execute(f"EXPLAIN (ANALYZE, TIMING OFF, FORMAT JSON) {query.text}", query.parameters)
+                total += _count_rows(cursor.fetchone()[0][0]["Plan"])
+    return total
+
+
+def _count_rows(node: dict[str, Any]) -> int:
+    per_loop = sum(node.get(key, 0) for key in ("Actual Rows", "Rows Removed by Filter", "Rows Removed by Join Filter"))
+    return int(per_loop * node["Actual Loops"]) + sum(map(_count_rows, node.get("Plans", ())))
+
+
 def _plan(query: CapturedQuery) -> dict[str, Any]:
     with connections[query.alias].cursor() as cursor:
         cursor.execute(f"SET {' = off; SET '.join(FULL_SCAN_SETTINGS)} = off")
