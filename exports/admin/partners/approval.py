@@ -222,6 +222,9 @@ class VersionView(PartnerFormPage):
         context["changes"] = changes
         context["name_for_selections"] = contract.name_for_selections
         context["may_arrive_out_of_order"] = contract.is_sequential and not contract.proof.can_fence
+        if version == self.versions.base and context["may_test"]:
+            suggested_terms = self.report.suggest_changes(contract.connection)
+            context["suggestions"] = list_changes(contract, suggested_terms, self.contact_fields)
         # The page keeps reloading during a test, and should not count the contacts each time.
         if self.is_proposed and not self.is_testing:
             context |= self._describe_proposal(before, contract, schedules)
@@ -248,7 +251,6 @@ class VersionView(PartnerFormPage):
         show_counts = may_count(self.request, contract, before)
         effect = describe_effect(destination, before, contract, fields, show_counts=show_counts, schedules=schedules)
         is_unverified = self.report.refuses_taken_names is None and not contract.proof.overwrites
-        suggested_terms = self.report.suggest_changes(contract.connection)
 
         context: dict[str, Any] = {
             "effect": effect,
@@ -256,7 +258,6 @@ class VersionView(PartnerFormPage):
             "may_have_overwrite_risk": self.is_ready and is_unverified and destination.traits.has_server,
             "idle_exclusions": list_idle_exclusions(self.request, contract, fields),
             "handouts": get_connection_form(destination.kind).list_handouts(contract, destination),
-            "suggestions": list_changes(contract, suggested_terms, fields),
         }
         if before is None or before.connection.credential != contract.connection.credential:
             context["public_key"] = find_public_key(contract.connection.credential)
@@ -310,7 +311,7 @@ class VersionView(PartnerFormPage):
         """Propose a version with the settings that the connection test suggests, and open the latest version."""
         version = self.record
         contract = read_contract(version.id)
-        if contract is not None and self.is_proposed:
+        if contract is not None and version == self.versions.base:
             suggested_terms = self.report.suggest_changes(contract.connection)
             try:
                 adapted = Contract.from_flat(contract.model_dump() | suggested_terms)
@@ -321,7 +322,7 @@ class VersionView(PartnerFormPage):
             propose_contract(
                 self.destination,
                 adapted,
-                expected_version=version.version,
+                expected_version=self.versions.latest_number,
                 reason=f"{version.reason}\nAdapted to the connection test of version {version.version}.",
                 proposed_by=self.actor,
             )

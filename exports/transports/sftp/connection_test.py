@@ -2,22 +2,31 @@
 
 The operations are write, stat, read, rename and remove. They use test files that contain random data.
 These files have temporary names, and the partner has agreed to ignore files with such names.
+
+The test fails if a delivery under the contract would. It never suggests changing a term that works, so following its
+advice comes to an end.
 """
 
 import hashlib
 import io
 import os
+import posixpath
 import time
 import uuid
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
+from typing import Final, NamedTuple, NoReturn
 
 from exports.contracts.connection_report import MAX_TEST_SECONDS, Step
-from exports.delivery.evidence import Found, Reply, ServerResponse
+from exports.contracts.contract import Contract
+from exports.delivery.evidence import Found, Reply, ServerResponse, StatResult
+from exports.errors import PartnerUnavailableError
 from exports.transports.sftp.client.connection import ConnectError
-from exports.transports.sftp.report import Findings, SftpReport, StepName
+from exports.transports.sftp.client.packets import NO_SUCH_FILE
+from exports.transports.sftp.preflight import require_visibility
+from exports.transports.sftp.report import SftpReport, StepName, Suggestions
 from exports.transports.sftp.session import OpenFile, SftpSession
 from exports.transports.sftp.temporary_files import MAX_VISIBILITY_DELAY_SECONDS, STAT_INTERVAL_SECONDS
-from exports.transports.sftp.terms import ExistenceCheck, Publishing, SftpTerms
+from exports.transports.sftp.terms import ExistenceCheck, Publishing, SftpTerms, get_terms
 
 MAX_RESPONSE_SECONDS = 20
 """The maximum time to wait for a server response during a connection test.
@@ -26,6 +35,8 @@ This limit applies even if the contract has a longer timeout, because a user is 
 """
 FILE_BYTES = 256 * 1024
 """The size of the connection test's file. It is large enough to need pipelined writes, like a real delivery."""
+
+_WRITE_DIRECTLY: Final = {"publishing": Publishing.DIRECT, "temporary_folder": ""}
 
 SaveReport = Callable[[SftpReport], None]
 
@@ -38,8 +49,19 @@ class _TestAbortedError(Exception):
         self.step = step
 
 
+class _Answers(NamedTuple):
+    """What one way of checking says about a name that is free, and about a file that was just written."""
+
+    free: StatResult
+    written: StatResult
+
+    @property
+    def are_right(self) -> bool:
+        return self.free.found is Found.ABSENT and self.written.found is Found.PRESENT
+
+
 def run_connection_test(
-    terms: SftpTerms, open_session: Callable[[SftpTerms], SftpSession], save: SaveReport = lambda _: None
+    contract: Contract, open_session: Callable[[SftpTerms], SftpSession], save: SaveReport = lambda _: None
 ) -> SftpReport:
     """Test a contract's delivery settings over one SFTP connection, and return a report.
 
@@ -49,16 +71,13 @@ def run_connection_test(
         open_session: A function that takes terms and opens an SFTP session, or raises ConnectError.
         save: Called with the partial report after each step.
     """
-    seconds = min(terms.timeout_seconds, MAX_RESPONSE_SECONDS)
-    # Always try stat and read-back, because the test determines whether the server allows them.
-    test_terms = terms.model_copy(
-        update={"timeout_seconds": seconds, "existence_check": ExistenceCheck.STAT, "may_read": True}
-    )
+    terms = get_terms(contract)
+    terms = terms.model_copy(update={"timeout_seconds": min(terms.timeout_seconds, MAX_RESPONSE_SECONDS)})
     if terms.test_folder:
-        test_terms = test_terms.model_copy(update={"folder": terms.test_folder, "temporary_folder": ""})
-    test = _TestRun(test_terms, save)
+        terms = terms.model_copy(update={"folder": terms.test_folder, "temporary_folder": ""})
+    test = _TestRun(contract, terms, save)
     try:
-        session = open_session(test_terms)
+        session = open_session(terms)
     except ConnectError as error:
         test.add_step(StepName.CONNECT, str(error), passed=False)
         return test.finish(problem=str(error), problem_step=StepName.CONNECT, offered_host_key=error.offered_key)
@@ -69,26 +88,26 @@ def run_connection_test(
         return test.finish(problem=str(error), problem_step=error.step)
     finally:
         session.close()
-    if not terms.test_writes_files:
-        # Nothing was observed, so the contract's own values are kept.
-        return test.finish(findings=Findings.model_validate(terms, from_attributes=True))
-    return test.finish(findings=Findings.model_validate(test.findings))
+    return test.finish()
 
 
 class _TestRun:
-    def __init__(self, terms: SftpTerms, save: SaveReport) -> None:
-        self.findings: dict[str, object] = {}
+    """One test. Each step runs under the terms that the steps before it have suggested."""
+
+    def __init__(self, contract: Contract, terms: SftpTerms, save: SaveReport) -> None:
+        self._contract = contract
         self._terms = terms
         self._save = save
         self._report = SftpReport()
         self._step_started_at = time.monotonic()
-        self._first = self._make_name(1)
-        self._second = self._make_name(2)
-        self._renamed = self._make_name(3)
-        self._written: list[tuple[str, str]] = []
+        self._suggested: dict[str, object] = {}
+        self._problems: list[str] = []
+        self._upload_folder = terms.upload_folder
+        self._folders_by_file: dict[str, str] = {}
+        self._gone: set[str] = set()
 
-    def _make_name(self, number: int) -> str:
-        return self._terms.temporary_name.replace("{name}", f"connection-test-{uuid.uuid4()}-{number}")
+    def _make_name(self) -> str:
+        return self._terms.temporary_name.replace("{name}", f"connection-test-{uuid.uuid4()}")
 
     def add_step(self, name: StepName, text: str, *, passed: bool = True) -> None:
         now = time.monotonic()
@@ -97,7 +116,7 @@ class _TestRun:
         self._change(steps=(*self._report.steps, step))
 
     def finish(self, **found: object) -> SftpReport:
-        self._change(**found)
+        self._change(suggestions=Suggestions.model_validate(self._suggested), **found)
         return self._report
 
     def _change(self, **changes: object) -> None:
@@ -113,145 +132,240 @@ class _TestRun:
         if not self._terms.test_writes_files:
             return
         try:
-            content = os.urandom(FILE_BYTES)
-            self._write(session, self._first, content)
-            self.add_step(StepName.WRITE, f"A file was written in {self._temporary_folder}.")
-            if self._check_visibility(session):
-                self._check_reading_back(session, content)
-                is_direct = self._terms.publishing is Publishing.DIRECT
-                if is_direct:
-                    self._create_again(session)
-                if self._rename(session) and not is_direct:
-                    self._rename_again(session)
+            name = self._write(session, os.urandom(FILE_BYTES))
+            self.add_step(StepName.WRITE, f"A file was written in {self._upload_folder}.")
+            self._check_file(session, name)
         finally:
             self._remove(session)
+        if self._problems:
+            raise _TestAbortedError(" ".join(self._problems))
 
-    @property
-    def _temporary_folder(self) -> str:
-        return self._terms.upload_folder
+    def _check_file(self, session: SftpSession, name: str) -> None:
+        working_check = self._check_visibility(session, name)
+        if name in self._gone:
+            return
+        can_read = self._check_reading_back(session, working_check)
+        self._choose_proof(session, name, working_check, can_read=can_read)
+        if self._terms.publishing is Publishing.DIRECT:
+            self._create_again(session, name)
+        elif renamed := self._rename(session, name, working_check):
+            self._rename_again(session, renamed)
 
-    def _write(self, session: SftpSession, name: str, content: bytes) -> None:
-        """Create, write and close a test file, or raise _TestAbortedError."""
-        file = session.create_unused(name, self._temporary_folder)
-        response = file if isinstance(file, ServerResponse) else self._fill(session, file, content)
+    def _suggest(self, changes: Mapping[str, object], problem: str = "") -> None:
+        """Suggest changes. With a `problem`, the test fails unless the contract already has them."""
+        adapted = self._terms.model_copy(update=changes)
+        if problem and dict(adapted) != dict(self._terms):
+            self._problems.append(problem)
+        self._suggested.update(changes)
+        self._terms = adapted
+
+    def _abort(self, step: StepName, message: str, remedy: str) -> NoReturn:
+        self.add_step(step, message, passed=False)
+        raise _TestAbortedError(f"{message} {remedy}", step)
+
+    def _write(self, session: SftpSession, content: bytes) -> str:
+        """Create, write and close a test file, and return its name."""
+        name = self._make_name()
+        failure = f"The file {name} could not be written in {self._upload_folder}"
+        file = session.create_unused(name, self._upload_folder)
+        if isinstance(file, ServerResponse):
+            self._abort(StepName.WRITE, f"{failure}: {_describe(file)}", self._advise_on_refusal(session, name, file))
+
+        self._folders_by_file[name] = self._upload_folder
+        response = session.write(file, io.BytesIO(content), len(content))()
         if response.reply is not Reply.ACCEPTED:
-            message = f"No file could be written in {self._temporary_folder}: {_describe(response)}"
-            self.add_step(StepName.WRITE, message, passed=False)
-            raise _TestAbortedError(f"{message} Check the folder and our permissions with the partner.", StepName.WRITE)
+            remedy = "Ask the partner about our quota, and whether it accepts such a file."
+            self._abort(StepName.WRITE, f"{failure}: {_describe(response)}", remedy)
+        return name
 
-    def _fill(self, session: SftpSession, file: OpenFile, content: bytes) -> ServerResponse:
-        self._written.append((file.name, self._temporary_folder))
-        return session.write(file, io.BytesIO(content), len(content))()
+    def _advise_on_refusal(self, session: SftpSession, name: str, response: ServerResponse) -> str:
+        """Return the remedy for a file that could not be created.
 
-    def _check_visibility(self, session: SftpSession) -> bool:
-        """Check whether the uploaded test file is visible on the server, and add the result to the report.
-
-        The file may be visible to a `stat` request, visible only in a folder listing, or hidden.
-
-        Return False if the file is already gone. This means that the partner collects files immediately.
+        Servers refuse a name and a folder in the same words. Only a file that is named like a delivery could tell
+        them apart. The partner may process such a file, so the user decides whether to try one.
         """
-        found = self._find(session, self._first, self._temporary_folder)
-        if found is Found.ABSENT:
-            self.findings |= {"publishing": Publishing.DIRECT, "immediate_pickup": True}
-            self.add_step(
-                StepName.STAT,
-                "The file disappeared immediately after it was written. Write files directly.",
-                passed=False,
-            )
-            return False
-        if found is Found.PRESENT:
-            self.add_step(StepName.STAT, "The server shows the file.")
-        elif self._first in (session.list_names(self._temporary_folder) or {}):
-            self.findings["existence_check"] = ExistenceCheck.LIST
-            self.add_step(StepName.STAT, "The server shows the file only in a folder listing.")
-        else:
-            self.findings["existence_check"] = ExistenceCheck.NOT_ALLOWED
-            self.add_step(StepName.STAT, "The server does not show whether a file exists.", passed=False)
-        return True
+        _check_connection(session)
+        if response.code == NO_SUCH_FILE or session.stat(".", self._upload_folder).found is Found.ABSENT:
+            return "Check the folder with the partner."
+        _, extension = posixpath.splitext(self._contract.final_name(""))
+        is_like_delivery = name.endswith(extension) and not name.startswith(".")
+        if self._folders_by_file or not extension or is_like_delivery:
+            return "Ask the partner which names it allows, and whether we may write in this folder."
+        # Without writing directly, the partner could take a delivery under both its names.
+        self._suggest(_WRITE_DIRECTLY | {"temporary_name": "{name}" + extension})
+        return (
+            f"If it allows only names such as *{extension}, write files directly, as suggested. The partner must then "
+            f"ignore files named connection-test-*{extension}. Otherwise, ask it whether we may write in this folder."
+        )
 
-    def _find(self, session: SftpSession, name: str, folder: str) -> Found:
-        """Check whether a remote file exists, using `stat`.
+    def _find(self, session: SftpSession, name: str, check: ExistenceCheck, *, may_read: bool = False) -> StatResult:
+        """Look for a file as a delivery does. Any name that the test has not written is in the delivery folder."""
+        session.use_terms(self._terms.model_copy(update={"existence_check": check, "may_read": may_read}))
+        result = session.stat_many([name], self._folders_by_file.get(name, ""))[name]
+        _check_connection(session)
+        return result
 
-        If the file is absent, retry briefly. Some servers show new files only after a delay.
-        """
+    def _wait_for(self, session: SftpSession, name: str, check: ExistenceCheck) -> StatResult:
+        """Look for a new file, which some servers show only after a delay."""
         deadline = time.monotonic() + MAX_VISIBILITY_DELAY_SECONDS
         while True:
-            found = session.stat(name, folder).found
-            _check_connection(session)
-            if found is not Found.ABSENT or time.monotonic() >= deadline:
-                return found
+            result = self._find(session, name, check)
+            if result.found is not Found.ABSENT or time.monotonic() >= deadline:
+                return result
             time.sleep(STAT_INTERVAL_SECONDS)
 
-    def _check_reading_back(self, session: SftpSession, content: bytes) -> None:
-        observed = session.inspect(self._first, self._temporary_folder)
-        _check_connection(session)
-        self.findings["may_read"] = observed.sha256 is not None
-        if observed.sha256 is None:
-            self.add_step(
-                StepName.READ, "The file cannot be read back, so only its size can be compared.", passed=False
-            )
-        elif observed.sha256 == hashlib.sha256(content).hexdigest():
-            self.add_step(StepName.READ, "The file was read back unchanged.")
+    def _check_visibility(self, session: SftpSession, name: str) -> ExistenceCheck:
+        """Return the check that tells a file from a free name, preferring the contract's, or else `NOT_ALLOWED`."""
+        answers = {}
+        for check in dict.fromkeys([self._terms.existence_check, ExistenceCheck.STAT, ExistenceCheck.LIST]):
+            free = self._find(session, self._make_name(), check)
+            answers[check] = _Answers(free, self._wait_for(session, name, check))
+            if (size := answers[check].written.size) not in (None, FILE_BYTES):
+                message = f"The server has stored {size:,} bytes instead of {FILE_BYTES:,}."
+                self._abort(StepName.STAT, message, "Ask the partner to store files unchanged.")
+            if answers[check].are_right:
+                where = " in a folder listing" if check is ExistenceCheck.LIST else ""
+                self.add_step(StepName.STAT, f"The server shows the file{where}.")
+                return check
+
+        # A server that forbids stat may list every folder as empty, so its listing proves nothing.
+        found = {check: answer.written.found for check, answer in answers.items()}
+        missed_by = [check for check in found if found[check] is Found.ABSENT]
+        if missed_by and found[ExistenceCheck.STAT] not in {Found.PRESENT, Found.HIDDEN}:
+            self._gone.add(name)
+            self.add_step(StepName.STAT, "The file disappeared immediately after it was written.", passed=False)
+            self._suggest_for_vanishing_files(answers[self._terms.existence_check], missed_by[0])
         else:
-            message = "The file was damaged in transit: the content read back differs from the content written."
-            self.add_step(StepName.READ, message, passed=False)
-            raise _TestAbortedError(f"{message} The partner has to repair the server.", StepName.READ)
+            self.add_step(StepName.STAT, "The server does not show whether a file exists.", passed=False)
+        return ExistenceCheck.NOT_ALLOWED
 
-    def _rename(self, session: SftpSession) -> bool:
-        """Rename the uploaded test file to check that the server supports renaming.
+    def _suggest_for_vanishing_files(self, answers: _Answers, working_check: ExistenceCheck) -> None:
+        self._suggest({"immediate_pickup": True})
+        self._suggest(_WRITE_DIRECTLY, "The partner would collect a file under its temporary name. Write directly.")
+        if self._terms.needs_visible_files:
+            self._suggest({"accepted_is_delivered": True}, "Only the server's response can prove a delivery.")
+        if not self._allows_delivery(self._terms, answers):
+            self._suggest({"existence_check": working_check}, _describe_check(answers))
 
-        Return False if renaming fails, or if the partner immediately downloads and removes the renamed file.
-        """
-        response = session.rename(self._first, self._renamed)
-        _check_connection(session)
-        self._written.append((self._renamed, ""))
-        if response.reply is not Reply.ACCEPTED:
-            return self._suggest_direct(f"Files cannot be renamed: {_describe(response)}")
-        if self._can_stat and self._find(session, self._renamed, "") is Found.ABSENT:
-            self.findings["immediate_pickup"] = True
-            self.add_step(StepName.RENAME, "The file was renamed, and the partner collected it immediately.")
+    def _check_reading_back(self, session: SftpSession, check: ExistenceCheck) -> bool:
+        """Return whether a file can be read without harm. A mailbox server hands out each file only once."""
+        content = os.urandom(FILE_BYTES)
+        name = self._write(session, content)
+        self._wait_for(session, name, check)
+        digest = self._read_hash(session, name)
+        if digest is None:
+            self._suggest({"may_read": False})
+            self.add_step(StepName.READ, "The file cannot be read back.", passed=False)
             return False
-        if session.stat_many([self._first], self._temporary_folder)[self._first].found is Found.PRESENT:
-            return self._suggest_direct("The server accepted the rename, but the old name still exists.")
-        self.add_step(StepName.RENAME, "The file was renamed.")
+        if digest != hashlib.sha256(content).hexdigest():
+            message = "The file was damaged in transit: the content read back differs from the content written."
+            self._abort(StepName.READ, message, "The partner has to repair the server.")
+
+        if self._find(session, name, check).found is Found.ABSENT or self._read_hash(session, name) is None:
+            self._gone.add(name)
+            problem = "Our own reading would take each file away from the partner. Turn off “Read files back”."
+            self._suggest({"may_read": False}, problem)
+            self.add_step(StepName.READ, "The server removes a file once it is read.", passed=False)
+            return False
+        self.add_step(StepName.READ, "The file was read back unchanged.")
         return True
 
-    @property
-    def _can_stat(self) -> bool:
-        return "existence_check" not in self.findings
+    def _read_hash(self, session: SftpSession, name: str) -> str | None:
+        session.use_terms(self._terms.model_copy(update={"may_read": True}))
+        result = session.add_hash(name, StatResult(found=Found.PRESENT), self._upload_folder)
+        _check_connection(session)
+        return result.sha256
 
-    def _suggest_direct(self, message: str) -> bool:
-        self.findings["publishing"] = Publishing.DIRECT
-        self.add_step(StepName.RENAME, f"{message} Write files directly.", passed=False)
-        return False
+    def _choose_proof(self, session: SftpSession, name: str, check: ExistenceCheck, *, can_read: bool) -> None:
+        """If the contract's way of checking would stop a delivery, suggest the first one that would not."""
 
-    def _create_again(self, session: SftpSession) -> None:
+        def ask(terms: SftpTerms) -> _Answers:
+            free = self._find(session, self._make_name(), terms.existence_check, may_read=terms.may_read)
+            return _Answers(free, self._find(session, name, terms.existence_check, may_read=terms.may_read))
+
+        if self._terms.overwrites and not (can_read or self._terms.acknowledgment_name):
+            self._problems.append("Nothing could prove an overwrite. Choose to wait, or name an acknowledgment file.")
+        answers = ask(self._terms)
+        if answers.written.found is not Found.ABSENT and self._allows_delivery(self._terms, answers):
+            return
+
+        # Reading doubles the traffic, and the server's response is the weakest proof.
+        for proof in ({}, {"may_read": can_read}, {"may_read": False, "accepted_is_delivered": True}):
+            changes = {"existence_check": check, **proof}
+            terms = self._terms.model_copy(update=changes)
+            if self._allows_delivery(terms, ask(terms)):
+                self._suggest(changes, _describe_check(answers))
+                return
+        self._problems.append("The server hides its files, so a reusable name is unsafe. Add {nnn} to the file name.")
+
+    def _allows_delivery(self, terms: SftpTerms, answers: _Answers) -> bool:
+        try:
+            require_visibility(terms, answers, has_reusable_name=self._contract.proof.has_reusable_name)
+        except PartnerUnavailableError:
+            return False
+        # A file that is found proves a delivery only if its name was known to be free.
+        return answers.are_right or answers.written.found is not Found.PRESENT
+
+    def _rename(self, session: SftpSession, name: str, check: ExistenceCheck) -> str | None:
+        """Rename a test file. Return its new name, or None if that failed or the partner has collected the file."""
+        renamed = self._make_name()
+        response = session.rename(name, renamed)
+        _check_connection(session)
+        if response.reply is not Reply.ACCEPTED:
+            self._suggest_direct(f"Files cannot be renamed: {_describe(response)}")
+            return None
+
+        self._folders_by_file[renamed] = self._terms.folder
+        if self._wait_for(session, renamed, check).found is Found.ABSENT:
+            self._gone.add(renamed)
+        if self._find(session, name, check).found is Found.PRESENT:
+            self._suggest_direct("The server accepted the rename, but the old name still exists.")
+            return None
+        self._gone.add(name)
+        if renamed in self._gone:
+            self._suggest({"immediate_pickup": True})
+            self.add_step(StepName.RENAME, "The file was renamed, and the partner collected it immediately.")
+            return None
+        self.add_step(StepName.RENAME, "The file was renamed.")
+        return renamed
+
+    def _suggest_direct(self, message: str) -> None:
+        self._suggest(_WRITE_DIRECTLY, "No file could get its final name. Write files directly.")
+        self.add_step(StepName.RENAME, message, passed=False)
+
+    def _create_again(self, session: SftpSession, taken: str) -> None:
         """Find out whether the server refuses to create a file under a name that is taken."""
-        file = session.create_unused(self._first, self._temporary_folder)
+        file = session.create_unused(taken, self._upload_folder)
         if isinstance(file, OpenFile):
             session.close_file(file)
         _check_connection(session)
         self._add_replace_step("Writing", overwrites=isinstance(file, OpenFile))
 
-    def _rename_again(self, session: SftpSession) -> None:
+    def _rename_again(self, session: SftpSession, taken: str) -> None:
         """Find out whether the server refuses to rename a file to a name that is taken. SFTPGo and rclone do not."""
-        self._write(session, self._second, b"2")
-        response = session.rename(self._second, self._renamed)
+        name = self._write(session, b"2")
+        overwrites = session.rename(name, taken).reply is Reply.ACCEPTED
         _check_connection(session)
-        self._add_replace_step("Renaming", overwrites=response.reply is Reply.ACCEPTED)
+        if overwrites:
+            self._gone.add(name)
+        self._add_replace_step("Renaming", overwrites=overwrites)
 
     def _add_replace_step(self, operation: str, *, overwrites: bool) -> None:
         effect = "replaces a file of the same name" if overwrites else "never replaces another file"
         self.add_step(StepName.REPLACE, f"{operation} {effect}.", passed=not overwrites)
 
     def _remove(self, session: SftpSession) -> None:
-        if session.is_broken or not self._written:
+        if session.is_broken or not self._folders_by_file:
             return
-        responses = [session.remove(name, folder) for name, folder in self._written]
-        refused = [response for response in responses if response.reply is not Reply.ACCEPTED]
-        self.findings["may_remove"] = not refused
+        refused = []
+        for name, folder in self._folders_by_file.items():
+            response = session.remove(name, folder)
+            # Some servers report a missing file as a failure.
+            if response.reply is not Reply.ACCEPTED and name not in self._gone:
+                refused.append(response)
         text = "The test files were removed."
         if refused:
+            self._suggest({"may_remove": False})
             text = f"The test files cannot be removed: {_describe(refused[0])} Ask the partner to remove them."
         self.add_step(StepName.REMOVE, text, passed=not refused)
 
@@ -261,6 +375,11 @@ def _check_connection(session: SftpSession) -> None:
         raise _TestAbortedError(
             "The connection broke during the test. Try again, and ask the partner if it happens again."
         )
+
+
+def _describe_check(answers: _Answers) -> str:
+    reason = f" (“{answers.free.text}”)" if answers.free.text else ""
+    return f"With these settings, a delivery could not tell whether a file exists{reason}. Use the suggested ones."
 
 
 def _describe(response: ServerResponse) -> str:

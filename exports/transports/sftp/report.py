@@ -22,17 +22,17 @@ class StepName(StrEnum):
     REMOVE = "remove"
 
 
-class Findings(BaseModel, frozen=True):
-    """The capabilities of an SFTP server, as detected by a connection test.
+class Suggestions(BaseModel, frozen=True):
+    """The terms that should change to suit an SFTP server. None leaves a term as it is."""
 
-    Each attribute has the same name as the corresponding term.
-    """
-
-    publishing: Publishing = Publishing.RENAME
-    immediate_pickup: bool = False
-    existence_check: ExistenceCheck = ExistenceCheck.STAT
-    may_read: bool = True
-    may_remove: bool = True
+    publishing: Publishing | None = None
+    temporary_folder: str | None = None
+    temporary_name: str | None = None
+    existence_check: ExistenceCheck | None = None
+    immediate_pickup: bool | None = None
+    may_read: bool | None = None
+    may_remove: bool | None = None
+    accepted_is_delivered: bool | None = None
 
 
 class SftpReport(ConnectionReport, frozen=True):
@@ -42,13 +42,12 @@ class SftpReport(ConnectionReport, frozen=True):
         host_key: The fingerprint of the host key that the server used.
         offered_host_key: The server's public key. Set only if the contract does not list this key.
             A user must verify the key.
-        findings: The server's capabilities, or None if the test ended early.
     """
 
     server: str = ""
     host_key: str = ""
     offered_host_key: str = ""
-    findings: Findings | None = None
+    suggestions: Suggestions = Suggestions()
 
     @property
     def refuses_taken_names(self) -> bool | None:
@@ -58,11 +57,5 @@ class SftpReport(ConnectionReport, frozen=True):
         return None
 
     def suggest_changes(self, terms: ConnectionTerms) -> dict[str, Any]:
-        found = dict(self.findings) if self.findings else {}
-        if not found.get("immediate_pickup"):
-            found.pop("immediate_pickup", None)  # The partner's importer may ignore test files.
-        if found.get("publishing") is Publishing.DIRECT:
-            found["temporary_folder"] = ""
-        if found.get("may_read") and found["existence_check"] is not ExistenceCheck.NOT_ALLOWED:
-            found.pop("may_read")  # Read-back doubles the traffic, so it is suggested only when necessary.
-        return {name: value for name, value in found.items() if getattr(terms, name) != value}
+        suggested = self.suggestions.model_dump(exclude_none=True)
+        return {name: value for name, value in suggested.items() if getattr(terms, name) != value}

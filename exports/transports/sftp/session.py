@@ -52,7 +52,7 @@ class SftpSession:
     def __init__(self, terms: SftpTerms, connection: SftpConnection) -> None:
         self.server: Final = connection.server_version
         self.host_key: Final = f"{connection.host_key.get_name()} {connection.host_key.fingerprint}"
-        self._terms: Final = terms
+        self._terms = terms
         self._connection: Final = connection
         self._channel: Final = connection.channel
         self._requests: Final = Requests(connection.channel)
@@ -78,6 +78,10 @@ class SftpSession:
     @property
     def has_posix_rename(self) -> bool:
         return POSIX_RENAME in self._channel.extensions
+
+    def use_terms(self, terms: SftpTerms) -> None:
+        """Follow other terms for the same server from now on. The connection test tries several."""
+        self._terms = terms
 
     def inspect(self, name: str, folder: str = "") -> StatResult:
         """Return the `StatResult` for a remote file.

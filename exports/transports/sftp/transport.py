@@ -67,7 +67,7 @@ class SftpTransport(RemoteTransport[SftpSession]):
         return SftpTransfer(attempt, file, SessionPool(attempt.contract_id, self._terms))
 
     def test_connection(self, save: Callable[[SftpReport], None]) -> SftpReport:
-        return run_connection_test(self._terms, open_session, save)
+        return run_connection_test(self.contract, open_session, save)
 
     def accepts_files(self, session: SftpSession) -> bool:
         return preflight.accepts_files(session, self._terms)

@@ -6,8 +6,8 @@ from exports.contacts.store import save_contacts
 from exports.contracts.contract import Contract
 from exports.models import ConnectionTest, Destination, DestinationContract, Tenant
 from tests.support.console.pages import sign_in_as, submit_and_confirm, submit_form, text_of
+from tests.support.contracts import approve, finish_test, get_active_version_id, propose, try_to_propose
 from tests.support.contracts import approve as confirm_contract
-from tests.support.contracts import finish_test, get_active_version_id, propose, try_to_propose
 from tests.support.factories import DestinationFactory, ExportFactory, ListFactory, ScheduleFactory
 from tests.support.lists import not_on
 from tests.support.roles import RoleClient
@@ -102,8 +102,8 @@ def test_console_shows_the_error_once_if_a_connection_test_fails(ann: RoleClient
 @pytest.mark.exhaustive
 def test_applying_suggested_settings_creates_a_new_contract_version(ann: RoleClient, destination: Destination) -> None:
     version = propose(destination, is_tested=False)
-    found = {"publishing": "rename", "existence_check": "list", "may_read": True, "may_remove": True}
-    ConnectionTest.objects.update(finished_at=version.created_at, report={"findings": found})
+    found = {"publishing": "rename", "existence_check": "list", "may_remove": True}
+    ConnectionTest.objects.update(finished_at=version.created_at, report={"suggestions": found})
     assert "Checking for files Check each name List the folder" in text_of(ann.get(version_url(version)))
 
     response = ann.post(version_url(version), {"do": "adapt"})
@@ -114,10 +114,24 @@ def test_applying_suggested_settings_creates_a_new_contract_version(ann: RoleCli
     assert (contract.flat_terms["existence_check"], contract.flat_terms["may_read"]) == ("list", False)
 
 
+@pytest.mark.exhaustive
+def test_suggestion_for_the_contract_in_force_becomes_a_proposal(ann: RoleClient, destination: Destination) -> None:
+    version = propose(destination)
+    approve(version)
+    ConnectionTest.objects.update(report={"problem": "Failure.", "suggestions": {"existence_check": "list"}})
+    assert "Use these settings" in text_of(ann.get(version_url(version)))
+
+    for _ in range(2):
+        ann.post(version_url(version), {"do": "adapt"})
+
+    assert read_contract(DestinationContract.objects.get(version__gt=1)).flat_terms["existence_check"] == "list"
+    assert get_active_version_id(destination) == version.id
+
+
 def test_cannot_apply_suggestions_that_make_the_contract_invalid(ann: RoleClient, destination: Destination) -> None:
     version = propose(destination, is_tested=False)
     ConnectionTest.objects.update(
-        finished_at=version.created_at, report={"findings": {"existence_check": "not_allowed", "may_read": False}}
+        finished_at=version.created_at, report={"suggestions": {"existence_check": "not_allowed", "may_read": False}}
     )
 
     response = ann.post(version_url(version), {"do": "adapt"})

@@ -22,7 +22,7 @@ HIDES_FILES = "ForceCommand internal-sftp -P stat,lstat,fstat,opendir,readdir,re
 def run_test(partner: TestPartner, **contract: Any) -> tuple[SftpReport, dict[str, Any]]:
     """Run a connection test, and return a tuple: (test report, suggested changes to the contract)."""
     partner = partner.with_terms(**contract)
-    report = run_connection_test(partner.terms, partial(connections.connect, secret=partner.secret))
+    report = run_connection_test(partner.contract, partial(connections.connect, secret=partner.secret))
     return report, report.suggest_changes(partner.terms)
 
 
@@ -50,8 +50,8 @@ def test_connection_test_detects_that_the_server_hides_files(
     with run_openssh(shared_directory / "box", HIDES_FILES) as partner:
         report, changes = run_test(partner)
         assert list(partner.root.iterdir()) == []
-    assert report.problem == ""
-    assert changes == {"existence_check": ExistenceCheck.NOT_ALLOWED}
+    assert "could not tell whether a file exists" in report.problem
+    assert changes == {"existence_check": ExistenceCheck.NOT_ALLOWED, "accepted_is_delivered": True}
 
 
 def test_direct_uploads_are_suggested_if_the_server_forbids_renaming(shared_directory: Path) -> None:
@@ -80,7 +80,7 @@ async def _change(request: str, _: FlakyFiles, *, after: str, change: Callable[[
 @pytest.mark.parametrize(
     ("taken_after", "changes"),
     [
-        ("close", {"publishing": Publishing.DIRECT, "immediate_pickup": True}),
+        ("close", {"publishing": Publishing.DIRECT, "immediate_pickup": True, "accepted_is_delivered": True}),
         ("rename", {"immediate_pickup": True}),
     ],
 )
@@ -96,7 +96,7 @@ def test_connection_test_detects_that_the_partner_removes_files_immediately(
     takes = partial(_change, after=taken_after, change=take)
     with run_flaky_server(tmp_path / "root", Behaviour(after=takes)) as partner:
         report, found = run_test(partner, may_read=True)
-    assert (report.problem, found) == ("", changes)
+    assert (bool(report.problem), found) == (taken_after == "close", changes)
 
 
 def test_corrupted_upload_is_detected(tmp_path: Path) -> None:
@@ -119,7 +119,9 @@ def test_report_is_partial_if_the_connection_drops(tmp_path: Path) -> None:
 
     reports: list[SftpReport] = []
     with run_flaky_server(tmp_path / "root", Behaviour(before=drop)) as partner:
-        report = run_connection_test(partner.terms, partial(connections.connect, secret=partner.secret), reports.append)
+        report = run_connection_test(
+            partner.contract, partial(connections.connect, secret=partner.secret), reports.append
+        )
     assert "connection broke" in report.problem
     assert [len(each.steps) for each in reports] == [*range(1, len(report.steps) + 1), len(report.steps)]
 

@@ -33,7 +33,7 @@ HIDES_FILES = "ForceCommand internal-sftp -P stat,lstat,opendir"
 
 
 def run_test(partner: TestPartner) -> SftpReport:
-    return run_connection_test(partner.terms, partial(connections.connect, secret=partner.secret))
+    return run_connection_test(partner.contract, partial(connections.connect, secret=partner.secret))
 
 
 def read_folder(partner: TestPartner) -> dict[str, bytes]:
