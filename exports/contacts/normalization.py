@@ -21,7 +21,7 @@ import pycountry
 from exports.contacts.currencies import split_currency
 from exports.contacts.tags import split_tags
 
-PARSER_VERSION: Final = (8, version("phonenumbers"), version("pycountry"))
+PARSER_VERSION: Final = (9, version("phonenumbers"), version("pycountry"))
 """The version of the parsing rules.
 
 Increase it when a rule changes, so that the next import does not skip unchanged rows.
@@ -39,6 +39,19 @@ _TIME: Final = (
 _DIRECTION_MARKS: Final = str.maketrans("", "", "\u200e\u200f")
 _YEAR_FIRST: Final = re.compile(rf"(\d{{4}})[-/.](\d\d?)[-/.](\d\d?){_TIME}")
 _YEAR_LAST: Final = re.compile(rf"(\d\d?)[-/.] ?(\d\d?)[-/.] ?(\d{{4}}){_TIME}")
+_WEEKDAY: Final = r"(?:[^\W\d_]{2,10}\.?, )?"
+_DAY: Final = r"(?P<day>\d\d?)(?i:st|nd|rd|th|er|\.)?"
+_MONTH: Final = r"(?P<month>[^\W\d_]{3,10})\.?"
+_GAP: Final = r"(?:[-/ ]|, ?| de | of )?"
+_DAY_THEN_NAME: Final = re.compile(rf"{_WEEKDAY}{_DAY}{_GAP}{_MONTH}{_GAP}(?P<year>\d{{4}}){_TIME}")
+_NAME_THEN_DAY: Final = re.compile(rf"{_WEEKDAY}{_MONTH}{_GAP}{_DAY}(?!\d){_GAP}(?P<year>\d{{4}}){_TIME}")
+_MONTH_NAMES: Final = (
+    "january february march april may june july august september october november december",
+    "januar februar marz april mai juni juli august september oktober november dezember",
+    "janvier fevrier mars avril mai juin juillet aout septembre octobre novembre decembre",
+    "enero febrero marzo abril mayo junio julio agosto septiembre octubre noviembre diciembre",
+    "januari februari maart april mei juni juli augustus september oktober november december",
+)
 _NUMBERS: Final = {
     ".": re.compile(r"([+-]?)(\d*|[1-9]\d{0,2}(?:(?:[, ']\d{3})+|(?:,\d\d)+,\d{3}))(?:\.(\d+))?", re.ASCII),
     ",": re.compile(r"([+-]?)(\d*|[1-9]\d{0,2}(?:[. ']\d{3})+)(?:,(\d+))?", re.ASCII),
@@ -69,7 +82,7 @@ _COUNTRY_ALIASES: Final = {
 class DateOrder(StrEnum):
     """The order of year, month and day in imported dates.
 
-    Dates that begin with the year are always accepted. With `YMD`, dates that end with the year are invalid.
+    Dates that begin with the year or name the month are always accepted. With `YMD`, all others are invalid.
     """
 
     YMD = "ymd"
@@ -144,12 +157,26 @@ def normalize_date(text: str, order: DateOrder = DateOrder.YMD) -> str | None:
         day, month, year = match.groups()
     elif order == DateOrder.MDY and (match := _YEAR_LAST.fullmatch(text)):
         month, day, year = match.groups()
+    elif match := _NAME_THEN_DAY.fullmatch(text) or _DAY_THEN_NAME.fullmatch(text):
+        year, day = match.group("year", "day")
+        month = _month_numbers().get(fold(match["month"]), "")
     else:
         return None
     try:
         return date(int(year), int(month), int(day)).isoformat()
     except ValueError:
         return None
+
+
+@cache
+def _month_numbers() -> dict[str, str]:
+    """Map the months' names and their abbreviations to numbers. Ambiguous ones, such as "jui", are omitted."""
+    numbers = defaultdict(set)
+    for names in _MONTH_NAMES:
+        for number, name in enumerate(names.split(), start=1):
+            for length in range(3, len(name) + 1):
+                numbers[name[:length]].add(str(number))
+    return {name: found.pop() for name, found in numbers.items() if len(found) == 1}
 
 
 def normalize_number(text: str, decimal_separator: str = ".") -> str | None:

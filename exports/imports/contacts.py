@@ -5,7 +5,7 @@ from typing import IO
 
 from exports.choices import FieldType
 from exports.contacts.currencies import suggest_currency
-from exports.contacts.fields import ContactDataError, add_field, get_fields
+from exports.contacts.fields import ContactDataError, add_field, get_fields, get_roles
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, lock_store, wait_for_lock
 from exports.contacts.store import ContactWriter, changing_contacts
 from exports.contacts.write_log import NewerWrites, WriteTime, log_write
@@ -20,7 +20,7 @@ from exports.imports.mapping import (
     find_guessed_columns,
     make_label,
     resolve_settings,
-    suggest_role,
+    suggest_roles,
 )
 from exports.imports.pipeline import Pipeline
 from exports.imports.reading.tables import Table, open_table
@@ -54,11 +54,14 @@ class ContactImporter(Importer):
 
     def _add_fields(self, table: Table, report: Report) -> None:
         fields = get_fields(self.record.tenant_id)
+        roles = suggest_roles(table.header)
         for name in table.header:
             key = report.settings.columns.get(name, "")
             field_type = report.settings.field_types.get(key)
             if field_type and not (key in fields and fields[key].type == field_type):
-                role = suggest_role(name, field_type, fields)
+                role = roles.get(name)
+                if field_type is not FieldType.TEXT or role in get_roles(fields):
+                    role = None
                 fields[key] = add_field(self.record.tenant_id, key, make_label(name, key), field_type, role)
 
     def _check_mapping(self, report: Report) -> list[Risk]:

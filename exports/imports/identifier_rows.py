@@ -18,7 +18,8 @@ from exports.contacts.phones import find_phones
 from exports.contacts.spreadsheets import ROUNDED_ID, is_rounded, may_be_wrapped, unwrap_cells
 from exports.contacts.values import describe_unreadable, is_readable
 from exports.imports.importer import Importer
-from exports.imports.reading.aliases import ALIASES, KNOWN_HEADERS, count_known_headers, simplify
+from exports.imports.reading.aliases import KNOWN_HEADERS, count_known_headers, simplify
+from exports.imports.reading.headers import recognize_headers
 from exports.imports.reading.phone_columns import (
     AREA_CODE,
     CALLING_CODE,
@@ -57,7 +58,6 @@ _CELL_SEPARATOR: Final = "; "
 
 ROW_PARTS: Final = Subject._fields[: Subject._fields.index("country") + 1]
 """The parts of a `Subject` that a file can have columns for."""
-_HEADERS: Final = {part: ALIASES["full_name" if part == "name" else part] for part in ROW_PARTS}
 IDENTIFYING_PARTS: Final = frozenset({"external_id", "email", "phone", "street"})
 _REPEATABLE: Final = ("email", "phone")
 
@@ -274,9 +274,8 @@ def _check_mapping(columns: Mapping[str, str], table: Table, parts: Collection[s
 
 def _find_named(table: Table, part: str, taken: Collection[str]) -> list[str]:
     """Return the free columns whose header is known to mean `part`, best first."""
-    named = []
-    for alias in _HEADERS[part]:
-        named += [name for name in table.header if simplify(name) == alias and name not in taken]
+    recognized = recognize_headers(table.header)["full_name" if part == "name" else part]
+    named = [name for name in recognized if name not in taken]
     if part in _REPEATABLE:
         return named
     return named[:1]

@@ -15,7 +15,7 @@ from django.db.models import QuerySet
 from exports.choices import FieldRole, FieldType
 from exports.contacts.currencies import split_currency, suggest_currency
 from exports.contacts.field_types import normalize
-from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields, get_roles
+from exports.contacts.fields import EXTERNAL_ID, MAX_FIELDS, ContactDataError, get_fields
 from exports.contacts.normalization import (
     DateOrder,
     ParseOptions,
@@ -27,6 +27,7 @@ from exports.contacts.normalization import (
 from exports.contacts.tags import has_list_notation
 from exports.contacts.values import ARRAY_SUFFIX
 from exports.imports.reading.aliases import ALIASES, KNOWN_HEADERS, simplify
+from exports.imports.reading.headers import recognize_headers
 from exports.imports.reading.import_settings import (
     AUTOMATIC,
     NULL_MARKERS,
@@ -38,6 +39,7 @@ from exports.imports.reading.tables import Table
 from exports.models import ContactField, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget
 
 MAX_EARLIER_IMPORTS: Final = 50
+MAX_NAMED_COLUMNS: Final = 3
 MIN_TYPE_SHARE: Final = 0.8
 """The threshold for suggesting a field type for an imported column.
 
@@ -49,7 +51,7 @@ FALLBACK_TYPES: Final = (FieldType.EMAIL, FieldType.PHONE)
 _HEADER_HINTS: Final = {
     FieldType.BOOLEAN: re.compile(r"opt(ed)?_?(in|out)|consent|subscribed|do_?not|^(is|has)_"),
     FieldType.EMAIL: re.compile(
-        r"(e_?mail|(^|_)mail|correo)s?(_?(address|adresse|home|work|other|private|value|\d+))*$"
+        r"(e_?mail|(^|_)mail|correo)s?(_?(address|adresse|home|work|other|private|value|\d+))*(_c)?$"
     ),
     FieldType.PHONE: re.compile(r"phone|mobil|^tel|_tel(_|$)|fax|handy|^cell"),
     FieldType.COUNTRY: re.compile(r"country|^land$|nationality"),
@@ -57,7 +59,7 @@ _HEADER_HINTS: Final = {
     FieldType.TAGS: re.compile(r"(^|_)(tags?|labels|interests|categories|segments)$"),
     FieldType.TEXT: re.compile(r"(^|_)(zip|code|id|nr|no|number)$"),
 }
-"""The type that a column's name suggests. The first rows may be too empty to tell."""
+"""The type that a column's name suggests. The first rows may be too empty to tell. Salesforce appends `_c`."""
 _ID_HINT: Final = re.compile(r"(id|no|nr|num|number|nummer|key|ref|reference|code|#)\.?$", re.IGNORECASE)
 
 
@@ -136,8 +138,7 @@ def resolve_settings(record: ContactImport, table: Table) -> ImportSettings:
     if unknown and settings.unknown_columns is UnknownColumns.REJECT:
         raise ContactDataError(f"Unknown columns: {', '.join(unknown)}. Add them as fields, map them or ignore them.")
     if settings.unknown_columns is UnknownColumns.ADD:
-        types = suggest_types(table.header, table.sample)
-        settings = with_new_fields(settings, {name: types[name] for name in unknown}, fields)
+        settings = _add_unknown_columns(table, unknown, settings, fields)
     validate_columns(settings, fields)
     if not record.settings.get("decimal_separator"):
         settings = settings.replace(decimal_separator=_detect_decimal_separator(table, settings, fields))
@@ -150,6 +151,16 @@ def resolve_settings(record: ContactImport, table: Table) -> ImportSettings:
     uses = Counter(filter(None, settings.columns.values()))
     shared = [name for name in table.header if uses[settings.columns.get(name, "")] > 1]
     return settings.replace(column_order=settings.sort_columns(shared))
+
+
+def _add_unknown_columns(
+    table: Table, unknown: Sequence[str], settings: ImportSettings, fields: Mapping[str, ContactField]
+) -> ImportSettings:
+    types = suggest_types(table.header, table.sample)
+    new_types = {name: types[name] for name in unknown}
+    if surplus := find_surplus_columns(table.header, table.sample, new_types, [*fields, *settings.field_types]):
+        table.notes.append(describe_surplus(surplus))
+    return with_new_fields(settings, {name: types[name] for name in unknown if name not in surplus}, fields)
 
 
 def _detect_decimal_separator(table: Table, settings: ImportSettings, fields: Mapping[str, ContactField]) -> str:
@@ -201,6 +212,8 @@ def validate_columns(settings: ImportSettings, fields: Mapping[str, ContactField
     the same field. However, email and phone fields may each have several columns.
     """
     types = {key: field.type for key, field in fields.items() if key != EXTERNAL_ID} | settings.field_types
+    if len(types) > MAX_FIELDS:
+        raise ContactDataError(f"Contacts can have at most {MAX_FIELDS} fields, and this mapping needs {len(types)}.")
     for key, count in Counter(filter(None, settings.columns.values())).items():
         if key not in types:
             raise ContactDataError(f"Cannot map a column to “{key}”. The fields are: {', '.join(types)}.")
@@ -230,22 +243,45 @@ def with_new_fields(settings: ImportSettings, types: Mapping[str, FieldType], ta
 
 def suggest_types(header: Sequence[str], sample: Sequence[Sequence[str]]) -> dict[str, FieldType]:
     empty = {"", *NULL_MARKERS}
+    roles = suggest_roles(header)
     types = {}
     for index, name in enumerate(header):
         values = [row[index] for row in sample if row[index] not in empty]
-        types[name] = _suggest_type(name, values)
+        types[name] = _suggest_type(name, values, has_role=name in roles)
     return types
 
 
-def suggest_role(name: str, field_type: FieldType, fields: Mapping[str, ContactField]) -> FieldRole | None:
-    """Return the role that a column's name suggests for its new field, unless one of `fields` has that role."""
-    if field_type is not FieldType.TEXT:
-        return None
-    taken = get_roles(fields)
-    for role in FieldRole:
-        if role not in taken and simplify(name) in ALIASES[role]:
-            return role
-    return None
+def suggest_roles(header: Sequence[str]) -> dict[str, FieldRole]:
+    """Return the role of each column whose name suggests one. Several columns can have the same."""
+    recognized = recognize_headers(header)
+    return {name: role for role in FieldRole for name in recognized[role]}
+
+
+def find_surplus_columns(
+    header: Sequence[str], sample: Sequence[Sequence[str]], new_types: Mapping[str, FieldType], taken: Collection[str]
+) -> list[str]:
+    """Return the columns of `new_types` for whose fields there is no room beside those with the keys `taken`.
+
+    The columns that can keep a person out of an export get fields first, then those with values in the sample.
+    """
+    roles = suggest_roles(header)
+    empty = {"", *NULL_MARKERS}
+    filled = {name for index, name in enumerate(header) if any(row[index] not in empty for row in sample)}
+
+    def rank(name: str) -> tuple[bool, bool]:
+        identifies = name in roles or new_types[name] in {FieldType.EMAIL, FieldType.PHONE}
+        is_consent = _HEADER_HINTS[FieldType.BOOLEAN].search(_make_key(name)) is not None
+        return identifies or is_consent, name in filled
+
+    room = MAX_FIELDS - len(set(taken) - {EXTERNAL_ID})
+    return sorted(new_types, key=rank, reverse=True)[max(room, 0) :]
+
+
+def describe_surplus(names: Sequence[str]) -> str:
+    named = ", ".join(names[:MAX_NAMED_COLUMNS])
+    if more := names[MAX_NAMED_COLUMNS:]:
+        named += f" and {len(more):,} more"
+    return f"Contacts can have {MAX_FIELDS} fields, so these columns get none: {named}."
 
 
 def suggest_date_order(sample: Sequence[Sequence[str]]) -> DateOrder:
@@ -300,7 +336,7 @@ def suggest_decimal_separator(numbers: Sequence[str], usual: str = "") -> str:
     return ""
 
 
-def _suggest_type(name: str, values: Sequence[str]) -> FieldType:
+def _suggest_type(name: str, values: Sequence[str], *, has_role: bool) -> FieldType:
     currency = suggest_currency(values)
     separator = suggest_decimal_separator(values) or "."
 
@@ -311,7 +347,7 @@ def _suggest_type(name: str, values: Sequence[str]) -> FieldType:
 
     if name.endswith(ARRAY_SUFFIX) or any(map(has_list_notation, values)):
         return FieldType.TAGS
-    if any(simplify(name) in ALIASES[role] for role in FieldRole):  # such as a house number
+    if has_role:  # such as a house number
         return FieldType.TEXT
     for field_type in (FieldType.BOOLEAN, FieldType.EMAIL):
         if fits(field_type):
@@ -464,10 +500,11 @@ def match_headers(
                 columns[name] = key
                 break
 
+    recognized = recognize_headers(header)
     for key, field in fields.items():
         if key == EXTERNAL_ID or key in mapped.values():
             continue
-        names = [name for name in _find_aliases(_get_meaning(field, fields), header) if name not in columns]
+        names = [name for name in recognized.get(_get_meaning(field, fields), ()) if name not in columns]
         if field.type == FieldType.EMAIL:
             columns |= dict.fromkeys(names, key)
         elif names and key not in columns.values():
@@ -486,7 +523,7 @@ def _get_meaning(field: ContactField, fields: Mapping[str, ContactField]) -> str
 
 
 def find_id_column(header: Sequence[str]) -> str | None:
-    return next(iter(_find_aliases(EXTERNAL_ID, header)), None)
+    return next(iter(recognize_headers(header)[EXTERNAL_ID]), None)
 
 
 def suggest_id_column(header: Sequence[str], sample: Sequence[Sequence[str]]) -> str | None:
@@ -501,8 +538,3 @@ def suggest_id_column(header: Sequence[str], sample: Sequence[Sequence[str]]) ->
         if sample and len(codes) == len(sample) and is_code and not is_other:
             return name
     return None
-
-
-def _find_aliases(key: str, header: Sequence[str]) -> list[str]:
-    simplified = {simplify(name): name for name in reversed(header)}  # The first of equals wins.
-    return [simplified[alias] for alias in ALIASES.get(key, ()) if alias in simplified]

@@ -10,11 +10,11 @@ from django.db.models import F
 
 from exports.choices import FieldRole, FieldType
 from exports.contacts.changes import Change
-from exports.contacts.fields import EXTERNAL_ID, get_fields
+from exports.contacts.fields import EXTERNAL_ID, get_fields, get_roles
 from exports.contacts.list_matches import find_postal_lists, match_all_contacts
 from exports.contacts.normalization import DEFAULT_OPTIONS
 from exports.contacts.store import BATCH_SIZE, ContactWriter, changing_contacts
-from exports.imports.mapping import suggest_role
+from exports.imports.mapping import suggest_roles
 from exports.models import Contact, ContactStore, IdentifierList, ListEntry
 
 _NEW_ROLES = (FieldRole.FULL_NAME, FieldRole.HOUSE_NUMBER, FieldRole.ADDRESS_LINE_2)
@@ -61,8 +61,8 @@ def _assign_new_roles(tenant_id: UUID, report: Callable[[str], object]) -> None:
         # A house number was often taken for a number. Only its original text is read.
         if field.role or field.key == EXTERNAL_ID or field.type not in {FieldType.TEXT, FieldType.NUMBER}:
             continue
-        role = suggest_role(field.label, FieldType.TEXT, fields)
-        if role in _NEW_ROLES:
+        role = suggest_roles([field.label]).get(field.label)
+        if role in _NEW_ROLES and role not in get_roles(fields):
             field.role = str(role)
             field.save(update_fields=["role"])
             report(f"The field {field.label} now has the role {FieldRole(field.role).label}.")

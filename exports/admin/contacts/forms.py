@@ -6,7 +6,10 @@ from typing import Any, Final
 
 import pycountry
 from django import forms
+from django.forms.utils import flatatt
 from django.utils import timezone
+from django.utils.html import format_html, format_html_join
+from django.utils.safestring import SafeString, mark_safe
 
 from exports.admin.base.rows import sort_fields
 from exports.choices import FieldType, ListKind
@@ -18,6 +21,8 @@ from exports.imports.file_times import MIN_MODIFICATION_TIME
 from exports.imports.identifier_rows import ROW_PARTS, label_part, list_mappable
 from exports.imports.lists import PARTS
 from exports.imports.mapping import (
+    describe_surplus,
+    find_surplus_columns,
     list_numbers,
     suggest_date_order,
     suggest_decimal_separator,
@@ -167,6 +172,7 @@ class ColumnsForm(forms.Form):
     def __init__(self, record: ContactImport, **kwargs: Any) -> None:
         super().__init__(**kwargs)
         self._header, *self._sample = record.sample
+        self.notes: list[str] = list(record.notes)
 
     def list_options(self) -> list[forms.BoundField]:
         """Return the inputs that apply to the whole file."""
@@ -209,6 +215,23 @@ class IdentifierMappingForm(ColumnsForm):
                 columns={name: self.cleaned_data[f"column_{index}"] for index, name in enumerate(self._header)},
                 default_country=self.cleaned_data.get("default_country") or None,
             )
+
+
+class _TargetSelect(forms.Select):
+    """Renders its options once for all columns. Django renders a template for each, and a wide file has 100,000."""
+
+    def __init__(self, groups: dict[str, list[tuple[str, str]]]) -> None:
+        super().__init__()
+        self._options = '<option value="">No field</option>'
+        for label, choices in groups.items():
+            options = format_html_join("", '<option value="{}">{}</option>', choices)
+            self._options += format_html('<optgroup label="{}">{}</optgroup>', label, options)
+
+    def render(self, name: str, value: Any, attrs: dict[str, Any] | None = None, renderer: Any = None) -> SafeString:  # noqa: ARG002
+        chosen = format_html('<option value="{}"', value or "")
+        options = mark_safe(self._options.replace(chosen, f"{chosen} selected"))  # noqa: S308 - escaped above
+        attributes = flatatt(self.build_attrs(self.attrs, attrs))
+        return format_html('<select name="{}"{}>{}</select>', name, attributes, options)
 
 
 class MappingForm(ColumnsForm, ParseForm):
@@ -263,15 +286,24 @@ class MappingForm(ColumnsForm, ParseForm):
         """Add the choice of a field for each column, and return what is preselected."""
         existing = [(key, field.label) for key, field in sort_fields(self._contact_fields) if key != EXTERNAL_ID]
         new = [(NEW_FIELD + field_type, f"New field: {field_type}") for field_type in FieldType]
-        choices: list[Any] = [("", "No field"), ("Existing fields", existing), ("New fields", new)]
+        groups = {"Existing fields": existing, "New fields": new}
+        choices: list[Any] = [("", "No field"), *groups.items()]
+        widget = _TargetSelect(groups)
 
-        types = suggest_types(self._header, self._sample)
-        targets = [self._suggest_target(name, types[name]) for name in self._header]
+        targets = self._suggest_targets()
         for index, name in enumerate(self._header):
             self.fields[f"column_{index}"] = forms.ChoiceField(
-                label=name, choices=choices, initial=targets[index], required=False
+                label=name, choices=choices, initial=targets[index], required=False, widget=widget
             )
         return targets
+
+    def _suggest_targets(self) -> list[str]:
+        types = suggest_types(self._header, self._sample)
+        targets = {name: self._suggest_target(name, types[name]) for name in self._header}
+        new_types = {name: types[name] for name, target in targets.items() if target.startswith(NEW_FIELD)}
+        if surplus := find_surplus_columns(self._header, self._sample, new_types, self._contact_fields):
+            self.notes.append(describe_surplus(surplus))
+        return ["" if name in surplus else targets[name] for name in self._header]
 
     def _suggest_target(self, name: str, field_type: FieldType) -> str:
         key = self.settings.columns.get(name)

@@ -26,20 +26,22 @@ _ALIASES: Final[dict[str, str]] = {
     " work_country address_1_country home_country_region home_country land pays pais",
     "notes": "notes note comment comments remark remarks description notizen notiz",
     "street": "street street_address mailing_street address address_line_1 address_1 address_1_street"
-    " business_street home_street strasse street_1 street_name addr_1 straat rue calle indirizzo adresse adres",
+    " business_street home_street strasse street_1 street_name addr_1 straat rue calle indirizzo adresse adres"
+    " line_1",
     "house_number": "house_number house_no house_nr house_num street_number street_no building_number hausnummer hausnr"
     " haus_nr hnr huisnummer huisnr numero_de_rue numero_civico civico",
     "address_line_2": "address_line_2 address_2 addr_2 street_2 street_address_2 mailing_street_2 address_1_street_2"
     " business_street_2 home_street_2 supplemental_address_1 apartment apt flat suite apt_suite adresszusatz"
-    " complement_d_adresse toevoeging toev huisnummertoevoeging huisnr_toev addition",
+    " complement_d_adresse toevoeging toev huisnummertoevoeging huisnr_toev addition line_2",
     "address_line_3": "address_line_3 address_3 addr_3 street_3 street_address_3 mailing_street_3 address_1_street_3"
-    " business_street_3 home_street_3 supplemental_address_2",
+    " business_street_3 home_street_3 supplemental_address_2 line_3",
     "postal_code": "postal_code postcode zip zip_code mailing_postal_code mailing_zip mailing_zip_postal_code"
     " address_1_postal_code business_postal_code home_postal_code plz postleitzahl eircode"
-    " eircode_postcode postcode_eircode zip_postal_code zip_postcode postcode_zip postnummer kod_pocztowy",
+    " eircode_postcode postcode_eircode zip_postal_code zip_postcode postcode_zip postnummer kod_pocztowy"
+    " zip_or_postal_code postal_zip_code",
     "city": "city town mailing_city address_1_city business_city home_city ort stadt ville plaats woonplaats",
     "region": "region state province state_region mailing_state mailing_state_province address_1_region"
-    " business_state home_state bundesland",
+    " business_state home_state bundesland state_province state_or_province",
     "birthday": "birthday birthdate date_of_birth dob geburtstag geburtsdatum",
 }
 

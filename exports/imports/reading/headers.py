@@ -1,0 +1,80 @@
+"""Finds the columns that hold a contact field, whatever prefix a system adds to their headers.
+
+The last words of one header prove nothing: "Email Address" is no street. So a prefix counts only if it heads a whole
+address or a whole name, and all parts are taken from one prefix. A billing street never gets the shipping postal code.
+"""
+
+import re
+from collections import defaultdict
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+from exports.imports.reading.aliases import ALIASES, simplify
+
+
+class _Compound(NamedTuple):
+    """A value that takes several columns. Its parts are keys of `ALIASES`.
+
+    Attributes:
+        anchors: If one of these parts has a known header, that column decides which prefix is the contact's own.
+    """
+
+    required: tuple[str, ...]
+    optional: tuple[str, ...]
+    anchors: tuple[str, ...]
+
+
+_COMPOUNDS: Final = (
+    _Compound(
+        required=("street", "postal_code"),
+        optional=("house_number", "address_line_2", "address_line_3", "city", "region", "country"),
+        anchors=("street", "postal_code"),
+    ),
+    _Compound(required=("given_name", "family_name"), optional=(), anchors=("given_name", "family_name", "full_name")),
+)
+_MAIN_PREFIX: Final = re.compile(r"mailing|primary|preferred|home|^contact$|1$")
+_RELATED_TABLE: Final = re.compile(r"(?: \([^()]*\))+$")
+"""Dynamics appends the table that a column comes from, as in "Address 1: City (Contact) (Contact)"."""
+
+_Columns = dict[str, list[str]]
+
+
+def recognize_headers(header: Sequence[str]) -> _Columns:
+    """Return the headers that can mean each key of `ALIASES`, best first."""
+    simplified = [(simplify(name), name) for name in header]
+    found = {}
+    for key, aliases in ALIASES.items():
+        found[key] = [name for alias in dict.fromkeys(aliases) for text, name in simplified if text == alias]
+
+    for compound in _COMPOUNDS:
+        groups = _group_by_prefix(header, compound)
+        anchors = [simplify(found[part][0]) for part in compound.anchors if found[part]]
+        prefixes = [prefix for prefix in groups if all(anchor.startswith(prefix) for anchor in anchors)]
+        if not prefixes:
+            continue
+        chosen = groups[min(prefixes, key=lambda prefix: (bool(prefix), not _MAIN_PREFIX.search(prefix)))]
+        for part in compound.required + compound.optional:
+            names = dict.fromkeys(chosen.get(part, []) + found[part])
+            # Beside "Address 2: Street 1", the column "Address 2" is a whole address, not a line.
+            found[part] = [name for name in names if simplify(name) not in groups]
+    return found
+
+
+def _group_by_prefix(header: Sequence[str], compound: _Compound) -> dict[str, _Columns]:
+    """Return the columns under each simplified prefix that has all required parts."""
+    texts = {name: _move_qualifiers_first(name) for name in header}
+    groups: defaultdict[str, _Columns] = defaultdict(dict)
+    for part in compound.required + compound.optional:
+        for alias in ALIASES[part]:
+            for name, text in texts.items():
+                if text.endswith(alias):
+                    groups[text.removesuffix(alias)].setdefault(part, []).append(name)
+    return {prefix: columns for prefix, columns in groups.items() if columns.keys() >= set(compound.required)}
+
+
+def _move_qualifiers_first(name: str) -> str:
+    """Return a simplified header that ends with its meaning."""
+    name = name.lower().removesuffix("__c")  # a custom field of Salesforce
+    if table := _RELATED_TABLE.search(name):
+        name = table[0] + name[: table.start()]
+    return simplify(name)

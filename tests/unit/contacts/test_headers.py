@@ -1,0 +1,48 @@
+"""Names and addresses are recognized under any prefix, and never pieced together from two."""
+
+import pytest
+
+from exports.imports.reading.headers import recognize_headers
+
+
+@pytest.mark.parametrize(
+    ("others", "street", "postal_code"),
+    [
+        (
+            "Address 1,Address 2: Street 1,Address 2: ZIP/Postal Code",
+            "Address 1: Street 1",
+            "Address 1: ZIP/Postal Code",
+        ),
+        ("address2_line1,address2_postalcode,emailaddress1", "address1_line1", "address1_postalcode"),
+        ("Name", "Address 1: Street 1 (Donor) (Contact)", "Address 1: ZIP/Postal Code (Donor) (Contact)"),
+        ("OtherStreet,OtherPostalCode", "MailingStreet", "MailingPostalCode"),
+        ("Contact.OtherStreet,Contact.OtherPostalCode", "Contact.MailingStreet", "Contact.MailingPostalCode"),
+        ("Id", "npsp__MailingStreet__c", "npsp__MailingPostalCode__c"),
+        ("Email Address,Shipping Zip", "Default Address Address1", "Default Address Zip"),
+        ("Billing Street,Billing Zip", "Street", "Postcode"),
+    ],
+)
+def test_contacts_own_address_is_recognized(others: str, street: str, postal_code: str) -> None:
+    found = recognize_headers([*others.split(","), street, postal_code])
+
+    assert (found["street"][0], found["postal_code"][0]) == (street, postal_code)
+
+
+def test_name_is_recognized_under_a_prefix() -> None:
+    found = recognize_headers(["Owner: First Name", "Owner: Last Name", "Contact: First Name", "Contact: Last Name"])
+
+    assert found["given_name"] + found["family_name"] == ["Contact: First Name", "Contact: Last Name"]
+
+
+@pytest.mark.parametrize(
+    ("header", "part"),
+    [
+        ("Email Address,IP Address,Zip", "street"),
+        ("Billing Street,Shipping Zip", "street"),
+        ("Street,Billing Street,Billing Zip", "postal_code"),
+        ("Name,Spouse First Name,Spouse Last Name", "given_name"),
+        ("Address 2,Address 2: Street 1,Address 2: ZIP/Postal Code", "address_line_2"),
+    ],
+)
+def test_similar_header_is_not_recognized(header: str, part: str) -> None:
+    assert recognize_headers(header.split(","))[part] == []
