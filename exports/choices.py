@@ -218,6 +218,7 @@ class Operator(StrEnum):
     ONE_OF = "one_of"
     NONE_OF = "none_of"
     CONTAINS = "contains"
+    NOT_CONTAINS = "not_contains"
     EMPTY = "empty"
     NOT_EMPTY = "not_empty"
     BEFORE = "before"

@@ -47,7 +47,7 @@ class Format:
 
 
 def _add_choices(document: Document) -> Document:
-    """Version 2 has more choices, such as comparisons of dates, and changes the meaning of none."""
+    """Upgrade to a version that has more choices, such as comparisons, and changes the meaning of none."""
     return document
 
 
@@ -56,10 +56,25 @@ def _add_stated_name(document: Document) -> Document:
     return document
 
 
-CONTRACT: Final = Format("contract", (_add_choices,))
-DRAFT: Final = Format("draft", (_add_choices,))
+def upgrade_date_format(column: object) -> object:
+    """Return a column, which may be invalid, with a pattern in place of one of the date formats of release 1.2."""
+    formats = ("yyyy-mm-dd", "yyyymmdd", "dd.mm.yyyy", "dd/mm/yyyy", "mm/dd/yyyy")
+    if isinstance(column, Mapping) and column.get("format") in formats:
+        return {**column, "format": "date", "value": column["format"]}
+    return column
+
+
+def _use_date_patterns(terms: Document) -> Document:
+    """Version 3 also adds ASCII, national phone numbers, "does not contain", and {export} in file names."""
+    if not isinstance(terms.get("columns"), list):
+        return terms
+    return terms | {"columns": [upgrade_date_format(column) for column in terms["columns"]]}
+
+
+CONTRACT: Final = Format("contract", (_add_choices, _use_date_patterns))
+DRAFT: Final = Format("draft", (_add_choices, _use_date_patterns))
 """Some of a contract's terms, in the flat shape that forms use. The values may be invalid."""
-SELECTION: Final = Format("selection", (_add_choices,))
+SELECTION: Final = Format("selection", (_add_choices, _add_choices))
 EVIDENCE: Final = Format("delivery evidence", (_add_choices, _add_stated_name))
 """Database functions also read some keys, through `exports_evidence()`. Those must keep their meaning."""
 IMPORT_SETTINGS: Final = Format("import")

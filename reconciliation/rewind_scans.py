@@ -15,8 +15,9 @@ from django.db.models.functions import Coalesce
 
 from exports.background.backlogs import Backlog, claim_next
 from exports.contracts.contract import Contract
-from exports.contracts.name_patterns import depends_only_on_key, is_unique, list_parts, parse_name
+from exports.contracts.name_patterns import is_predictable, is_unique, list_parts, parse_name
 from exports.contracts.versions import load_versions, read_contract
+from exports.files.names import find_export_name
 from exports.models import ExportJob, RewindScan
 from exports.models.base import ClockTimestamp
 from exports.queries.rewind_review import (
@@ -84,15 +85,17 @@ def _search_under(contract: Contract | None, scan: RewindScan) -> ScanResult:
 def _predict_names(scan: RewindScan, contract: Contract) -> list[str]:
     """Predict the file names for a partner's unfinished exports and for its missed scheduled runs.
 
-    Return an empty list if the file name pattern has any placeholder other than the delivery key.
+    Return an empty list if the file name pattern has a time or a sequence number.
     """
-    if not depends_only_on_key(contract.file_name):
+    if not is_predictable(contract.file_name):
         return []
     jobs = ExportJob.objects.filter(destination_id=scan.destination_id, status__in=UNFINISHED)
-    keys = list(jobs.values_list("delivery_key", flat=True))
+    names = {contract.final_name(job.delivery_key, export_name=find_export_name(job, contract)) for job in jobs}
     for schedule in scan.destination.schedules.all():
-        keys += [derive_delivery_key(schedule.export_id(due_at)) for due_at in list_missed_runs(schedule, scan.rewind)]
-    return sorted({contract.final_name(key) for key in keys})
+        for due_at in list_missed_runs(schedule, scan.rewind):
+            key = derive_delivery_key(schedule.export_id(due_at))
+            names.add(contract.final_name(key, export_name=schedule.name))
+    return sorted(names)
 
 
 def _filter_unrecorded(names: Iterable[str], scan: RewindScan, contract: Contract) -> set[str]:

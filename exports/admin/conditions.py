@@ -96,7 +96,7 @@ class ConditionForm(RowForm):
             return False
         operator = self["operator"].value() or Operator.IS
         if field.type != FieldType.BOOLEAN:
-            return operator in {Operator.IS_NOT, Operator.NONE_OF}
+            return operator in {Operator.IS_NOT, Operator.NONE_OF, Operator.NOT_CONTAINS}
 
         value = self["value"].value()
         if not value:

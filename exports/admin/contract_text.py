@@ -39,6 +39,7 @@ _CHOICE_LABELS: Final[dict[StrEnum, str]] = {
     Encoding.UTF_8_SIG: "UTF-8 with byte order mark",
     Encoding.LATIN_1: "ISO 8859-1",
     Encoding.WINDOWS_1252: "Windows-1252",
+    Encoding.ASCII: "ASCII",
     LineEnd.LF: "LF",
     LineEnd.CRLF: "CRLF",
     LineBreaks.SPACE: "Replace with a space",

@@ -94,7 +94,9 @@ class SelectionForm(ActionForm):
         unknown_ids: After validation, the listed IDs that match no contact, if the user may view contacts.
     """
 
-    name = forms.CharField(label="Name", required=False, max_length=MAX_NAME_LENGTH)
+    name = forms.CharField(
+        label="Name", required=False, max_length=MAX_NAME_LENGTH, help_text="The partner may see it in the file name."
+    )
     external_ids = forms.CharField(
         label="Contact IDs",
         required=False,

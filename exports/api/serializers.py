@@ -83,7 +83,9 @@ class CreationBody(StrictSerializer):
     id = RequestIdField(required=False, help_text="An idempotency key, which becomes the export's ID.")
     destination_id = IdField()
     name = serializers.CharField(
-        required=False, max_length=MAX_NAME_LENGTH, help_text="Shown in lists. It is permanent."
+        required=False,
+        max_length=MAX_NAME_LENGTH,
+        help_text="Shown in lists, and in file names that have the placeholder for it. It is permanent.",
     )
     selection = SelectionBody(required=False)
     column_values = serializers.DictField(

@@ -24,6 +24,7 @@ OPERATOR_LABELS: Final = {
     Operator.HAS_ALL: "has all of",
     Operator.HAS_NONE: "has none of",
     Operator.CONTAINS: "contains",
+    Operator.NOT_CONTAINS: "does not contain",
     Operator.BEFORE: "is before",
     Operator.AFTER: "is after",
     Operator.WITHIN_DAYS: "is within the last … days",
@@ -43,6 +44,7 @@ OPERATOR_LABELS: Final = {
 ANNIVERSARY_MONTHS: Final = (Operator.ANNIVERSARY_THIS_MONTH, Operator.ANNIVERSARY_NEXT_MONTH)
 WITHOUT_VALUE: Final = (Operator.EMPTY, Operator.NOT_EMPTY, *ANNIVERSARY_MONTHS)
 WITH_SEVERAL_VALUES: Final = (Operator.ONE_OF, Operator.NONE_OF, Operator.HAS_ANY, Operator.HAS_ALL, Operator.HAS_NONE)
+WITH_FRAGMENT: Final = (Operator.CONTAINS, Operator.NOT_CONTAINS)
 WITH_DAYS: Final = (
     Operator.WITHIN_DAYS,
     Operator.OLDER_THAN_DAYS,

@@ -7,7 +7,7 @@ from typing import Final
 
 from exports.choices import FieldType, Operator
 from exports.contacts import normalization
-from exports.contacts.conditions import DATE_WINDOWS
+from exports.contacts.conditions import DATE_WINDOWS, WITH_FRAGMENT
 from exports.contacts.normalization import DEFAULT_OPTIONS, ParseOptions, Parser
 from exports.contacts.phones import normalize_phone
 
@@ -32,7 +32,7 @@ class TypeDefinition:
 
 _EQUALITY: Final = (Operator.IS, Operator.IS_NOT, Operator.ONE_OF, Operator.NONE_OF)
 _PRESENCE: Final = (Operator.EMPTY, Operator.NOT_EMPTY)
-_TEXT_OPERATORS: Final = (*_EQUALITY, Operator.CONTAINS, *_PRESENCE)
+_TEXT_OPERATORS: Final = (*_EQUALITY, *WITH_FRAGMENT, *_PRESENCE)
 
 TYPES: Final[dict[str, TypeDefinition]] = {
     FieldType.TEXT: TypeDefinition(

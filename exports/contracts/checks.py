@@ -93,9 +93,16 @@ def check_file_name(value: str) -> str:
     if not value.strip("."):
         raise ValueError("Enter a file name, such as contacts-{key}.csv.")
     if "{" in example:
-        raise ValueError("Use only these placeholders: {key} {nnn} {yyyy} {yy} {mm} {dd} {hh} {mi} {ss} {unix}.")
+        raise ValueError(
+            "Use only these placeholders: {export} {key} {nnn} {yyyy} {yy} {mm} {dd} {hh} {mi} {ss} {unix}."
+        )
     if len(set(parts)) < len(parts):
         raise ValueError("Use each placeholder only once. {mm} is the month and {mi} is the minute.")
+    if "export" in parts and not name_patterns.is_unique(value):
+        raise ValueError("Two exports can have the same name. Add {key} or {nnn}.")
+    # After a restore, the number or the key is read back from the file's name.
+    if re.search(r"[^._-]\{export\}|\{export\}[^._-]", value):
+        raise ValueError("Separate {export} from the rest of the name with a hyphen, an underscore or a dot.")
     if other_format := _OTHER_FORMAT.search(value):
         raise ValueError(f"The file is CSV text, so it would not open as {other_format[1]}. Use .csv or .txt instead.")
     check_pattern(example, "")

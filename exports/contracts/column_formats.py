@@ -1,10 +1,14 @@
 """The formats in which a column can be written. docs/first-change.md shows how to add one."""
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
+from psycopg.sql import Composable
+
 from exports.choices import FieldType
+from exports.contracts.notations import compose_date, compose_national_phone
 
 
 class ColumnFormat(StrEnum):
@@ -15,13 +19,10 @@ class ColumnFormat(StrEnum):
 
     AS_STORED = "as_stored"
     NORMALIZED = "normalized"
-    DATE_ISO = "yyyy-mm-dd"
-    DATE_COMPACT = "yyyymmdd"
-    DATE_DOTS = "dd.mm.yyyy"
-    DATE_SLASHES = "dd/mm/yyyy"
-    DATE_US = "mm/dd/yyyy"
+    DATE = "date"
     E164 = "e164"
     E164_DIGITS = "e164_digits"
+    NATIONAL = "national"
     BOOLEAN = "boolean"
     SHA256 = "sha256"
     SHA256_DIGITS = "sha256_digits"
@@ -42,13 +43,14 @@ class FormatDefinition:
         types: The types of field that it can write. Empty if the column has no field.
         sql: The expression for a cell, which is NULL if the cell is empty. `{value}` is the normalized value and
             `{stored}` the imported text. `{0}` and `{1}` are the column's `words`. Empty if the column has no field.
+            A function builds the expression from the normalized value and the column's `value`.
         is_free_text: Whether a cell can hold any text. Its line breaks are then replaced as the contract says, and
             the column may have a maximum length.
     """
 
     label: str
     types: frozenset[FieldType]
-    sql: str
+    sql: str | Callable[[Composable, str], Composable]
     is_free_text: bool
 
 
@@ -70,31 +72,13 @@ FORMATS: Final = {
     ColumnFormat.NORMALIZED: FormatDefinition(
         label="Normalized", types=_ALL - {FieldType.TAGS}, sql="{value}", is_free_text=True
     ),
-    ColumnFormat.DATE_ISO: FormatDefinition(label="Date: 2027-01-31", types=_DATE, sql="{value}", is_free_text=False),
-    ColumnFormat.DATE_COMPACT: FormatDefinition(
-        label="Date: 20270131", types=_DATE, sql="replace({value}, '-', '')", is_free_text=False
-    ),
-    ColumnFormat.DATE_DOTS: FormatDefinition(
-        label="Date: 31.01.2027",
-        types=_DATE,
-        sql="right({value}, 2) || '.' || substr({value}, 6, 2) || '.' || left({value}, 4)",
-        is_free_text=False,
-    ),
-    ColumnFormat.DATE_SLASHES: FormatDefinition(
-        label="Date: 31/01/2027",
-        types=_DATE,
-        sql="right({value}, 2) || '/' || substr({value}, 6, 2) || '/' || left({value}, 4)",
-        is_free_text=False,
-    ),
-    ColumnFormat.DATE_US: FormatDefinition(
-        label="Date: 01/31/2027",
-        types=_DATE,
-        sql="substr({value}, 6, 2) || '/' || right({value}, 2) || '/' || left({value}, 4)",
-        is_free_text=False,
-    ),
+    ColumnFormat.DATE: FormatDefinition(label="Date", types=_DATE, sql=compose_date, is_free_text=False),
     ColumnFormat.E164: FormatDefinition(label="E.164: +49301234567", types=_PHONE, sql="{value}", is_free_text=False),
     ColumnFormat.E164_DIGITS: FormatDefinition(
         label="E.164: 49301234567", types=_PHONE, sql="substr({value}, 2)", is_free_text=False
+    ),
+    ColumnFormat.NATIONAL: FormatDefinition(
+        label="National number", types=_PHONE, sql=compose_national_phone, is_free_text=False
     ),
     ColumnFormat.BOOLEAN: FormatDefinition(
         label="Words for true/false",

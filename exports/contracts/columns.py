@@ -7,6 +7,7 @@ change its shape without a migration. Changing how a column is derived needs a m
 from typing import Any
 
 from exports.contracts import name_patterns
+from exports.contracts.column_formats import ColumnFormat
 from exports.contracts.contract import Contract
 
 
@@ -18,6 +19,8 @@ def derive_columns(contract: Contract) -> dict[str, Any]:
         key = contract.columns[contract.key_index]
         key_field = key.field
         key_format = f"{key.format} {key.value}".strip()
+        if key.format is ColumnFormat.DATE:
+            key_format = key.value  # as in the versions from before 1.3, whose formats were named after their patterns
 
     connection = contract.connection
     proof = contract.proof

@@ -36,13 +36,15 @@ class ContentTerms(FileTerms, SelectionTerms):
         if self.unquoted_header and (self.delimiter.value in titles or '"' in titles):
             yield "unquoted_header", "A header that contains the delimiter or a quotation mark must be quoted."
 
-    def final_name(self, delivery_key: str, file_time: datetime | None = None, number: int = 1) -> str:
+    def final_name(
+        self, delivery_key: str, file_time: datetime | None = None, number: int = 1, *, export_name: str = ""
+    ) -> str:
         """Return the file name generated from the contract's pattern.
 
         Omit `file_time` and `number` to get an example name for the current time.
         """
         local_time = (file_time or datetime.now(UTC)).astimezone(ZoneInfo(self.time_zone))
-        return name_patterns.format_name(self.file_name, delivery_key, local_time, number)
+        return name_patterns.format_name(self.file_name, delivery_key, local_time, number, export_name)
 
 
 class Contract(DeliveryTerms, ContentTerms):

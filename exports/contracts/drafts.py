@@ -19,6 +19,7 @@ from exports.contracts.base import Applies, Terms
 from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import ContentTerms, Contract, flatten, get_term, list_groups, list_problems
 from exports.contracts.file_format import FileTerms
+from exports.contracts.name_patterns import SUGGESTED_PATTERN
 from exports.contracts.selection import SelectionTerms
 from exports.contracts.versions import Versions, read_contract
 from exports.errors import NewerDataError
@@ -75,7 +76,7 @@ class Draft:
             # Raises NewerDataError, because an edit would drop the options of a newer release.
             read_contract(versions.base.id)
         else:
-            base_terms = dict(get_terms_class(destination.kind).suggested_terms)
+            base_terms = {"file_name": SUGGESTED_PATTERN, **get_terms_class(destination.kind).suggested_terms}
         self._base: dict[str, Any] = self._defaults | base_terms
 
         stored = ContractDraft.objects.filter(**self._key).first()

@@ -29,6 +29,7 @@ class Encoding(StrEnum):
     UTF_8_SIG = "utf-8-sig"
     LATIN_1 = "latin-1"
     WINDOWS_1252 = "windows-1252"
+    ASCII = "ascii"
 
 
 class LineEnd(StrEnum):
@@ -81,8 +82,9 @@ def correct_extensions(file_name: str, *, compression: str, is_encrypted: bool) 
 
 class FileTerms(Terms):
     file_name: Annotated[str, AfterValidator(checks.check_file_name)] = "contacts-{key}.csv"
-    """Placeholders: {key} (delivery key), {nnn} (sequence number), {yyyy} {yy} {mm} {dd} (date), {hh} {mi} {ss} (time)
-    and {unix}. A name without {key} or a number is reusable, so a server gets such files one at a time.
+    """Placeholders: {export} (the export's name), {key} (delivery key), {nnn} (sequence number), {yyyy} {yy} {mm} {dd}
+    (date), {hh} {mi} {ss} (time) and {unix}. A name without {key} or a number is reusable, so a server gets such files
+    one at a time.
     """
     time_zone: Annotated[str, AfterValidator(checks.check_time_zone)] = "UTC"
     """The time zone of the file's date and time, such as Europe/Berlin."""
@@ -90,7 +92,7 @@ class FileTerms(Terms):
     delimiter: Delimiter = Delimiter.COMMA
     """The character between columns."""
     encoding: Encoding = Encoding.UTF_8
-    """An export fails if a value cannot be represented in this encoding."""
+    """An export fails if a value cannot be represented in this encoding. ASCII writes José as Jose."""
     line_end: LineEnd = Field(LineEnd.LF, title="Line ending")
     """Windows programs usually expect CRLF."""
     header: bool = Field(default=True, title="Header row")

@@ -12,9 +12,17 @@ from datetime import date, datetime
 from itertools import product
 from typing import Final
 
-PLACEHOLDER: Final = re.compile(r"\{(key|yyyy|yy|mm|dd|hh|mi|ss|unix|n{1,9})\}")
-UNIQUE_PART: Final = r"\{(key|n{1,9})\}"
+from anyascii import anyascii
 
+PLACEHOLDER: Final = re.compile(r"\{(export|key|yyyy|yy|mm|dd|hh|mi|ss|unix|n{1,9})\}")
+UNIQUE_PART: Final = r"\{(key|n{1,9})\}"
+SUGGESTED_PATTERN: Final = "{export}-{key}.csv"
+"""It has no number and no date, because a restore could repeat the one and change the other."""
+MAX_EXPORT_LENGTH: Final = 40
+
+_UUID: Final = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
+_WILDCARDS: Final = {"#": string.digits, "*": string.ascii_lowercase + string.digits + "-"}
+"""The characters of a shape that stand for a digit, and for a character of an export's name."""
 _TIME_FORMATS: Final = {"yyyy": "%Y", "yy": "%y", "mm": "%m", "dd": "%d", "hh": "%H", "mi": "%M", "ss": "%S"}
 
 
@@ -50,8 +58,9 @@ def add_number(pattern: str) -> str:
     return re.sub(r"(\.[A-Za-z]\w*)*$", r"_{nnn}\g<0>", pattern, count=1)
 
 
-def depends_only_on_key(pattern: str) -> bool:
-    return set(list_parts(pattern)) <= {"key"}
+def is_predictable(pattern: str) -> bool:
+    """Return whether a file's name follows from its export alone, whenever that runs."""
+    return set(list_parts(pattern)) <= {"key", "export"}
 
 
 def has_full_date(pattern: str) -> bool:
@@ -69,7 +78,7 @@ def may_coincide(pattern: str, other: str) -> bool:
 
 
 def _list_shapes(pattern: str) -> set[str]:
-    """Return the pattern with "#" for each digit of its placeholders, once for each length of the sequence number."""
+    """Return the pattern with wildcards for its placeholders, once for each length that they can have."""
 
     def get_width(placeholder: str, digits: int) -> int:
         match _get_part(placeholder):
@@ -80,22 +89,18 @@ def _list_shapes(pattern: str) -> set[str]:
             case _:
                 return len(placeholder)
 
-    def make_shape(digits: int) -> str:
-        return PLACEHOLDER.sub(lambda match: "#" * get_width(match[1], digits), pattern)
+    def make_shape(digits: int, letters: int) -> str:
+        named = pattern.replace("{export}", "*" * letters)
+        return PLACEHOLDER.sub(lambda match: "#" * get_width(match[1], digits), named)
 
-    return {make_shape(digits) for digits in range(1, 10)}
+    return {make_shape(digits, letters) for digits, letters in product(range(1, 10), range(1, MAX_EXPORT_LENGTH + 1))}
 
 
 def _may_be_same_character(first: str, second: str) -> bool:
-    """Compare two characters of shapes, in which "#" stands for any digit."""
-    if first == second:
-        return True
-    if first == "#":
-        return second in string.digits
-    return second == "#" and first in string.digits
+    return any(character in _WILDCARDS.get(second, second) for character in _WILDCARDS.get(first, first))
 
 
-def format_name(pattern: str, key: str, local_time: datetime, number: int) -> str:
+def format_name(pattern: str, key: str, local_time: datetime, number: int, export_name: str) -> str:
     """Fill in the placeholders of a file name pattern, and return the file name.
 
     `number` is padded with zeros to the width of its placeholder. It is never truncated.
@@ -104,6 +109,8 @@ def format_name(pattern: str, key: str, local_time: datetime, number: int) -> st
     def format_part(found: re.Match[str]) -> str:
         placeholder = found[1]
         match _get_part(placeholder):
+            case "export":
+                return _make_safe(export_name)
             case "key":
                 return key
             case "number":
@@ -114,6 +121,12 @@ def format_name(pattern: str, key: str, local_time: datetime, number: int) -> st
                 return local_time.strftime(_TIME_FORMATS[placeholder])
 
     return PLACEHOLDER.sub(format_part, pattern)
+
+
+def _make_safe(export_name: str) -> str:
+    """Return "spring-appeal" for "Spring appeal!". Nobody approves the name, so it must not add a dot or a slash."""
+    words = re.findall(r"[a-z0-9]+", anyascii(export_name).lower().replace("'", ""))
+    return "-".join(words)[:MAX_EXPORT_LENGTH].rstrip("-") or "contacts"
 
 
 def parse_name(pattern: str, name: str) -> ParsedName | None:
@@ -152,7 +165,7 @@ def _match(pattern: str, name: str) -> re.Match[str] | None:
     for index, piece in enumerate(PLACEHOLDER.split(pattern)):
         # Splitting on a group alternates between literal text and placeholders.
         is_placeholder = index % 2 == 1
-        expression += _make_group(piece) if is_placeholder else re.escape(piece)
+        expression += _make_group(piece, pattern) if is_placeholder else re.escape(piece)
     return re.fullmatch(expression, name, re.ASCII)
 
 
@@ -164,9 +177,11 @@ def _get_part(placeholder: str) -> str:
     return placeholder
 
 
-def _make_group(placeholder: str) -> str:
+def _make_group(placeholder: str, pattern: str) -> str:
     part = _get_part(placeholder)
     width = len(placeholder)
     expressions = {"key": "[0-9a-f-]+", "number": rf"\d{{{width},9}}", "unix": r"\d{10}"}
+    if "{export}" in pattern:  # A name such as "cafe-2027" must not be read as part of the key.
+        expressions |= {"export": f"[a-z0-9-]{{1,{MAX_EXPORT_LENGTH}}}", "key": _UUID}
     expression = expressions.get(part, rf"\d{{{width}}}")
     return f"(?P<{part}>{expression})"

@@ -16,6 +16,8 @@ from exports.contacts.conditions import Conditions, Group, OneRowPer, find_list_
 from exports.contacts.normalization import normalize_country
 from exports.contracts.base import UNLESS_DOWNLOADED, Applies, ContractPart, Line, Terms
 from exports.contracts.column_formats import FORMATS, ColumnFormat
+from exports.contracts.notations import check_date_pattern, check_phone_country
+from exports.stored_formats import upgrade_date_format
 
 MAX_COLUMNS: Final = 200
 MAX_JOINED_FIELDS: Final = 6
@@ -55,6 +57,8 @@ class Column(ContractPart):
 
     - Constant: the text is written to every cell.
     - Boolean: the text replaces `true/false`.
+    - Date: the pattern, such as `mm-dd-yyyy`.
+    - National number: the code of the country in which the numbers are dialled.
     - Country code with a default: the code for contacts that have no country.
     - Change marker (in a delta file): the text replaces `added/changed/removed`.
     """
@@ -91,8 +95,8 @@ class Column(ContractPart):
     @model_validator(mode="before")
     @classmethod
     def expand_shorthand(cls, value: object) -> object:
-        """Expand a string such as "email" to `{"field": "email"}`, which defines a column with default settings."""
-        return {"field": value} if isinstance(value, str) else value
+        """Expand a string such as "email" to `{"field": "email"}`, and the format `yyyymmdd` to a date pattern."""
+        return {"field": value} if isinstance(value, str) else upgrade_date_format(value)
 
     @model_validator(mode="after")
     def check_field(self) -> Self:
@@ -109,11 +113,6 @@ class Column(ContractPart):
 
     @model_validator(mode="after")
     def check_value(self) -> Self:
-        """Check that the column's `value` attribute is valid for the column's format.
-
-        `value` is required if the format is `BOOLEAN`, `COUNTRY_OR_DEFAULT` or `CHANGE`. It is optional for a
-        constant column, and must be empty for any other column.
-        """
         match self.format, self.words:
             case ColumnFormat.BOOLEAN, [true, false] if true != false:
                 pass
@@ -123,6 +122,10 @@ class Column(ContractPart):
                 pass
             case ColumnFormat.COUNTRY_OR_DEFAULT, _:
                 raise ValueError("Enter the two-letter code for contacts without a country, such as US.")
+            case ColumnFormat.DATE, _:
+                check_date_pattern(self.value)
+            case ColumnFormat.NATIONAL, _:
+                check_phone_country(self.value)
             case ColumnFormat.CHANGE, [added, changed, removed] if removed not in (added, changed):
                 pass
             case ColumnFormat.CHANGE, _:

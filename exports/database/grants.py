@@ -306,7 +306,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "contract_decisions": READ,
         "destination_secrets": READ,
         "connection_tests": update(TEST_RESULT),
-        "creation_requests": {"SELECT": "job_id web_request_id selection_id column_values"},
+        "creation_requests": {"SELECT": "job_id web_request_id selection_id name column_values"},
         "file_names": READ,
         "schedule_runs": READ,
         "holds": update(f"{HOLD_END} {HOLD_REASON}"),

@@ -27,9 +27,9 @@ from psycopg.pq.abc import PGconn, PGresult
 from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
 from exports.contacts.conditions import Entry, OneRowPer, find_list_conditions
-from exports.contracts.checks import describe_character
+from exports.contracts.checks import describe_character, find_missing_character
 from exports.contracts.contract import ContentTerms
-from exports.contracts.file_format import LineEnd
+from exports.contracts.file_format import Encoding, LineEnd
 from exports.errors import BuildInterruptedError, BuildStoppedError, ExportBuildError, ExportError
 from exports.files import deltas
 from exports.files.contact_set import ContactSet
@@ -299,6 +299,8 @@ class _CopyReader:
         is_last = False
         while not is_last:
             lines, is_last = self._fetch_lines(server)
+            if self._contract.encoding is Encoding.ASCII:
+                self._require_ascii(lines)
             self.rows += len(lines)
             yield self._finish_lines(lines)
         while self._read_result(server) is not None:
@@ -332,6 +334,13 @@ class _CopyReader:
             else:  # No complete line has arrived yet.
                 self._wait(server)
         return lines, False
+
+    def _require_ascii(self, lines: list[memoryview]) -> None:
+        if b"".join(lines).isascii():
+            return
+        for row, line in enumerate(lines, start=self.rows + 1):
+            if character := find_missing_character(bytes(line).decode(), Encoding.ASCII):
+                raise _explain_unencodable(character, self._contract, row)
 
     def _finish_lines(self, lines: list[memoryview]) -> bytes:
         r"""Convert lines of COPY output into lines of the export file.
@@ -382,11 +391,7 @@ class _QueryError(Exception):
 def _translate_error(error: Exception, contract: ContentTerms, row: int) -> ExportError:
     """Convert an exception to a build error. The original message is dropped, because it may contain contact data."""
     if isinstance(error, _QueryError) and error.sqlstate == _UNTRANSLATABLE_CHARACTER:
-        character = _find_character(error.message)
-        return ExportBuildError(
-            f"Row {row} contains {character}, which {contract.encoding} cannot represent.",
-            "To find the contact, preview a new export.",
-        )
+        return _explain_unencodable(_find_character(error.message), contract, row)
     cause = error.__cause__ if isinstance(error, django.db.Error) else error
     if isinstance(cause, psycopg.Error | _QueryError):
         state = cause.sqlstate or ""
@@ -401,6 +406,13 @@ def _translate_error(error: Exception, contract: ContentTerms, row: int) -> Expo
         message = f"The file could not be written to the spool directory: {name}."
         return ExportBuildError(_DISK_FAILURES.get(error.errno or 0, message))
     return ExportBuildError(f"The file could not be built: {type(error).__name__}.")
+
+
+def _explain_unencodable(character: str, contract: ContentTerms, row: int) -> ExportBuildError:
+    return ExportBuildError(
+        f"Row {row} contains {character}, which {contract.encoding} cannot represent.",
+        "To find the contact, preview a new export.",
+    )
 
 
 def _find_character(message: bytes) -> str:

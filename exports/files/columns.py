@@ -13,6 +13,7 @@ from exports.contacts.fields import EXTERNAL_ID, is_spreadsheet_error_sql, norma
 from exports.contracts.column_formats import FORMATS, ColumnFormat
 from exports.contracts.contract import ContentTerms
 from exports.contracts.file_format import Encoding, LineBreaks
+from exports.contracts.notations import compose_ascii
 from exports.contracts.selection import Column
 from exports.errors import SelectionError
 from exports.files.conditions import Fields, get_field
@@ -100,7 +101,7 @@ def _compose_text(column: Column, fields: Fields, contract: ContentTerms) -> sql
     definition = FORMATS[column.format]
     value: sql.Composable
     if joined:
-        parts = sql.SQL(", ").join(_compose_trimmed(part) for part in (field, *joined))
+        parts = sql.SQL(", ").join(_transliterate(_compose_trimmed(part), part, contract) for part in (field, *joined))
         value = sql.SQL("concat_ws({}, {})").format(column.separator, parts)
     elif column.line:
         lines = sql.SQL("(regexp_split_to_array({}, {}))").format(_compose_trimmed(field), _BETWEEN_LINES)
@@ -109,18 +110,30 @@ def _compose_text(column: Column, fields: Fields, contract: ContentTerms) -> sql
             value = sql.SQL("array_to_string({}[{}:], ', ')").format(lines, column.line)
         else:
             value = sql.SQL("{}[{}]").format(lines, column.line)
+    elif callable(definition.sql):
+        value = definition.sql(normalized_sql(field), column.value)
     else:
         value = sql.SQL(definition.sql).format(
             *column.words, value=normalized_sql(field), stored=_compose_stored(field)
         )
 
     if definition.is_free_text:
+        if not joined:
+            value = _transliterate(value, field, contract)
         is_utf_8 = contract.encoding in {Encoding.UTF_8, Encoding.UTF_8_SIG}
-        if column.max_length or not is_utf_8:
+        if contract.encoding is not Encoding.ASCII and (column.max_length or not is_utf_8):
             value = _compose_nfc(value, [field, *joined])
         if replacement := _LINE_BREAK_REPLACEMENTS.get(contract.line_breaks):
             value = sql.SQL("regexp_replace({}, {}, {}, 'g')").format(value, _LINE_BREAK, replacement)
     return _escape_formula(value, contract)
+
+
+def _transliterate(value: sql.Composable, field: ContactField, contract: ContentTerms) -> sql.Composable:
+    # In another spelling, an ID or an email address would be someone else's.
+    is_identifier = field.key == EXTERNAL_ID or field.type == FieldType.EMAIL
+    if contract.encoding is Encoding.ASCII and not is_identifier:
+        return compose_ascii(value)
+    return value
 
 
 def _compose_nfc(value: sql.Composable, fields: list[ContactField]) -> sql.Composed:

@@ -20,6 +20,7 @@ from exports.contacts.conditions import (
     LIST_FIELDS,
     OPERATOR_LABELS,
     WITH_DAYS,
+    WITH_FRAGMENT,
     Condition,
     Entry,
     OneRowPer,
@@ -46,6 +47,7 @@ _TEMPLATES: Final = {
     Operator.ONE_OF: "{value} IN ({operands})",
     Operator.NONE_OF: "{value} NOT IN ({operands})",
     Operator.CONTAINS: "strpos({value}, {operands}) > 0",
+    Operator.NOT_CONTAINS: "strpos({value}, {operands}) = 0",
     Operator.EMPTY: "{original} IS NULL",
     Operator.NOT_EMPTY: "{value} IS NOT NULL",
     # ISO dates sort chronologically as bytes.
@@ -268,7 +270,7 @@ def _parse_operand(text: str, operator: Operator, field: ContactField, today: da
         if operator in {Operator.WITHIN_DAYS, Operator.OLDER_THAN_DAYS}:
             return (today - days).isoformat()
         return (today + days).isoformat()
-    if operator is Operator.CONTAINS and field.type == FieldType.PHONE:
+    if operator in WITH_FRAGMENT and field.type == FieldType.PHONE:
         digits = re.sub(r"[\s()./-]", "", text)
         if not re.fullmatch(r"\+?[1-9][0-9]*", digits):
             raise SelectionError(f"{field.label}: enter digits of the international form, such as +49 30 for 030.")
@@ -276,7 +278,7 @@ def _parse_operand(text: str, operator: Operator, field: ContactField, today: da
     # A line break as the separator keeps one tag whole, even if it contains a comma.
     options = ParseOptions(tag_separator="\n", currency=field.currency)
     # A fragment need not be a valid value of the field's type.
-    value_type = FieldType.TEXT if operator is Operator.CONTAINS else field.type
+    value_type = FieldType.TEXT if operator in WITH_FRAGMENT else field.type
     operand = normalize(value_type, text, options)
     if operand is None:
         raise SelectionError(f"{field.label}: enter a valid {field.type} value, such as {TYPES[field.type].example}.")

@@ -17,6 +17,7 @@ _POSTGRES_ENCODINGS: Final = {
     Encoding.UTF_8_SIG: "UTF8",
     Encoding.LATIN_1: "LATIN1",
     Encoding.WINDOWS_1252: "WIN1252",
+    Encoding.ASCII: "UTF8",  # PostgreSQL's SQL_ASCII checks nothing, so the builder does.
 }
 
 

@@ -17,7 +17,7 @@ from django.db.models import Exists, Max, OuterRef, Q, QuerySet
 from exports.contracts import name_patterns
 from exports.contracts.contract import Contract
 from exports.errors import BuildStoppedError
-from exports.models import ExportJob, FileName, Schedule, ScheduleRun
+from exports.models import CreationRequest, ExportJob, FileName, Schedule, ScheduleRun
 from exports.models.base import ClockTimestamp
 from exports.sql import execute
 from exports.states import Status
@@ -61,6 +61,13 @@ def find_file_time(job: ExportJob, contract: Contract) -> datetime:
     return file_time.astimezone(ZoneInfo(contract.time_zone))
 
 
+def find_export_name(job: ExportJob, contract: Contract) -> str:
+    """Return the name under which an export was requested, if the contract's file names contain it."""
+    if "export" not in name_patterns.list_parts(contract.file_name):
+        return ""
+    return CreationRequest.objects.filter(job_id=job.id).values_list("name", flat=True).first() or ""
+
+
 def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time: datetime) -> str:
     """Reserve and return the name that an export's file will have on the partner's server.
 
@@ -72,8 +79,9 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
     jobs = ExportJob.objects
     if job.replaces_job_id and (earlier := jobs.authorized_for_key(job.original_id).first()):
         return str(earlier.expected_file_name)
-    if name_patterns.depends_only_on_key(contract.file_name):
-        return contract.final_name(job.delivery_key)
+    export_name = find_export_name(job, contract)
+    if name_patterns.is_predictable(contract.file_name):
+        return contract.final_name(job.delivery_key, export_name=export_name)
 
     owned = jobs.filter(id=job.id, attempt_id=attempt_id, status=Status.RUNNING)
     period = _get_period(contract, file_time.date())
@@ -93,7 +101,7 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
             kept_number = None
         else:
             number = max(following, number + 1)
-        name = contract.final_name(job.delivery_key, file_time, number)
+        name = contract.final_name(job.delivery_key, file_time, number, export_name=export_name)
         reservation = {
             "job_id": job.id,
             "attempt_id": attempt_id,
@@ -121,14 +129,14 @@ def next_sequence_number(destination_id: UUID, contract: Contract, day: date) ->
     return _get_next_number(_find_sequence(destination_id, contract, day))
 
 
-def predict_name(destination_id: UUID, contract: Contract, start: datetime) -> str:
+def predict_name(destination_id: UUID, contract: Contract, start: datetime, export_name: str) -> str:
     """Return the name of a new export's file, provided that no other export takes its number first."""
     file_time = start.astimezone(ZoneInfo(contract.time_zone))
     if not name_patterns.is_numbered(contract.file_name):
-        return contract.final_name(EXAMPLE_KEY, file_time)
+        return contract.final_name(EXAMPLE_KEY, file_time, export_name=export_name)
     abandoned = _find_abandoned(ExportJob(id=uuid4(), destination_id=destination_id), contract)
     taken = _find_sequence(destination_id, contract, file_time.date()).exclude(id__in=abandoned)
-    return contract.final_name(EXAMPLE_KEY, file_time, _get_next_number(taken))
+    return contract.final_name(EXAMPLE_KEY, file_time, _get_next_number(taken), export_name=export_name)
 
 
 def _find_sequence(destination_id: UUID, contract: Contract, day: date) -> QuerySet[FileName]:

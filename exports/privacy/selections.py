@@ -6,7 +6,7 @@ from typing import Final
 from uuid import UUID
 
 from exports.choices import Operator
-from exports.contacts.conditions import Condition, Stored, read_stored, rewrite_stored, walk
+from exports.contacts.conditions import WITH_FRAGMENT, Condition, Stored, read_stored, rewrite_stored, walk
 from exports.contacts.field_types import TYPES, normalize
 from exports.contacts.fields import EXTERNAL_ID, get_fields
 from exports.contacts.matching.identifiers import get_hasher
@@ -15,7 +15,7 @@ from exports.contacts.normalization import ParseOptions, normalize_id
 from exports.models import Contact, ContractDraft, DestinationContract, FormerIdentifiers, PrivacyRequest, Selection
 from exports.privacy.subjects import find_shared
 
-_IDENTIFYING_OPERATORS: Final = (Operator.IS, Operator.IS_NOT, Operator.ONE_OF, Operator.NONE_OF, Operator.CONTAINS)
+_IDENTIFYING_OPERATORS: Final = (Operator.IS, Operator.IS_NOT, Operator.ONE_OF, Operator.NONE_OF, *WITH_FRAGMENT)
 
 
 class PersonalValues:

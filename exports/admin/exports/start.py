@@ -187,7 +187,8 @@ class StartExportView(SelectionFormView):
         if form.contract is None:
             return {}
         contract = form.contract.with_values(form.column_values)
-        file_name = predict_name(partner.id, contract, form.cleaned_data.get("not_before") or timezone.now())
+        start = form.cleaned_data.get("not_before") or timezone.now()
+        file_name = predict_name(partner.id, contract, start, form.cleaned_data.get("name", ""))
         try:
             if not authorize_preview(self.request, partner.tenant_id, f"Export to {partner}"):
                 # This user may see the numbers of the approved contract, but not those of their own conditions.

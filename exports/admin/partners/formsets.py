@@ -58,7 +58,7 @@ class ColumnForm(RowForm):
         required=False,
         widget=TypedSelect(_TYPES_BY_FORMAT),
     )
-    value = forms.CharField(label="Text or words", required=False)
+    value = forms.CharField(label="Text or pattern", required=False)
     max_length = forms.IntegerField(
         label="Maximum length", required=False, widget=forms.NumberInput({"placeholder": "Any"})
     )

@@ -3,7 +3,14 @@
 "use strict";
 
 (() => {
-    const COLUMN_TEXTS = { ":constant": "Text", ":change": "added/changed/removed", boolean: "Y/N", country_or_default: "US" };
+    const COLUMN_TEXTS = {
+        ":constant": "Text",
+        ":change": "added/changed/removed",
+        boolean: "Y/N",
+        country_or_default: "US",
+        date: "mm-dd-yyyy",
+        national: "Country: US",
+    };
 
     function offerOptions(select, type) {
         for (const option of select.options) {

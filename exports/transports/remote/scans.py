@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from exports.contracts.name_patterns import convert_name
+from exports.contracts.name_patterns import convert_name, parse_name
 from exports.delivery.evidence import Found
 from exports.transports.base import ScanResult
 from exports.transports.remote.session import RemoteSession
@@ -30,6 +30,10 @@ def scan(session: RemoteSession, terms: RemoteTerms, file_name: str, predicted: 
         known = _convert_names(predicted, file_name, pattern)
         results = session.stat_many(known, folder) | (listings[folder] or {})
         present = [name for name, result in results.items() if result.found is Found.PRESENT and result.is_file]
+        # With {export} at its start, a data file's pattern also fits an acknowledgment such as ok-{name}.
+        for other in locations:
+            if other.folder == folder and other.name_pattern != pattern and pattern in other.name_pattern:
+                present = [name for name in present if not parse_name(other.name_pattern, name)]
         names.update(_convert_names(present, pattern, file_name))
 
     errors = [f"The folder {folder} could not be listed." for folder, listing in listings.items() if listing is None]

@@ -58,7 +58,8 @@ def run_week(partner: PartnerAccount) -> bytes:
     run_in_thread(partial(run_as, "api", run_schedules.run))
     job = ExportJob.objects.get(status=Status.QUEUED)
     run_in_thread(lambda: run_as("worker", run_wake_up, job.id, lambda: None, WorkerProcess()))
-    return (partner.directory / f"contacts-{job.delivery_key}.csv").read_bytes()
+    (file,) = partner.directory.glob(f"*-{job.delivery_key}.csv")
+    return file.read_bytes()
 
 
 def test_weekly_call_list_leaves_out_an_uploaded_register(

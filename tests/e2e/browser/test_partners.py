@@ -86,6 +86,7 @@ def test_new_partner_receives_an_export_after_setup_and_approval(
     page.get_by_role("link", name="New export").click()
     page.get_by_role("heading", name=f"New export to {destination.name}").wait_for()
     bob.check_accessibility("export-start")
+    page.locator("#id_name").fill("Spring appeal")
     page.get_by_role("button", name="Start the export").click()
     page.get_by_role("button", name="Send now").click()
     page.get_by_text("No worker is running. Exports do not start.").wait_for()
@@ -93,7 +94,7 @@ def test_new_partner_receives_an_export_after_setup_and_approval(
     run_in_thread(lambda: run_as("worker", run_wake_up, job.id, lambda: None, WorkerProcess()))
     page.get_by_text("Delivered.").first.wait_for()
     (file,) = partner.directory.iterdir()
-    assert file.name == f"contacts-{job.delivery_key}.csv"
+    assert file.name == f"spring-appeal-{job.delivery_key}.csv"
     assert file.read_text() == "family_name,postal_code\nMüller,01067\n"
 
 

@@ -101,7 +101,7 @@ def test_demo_runs_with_the_changes_from_the_tutorial(directory: Path, tmp_path:
     assert_every_outcome(run, directory)
     assert re.search(r"Console +http://127\.0\.0\.1:80(?!00)\d\d/admin/", run.output)
     (header,) = {path.read_text().partition("\n")[0] for path in (directory / "partner/oakfield").iterdir()}
-    assert "birth_year" in header
+    assert "birth_decade" in header
 
 
 @pytest.mark.soak
@@ -197,4 +197,4 @@ def test_pytest_stops_servers_left_over_from_a_killed_run(tmp_path: Path, monkey
 
 def test_tutorial_changes_can_be_applied_to_the_current_code(tmp_path: Path) -> None:
     apply_first_change(tmp_path)
-    assert "birth_year" in (tmp_path / "config/dev/demo/plan.py").read_text()
+    assert "birth_decade" in (tmp_path / "config/dev/demo/plan.py").read_text()

@@ -6,21 +6,26 @@ The tests also check that arbitrary nonblank text is unchanged after it is expor
 import csv
 import hashlib
 import io
+import re
 from typing import Any
 
+import phonenumbers
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
+from psycopg import sql
 
 from exports.choices import FieldType
 from exports.contacts.field_types import TYPES
 from exports.contacts.store import save_contacts
 from exports.contracts.column_formats import FORMATS, ColumnFormat
 from exports.contracts.file_format import Delimiter, Encoding, LineEnd
+from exports.contracts.notations import compose_national_phone
 from exports.errors import ExportBuildError
 from exports.files.preview import preview_file
 from exports.files.source import ContactQuery
 from exports.models import Contact, Tenant
+from exports.sql import execute
 from tests.support.builds import build_file, build_text, read
 from tests.support.constants import COLUMNS
 from tests.support.contracts import make_contract
@@ -28,7 +33,13 @@ from tests.support.factories import ContactFactory, ContactFieldFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker", "api"])
 
-WORDS = {ColumnFormat.BOOLEAN: "Y/N", ColumnFormat.COUNTRY_OR_DEFAULT: "US"}
+WORDS = {
+    ColumnFormat.BOOLEAN: "Y/N",
+    ColumnFormat.COUNTRY_OR_DEFAULT: "US",
+    ColumnFormat.DATE: "d.m.yy",
+    ColumnFormat.NATIONAL: "DE",
+}
+VERBATIM = [encoding for encoding in Encoding if encoding is not Encoding.ASCII]
 CODECS = {Encoding.WINDOWS_1252: "cp1252", Encoding.UTF_8_SIG: "utf-8"}
 """Maps a contract's encoding to the Python codec to use, if the two names differ."""
 
@@ -41,7 +52,7 @@ def characters_of(encoding: Encoding) -> st.SearchStrategy[str]:
 
 @pytest.mark.exhaustive
 @given(
-    data=st.data(), delimiter=st.sampled_from(Delimiter), encoding=st.sampled_from(Encoding), has_phone=st.booleans()
+    data=st.data(), delimiter=st.sampled_from(Delimiter), encoding=st.sampled_from(VERBATIM), has_phone=st.booleans()
 )
 @settings(max_examples=30, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
 def test_arbitrary_text_round_trips_in_every_csv_dialect(
@@ -144,7 +155,7 @@ def test_e164_numbers_are_escaped_in_spreadsheet_safe_files(tenant: Tenant) -> N
 
 
 def test_build_fails_if_a_column_format_has_the_wrong_type(tenant: Tenant) -> None:
-    with pytest.raises(ExportBuildError, match="Notes has the type text and cannot be written as yyyy-mm-dd"):
+    with pytest.raises(ExportBuildError, match="Notes has the type text and cannot be written as date"):
         build_file(tenant, columns=({"field": "notes", "format": "yyyy-mm-dd"},))
 
 
@@ -156,3 +167,59 @@ def test_preview_has_the_same_format_as_the_file(tenant: Tenant) -> None:
 
     assert preview_file(query, show_contacts=True).text == build_text(tenant, **terms)
     assert preview_file(query, show_contacts=False).text == '"external_id";"100%"\n"C-1001";"29/02/1984"\nEND 1\n'
+
+
+def test_dates_and_phone_numbers_are_written_in_the_partners_notation(tenant: Tenant) -> None:
+    contacts = {"1": {"birthday": "July 3, 1980", "phone": "+1 615 555 0142"}, "2": {"phone": "+49 30 1234567"}}
+    save_contacts(tenant.id, contacts)
+    dates = [{"field": "birthday", "format": "date", "value": value} for value in ("MM-DD-YYYY", "d.m.yy", "mm/dd")]
+    phones = [{"field": "phone", "format": "national", "value": country} for country in ("US", "DE")]
+
+    assert build_text(tenant, columns=dates + phones, header=False).splitlines() == [
+        "07-03-1980,3.7.80,07/03,6155550142,+16155550142",
+        ",,,+49301234567,0301234567",
+    ]
+
+
+@pytest.mark.exhaustive
+def test_national_numbers_of_every_country_agree_with_libphonenumber() -> None:
+    wrong = {}
+    for country in phonenumbers.SUPPORTED_REGIONS:
+        for kind in (phonenumbers.PhoneNumberType.FIXED_LINE, phonenumbers.PhoneNumberType.MOBILE):
+            if number := phonenumbers.example_number_for_type(country, kind):
+                e164 = phonenumbers.format_number(number, phonenumbers.PhoneNumberFormat.E164)
+                national = phonenumbers.format_number(number, phonenumbers.PhoneNumberFormat.NATIONAL)
+                query = sql.SQL("SELECT ") + compose_national_phone(sql.Literal(e164), country)
+                ((written,),) = execute(query.as_string(), prepare=False)
+                if written != re.sub(r"\D", "", national):
+                    wrong[national] = written
+    assert wrong == {}
+
+
+def test_ascii_is_spelled_before_values_are_cut_escaped_and_quoted(tenant: Tenant) -> None:
+    values = {"given_name": "José Zoe\u0308", "family_name": "Weiß-Łoś", "notes": "\u2013“Иван”\u2028Nguyễn"}
+    save_contacts(tenant.id, {"1": values})
+    columns = [
+        {"field": "given_name", "joined_with": ["family_name", "city", "external_id"]},
+        {"field": "family_name", "max_length": 5},
+        "notes",
+        {"field": "family_name", "format": "sha256"},
+    ]
+    terms: dict[str, Any] = {"columns": columns, "encoding": "ascii", "spreadsheet_safe": True, "line_breaks": "space"}
+
+    text = build_text(tenant, **terms)
+
+    _, row = csv.reader(io.StringIO(text))
+    assert row == ["Jose Zoe Weiss-Los 1", "Weiss", '\'-"Ivan" Nguyen', hashlib.sha256("weiß-łoś".encode()).hexdigest()]
+    preview = preview_file(ContactQuery.load(tenant.id, make_contract(**terms)), show_contacts=True)
+    assert (preview.text, preview.has_unencodable) == (text, False)
+
+
+@pytest.mark.representative
+@pytest.mark.parametrize(("key", "value"), [("email", "é@example.org"), ("external_id", "é"), ("family_name", "李")])
+def test_ascii_does_not_make_up_an_identifier_or_a_name(tenant: Tenant, key: str, value: str) -> None:
+    ContactFactory.create(tenant=tenant, **{key: value})
+
+    with pytest.raises(ExportBuildError, match=f"Row 1 contains “{value[0]}”"):
+        build_file(tenant, columns=[key], encoding="ascii")
+    assert ContactQuery.load(tenant.id, make_contract(columns=[key], encoding="ascii")).find_unencodable(1)

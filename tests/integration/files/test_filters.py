@@ -11,6 +11,7 @@ from uuid import uuid4
 import pytest
 
 from exports.contacts.conditions import Condition
+from exports.contacts.store import save_contacts
 from exports.errors import SelectionError
 from exports.models import Tenant
 from tests.support.builds import build_file, build_text, read
@@ -203,3 +204,12 @@ def test_dates_look_ahead(tenant: Tenant, today: str, condition: tuple[str, ...]
         text = build_text(tenant, columns=["birthday"], filters=[where("birthday", *condition)])
 
     assert " ".join(sorted(text.split()[1:])) == expected
+
+
+def test_does_not_contain_leaves_out_the_fragment_and_doubtful_values() -> None:
+    tenant = TenantFactory.create()
+    emails = {"a": "ann@example.org", "b": "bob+news@example.org", "c": "n/a", "d": ""}
+    save_contacts(tenant.id, {name: {"email": email} for name, email in emails.items()})
+
+    assert select(tenant, where("email", "not_contains", "+")) == "a"
+    assert select(tenant, where("email", "not_contains", "+NEWS", include_empty=True)) == "ad"

@@ -13,6 +13,7 @@ from django.urls import reverse
 
 from config.dev.partner import PartnerAccount
 from exports import stored_formats
+from exports.contacts.store import save_contacts
 from exports.contracts.versions import read_contract
 from exports.delivery.evidence import encode
 from exports.errors import NewerDataError
@@ -36,6 +37,7 @@ from exports.states import Status
 from exports.stored_formats import Document
 from reconciliation.polling import poll_due_destinations
 from tests.support import transitions
+from tests.support.audit import find_violations
 from tests.support.console.crawler import list_pages
 from tests.support.console.page_data import PageData
 from tests.support.console.pages import fields_of, sign_in_with_all_roles, text_of
@@ -78,6 +80,24 @@ def export_page(client: RoleClient, job: ExportJob) -> str:
 
 
 # Older data
+
+
+@pytest.mark.exhaustive
+def test_date_format_of_release_1_2_keeps_its_bytes_and_its_baseline(german: GermanPartner) -> None:
+    birthdays = {"ann": "1980-07-03", "bob": "1981-01-02", "cy": "1982-12-31"}
+    save_contacts(german.tenant.id, {name: {"birthday": day} for name, day in birthdays.items()})
+    columns = [{"field": "birthday", "format": "dd.mm.yyyy"}, {"field": "city"}]
+    german.change_contract(columns=columns, only_changes=True, key_column="birthday", omit_removals=True)
+    merge(DestinationContract, "terms", {"schema_version": 2, "columns": columns})
+    DestinationContract.objects.exclude(key_format=None).update(key_format="dd.mm.yyyy")
+    assert "03.07.1980,Berlin" in german.path(german.deliver()).read_text()
+
+    pattern = {"field": "birthday", "format": "date", "value": "dd.mm.yyyy"}
+    german.change_contract(columns=[pattern, "city"], encoding="ascii")
+    save_contacts(german.tenant.id, {"bob": {"city": "Köln"}})
+
+    assert german.path(german.deliver()).read_text() == "birthday,city\n02.01.1981,Koln\n"
+    assert find_violations() == []
 
 
 @pytest.mark.exhaustive

@@ -18,9 +18,10 @@ from exports.actions.create_export import Created
 from exports.actions.create_replacement import ReplacementRefused
 from exports.contracts.contract import Contract
 from exports.files.names import advance_sequence, reserve_name
-from exports.models import ExportJob, ExportRejection, FileName
+from exports.models import ExportJob, ExportRejection, FileName, RewindScan
 from exports.queue import replacements
 from exports.states import Status
+from reconciliation.polling import poll_due_destinations
 from tests.support import decisions
 from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
@@ -28,7 +29,9 @@ from tests.support.export_series import ExportSeries
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, ScheduleFactory
 from tests.support.queries import get_attempt_id, reload
 from tests.support.recovery import recover
+from tests.support.rewinds import rewind_database
 from tests.support.roles import run_as
+from tests.support.selections import GermanPartner
 from tests.support.transitions import expire_lease
 from tests.support.worker import LocalWorker, paused_at
 
@@ -237,3 +240,37 @@ def test_replacement_is_refused_after_an_incompatible_contract_change(
     assert ExportRejection.objects.get().reasons == [reason]
     assert decisions.request_replacement(reload(original)) == ReplacementRefused(reason)
     assert series.recipient.list_files() == []
+
+
+@pytest.mark.representative
+@pytest.mark.parametrize("pattern", ["{export}-{key}.csv", "{export}_{n}.csv"])
+def test_file_is_named_after_its_export_and_so_is_its_replacement(
+    partner: PartnerAccount, local_worker: LocalWorker, pattern: str
+) -> None:
+    german = GermanPartner(partner, local_worker)
+    german.change_contract(file_name=pattern)
+
+    with german.freeze(job=german.create(name="Spring appeal")) as original:
+        german.deliver(replace_export(original))
+    second = german.deliver(german.create(name="Spring appeal"))
+
+    assert set(german.recipient.list_files()) == {
+        pattern.format(export="spring-appeal", key=original.delivery_key, n=1),
+        pattern.format(export="spring-appeal", key=second.delivery_key, n=2),
+    }
+    assert find_violations() == []
+
+
+@pytest.mark.exhaustive
+def test_named_file_is_found_after_a_restore(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    german = GermanPartner(partner, local_worker)
+    german.change_contract(file_name="{export}-{key}.csv", acknowledgment_name="ok-{name}")
+    recorded = german.deliver(german.create(name="Test"))
+    (partner.directory / f"ok-{recorded.expected_file_name}").touch()
+    lost = f"cafe-2027-{german.create(name='Café 2027').delivery_key}.csv"
+    (partner.directory / lost).touch()
+
+    rewind_database()
+    run_as("acknowledger", poll_due_destinations)
+
+    assert RewindScan.objects.get().files == [lost]

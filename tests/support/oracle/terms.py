@@ -39,6 +39,7 @@ COMPARISONS: dict[str, Callable[[Any, list[Any]], bool]] = {
     "one_of": lambda value, operands: value in operands,
     "none_of": lambda value, operands: value not in operands,
     "contains": lambda value, operands: operands[0] in value,
+    "not_contains": lambda value, operands: operands[0] not in value,
     "before": lambda value, operands: value < operands[0],
     "after": lambda value, operands: value > operands[0],
     "less": lambda value, operands: value < operands[0],
@@ -73,7 +74,7 @@ OPERATORS = {
         "anniversary_within_days",
     ),
     "tags": ("has_any", "has_all", "has_none"),
-    "notes": (*_EQUALITY, "contains", "contains"),
+    "notes": (*_EQUALITY, "contains", "not_contains"),
 }
 
 
