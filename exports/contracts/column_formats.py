@@ -5,8 +5,6 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from psycopg.sql import Composable
-
 from exports.choices import FieldType
 from exports.contracts.notations import compose_date, compose_national_phone
 
@@ -43,14 +41,14 @@ class FormatDefinition:
         types: The types of field that it can write. Empty if the column has no field.
         sql: The expression for a cell, which is NULL if the cell is empty. `{value}` is the normalized value and
             `{stored}` the imported text. `{0}` and `{1}` are the column's `words`. Empty if the column has no field.
-            A function builds the expression from the normalized value and the column's `value`.
+            A function builds the expression from the column's `value`.
         is_free_text: Whether a cell can hold any text. Its line breaks are then replaced as the contract says, and
             the column may have a maximum length.
     """
 
     label: str
     types: frozenset[FieldType]
-    sql: str | Callable[[Composable, str], Composable]
+    sql: str | Callable[[str], str]
     is_free_text: bool
 
 

@@ -13,10 +13,10 @@ from exports.contacts.fields import EXTERNAL_ID, is_spreadsheet_error_sql, norma
 from exports.contracts.column_formats import FORMATS, ColumnFormat
 from exports.contracts.contract import ContentTerms
 from exports.contracts.file_format import Encoding, LineBreaks
-from exports.contracts.notations import compose_ascii
 from exports.contracts.selection import Column
 from exports.errors import SelectionError
 from exports.files.conditions import Fields, get_field
+from exports.files.transliteration import compose_ascii
 from exports.models import ContactField
 
 FORMULA_STARTS: Final = "=+-@\t\r\n\uff1d\uff0b\uff0d\uff20"
@@ -110,12 +110,9 @@ def _compose_text(column: Column, fields: Fields, contract: ContentTerms) -> sql
             value = sql.SQL("array_to_string({}[{}:], ', ')").format(lines, column.line)
         else:
             value = sql.SQL("{}[{}]").format(lines, column.line)
-    elif callable(definition.sql):
-        value = definition.sql(normalized_sql(field), column.value)
     else:
-        value = sql.SQL(definition.sql).format(
-            *column.words, value=normalized_sql(field), stored=_compose_stored(field)
-        )
+        template = definition.sql(column.value) if callable(definition.sql) else definition.sql
+        value = sql.SQL(template).format(*column.words, value=normalized_sql(field), stored=_compose_stored(field))
 
     if definition.is_free_text:
         if not joined:

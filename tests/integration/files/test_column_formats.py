@@ -189,7 +189,7 @@ def test_national_numbers_of_every_country_agree_with_libphonenumber() -> None:
             if number := phonenumbers.example_number_for_type(country, kind):
                 e164 = phonenumbers.format_number(number, phonenumbers.PhoneNumberFormat.E164)
                 national = phonenumbers.format_number(number, phonenumbers.PhoneNumberFormat.NATIONAL)
-                query = sql.SQL("SELECT ") + compose_national_phone(sql.Literal(e164), country)
+                query = sql.SQL(f"SELECT {compose_national_phone(country)}").format(value=e164)
                 ((written,),) = execute(query.as_string(), prepare=False)
                 if written != re.sub(r"\D", "", national):
                     wrong[national] = written
