@@ -36,13 +36,11 @@ def _get_client(url: str, master_name: str) -> Redis:
         connection_class = PrimarySSLConnection if url.startswith("rediss://") else PrimaryConnection
         return Redis.from_url(url, connection_class=connection_class, **options)
     nodes = [url_to_parts(node) for node in url.split(";")]
-    addresses = [(node.hostname, node.port or SENTINEL_PORT) for node in nodes]
-    sentinel = Sentinel(addresses, sentinel_kwargs=options, **options)  # type: ignore[no-untyped-call]
+    addresses = [(node.hostname or "localhost", node.port or SENTINEL_PORT) for node in nodes]
+    sentinel = Sentinel(addresses, sentinel_kwargs=options, **options)
     # As in Celery, the credentials and database number in the URL apply to the master.
     first = nodes[0]
-    master: Redis = sentinel.master_for(  # type: ignore[no-untyped-call]
-        master_name, username=first.username, password=first.password, db=first.path
-    )
+    master: Redis = sentinel.master_for(master_name, username=first.username, password=first.password, db=first.path)
     return master
 
 

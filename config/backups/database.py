@@ -25,7 +25,12 @@ from exports.states import Role
 from exports.support.credentials import SecretError, rotate
 
 # A dump or restore takes as long as the data requires, so these limit only the wait for a server that is gone.
-_TIMEOUTS = {"connect_timeout": 10, "keepalives_idle": 30, "keepalives_interval": 10, "keepalives_count": 6}
+_TIMEOUTS: dict[str, Any] = {
+    "connect_timeout": 10,
+    "keepalives_idle": 30,
+    "keepalives_interval": 10,
+    "keepalives_count": 6,
+}
 _LOCK_TIMEOUT = "60s"
 UPGRADE_TIMEOUT_SECONDS = 6 * 3600
 """An upgrade may rewrite every contact, and starts again from the beginning if it is stopped."""

@@ -331,7 +331,8 @@ class ImportViewSet(FileViewSet):
         return self.scope.narrow(ContactImport.objects.filter(target__in=self.targets))
 
     def _find(self, import_id: str, **conditions: str) -> ContactImport:
-        record = self._visible.filter(id__in=[as_uuid(import_id)], **conditions).first()
+        parsed_id = as_uuid(import_id)
+        record = self._visible.filter(id=parsed_id, **conditions).first() if parsed_id else None
         if record is None:
             raise exceptions.NotFound
         return record

@@ -182,7 +182,8 @@ class ListViewSet(FileViewSet):
             return error_response(409, "NoRecipients", str(error))
 
     def _find(self, list_id: str) -> IdentifierList:
-        target = self.scope.narrow(IdentifierList.objects.filter(id__in=[as_uuid(list_id)])).first()
+        parsed_id = as_uuid(list_id)
+        target = self.scope.narrow(IdentifierList.objects.filter(id=parsed_id)).first() if parsed_id else None
         if target is None:
             raise exceptions.NotFound
         return target

@@ -150,7 +150,7 @@ class PrivacyRequestViewSet(ClientViewSet):
         return Response(self._represent(found.id))
 
     def _get_request(self, request_id: uuid.UUID | None) -> PrivacyRequest:
-        found = self.scope.narrow(PrivacyRequest.objects.filter(id__in=[request_id])).first()
+        found = self.scope.narrow(PrivacyRequest.objects.filter(id=request_id)).first() if request_id else None
         if found is None:
             raise exceptions.NotFound
         return found

@@ -46,7 +46,7 @@ class _AuthHandler(AuthOnlyHandler):
         self._response_received.set()
 
 
-class Transport(paramiko.ServiceRequestingTransport):  # type: ignore[name-defined,misc] # not in the stubs
+class Transport(paramiko.ServiceRequestingTransport):
     """An SSH transport that requests the authentication service only once.
 
     Go-based SSH servers do not accept a second request.
@@ -57,7 +57,7 @@ class Transport(paramiko.ServiceRequestingTransport):  # type: ignore[name-defin
         self.banner_timeout = handshake_timeout_seconds
         self.handshake_timeout = handshake_timeout_seconds
         # paramiko would report this timeout as a refused credential. The caller must limit the total time instead.
-        self.auth_timeout = None
+        self.auth_timeout = None  # type: ignore[assignment] # the stubs omit None
         self._kex_info: dict[str, object] = {**self._kex_info, "curve25519-sha256": KexCurve25519}
         options = self.get_security_options()
         position = options.kex.index("curve25519-sha256@libssh.org")
@@ -76,22 +76,22 @@ class Transport(paramiko.ServiceRequestingTransport):  # type: ignore[name-defin
         request = paramiko.Message()
         request.add_byte(paramiko.common.cMSG_SERVICE_REQUEST)
         request.add_string("ssh-userauth")
-        self._send_message(request)
+        self._send_message(request)  # type: ignore[attr-defined] # not in the stubs
         while not self._service_accepted.wait(0.1):
             if not self.is_active():
                 raise self.get_exception() or EOFError
         self.auth_handler = _AuthHandler(self)
 
     def _parse_service_accept(self, message: paramiko.Message) -> None:
-        super()._parse_service_accept(message)
+        super()._parse_service_accept(message)  # type: ignore[misc] # not in the stubs
         self._service_accepted.set()
 
     def _parse_kex_init(self, message: paramiko.Message) -> None:
-        offered = self._really_parse_kex_init(paramiko.Message(message.asbytes()))
+        offered = self._really_parse_kex_init(paramiko.Message(message.asbytes()))  # type: ignore[attr-defined] # not in the stubs
         self.server_algorithms = {
             "kex": offered["kex_algo_list"],
             "key_types": offered["server_key_algo_list"],
             "ciphers": offered["client_encrypt_algo_list"],
             "digests": offered["client_mac_algo_list"],
         }
-        super()._parse_kex_init(message)
+        super()._parse_kex_init(message)  # type: ignore[misc] # not in the stubs

@@ -149,7 +149,8 @@ class _Problem(NamedTuple):
 
 def connect(conninfo: str = "", **parameters: Any) -> Connection:
     """Connect in autocommit mode with `FIXED_SETTINGS`, as a user who may lack the roles' defaults."""
-    connection = Connection.connect(conninfo, **parameters | {"autocommit": True, "client_encoding": "utf8"})
+    parameters.update(autocommit=True, client_encoding="utf8")
+    connection = Connection.connect(conninfo, **parameters)
     try:
         statements = [f"SET {name} = '{value}'" for name, value in FIXED_SETTINGS.items()]
         connection.execute("; ".join(statements).encode())

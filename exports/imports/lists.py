@@ -81,7 +81,7 @@ class ListImporter(Importer):
 
     def apply(self, table: Table) -> Report:
         lists = IdentifierList.objects.select_for_update(no_key=True)
-        target = lists.filter(id__in=[self.record.target_list_id]).first()
+        target = lists.filter(id=self.record.target_list_id).first() if self.record.target_list_id else None
         if target is None:
             raise ContactDataError("The list was deleted.")
 

@@ -342,7 +342,7 @@ class ContactImport(models.Model):
     is_dismissed = models.BooleanField(default=False)
     """Whether its failure, or its stalled source, no longer needs attention."""
     holds_exports = models.GeneratedField(
-        expression=(models.Q(source__in=("api", "command")) | models.Q(created_by__startswith="schedule:"))  # type: ignore[arg-type]
+        expression=(models.Q(source__in=("api", "command")) | models.Q(created_by__startswith="schedule:"))
         & (
             models.Q(status="Failed", is_dismissed=False)
             | models.Q(status__in=("Mapping", "Waiting"))

@@ -156,16 +156,17 @@ def _send(subscription: Subscription, events: Sequence[FeedEvent]) -> None:
         body = json.dumps(as_json(events)[0], default=str).encode()
         post(subscription.url, body, sign(subscription, str(events[0].number), body))
         return
-    destinations = Destination.objects.filter(id__in={event.destination_id for event in events})
+    destinations = Destination.objects.filter(id__in={event.destination_id for event in events if event.destination_id})
     summaries = summarize_events(events, dict(destinations.values_list("id", "name")))
     if channel is not Channel.MAIL:
         post(subscription.url, json.dumps(as_chat(channel, summaries)).encode(), {})
         return
     unsubscribe_url = f"{get_settings().public_url}/unsubscribe/{subscription.unsubscribe_key}/"
+    users = User.objects.filter(id__in=[subscription.user_id] if subscription.user_id else [])
     EmailMessage(
         subject=make_printable(get_subject(summaries)),
         body=f"{as_text(summaries)}\n\n-- \nUnsubscribe: {unsubscribe_url}\n",
-        to=list(User.objects.filter(id__in=[subscription.user_id]).values_list("email", flat=True)),
+        to=list(users.values_list("email", flat=True)),
         # One-click unsubscribe (RFC 8058).
         headers={"List-Unsubscribe": f"<{unsubscribe_url}>", "List-Unsubscribe-Post": "List-Unsubscribe=One-Click"},
     ).send()

@@ -142,7 +142,7 @@ def _select(rows: QuerySet[Any], **columns: Any) -> QuerySet[Any]:
         "export_id": Value(None, UUIDField()),
         "event_id": Value(None, BigIntegerField()),
     }
-    expressions = defaults | columns
+    expressions: dict[str, Any] = defaults | columns
     for name, value in expressions.items():
         if isinstance(value, str):
             expressions[name] = F(value)

@@ -227,8 +227,7 @@ def wake_next(destination_id: UUID, *, was_late: bool = False) -> None:
 
 def get_stranded_before() -> datetime:
     """Return the time before which an export must have had its last wake-up to count as stranded."""
-    now: datetime
-    [(now,)] = sql.execute("SELECT clock_timestamp()")
+    now: datetime = sql.execute("SELECT clock_timestamp()")[0][0]
     return now - STRANDED_AFTER
 
 
@@ -327,7 +326,7 @@ def _wake_exports(ended: Sequence[Hold]) -> int:
     Many exports can share a start time, so the free slots are counted once for each destination.
     """
     own = Hold.objects.filter(id__in=[hold.id for hold in ended], job_id=OuterRef("id")).order_by("-ended_at")
-    queued = ExportJob.objects.filter(id__in=[hold.job_id for hold in ended], status=Status.QUEUED)
+    queued = ExportJob.objects.filter(id__in=[hold.job_id for hold in ended if hold.job_id], status=Status.QUEUED)
     waiting = queued.annotate(freed_at=Subquery(own.values("ended_at")[:1])).filter(woken_at__lt=F("freed_at"))
     by_destination: dict[UUID, dict[UUID, datetime]] = defaultdict(dict)
     for job in waiting.exclude(IS_EXPORT_HELD).order_by("woken_at"):

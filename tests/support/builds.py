@@ -31,7 +31,9 @@ def build_file(tenant: Tenant, *, stop: StopSignal | None = None, **changes: Any
         if name in changes
     }
     ids: dict[str, Any] = {"job_id": uuid.uuid4(), "attempt_id": uuid.uuid4(), "tenant_id": tenant.id}
-    values = ids | build_arguments | {"contract": make_contract(**changes), "stop": stop or StopSignal()}
+    values: dict[str, Any] = (
+        ids | build_arguments | {"contract": make_contract(**changes), "stop": stop or StopSignal()}
+    )
     return run_as("worker", build, **values)
 
 

@@ -77,7 +77,7 @@ def decline(version: DestinationContract, by: str = BOB, **changes: Any) -> Appr
 
 
 def _decide(version: DestinationContract, decision: Approval, by: str, changes: dict[str, Any]) -> ApprovalResult:
-    values = {"reason": "as in the letter"} | changes
+    values: dict[str, Any] = {"reason": "as in the letter"} | changes
     return run_as("api", decide_contract, version, decision, decided_by=by, **values)
 
 

@@ -56,7 +56,8 @@ def claim(
     job: ExportJob, destination: Destination, *, version: int | None = None, lease_seconds: float = LEASE_SECONDS
 ) -> UUID:
     """Claim a queued export, using the contract of `destination`, and return the attempt ID."""
-    arguments = claim_arguments(job, destination, version=version) | {"lease_seconds": lease_seconds}
+    arguments = claim_arguments(job, destination, version=version)
+    arguments["lease_seconds"] = lease_seconds
     assert ExportJob.objects.db_manager("worker").claim(**arguments) is Claim.CLAIMED
     attempt_id: UUID = arguments["attempt_id"]
     return attempt_id

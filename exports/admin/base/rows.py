@@ -5,7 +5,7 @@ Users can add, move and remove rows without JavaScript.
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from typing import Any, ClassVar, cast
+from typing import Any, ClassVar
 
 from django import forms
 from django.core.exceptions import BadRequest
@@ -184,5 +184,4 @@ class RowFormSet(forms.BaseFormSet):  # type: ignore[type-arg] # generic to the 
 
 
 def make_formset(form: type[RowForm], max_rows: int, base: type[RowFormSet] = RowFormSet) -> type[RowFormSet]:
-    formset = forms.formset_factory(form, base, extra=0, max_num=max_rows, validate_max=True)
-    return cast("type[RowFormSet]", formset)
+    return forms.formset_factory(form, base, extra=0, max_num=max_rows, validate_max=True)

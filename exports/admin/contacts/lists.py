@@ -124,7 +124,8 @@ class RecipientsForm(ModeForm):
         jobs = list(completed.order_by("-created_at", "-id").prefetch_related("destination")[:MAX_OFFERED_EXPORTS])
 
         # Only a file of changes counts its added rows.
-        files = AuthorizedFile.objects.filter(attempt_id__in=[job.attempt_id for job in jobs], counts__added=None)
+        attempt_ids = [job.attempt_id for job in jobs if job.attempt_id]
+        files = AuthorizedFile.objects.filter(attempt_id__in=attempt_ids, counts__added=None)
         rows = dict(files.values_list("job_id", "rows"))
         names = dict(CreationRequest.objects.filter(job_id__in=rows).values_list("job_id", "name"))
 

@@ -153,7 +153,7 @@ class StartExportView(SelectionFormView):
         # Only a bound form has a selection, so the preview validates what the page would submit.
         submitted = form
         if not form.is_bound:
-            form_kwargs = self.get_form_kwargs() | {"data": form.get_displayed_data()}
+            form_kwargs: dict[str, Any] = self.get_form_kwargs() | {"data": form.get_displayed_data()}
             submitted = StartForm(**form_kwargs)
 
         repeat = None

@@ -13,8 +13,7 @@ from exports.transports.remote.terms import AccountTerms
 
 def read_credential(kind: type[AnyCredential], terms: AccountTerms) -> AnyCredential:
     """Return the decrypted credential, or raise SecretError."""
-    # The ID is None if the terms name no credential, and then matches no row.
-    stored = DestinationSecret.objects.filter(id__in=[terms.credential_id])
+    stored = DestinationSecret.objects.filter(id__in=[terms.credential_id] if terms.credential_id else [])
     try:
         row = retry_idempotent(stored.first, deadline=time.monotonic() + terms.timeout_seconds)
     except (DatabaseError, InterfaceError) as error:

@@ -52,7 +52,8 @@ def build_with_preset(owner: RoleClient, destination: Destination, preset: str) 
     for step in ("selection", "file", "review"):
         assert submit_form(owner, url(destination, step)).status_code == 302
     contract = Contract.model_validate(destination.contracts.get().terms)
-    terms = contract.model_dump(exclude={"connection"}) | {"one_row_per": contract.one_row_per}
+    terms = contract.model_dump(exclude={"connection"})
+    terms["one_row_per"] = contract.one_row_per
     return read(build_file(destination.tenant, **terms))
 
 

@@ -66,7 +66,7 @@ def test_arbitrary_text_round_trips_in_every_csv_dialect(
     headers = data.draw(st.lists(text.filter(str.isprintable), min_size=1, max_size=3))
     names = COLUMNS[1 : 1 + len(headers)]
     rows = data.draw(st.lists(st.tuples(*[text] * len(headers)), max_size=5))
-    options = data.draw(
+    options: dict[str, Any] = data.draw(
         st.fixed_dictionaries(
             {"quote_all": st.booleans(), "header": st.booleans(), "line_end": st.sampled_from(LineEnd)}
         )

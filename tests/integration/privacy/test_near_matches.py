@@ -110,7 +110,7 @@ def test_son_is_not_erased_for_his_father_who_is_stored_under_a_nickname(crm: Cr
 
     assert (list_states(refusal), list_stored()) == ({"F": "Possible", "S": "Linked"}, {"F", "S", "W"})
     assert "A parent, child or spouse can have" in text_of(crm.sign_in().post(f"{PAGES}search/", letter))
-    with_email = letter | {"email": "jr@example.org"}
+    with_email: dict[str, Any] = letter | {"email": "jr@example.org"}
     assert "A parent, child or spouse can have" not in text_of(crm.sign_in().post(f"{PAGES}search/", with_email))
     crm.post(kind="Erasure", **with_email)
     assert list_stored() == {"F", "W"}
@@ -366,7 +366,8 @@ def test_relative_whom_a_detail_tells_apart_is_neither_erased_nor_named(crm: Crm
 
 @pytest.mark.exhaustive
 def test_import_does_not_skip_paula_for_the_erased_paul_a(crm: Crm) -> None:
-    crm.post(kind="Erasure", **LETTER | {"name": "Paul A. Webb"})
+    letter: dict[str, Any] = LETTER | {"name": "Paul A. Webb"}
+    crm.post(kind="Erasure", **letter)
 
     crm.upload("P,Paul A,Webb,,,,12 Mill Road,06457", "R,Paula,Webb,,,,12 Mill Road,06457")
 

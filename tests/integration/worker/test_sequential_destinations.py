@@ -171,7 +171,8 @@ def test_concurrent_deltas_are_published_in_numerical_order(series: ExportSeries
 
 @pytest.mark.exhaustive
 def test_delta_file_names_sort_in_delivery_order(series: ExportSeries) -> None:
-    series.change_contract(**DELTAS | {"file_name": "d_{yyyy}{mm}{dd}_{n}.csv"})
+    terms: dict[str, Any] = DELTAS | {"file_name": "d_{yyyy}{mm}{dd}_{n}.csv"}
+    series.change_contract(**terms)
     overtaken = ExportFactory.create(destination=series.recipient.destination)
     ExportJob.objects.update(created_at=F("created_at") - timedelta(days=1))
 

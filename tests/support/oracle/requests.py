@@ -45,7 +45,8 @@ class Request:
         """Return an erasure that promises all that this objection does. Every match must be confirmed again."""
         self.is_escalated = True
         sets: dict[str, Any] = {name: set(value) for name, value in vars(self).items() if isinstance(value, set)}
-        return replace(self, is_erasure=True, **sets | {"settled": set()})
+        sets["settled"] = set()
+        return replace(self, is_erasure=True, **sets)
 
     def confirm(self, record: Record) -> None:
         self.promised.add(record.id)

@@ -380,7 +380,8 @@ def draw_term(rng: Random, name: str) -> Any:
 def draw_terms(rng: Random, **fixed: Any) -> Terms:
     """Draw the terms of an SFTP partner, unless `fixed` says otherwise."""
     drawn = {name: draw_term(rng, name) for name in Terms.__annotations__ if name != "is_download"}
-    return Terms(**drawn | {"is_download": False} | fixed)
+    drawn["is_download"] = False
+    return Terms(**drawn | fixed)
 
 
 def _reformat(rng: Random, column: Column, choices: Iterable[Column]) -> Column:
