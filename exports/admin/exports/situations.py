@@ -146,8 +146,9 @@ def load_situation(job: ExportJob) -> Situation:
 def load_situations(jobs: Sequence[ExportJob]) -> list[Situation]:
     """Return the situation of each export, in a few queries. Their tenants and destinations should be loaded."""
     original_ids = {job.original_id for job in jobs}
-    same_keys = ExportJob.objects.filter(Q(id__in=original_ids) | Q(replaces_job_id__in=original_ids))
-    relatives = same_keys.exclude(id__in=[job.id for job in jobs]).select_related("tenant", "destination")
+    loaded_ids = {job.id for job in jobs}
+    same_keys = ExportJob.objects.filter(Q(id__in=original_ids - loaded_ids) | Q(replaces_job_id__in=original_ids))
+    relatives = same_keys.exclude(id__in=loaded_ids).select_related("tenant", "destination")
     histories = load_histories(sorted([*jobs, *relatives], key=lambda job: job.created_at))
     prefetch_attempts(histories.values())
     prefetch_requests(histories.values())
