@@ -33,6 +33,8 @@ _COMPOUNDS: Final = (
     _Compound(required=("given_name", "family_name"), optional=(), anchors=("given_name", "family_name", "full_name")),
 )
 _MAIN_PREFIX: Final = re.compile(r"mailing|primary|preferred|home|^contact$|1$")
+_OTHER_PERSON: Final = re.compile(r"spouse|(?<!home)owner|manager|assistant|emergency|employer|edby$")
+"""Prefixes such as "Created By". With that person's name or address, an objection would match the wrong contact."""
 _RELATED_TABLE: Final = re.compile(r"(?: \([^()]*\))+$")
 """Dynamics appends the table that a column comes from, as in "Address 1: City (Contact) (Contact)"."""
 
@@ -49,7 +51,8 @@ def recognize_headers(header: Sequence[str]) -> _Columns:
     for compound in _COMPOUNDS:
         groups = _group_by_prefix(header, compound)
         anchors = [simplify(found[part][0]) for part in compound.anchors if found[part]]
-        prefixes = [prefix for prefix in groups if all(anchor.startswith(prefix) for anchor in anchors)]
+        own = [prefix for prefix in groups if not _OTHER_PERSON.search(prefix)]
+        prefixes = [prefix for prefix in own if all(anchor.startswith(prefix) for anchor in anchors)]
         if not prefixes:
             continue
         chosen = groups[min(prefixes, key=lambda prefix: (bool(prefix), not _MAIN_PREFIX.search(prefix)))]
