@@ -20,7 +20,8 @@ SUGGESTED_PATTERN: Final = "{export}-{key}.csv"
 """It has no number and no date, because a restore could repeat the one and change the other."""
 MAX_EXPORT_LENGTH: Final = 40
 
-_UUID: Final = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"
+_KEY: Final = "[0-9a-f]{8}-[0-9a-f]{4}-5[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12}"
+"""A UUID of version 5. The names of other files, such as a connection test's, contain random ones."""
 _WILDCARDS: Final = {"#": string.digits, "*": string.ascii_lowercase + string.digits + "-"}
 """The characters of a shape that stand for a digit, and for a character of an export's name."""
 _TIME_FORMATS: Final = {"yyyy": "%Y", "yy": "%y", "mm": "%m", "dd": "%d", "hh": "%H", "mi": "%M", "ss": "%S"}
@@ -182,6 +183,6 @@ def _make_group(placeholder: str, pattern: str) -> str:
     width = len(placeholder)
     expressions = {"key": "[0-9a-f-]+", "number": rf"\d{{{width},9}}", "unix": r"\d{10}"}
     if "{export}" in pattern:  # A name such as "cafe-2027" must not be read as part of the key.
-        expressions |= {"export": f"[a-z0-9-]{{1,{MAX_EXPORT_LENGTH}}}", "key": _UUID}
+        expressions |= {"export": f"[a-z0-9-]{{1,{MAX_EXPORT_LENGTH}}}", "key": _KEY}
     expression = expressions.get(part, rf"\d{{{width}}}")
     return f"(?P<{part}>{expression})"

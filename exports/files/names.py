@@ -17,7 +17,7 @@ from django.db.models import Exists, Max, OuterRef, Q, QuerySet
 from exports.contracts import name_patterns
 from exports.contracts.contract import Contract
 from exports.errors import BuildStoppedError
-from exports.models import CreationRequest, ExportJob, FileName, Schedule, ScheduleRun
+from exports.models import CreationRequest, ExportJob, FileName, RewindScan, Schedule, ScheduleRun
 from exports.models.base import ClockTimestamp
 from exports.sql import execute
 from exports.states import Status
@@ -81,7 +81,7 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
         return str(earlier.expected_file_name)
     export_name = find_export_name(job, contract)
     if name_patterns.is_predictable(contract.file_name):
-        return contract.final_name(job.delivery_key, export_name=export_name)
+        return _find_lost_name(job, contract) or contract.final_name(job.delivery_key, export_name=export_name)
 
     owned = jobs.filter(id=job.id, attempt_id=attempt_id, status=Status.RUNNING)
     period = _get_period(contract, file_time.date())
@@ -115,6 +115,21 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
         if execute(_RESERVE, reservation):
             return name
     raise BuildStoppedError
+
+
+def _find_lost_name(job: ExportJob, contract: Contract) -> str | None:
+    """Return the name under which an export's file was found at the partner after a database rewind.
+
+    A repeated request or a restored schedule may name the export differently. Under a new name, the worker would
+    overlook the file and send it again (invariant I8).
+    """
+    if "export" not in name_patterns.list_parts(contract.file_name):
+        return None
+    for scan in RewindScan.objects.filter(destination_id=job.destination_id):
+        name = scan.find_file(job.delivery_key)
+        if name and name_patterns.parse_name(contract.file_name, name):
+            return name
+    return None
 
 
 def next_sequence_number(destination_id: UUID, contract: Contract, day: date) -> int:

@@ -6,6 +6,7 @@ An export and its replacements share one delivery key, and must also share one f
 import secrets
 from datetime import UTC, date, datetime, timedelta
 from typing import Any
+from uuid import uuid4
 
 import pytest
 from django.db import IntegrityError
@@ -20,16 +21,17 @@ from exports.contracts.contract import Contract
 from exports.files.names import advance_sequence, reserve_name
 from exports.models import ExportJob, ExportRejection, FileName, RewindScan
 from exports.queue import replacements
-from exports.states import Status
+from exports.states import Status, derive_delivery_key
 from reconciliation.polling import poll_due_destinations
 from tests.support import decisions
 from tests.support.audit import find_violations
+from tests.support.console.pages import signed_in
 from tests.support.constants import ALIASES
 from tests.support.export_series import ExportSeries
-from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, ScheduleFactory
+from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, ScheduleFactory, UserFactory
 from tests.support.queries import get_attempt_id, reload
 from tests.support.recovery import recover
-from tests.support.rewinds import rewind_database
+from tests.support.rewinds import finish_review, rewind_database
 from tests.support.roles import run_as
 from tests.support.selections import GermanPartner
 from tests.support.transitions import expire_lease
@@ -274,3 +276,22 @@ def test_named_file_is_found_after_a_restore(partner: PartnerAccount, local_work
     run_as("acknowledger", poll_due_destinations)
 
     assert RewindScan.objects.get().files == [lost]
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("lost_name", ["spring", "easter"])
+def test_lost_export_is_not_sent_again_under_another_name(
+    partner: PartnerAccount, local_worker: LocalWorker, lost_name: str
+) -> None:
+    german = GermanPartner(partner, local_worker)
+    german.change_contract(file_name="{export}-{key}.csv")
+    job_id = uuid4()
+    lost = f"{lost_name}-{derive_delivery_key(job_id)}.csv"
+    (partner.directory / lost).write_text("external_id\nann\n")
+    rewind_database()
+    run_as("acknowledger", poll_due_destinations)
+    assert finish_review(signed_in(UserFactory.create(is_superuser=True))).status_code == 302
+
+    german.run(german.create(id=str(job_id), name="Spring"))
+
+    assert german.recipient.list_files() == [lost]

@@ -1,5 +1,7 @@
 """Tests for the export's name in file names, and for the text that a column's format takes."""
 
+from uuid import uuid4
+
 import pytest
 from pydantic import ValidationError
 
@@ -32,6 +34,10 @@ def test_export_name_is_safe_and_leaves_the_unique_part_readable(name: str, writ
 def test_export_name_cannot_be_the_unique_part_or_run_into_it(pattern: str, message: str) -> None:
     with pytest.raises(ValidationError, match=message):
         make_contract(file_name=pattern)
+
+
+def test_file_of_a_connection_test_is_not_taken_for_an_export() -> None:
+    assert parse_name("{export}-{key}.csv", f"connection-test-{uuid4()}.csv") is None
 
 
 def test_export_name_can_coincide_with_another_partners_fixed_text() -> None:
