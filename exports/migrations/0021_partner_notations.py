@@ -4,4 +4,4 @@ from django.db import migrations
 
 
 class Migration(migrations.Migration):
-    dependencies = (("exports", "0019_long_history"),)
+    dependencies = (("exports", "0020_long_history"),)
