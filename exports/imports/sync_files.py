@@ -197,7 +197,7 @@ def _add_versions(sync: Sync, listing: Mapping[str, Version], due_at: datetime, 
     last_versions = sync.files.filter(name__in=listing).order_by("name", "-id").distinct("name")
     known = {file.name: file for file in last_versions}
     listed_ids = []
-    new_files = []
+    new_files: list[SyncFile] = []
     for name in sorted(listing, key=lambda name: (listing[name].modified_at or now, _pad_numbers(name))):
         version = listing[name]
         previous = known.get(name)

@@ -50,6 +50,6 @@ def read_from_primary(client: redis.Redis, command: str, key: str) -> Any:
     """
     with client.pipeline(transaction=False) as pipeline:
         pipeline.delete(_UNUSED_KEY)
-        pipeline.execute_command(command, key)
+        pipeline.execute_command(command, key)  # type: ignore[no-untyped-call]
         _deleted, result = pipeline.execute()
     return result

@@ -38,10 +38,12 @@ class History:
         self.next_objectors = PEOPLE[1:]
         self.opted_out = {PEOPLE[0]}  # in truth
         self.told = {PEOPLE[0]}  # over REST, or in an intact file on the server
+        self.unfetched: set[str] = set()  # told in a file since the sync last reached the server
         self.in_broken_files: dict[str, set[str]] = {}  # until the user skips the file
         self.opt_outs: dict[Upload, set[str]] = {}
         self.postponed: list[Upload] = []
         self.is_healthy = True
+        self.has_dates = self.source.naming in {"dated", "month name"}
 
     def run(self, events: tuple[str, ...]) -> None:
         for event in self.random.sample(events, DAYS - 1):
@@ -66,6 +68,8 @@ class History:
         self.job = self.job or office.create_export()
         self.work(event, is_attended=is_attended)
         self.source.recover()
+        if event != "lasting outage":
+            self.unfetched.clear()
 
         if self.is_healthy:
             safety_holds = Hold.objects.filter(cause=HoldCause.GUARD).count()
@@ -123,29 +127,34 @@ class History:
         source = self.source
         uploads = self.make_files(is_quiet=event == "quiet")
         overdue, self.postponed = self.postponed, []
-        has_dates = source.naming in {"dated", "month name"}
-        if event == "late" and has_dates and len(uploads) > 1:
+        if event == "late" and self.has_dates and len(uploads) > 1:
             self.postponed.append(uploads.pop())
         elif event == "broken":
-            intended = uploads.pop()
-            source.upload(Upload(intended.name, f"{ERROR_PAGE}<!-- {timezone.now()} -->\n"))
-            self.in_broken_files.setdefault(intended.name, set()).update(self.opt_outs[intended])
-            can_repair = has_dates or (source.keeps_files and source.content != "full")
-            if can_repair and self.random.random() < 0.5:
-                self.postponed.append(intended)
+            self.break_file(uploads.pop())
         elif event == "half-written":
             source.growing = uploads[0]
         elif event == "repeated" and source.keeps_files:
             intact = [file for file in source.files.values() if "html" not in file.text]
             # An undated file that was never read would count from its second upload. The first one has been read.
-            overdue.insert(0, self.random.choice(intact) if has_dates else intact[0])
+            overdue.insert(0, self.random.choice(intact) if self.has_dates else intact[0])
         elif "outage" in event:
             source.go_down()
 
         for upload in uploads + overdue:
             self.story.append(f"  {upload.name} is uploaded")
             source.upload(upload)
-            self.told |= self.opt_outs.get(upload, set())
+            self.unfetched |= self.opt_outs.get(upload, set()) - self.told
+            self.told |= self.unfetched
+
+    def break_file(self, intended: Upload) -> None:
+        source = self.source
+        source.upload(Upload(intended.name, f"{ERROR_PAGE}<!-- {timezone.now()} -->\n"))
+        self.in_broken_files.setdefault(intended.name, set()).update(self.opt_outs[intended])
+        if not source.keeps_files:  # It has overwritten the only file that had these.
+            self.told -= self.unfetched
+            self.unfetched.clear()
+        elif (self.has_dates or source.content != "full") and self.random.random() < 0.5:
+            self.postponed.append(intended)
 
     def work(self, event: str, *, is_attended: bool) -> None:
         office = self.office
@@ -187,6 +196,8 @@ class History:
             self.story.append(f"  the user skips {problem.name}")
             self.office.skip(problem)
             self.in_broken_files.pop(problem.name.partition(": ")[2] or "crm.csv", None)
+            if not self.has_dates:  # Its repair would now have an unknown time, and rightly need a confirmation.
+                self.postponed.clear()
 
     def send(self) -> None:
         if self.job is None:
