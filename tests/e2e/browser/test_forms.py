@@ -1,12 +1,14 @@
 """Browser tests for the notification, bulk reconciliation and upload forms, with and without JavaScript."""
 
+import os
 from collections.abc import Callable
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
 
 from exports.actions import bulk_action
-from exports.models import Destination, ExportJob, Subscription, Tenant
+from exports.models import ContactImport, Destination, ExportJob, Subscription, Tenant
 from exports.states import Status
 from tests.support import samples
 from tests.support.browser.tab import BrowserTab
@@ -90,6 +92,22 @@ def test_uploaded_workbook_can_be_mapped_once_a_worker_has_read_it(
     page.get_by_role("link", name="Map columns").click()
     assert page.get_by_label("Read as empty").input_value() == "NULL"
     mia.check_accessibility("mapping")
+
+
+def test_upload_reports_the_modification_time_of_its_file(
+    open_tab: Callable[..., BrowserTab], tenant: Tenant, tmp_path: Path
+) -> None:
+    modified_at = datetime(2025, 3, 1, 2, 30, tzinfo=UTC)
+    (path := tmp_path / "crm.csv").write_text("id,notes\nann,old\n")
+    os.utime(path, (0, modified_at.timestamp()))
+    mia = open_tab(UserFactory.create(tenants=[tenant], role="Contact managers"), timezone_id="Asia/Tokyo")
+    page = mia.open("/admin/imports/new/")
+
+    page.locator("input[type=file]").set_input_files(path)
+    page.get_by_role("button", name="Continue").click()
+
+    page.wait_for_url("**/mapping/")
+    assert ContactImport.objects.get().data_time == modified_at
 
 
 def test_long_select_box_is_searched_by_any_part_of_a_name(open_tab: Callable[..., BrowserTab], tenant: Tenant) -> None:
