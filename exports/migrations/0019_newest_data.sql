@@ -1,14 +1,15 @@
 -- Otherwise, the pending checks of foreign keys would keep the old columns from being dropped.
 SET CONSTRAINTS ALL IMMEDIATE;
 
--- No earlier write is in the log. An import that was questioned must also be questioned when it is fetched again.
+-- No earlier write is in the log. A file whose age was questioned must be questioned again when it is fetched again.
 UPDATE contact_stores s
 SET logged_since = (
     SELECT max(least(coalesce(i.as_of, i.created_at), i.finished_at)
                + CASE WHEN i.status = 'Completed' THEN interval '0' ELSE interval '1 microsecond' END)
     FROM contact_imports i
     WHERE i.tenant_id = s.tenant_id AND i.target = 'contacts' AND i.source <> 'field'
-      AND (i.status = 'Completed' OR (i.holds_exports AND i.file_version <> '' AND i.risks <> '[]')));
+      AND (i.status = 'Completed'
+           OR (i.holds_exports AND i.file_version <> '' AND i.risks::text LIKE '%could undo later changes%')));
 
 UPDATE database_syncs s
 SET listed_at = (SELECT max(i.started_at) FROM contact_imports i WHERE i.sync_id = s.id AND i.file_version <> '')
@@ -42,10 +43,13 @@ FROM sync_files f
 WHERE (f.sync_id, coalesce(f.name, '/'), f.version) = (i.sync_id, i.file_name, i.file_version);
 
 -- Of the files that no run has reached, only the names are known. The next listing replaces them, or finds them lost.
+-- A run from before the last listing may have had another file of the same name.
 INSERT INTO sync_files (sync_id, name, version, digest, state, data_time, time_source, listed_at, is_listed, due_at)
 SELECT s.id, pending.name, '', '', 'pending', s.listed_at, 'fetch', s.listed_at, false, s.listed_at
 FROM database_syncs s, jsonb_array_elements_text(s.pending_files) pending (name)
-WHERE NOT EXISTS (SELECT FROM sync_files f WHERE (f.sync_id, f.name) = (s.id, pending.name));
+WHERE NOT EXISTS (SELECT FROM contact_imports i
+                  WHERE (i.sync_id, i.file_name) = (s.id, pending.name) AND i.file_id IS NOT NULL
+                    AND i.file_version <> '' AND (i.finished_at IS NULL OR i.finished_at >= s.listed_at));
 
 UPDATE sync_files SET is_listed = true
 WHERE id IN (SELECT max(id) FROM sync_files WHERE name IS NOT NULL GROUP BY sync_id, name) AND state <> 'lost';

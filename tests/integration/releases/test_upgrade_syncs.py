@@ -1,0 +1,167 @@
+"""The syncs of release 1.2.0 go on where they stopped: no file is lost, and none is imported twice.
+
+`syncs_of_1_2_0.json` has the rows that 1.2.0 wrote on top of its dump. Each sync has an organization of its own name,
+was set up on day 2, and last ran on day 3. The SFTP server then had the files of `put_earlier_files()`.
+"""
+
+import json
+import os
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import UTC, datetime
+from pathlib import Path
+from typing import Any
+
+import pytest
+from django.db import connection
+from django.utils.http import http_date
+from psycopg import sql
+
+from config.dev.partner import PartnerAccount
+from config.dev.stack import Stack
+from exports.models import ContactImport, Sync, Tenant
+from exports.support.credentials import Secret, encrypt
+from exports.support.network import LOOPBACK_NETWORKS
+from tests.support.audit import find_violations
+from tests.support.clock import Clock, control_clock
+from tests.support.console.pages import sign_in_with_all_roles, submit_form
+from tests.support.constants import ALIASES
+from tests.support.contacts import read_values, run_imports
+from tests.support.database.scratch import manage
+from tests.support.releases import dumps
+from tests.support.s3.partner import Server
+from tests.support.servers.crm_databases import run_postgresql
+from tests.support.servers.file_server import FileServer, serve_files
+from tests.support.servers.tls import make_certificate
+
+pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.exhaustive]
+
+BUCKET = "upgraded-sync"
+
+
+@pytest.fixture
+def clock(stack: Stack, monkeypatch: pytest.MonkeyPatch) -> Iterator[Clock]:
+    with control_clock(stack) as controlled:
+        monkeypatch.setattr("django.utils.timezone.now", controlled.now)
+        monkeypatch.setattr("exports.imports.sources.files.MIN_QUIET_SECONDS", 0)
+        yield controlled
+
+
+@pytest.fixture
+def site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[FileServer]:
+    monkeypatch.setenv("SSL_CERT_FILE", str(certificate := make_certificate(tmp_path)))
+    with serve_files(certificate) as server:
+        yield server
+
+
+def at(day: int, hour: int = 2) -> datetime:
+    return datetime(2037, 3, day, hour, tzinfo=UTC)
+
+
+def make_file(day: int) -> str:
+    return f"id,notes\nann,day {day}\n"
+
+
+def put(account: PartnerAccount, name: str, modified_at: datetime, text: str = "") -> None:
+    (path := account.directory / name).write_text(text or make_file(modified_at.day))
+    os.utime(path, (0, modified_at.timestamp()))
+
+
+def put_earlier_files(account: PartnerAccount) -> None:
+    for day in (1, 2, 3):
+        put(account, f"full-{day}.csv", at(day))
+    put(account, "late-2037-02-28.csv", at(2))
+    put(account, "fixed.csv", at(3))
+    put(account, "waiting-2.csv", at(2), make_file(2) + "bob,x\ncy,x\n")
+    put(account, "waiting-3.csv", at(3))  # It would delete two of three contacts.
+    put(account, "changes-b.csv", at(3, 1), "nonsense,only\n1,2\n")  # It has blocked the next three.
+    put(account, "changes-c.csv", at(3, 2))
+    put(account, "changes-d.csv", at(3, 3))
+    put(account, "changes-a.csv", at(3, 4))  # The file of day 2 had this name too.
+
+
+def add_syncs_of_1_2_0(**placeholders: object) -> None:
+    text = Path(__file__).with_name("syncs_of_1_2_0.json").read_text(encoding="utf-8")
+    for name, value in placeholders.items():
+        text = text.replace(f'"${name}"', json.dumps(value))
+    with connection.cursor() as cursor:
+        for table, (columns, *rows) in json.loads(text).items():
+            insert = sql.SQL("INSERT INTO {0} ({1}) SELECT {1} FROM json_populate_recordset(NULL::{0}, %s)")
+            statement = insert.format(sql.Identifier(table), sql.SQL(", ").join(map(sql.Identifier, columns)))
+            cursor.execute(statement.as_string(), [json.dumps([dict(zip(columns, row, strict=True)) for row in rows])])
+        cursor.execute("SELECT setval(pg_get_serial_sequence('contacts', 'id'), max(id)) FROM contacts")
+
+
+def run_night(clock: Clock, day: int) -> list[str]:
+    """Return the names of the imports that complete."""
+    clock.set(at(day, 5).replace(minute=1))
+    run_imports()
+    completed = ContactImport.objects.exclude(sync=None).filter(status="Completed", finished_at__gt=at(day))
+    return sorted(completed.values_list("name", flat=True))
+
+
+def list_holding_files() -> set[tuple[str | None, str | None]]:
+    return set(ContactImport.objects.filter(holds_exports=True).values_list("file__name", "file__state"))
+
+
+def test_upgrade_from_1_2_loses_no_file_and_imports_none_twice(
+    *, stack: Stack, admin_url: str, settings: Any, clock: Clock, site: FileServer, moto: Server
+) -> None:
+    keys = (dumps.CREDENTIAL_KEY,)
+    settings.EXPORTS = replace(settings.EXPORTS, credential_keys=keys, sync_allowed_networks=LOOPBACK_NETWORKS)
+    account = dumps.add_account(stack)
+    put_earlier_files(account)
+    site.publish("/crm.csv", make_file(2), last_modified=http_date(at(2).timestamp()))
+    moto.client.create_bucket(Bucket=BUCKET)
+    moto.client.put_object(Bucket=BUCKET, Key="out/2.csv", Body=make_file(2))
+    [stored] = moto.client.list_objects_v2(Bucket=BUCKET)["Contents"]
+
+    with run_postgresql() as crm, dumps.restore_dump(admin_url, account, dumps.RELEASES / "1.2.0.sql") as database:
+        crm.execute("CREATE TABLE people AS SELECT 'ann' AS id, 'day 5' AS notes")
+        add_syncs_of_1_2_0(
+            sftp_port=account.port,
+            sftp_user=account.username,
+            host_key=account.host_key,
+            endpoint=moto.account.endpoint,
+            object_version=f"{stored['Size']} {stored['LastModified']}",
+            object_time=str(stored["LastModified"]),
+            url=f"{site.url}/crm.csv",
+            crm_port=crm.port,
+            crm_password=rf"\x{encrypt(Secret(password=crm.password), keys).hex()}",
+        )
+        manage(database, "setup", **dumps.SETTINGS)
+        for name in ("changes-a.csv", "changes-d.csv"):
+            (account.directory / name).unlink()
+
+        assert run_night(clock, 4) == ["changes: changes-c.csv", "database"]
+        lost = {("changes-a.csv", "lost"), ("changes-d.csv", "lost")}
+        assert list_holding_files() == {("changes-b.csv", "failed"), ("waiting-3.csv", "waiting"), *lost}
+
+        waiting = ContactImport.objects.get(status="Waiting", sync__name="waiting")
+        submit_form(sign_in_with_all_roles(waiting.tenant), f"/admin/imports/{waiting.id}/", action="confirm")
+        run_imports()
+        assert read_values(waiting.tenant, "notes") == {"ann": "day 3"}
+        assert ContactImport.objects.get(id=waiting.id).risks == waiting.risks
+
+        put(account, "changes-b.csv", at(5), "id,notes\nann,older than c\nbob,repaired\n")
+        for name in ("full-5.csv", "fixed.csv", "late-2037-03-01.csv", "waiting-5.csv"):
+            put(account, name, at(5))
+        moto.client.put_object(Bucket=BUCKET, Key="out/5.csv", Body=make_file(5))
+        site.publish("/crm.csv", make_file(5), last_modified=http_date(at(5).timestamp()))
+
+        assert run_night(clock, 5) == [
+            "changes: changes-b.csv",
+            "database",
+            "fixed: fixed.csv",
+            "full: full-5.csv",
+            "https",
+            "late: late-2037-03-01.csv",
+            "s3: 5.csv",
+            "waiting: waiting-5.csv",
+        ]
+        assert read_values(Tenant.objects.get(slug="changes"), "notes") == {"ann": "day 3", "bob": "repaired"}
+        for sync in Sync.objects.exclude(name="changes"):
+            assert read_values(sync.tenant, "notes") == {"ann": "day 5"}
+        assert run_night(clock, 6) == ["database"]
+        assert list_holding_files() == lost
+        assert find_violations() == []
