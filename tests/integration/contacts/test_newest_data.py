@@ -304,6 +304,8 @@ def test_upload_of_yesterdays_file_keeps_newer_values_unless_the_user_overwrites
     assert "For 1 contact, we have newer data that differs from it. ann" in text_of(manager.get(url))
 
     for action in actions:
+        is_overwriting = "overwrite" in actions and action == "confirm"
+        assert ("This file will overwrite newer data" in text_of(manager.get(url))) == is_overwriting
         submit_form(manager, url, action=action)
         run_imports()
 
