@@ -60,6 +60,7 @@ class FileSyncForm(ScheduledForm):
             (RUNNING_LIST, "A running list that repeats the earlier changes"),
         ],
         initial=ImportMode.FULL,
+        widget=forms.RadioSelect,
         help_text="Objections are never deleted, so a file with all of them is a running list.",
     )
     stale_after_hours = forms.IntegerField(

@@ -190,7 +190,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "list_matches": insert(ALL) | {"DELETE": ALL},
         # Imports run under this role, so unlike a partner's credential, it can read a sync's encrypted password.
         "database_syncs": EDIT,
-        "sync_files": insert(ALL) | update("state digest is_listed") | {"DELETE": ALL},
+        "sync_files": insert(ALL) | update("state digest is_listed data_time time_source") | {"DELETE": ALL},
         "contact_writes": insert(ALL) | {"DELETE": ALL},
         "contact_stores": insert(
             "tenant_id ciphertext revision hashed_revision has_legacy_hashes imported_at logged_since"

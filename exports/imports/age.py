@@ -40,7 +40,7 @@ def check_age(record: ContactImport, report: Report) -> Iterator[Risk]:
             return
 
     if _precedes_unlogged_data(record):
-        yield Risk(f"This data is from {format_utc(record.data_time)}, and newer data has arrived since.", UNDO_WARNING)
+        yield Risk(f"This data is from {format_utc(record.data_time)}, and we may have newer data.", UNDO_WARNING)
     elif record.file and (doubt := describe_doubt(record.file)):
         yield Risk(doubt, UNDO_WARNING)
 

@@ -36,7 +36,9 @@ def record_listing(sync: Sync, listing: Mapping[str, Version], now: datetime) ->
     _add_versions(sync, listing, due_at or now, now)
     _retry_stuck(sync, is_due=due_at is not None)
     if sync.mode == ImportMode.FULL and (last := _find_last_imported(sync)):
-        sync.files.filter(state=FileState.PENDING, data_time__lt=last.data_time).update(state=FileState.SUPERSEDED)
+        # Release 1.2 did not limit a file's time by its name.
+        last_time = get_file_time(sync, str(last.name), None, last.data_time).data_time
+        sync.files.filter(state=FileState.PENDING, data_time__lt=last_time).update(state=FileState.SUPERSEDED)
 
     lost = _close_vanished(sync)
     if has_gap:
@@ -58,12 +60,22 @@ def list_next(sync: Sync) -> list[SyncFile]:
 
 def list_for_review(sync: Sync, empty_names: Collection[str]) -> list[SyncFile]:
     """Return the files on which a user can check the mapping, best first: the next ones, and then the newest again."""
-    listed = sync.files.filter(is_listed=True).reverse()
-    # A repeat has the time of its second upload, at which it would undo newer data.
-    files = [*list_next(sync), *listed.exclude(state=FileState.SUPERSEDED), *listed]
+    files = [*list_next(sync), *sync.files.filter(is_listed=True).reverse()]
     if sync.mode == ImportMode.MERGE:  # An empty file has no columns to map.
         files.sort(key=lambda file: file.name in empty_names)
     return files
+
+
+def record_download(file: SyncFile, digest: str, *, is_listed: bool) -> bool:
+    """Save what a complete download has shown. Return whether the file only repeats the last version of its name."""
+    file.digest = digest
+    file.is_listed = is_listed
+    original = _find_original(file)
+    if original:  # At the time of its second upload, *Change mapping* would undo newer data with it.
+        file.data_time = original.data_time
+        file.time_source = TimeSource.EARLIER_VERSION
+    file.save(update_fields=["digest", "is_listed", "data_time", "time_source"])
+    return original is not None
 
 
 def record_import(file: SyncFile) -> None:
@@ -74,7 +86,7 @@ def record_import(file: SyncFile) -> None:
 
 def record_repeat(file: SyncFile) -> None:
     """Close a file that has an original. If that was imported, the broken versions in between do not matter."""
-    original = find_original(file)
+    original = _find_original(file)
     if original and original.state == FileState.IMPORTED:
         _close(_find_repaired(file), FileState.SUPERSEDED)
     else:
@@ -111,7 +123,7 @@ def _find_repaired(file: SyncFile) -> QuerySet[SyncFile]:
     return versions
 
 
-def find_original(file: SyncFile) -> SyncFile | None:
+def _find_original(file: SyncFile) -> SyncFile | None:
     """Return the last imported or skipped version of a downloaded file, if the file only repeats it."""
     sync = file.sync
     earlier = sync.files.filter(name=file.name, id__lt=file.id, state__in=(FileState.IMPORTED, FileState.SKIPPED))
@@ -143,16 +155,12 @@ def describe_doubt(file: SyncFile) -> str:
         return "This file has the same content as an earlier one, and another has been imported since."
 
     previous = earlier_versions.last()
-    if (
-        previous
-        and previous.state != FileState.IMPORTED
-        and previous.imports.filter(status=ImportStatus.FAILED).exists()
-    ):
-        between = file.sync.files.filter(data_time__gt=previous.data_time, data_time__lt=file.data_time)
-        if overtaking := between.filter(state=FileState.IMPORTED).last():
-            return (
-                f"A file of this name failed before {overtaking} was imported. This may be its repair, with older data."
-            )
+    if previous is None or previous.state == FileState.IMPORTED:
+        return ""
+    between = file.sync.files.filter(data_time__gt=previous.data_time, data_time__lt=file.data_time)
+    overtaking = between.filter(state=FileState.IMPORTED).last()
+    if overtaking and previous.imports.filter(status=ImportStatus.FAILED).exists():
+        return f"A file of this name failed before {overtaking} was imported. This may be its repair, with older data."
     return ""
 
 

@@ -1,21 +1,8 @@
 from pathlib import Path
-from typing import Any
 
 import django.contrib.postgres.fields
 import django.db.models.deletion
 from django.db import migrations, models
-
-from exports.imports.file_times import get_file_time
-
-
-def date_full_files(apps: Any, schema_editor: Any) -> None:
-    """Let the names of imported full files limit their times. Otherwise, the next file could seem older than they."""
-    imports = apps.get_model("exports", "ContactImport").objects.using(schema_editor.connection.alias)
-    completed = imports.filter(status="Completed", mode="full", sync__pattern__gt="", as_of__isnull=False)
-    for run in completed.select_related("sync").iterator():
-        data_time, _ = get_file_time(run.sync, run.file_name, None, run.as_of)
-        if data_time < run.as_of:
-            imports.filter(id=run.id).update(as_of=data_time)
 
 
 class Migration(migrations.Migration):
@@ -107,7 +94,7 @@ class Migration(migrations.Migration):
                             ("name", "Its name"),
                             ("fetch", "When it was fetched"),
                             ("upgrade", "Its import before the upgrade"),
-                            ("earlier_version", "The file that it repairs"),
+                            ("earlier_version", "The file that it repairs or repeats"),
                         ]
                     ),
                 ),
@@ -224,7 +211,6 @@ class Migration(migrations.Migration):
                 condition=models.Q(("is_listed", True)), fields=("sync", "name"), name="uq_sync_files_listed"
             ),
         ),
-        migrations.RunPython(date_full_files),
         migrations.RunSQL(Path(__file__).with_suffix(".sql").read_text(encoding="utf-8")),
         migrations.RemoveField(
             model_name="contactimport",

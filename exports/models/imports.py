@@ -164,7 +164,7 @@ class TimeSource(models.TextChoices):
     NAME = "name", "Its name"
     FETCH = "fetch", "When it was fetched"
     UPGRADE = "upgrade", "Its import before the upgrade"
-    EARLIER_VERSION = "earlier_version", "The file that it repairs"
+    EARLIER_VERSION = "earlier_version", "The file that it repairs or repeats"
 
 
 class SyncFileQuerySet(models.QuerySet["SyncFile"]):
@@ -407,6 +407,11 @@ class ContactImport(models.Model):
         if self.as_of and self.source in {ImportSource.API, ImportSource.COMMAND}:
             return min(self.as_of, self.created_at)  # The sender's clock may be a little ahead.
         return self.as_of or self.created_at
+
+    @property
+    def overwrites_newer(self) -> bool:
+        """Whether a user has moved an upload's time to the present. Otherwise, it is never after the arrival."""
+        return self.source == ImportSource.CONSOLE and self.data_time > self.created_at
 
     @property
     def is_scheduled(self) -> bool:

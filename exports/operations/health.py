@@ -345,7 +345,8 @@ def _find_imports(scope: TenantScope) -> Iterator[Stall]:
         reason = "Its process stopped, and it has not been restarted."
         yield Stall(Work.IMPORT_RESTARTS, record, record.name or str(record), record.due, reason=reason)
     failed = records.filter(source=ImportSource.SYNC, status=ImportStatus.FAILED, is_dismissed=False)
-    for record in failed.order_by("created_at")[:MAX_STALLS]:
+    is_retry = Exists(failed.filter(file=OuterRef("file"), created_at__lt=OuterRef("created_at")))
+    for record in failed.exclude(is_retry).order_by("created_at")[:MAX_STALLS]:
         yield Stall(Work.SYNCS, record, record.name, record.created_at, Cause.FAILED, record.detail)
 
 

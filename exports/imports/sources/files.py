@@ -91,9 +91,7 @@ class _Fetcher:
             digest = self._save(blocks)
 
         self._record_listing({sync.host: Version(f"{digest} {download.modified_at}", download.modified_at)})
-        chosen = self._choose()
-        self._lease.save(file=chosen, as_of=chosen.data_time)
-        self._accept(chosen, digest)
+        self._accept(self._choose(), digest)
 
     def fetch_from_folder(self) -> None:
         with closing(self._open_folder()) as folder:
@@ -157,14 +155,14 @@ class _Fetcher:
 
     def _accept(self, chosen: SyncFile, digest: str, *, is_only_copy: bool = False) -> None:
         """Record a complete download. Raise NoNewFileError if it only repeats the last version of its name."""
-        chosen.digest = digest
-        chosen.is_listed = not is_only_copy
-        is_repeat = not self._record.needs_review and sync_files.find_original(chosen) is not None
         with transaction.atomic():
-            if is_only_copy and not is_repeat:  # A mailbox server removes a file once it has been read.
+            lock_sync(self._record)
+            is_repeat = sync_files.record_download(chosen, digest, is_listed=not is_only_copy)
+            is_needed = self._record.needs_review or not is_repeat
+            self._lease.save(file=chosen, as_of=chosen.data_time)
+            if is_only_copy and is_needed:  # A mailbox server removes a file once it has been read.
                 self._lease.save(size=store_upload(self._record.id, self._file))
-            chosen.save(update_fields=["digest", "is_listed"])
-        if is_repeat:
+        if not is_needed:
             raise NoNewFileError(_REPEATED)
 
     def _save(self, blocks: Iterable[bytes]) -> str:
@@ -220,6 +218,7 @@ def finish_without_file(record: ContactImport, error: NoNewFileError, lease: Imp
             return
         if record.file:
             sync_files.record_repeat(record.file)
+        if sync.files.filter(imports=record, state=FileState.SUPERSEDED).exists():  # The sender is alive, but quiet.
             _end_stall(sync)
         elif _is_newly_overdue(record, sync):
             # The sync's history would report the same pause again.
@@ -231,15 +230,15 @@ def finish_without_file(record: ContactImport, error: NoNewFileError, lease: Imp
 
 def _is_newly_overdue(record: ContactImport, sync: Sync) -> bool:
     """Return whether a scheduled run is the first to find that no file has come for a whole period of the schedule."""
-    is_continuation = (
-        sync.files.filter(due_at=record.due_at).exists() or sync.imports.filter(due_at=record.due_at).count() > 1
-    )
+    is_continuation = sync.imports.filter(due_at=record.due_at).exclude(id=record.id).exists()
     is_reported = sync.imports.filter(status=ImportStatus.UNCHANGED).exclude(stalls_at=None).exists()
-    last = sync.files.order_by("listed_at").last()
+    last = sync.files.exclude(state=FileState.SKIPPED).order_by("listed_at").last()
     if not record.is_scheduled or is_continuation or is_reported or last is None:
         return False
     # A user's run may have fetched this period's file early.
-    had_its_turn = sync.imports.filter(created_by=sync.actor, due_at__gte=last.due_at).exclude(id=record.id).exists()
+    had_its_turn = sync.imports.filter(
+        created_by=sync.actor, due_at__gte=last.due_at, due_at__lt=record.due_at
+    ).exists()
     return had_its_turn and timezone.now() - last.listed_at >= timedelta(hours=sync.stale_after_hours)
 
 

@@ -100,6 +100,13 @@ def run_night(clock: Clock, day: int) -> list[str]:
     return sorted(completed.values_list("name", flat=True))
 
 
+def confirm(sync_name: str) -> ContactImport:
+    waiting = ContactImport.objects.get(status="Waiting", sync__name=sync_name)
+    submit_form(sign_in_with_all_roles(waiting.tenant), f"/admin/imports/{waiting.id}/", action="confirm")
+    run_imports()
+    return waiting
+
+
 def list_holding_files() -> set[tuple[str | None, str | None]]:
     return set(ContactImport.objects.filter(holds_exports=True).values_list("file__name", "file__state"))
 
@@ -137,9 +144,7 @@ def test_upgrade_from_1_2_loses_no_file_and_imports_none_twice(
         lost = {("changes-a.csv", "lost"), ("changes-d.csv", "lost")}
         assert list_holding_files() == {("changes-b.csv", "failed"), ("waiting-3.csv", "waiting"), *lost}
 
-        waiting = ContactImport.objects.get(status="Waiting", sync__name="waiting")
-        submit_form(sign_in_with_all_roles(waiting.tenant), f"/admin/imports/{waiting.id}/", action="confirm")
-        run_imports()
+        waiting = confirm("waiting")
         assert read_values(waiting.tenant, "notes") == {"ann": "day 3"}
         assert ContactImport.objects.get(id=waiting.id).risks == waiting.risks
 
@@ -155,10 +160,10 @@ def test_upgrade_from_1_2_loses_no_file_and_imports_none_twice(
             "fixed: fixed.csv",
             "full: full-5.csv",
             "https",
-            "late: late-2037-03-01.csv",
             "s3: 5.csv",
             "waiting: waiting-5.csv",
         ]
+        assert "we may have newer data" in confirm("late").detail, "Its date is before the last import of 1.2."
         assert read_values(Tenant.objects.get(slug="changes"), "notes") == {"ann": "day 3", "bob": "repaired"}
         for sync in Sync.objects.exclude(name="changes"):
             assert read_values(sync.tenant, "notes") == {"ann": "day 5"}

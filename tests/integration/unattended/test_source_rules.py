@@ -225,6 +225,25 @@ def test_downtime_holds_exports_if_the_last_file_has_gone(last_day: int, make_of
     assert office.catch_up_and_send() is None
 
 
+def test_broken_file_needs_attention_once_however_often_it_is_tried(make_office: MakeOffice) -> None:
+    office = make_office("objections", "dated")
+    fetch(office, 1, ERROR_PAGE)
+    fetch(office, 2)
+    assert text_of(office.user.get("/admin/attention/")).count("is a web page") == 1
+
+
+def test_source_that_only_repeats_a_skipped_file_is_reported(make_office: MakeOffice) -> None:
+    office = make_office("objections", "overwritten")
+    fetch(office, 1, ERROR_PAGE)
+    office.skip(office.list_problems()[0])
+    run_imports()
+    assert FeedKind.SOURCE_STALLED not in office.list_alarms()
+
+    fetch(office, 2, ERROR_PAGE)
+
+    assert FeedKind.SOURCE_STALLED in office.list_alarms()
+
+
 def test_file_that_a_mailbox_removes_on_reading_survives_an_interruption(make_office: MakeOffice) -> None:
     office = make_office("objections", "dated")
     office.source.remove(0)
