@@ -83,7 +83,7 @@ class Sources:
             values.update(endpoint=f"http://127.0.0.1:{port}", bucket=BUCKET, pattern="*.csv")
             values.update(access_key_id=account.access_key_id, secret_access_key=account.secret_access_key)
         else:
-            values.update(url=f"https://127.0.0.1:{port}/crm.csv")
+            values.update(url=f"https://127.0.0.1:{port}/crm.csv", mode="running")
 
         response = submit_form(user, url, **values)
         assert response.status_code == 302, text_of(response)

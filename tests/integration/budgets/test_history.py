@@ -7,7 +7,7 @@ from io import BytesIO
 from typing import Any
 
 import pytest
-from django.db import connection
+from django.db import connection, transaction
 from django.urls import reverse
 from django.utils import timezone
 
@@ -21,7 +21,7 @@ from exports.operations.pruning import remove_expired
 from exports.privacy.disclosures import find_disclosures, find_uncovered_disclosures
 from exports.sql import execute
 from tests.support.console.pages import signed_in
-from tests.support.console.query_plans import capture_queries, count_rows_handled
+from tests.support.console.query_plans import CapturedQuery, capture_queries, count_rows_handled
 from tests.support.factories import (
     ContactFactory,
     DestinationFactory,
@@ -67,6 +67,17 @@ def add_files(destination: Destination, numbers: Iterable[int], count: int = 1, 
         )
 
 
+def count_rows_by_index(queries: list[CapturedQuery]) -> int:
+    """Count as for large tables. These are so small that a full scan may be the planner's best choice."""
+    execute(
+        "ANALYZE destinations, export_jobs, export_attempt_events, exported_contacts, authorized_files", prepare=False
+    )
+    alias = queries[0].alias
+    with transaction.atomic(using=alias):
+        execute("SET LOCAL enable_seqscan = off", prepare=False, using=alias)
+        return count_rows_handled(queries)
+
+
 def test_no_role_compiles_queries() -> None:
     for alias in ("default", "api", "worker", "dispatcher", "acknowledger", "reconciliation", "auditor", "retention"):
         assert run_as(alias, execute, "SELECT setting, source FROM pg_settings WHERE name = 'jit'") == [("off", "user")]
@@ -87,7 +98,7 @@ def test_contact_page_loads_only_the_latest_exports_of_each_partner(tenant: Tena
     newest = list(ExportJob.objects.order_by("-delivery_authorized_at"))
     assert [disclosure.export for disclosure, *_ in page.context["disclosures"]] == [*newest[:MAX_SHOWN], newest[-1]]
     assert "Older exports to these partners are not shown." in page.text
-    assert count_rows_handled([query for query in queries if "exported_contacts" in query.text]) < 4 * FILES
+    assert count_rows_by_index([query for query in queries if "exported_contacts" in query.text]) < 4 * FILES
 
 
 @pytest.mark.exhaustive
@@ -99,7 +110,7 @@ def test_disclosures_are_found_without_reading_the_files_of_other_tenants(approv
     with capture_queries("worker") as queries:
         assert len(run_as("worker", find_disclosures, contact.tenant_id, [contact.id])) == 1
 
-    assert count_rows_handled(queries) < FILES
+    assert count_rows_by_index(queries) < FILES
 
 
 @pytest.mark.exhaustive
@@ -114,7 +125,7 @@ def test_later_pass_over_an_objection_loads_only_the_exports_without_a_notice(
 
     with capture_queries("worker") as queries:
         assert len(run_as("worker", find_uncovered_disclosures, request)) == 1
-    assert count_rows_handled(queries) < 5 * FILES  # It still compares the IDs of the others.
+    assert count_rows_by_index(queries) < 5 * FILES  # It still compares the IDs of the others.
 
     process_requests()
     assert sorted(len(notice.export_ids) for notice in request.notices.all()) == [1, FILES]

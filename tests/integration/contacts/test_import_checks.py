@@ -326,9 +326,8 @@ def test_confirming_an_old_preview_does_not_undo_a_withdrawal(recipient: Recipie
     run_imports()
 
     page = text_of(manager.get(url))
-    assert "changed after the preview" in page
-    assert "Consent Consent 1 \N{EN DASH} \N{EN DASH} line 5: no → yes" in page
-    submit_form(manager, url, action="cancel")
+    assert "Completed" in page
+    assert "For 1 contact, we have newer data" in page
     job, findings = export(recipient, local_worker)
     assert (findings, recipient.file_path(job).read_text().split()[1:]) == ([], ["10", "5", "6"])
 

@@ -19,7 +19,7 @@ from exports.models import ContactImport, ContactWrite, Tenant
 from tests.support.audit import find_violations
 from tests.support.console.pages import submit_form, text_of
 from tests.support.constants import ALIASES
-from tests.support.contacts import delete, import_text, read_values, run_imports
+from tests.support.contacts import delete, import_text, queue, read_values, run_imports
 from tests.support.export_series import ExportSeries
 from tests.support.factories import ApiTestClientFactory, ImportFactory, ListFactory
 from tests.support.roles import RoleClient
@@ -310,6 +310,21 @@ def test_upload_of_yesterdays_file_keeps_newer_values_unless_the_user_overwrites
         run_imports()
 
     assert (ContactImport.objects.latest("created_at").status, crm.read()) == ("Completed", notes(ann=expected))
+
+
+@pytest.mark.exhaustive
+def test_confirmation_is_asked_again_if_the_import_would_now_do_more(crm: Crm, manager: RoleClient) -> None:
+    crm.send(Write("full", notes(a="yes", b="yes")))
+    late = Write("merge", notes(c="yes"))
+    waiting = queue(crm.tenant, "external_id,notes\na,yes\n", mode="full")
+    run_imports()
+    crm.send(late)
+
+    submit_form(manager, f"/admin/imports/{waiting.id}/", action="confirm")
+    run_imports()
+
+    assert "changed after the preview" in text_of(manager.get(f"/admin/imports/{waiting.id}/"))
+    assert crm.read().keys() == {"a", "b", "c"}
 
 
 def test_database_refuses_impossible_states_of_an_import() -> None:
