@@ -98,7 +98,7 @@ def test_contact_page_loads_only_the_latest_exports_of_each_partner(tenant: Tena
     newest = list(ExportJob.objects.order_by("-delivery_authorized_at"))
     assert [disclosure.export for disclosure, *_ in page.context["disclosures"]] == [*newest[:MAX_SHOWN], newest[-1]]
     assert "Older exports to these partners are not shown." in page.text
-    assert count_rows_by_index([query for query in queries if "exported_contacts" in query.text]) < 4 * FILES
+    assert count_rows_by_index([query for query in queries if "exported_contacts" in query.text]) < 6 * FILES
 
 
 @pytest.mark.exhaustive

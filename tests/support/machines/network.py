@@ -126,6 +126,7 @@ def skewed_clocks(minutes: int) -> list[dict[str, str]]:
         skip_or_fail("faketime is not installed")
     # Skew only the wall clock, as on a real machine.
     fake = {"LD_PRELOAD": str(found[0]), "FAKETIME_DONT_FAKE_MONOTONIC": "1", "DONT_FAKE_MONOTONIC": "1"}
+    fake["FAKETIME_FORCE_MONOTONIC_FIX"] = "0"  # It distorts the timed waits of threads, including that for the GIL.
     fake |= {"PYTHONPATH": str(Path(__file__).parent / "clock")}
     return [{}, *(fake | {"FAKETIME": f"{sign}{minutes}m"} for sign in "+-")]
 
