@@ -28,6 +28,10 @@ DAYS = 6
 MAX_ROUNDS = 100
 
 
+def get_file_name(run: ContactImport) -> str:
+    return run.name.partition(": ")[2] or "crm.csv"
+
+
 class History:
     def __init__(self, office: Office, seed: str) -> None:
         self.office = office
@@ -187,15 +191,16 @@ class History:
             self.source.recover()
 
     def list_broken(self) -> list[ContactImport]:
-        """Return the failed imports of error pages. The user skips nothing else."""
-        return [problem for problem in self.office.list_problems() if "web page" in problem.detail]
+        """Return the failed imports of the error pages that have not been repaired. The user skips nothing else."""
+        failed = [problem for problem in self.office.list_problems() if "web page" in problem.detail]
+        return [problem for problem in failed if "html" in self.source.files[get_file_name(problem)].text]
 
     def skip_broken_file(self) -> None:
         if broken := self.list_broken():
             problem = self.random.choice(broken)
             self.story.append(f"  the user skips {problem.name}")
             self.office.skip(problem)
-            self.in_broken_files.pop(problem.name.partition(": ")[2] or "crm.csv", None)
+            self.in_broken_files.pop(get_file_name(problem), None)
             if not self.has_dates:  # Its repair would now have an unknown time, and rightly need a confirmation.
                 self.postponed.clear()
 
