@@ -322,7 +322,7 @@ def test_erasing_a_contact_makes_a_running_import_fail(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     is_saving = threading.Event()
 
-    def save_until_stopped(pipeline: Pipeline, *_: object) -> None:
+    def save_until_stopped(pipeline: Pipeline, _writer: object, _newer: object) -> None:
         is_saving.set()
         for _ in range(300):
             pipeline.report_progress()
