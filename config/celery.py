@@ -83,6 +83,8 @@ def configure() -> dict[str, Any]:
             # kombu polls for unacknowledged messages every interval x throttle seconds (100 by default).
             "unacked_restore_interval": 5,
             "unacked_restore_throttle": 1,
+            # A worker that dies during a poll leaves this lock, which stops all redelivery (300 seconds by default).
+            "unacked_mutex_expire": 10,
         },
         "task_queues": [Queue(name) for name in QUEUES_BY_ROLE.get(settings.EXPORT_ROLE, QUEUES)],
         "task_default_queue": "maintenance",

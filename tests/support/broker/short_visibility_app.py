@@ -4,5 +4,5 @@ from config.celery import app
 
 __all__ = ["app"]
 
-options = {"visibility_timeout": 2, "unacked_restore_interval": 1}
+options = {"visibility_timeout": 2, "unacked_restore_interval": 1, "unacked_mutex_expire": 2}
 app.conf.broker_transport_options = {**app.conf.broker_transport_options, **options}
