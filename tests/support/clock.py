@@ -16,19 +16,27 @@ from config.dev.stack import Stack
 from tests.support.dependencies import skip_or_fail
 
 
+def get_faketime_variables() -> dict[str, str]:
+    """Return the environment variables that let libfaketime change a process's wall clock, and no other."""
+    libraries = sorted(Path("/usr/lib").glob(f"{platform.machine()}-*/faketime/libfaketimeMT.so.1"))
+    if not libraries:
+        skip_or_fail("faketime is not installed")
+    return {
+        "LD_PRELOAD": str(libraries[0]),
+        "FAKETIME_DONT_FAKE_MONOTONIC": "1",
+        "FAKETIME_FORCE_MONOTONIC_FIX": "0",  # It distorts the timed waits of threads, including that for the GIL.
+    }
+
+
 class Clock:
     """It keeps running between two settings. A process follows it if it is started with `variables`."""
 
     def __init__(self, file: Path) -> None:
-        libraries = sorted(Path("/usr/lib").glob(f"{platform.machine()}-*/faketime/libfaketimeMT.so.1"))
-        if not libraries:
-            skip_or_fail("faketime is not installed")
         self._file = file
-        self.variables = {
-            "LD_PRELOAD": str(libraries[0]),
+        self.variables = get_faketime_variables() | {
             "FAKETIME_TIMESTAMP_FILE": str(file),
-            "FAKETIME_FORCE_MONOTONIC_FIX": "0",  # It distorts the timed waits of threads.
-            **dict.fromkeys(("FAKETIME_NO_CACHE", "FAKETIME_DONT_FAKE_MONOTONIC", "FAKETIME_DISABLE_SHM"), "1"),
+            "FAKETIME_NO_CACHE": "1",
+            "FAKETIME_DISABLE_SHM": "1",
         }
         self.set(datetime.now(UTC))
 

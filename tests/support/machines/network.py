@@ -6,7 +6,6 @@ Each machine has its own IP address, can have a skewed clock, and can be partiti
 from __future__ import annotations
 
 import os
-import platform
 import secrets
 import subprocess
 import sys
@@ -17,7 +16,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.support.dependencies import require_program, skip_or_fail
+from tests.support.clock import get_faketime_variables
+from tests.support.dependencies import require_program
 from tests.support.machines.port_forwarder import LISTENING
 from tests.support.processes import Process
 
@@ -121,13 +121,7 @@ def skewed_clocks(minutes: int) -> list[dict[str, str]]:
 
     `minutes` is the offset of the fast and slow clocks.
     """
-    found = sorted(Path("/usr/lib").glob(f"{platform.machine()}-*/faketime/libfaketimeMT.so.1"))
-    if not found:
-        skip_or_fail("faketime is not installed")
-    # Skew only the wall clock, as on a real machine.
-    fake = {"LD_PRELOAD": str(found[0]), "FAKETIME_DONT_FAKE_MONOTONIC": "1", "DONT_FAKE_MONOTONIC": "1"}
-    fake["FAKETIME_FORCE_MONOTONIC_FIX"] = "0"  # It distorts the timed waits of threads, including that for the GIL.
-    fake |= {"PYTHONPATH": str(Path(__file__).parent / "clock")}
+    fake = get_faketime_variables() | {"PYTHONPATH": str(Path(__file__).parent / "clock")}
     return [{}, *(fake | {"FAKETIME": f"{sign}{minutes}m"} for sign in "+-")]
 
 
