@@ -77,7 +77,7 @@ DRAFT: Final = Format("draft", (_add_choices, _use_date_patterns))
 SELECTION: Final = Format("selection", (_add_choices, _add_choices))
 EVIDENCE: Final = Format("delivery evidence", (_add_choices, _add_stated_name))
 """Database functions also read some keys, through `exports_evidence()`. Those must keep their meaning."""
-IMPORT_SETTINGS: Final = Format("import")
+IMPORT_SETTINGS: Final = Format("import", (_add_choices,))
 
 
 def has_unknown_option(error: ValidationError) -> bool:

@@ -33,6 +33,7 @@ from exports.imports.objections import ObjectionImporter
 from exports.imports.problem_rows import write_problem_rows
 from exports.imports.reading.import_settings import AUTOMATIC, ImportSettings
 from exports.imports.reading.tables import EmptyFileError, Table
+from exports.imports.repeats import inherit_choices
 from exports.imports.report import MAX_LISTED_LINES, UNREADABLE, Report, Risk
 from exports.imports.sources.database import download
 from exports.imports.sources.files import NoNewFileError, fetch, finish_file, finish_without_file, pass_stuck_file
@@ -197,6 +198,10 @@ def _import_rows(importer: Importer, file: IO[bytes] | None, lease: ImportLease)
     """Complete the import, or pause it if a user must map its columns or confirm its preview."""
     record = importer.record
     with importer.open(file) as table:
+        if importer.needs_mapping() and record.source == ImportSource.CONSOLE:  # a workbook or an archive
+            inherit_choices(record, table.header)
+            lease.save(mode=record.mode, settings=record.settings)
+            importer = _get_importer(record, lease.checkpoint)
         if importer.needs_mapping():
             _pause(record, file, table, lease, status=ImportStatus.MAPPING, notes=table.notes)
             return

@@ -51,6 +51,7 @@ The prefix is followed by the type of the new field, as in `new:email`.
 """
 MAX_SHOWN_EXAMPLES: Final = 3
 
+_AS_BEFORE: Final = "as_before"
 _DETECT: Final = ("", "Detect automatically")
 
 
@@ -77,14 +78,11 @@ class DatedFileForm(forms.Form):
 class UploadForm(DatedFileForm):
     """The form for an uploaded file and its format.
 
-    Validation sets the attributes `settings`, `sample` and `notes`. A workbook or an archive is left to a worker to
-    read, so its `sample` is empty.
+    Validation sets the attributes `mode`, `settings`, `sample` and `notes`. A workbook or an archive is left to a
+    worker to read, so its `sample` is empty.
     """
 
     file = forms.FileField(label="File", help_text="CSV or an Excel workbook (XLSX), also as ZIP or gzip.")
-    mode = forms.ChoiceField(
-        label="Mode", choices=ImportMode.choices, initial=ImportMode.MERGE, widget=forms.RadioSelect
-    )
     sheet = forms.CharField(
         max_length=100, required=False, strip=False, help_text="By default, the first visible sheet of a workbook."
     )
@@ -100,11 +98,20 @@ class UploadForm(DatedFileForm):
     )
     header_line = forms.IntegerField(label="Line of the header", min_value=1, required=False)
 
+    def __init__(self, *, has_uploads: bool, **kwargs: Any) -> None:
+        super().__init__(**kwargs)
+        modes = dict(ImportMode.choices)
+        if has_uploads:
+            modes = {_AS_BEFORE: "As last time for this kind of file", **modes}
+        self.fields["mode"] = forms.ChoiceField(choices=modes, initial=next(iter(modes)), widget=forms.RadioSelect)
+
     def clean(self) -> None:
         if self.errors:
             return
+        inherits_mode = self.cleaned_data["mode"] == _AS_BEFORE
+        self.mode = ImportMode.MERGE if inherits_mode else self.cleaned_data["mode"]
         layout = {name: self.cleaned_data[name] or None for name in ("sheet", "encoding", "delimiter", "header_line")}
-        self.settings = ImportSettings.model_validate(layout)
+        self.settings = ImportSettings.model_validate({**layout, "inherits_mode": inherits_mode})
         self.sample: list[list[str]] = []
         self.notes: list[str] = []
         file = self.cleaned_data["file"].file

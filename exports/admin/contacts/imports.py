@@ -34,6 +34,7 @@ from exports.imports.lifecycle import (
     submit_import,
 )
 from exports.imports.reading.import_settings import ImportSettings
+from exports.imports.repeats import find_uploads, inherit_choices
 from exports.imports.uploads import find_problem_rows
 from exports.models import AuditEntry, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget, Sync
 from exports.models.imports import ACTIVE_STATUSES, PAUSED_STATUSES
@@ -134,28 +135,29 @@ class UploadView(FormPage[Any]):
     title = "Import contacts"
     tenant_preposition = "into"
 
-    def act(self, form: UploadForm) -> HttpResponse:
-        if form.sample:
-            status = ImportStatus.MAPPING
-            next_page = "admin:import_mapping"
-        else:  # A worker must unpack the file before its columns are known.
-            status = ImportStatus.QUEUED
-            next_page = "admin:import"
+    def get_form_kwargs(self) -> dict[str, Any]:
+        return {**super().get_form_kwargs(), "has_uploads": find_uploads(self.tenant.id).exists()}
 
+    def act(self, form: UploadForm) -> HttpResponse:
         file = form.cleaned_data["file"]
         record = ContactImport(
             tenant=self.tenant,
             source=ImportSource.CONSOLE,
             name=file.name,
             as_of=form.cleaned_data["modified_at"],
-            mode=form.cleaned_data["mode"],
-            status=status,
+            mode=form.mode,
             settings=form.settings.as_json(),
             sample=form.sample,
             notes=form.notes,
             needs_review=True,
             created_by=self.actor,
         )
+        next_page = "admin:import"
+        if form.sample:  # Otherwise, a worker must unpack the file before its columns are known.
+            inherit_choices(record, header=form.sample[0])
+            if "id_column" not in record.settings:
+                record.status = ImportStatus.MAPPING
+                next_page = "admin:import_mapping"
         submit_import(record, file)
         return redirect(next_page, record.id)
 
