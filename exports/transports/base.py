@@ -5,19 +5,102 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from importlib import import_module
-from typing import TYPE_CHECKING, ClassVar, NamedTuple, Protocol
+from typing import ClassVar, NamedTuple, Protocol, TypeVar
 from uuid import UUID
 
-from exports.choices import TransportKind
+from exports.choices import HoldCause, TransportKind
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract
+from exports.delivery.evidence import AboutToPublish, Evidence
+from exports.delivery.proof_rules import Verdict
+from exports.errors import PartnerUnavailableError
 from exports.files.spool import ExportFile
 from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
+from exports.states import FailureReason, PublishingResult, WriteResult
 from exports.support.credentials import Credential
+from exports.support.stop_signal import StopSignal
 
-if TYPE_CHECKING:
-    from exports.worker.attempt import Attempt
+T = TypeVar("T")
+
+
+class DeliveryRecorder(Protocol):
+    """The interface through which a delivery stores evidence and puts a partner's exports on hold.
+
+    The methods do not raise an exception if the database is unreachable.
+    """
+
+    def append(self, record: Evidence) -> bool:
+        """Store an evidence record about this attempt's delivery, and return whether the database confirmed it."""
+
+    def record_intent(self, record: AboutToPublish, *, sends_contacts: bool) -> PublishingResult:
+        """Record that the worker is about to publish files. Only `RECORDED` allows it to proceed.
+
+        `sends_contacts` is false if the partner already has the data file, so that privacy requests cannot stop it.
+        """
+
+    def append_to_original(self, record: Evidence) -> None:
+        """Store an evidence record about the delivery of the export that this one replaces."""
+
+    def hold(self, cause: HoldCause, message: str) -> None:
+        """Put the partner on hold, so that its other exports wait."""
+
+    def hold_unreachable(self, error: PartnerUnavailableError) -> None:
+        """Put the partner on hold because its server is unreachable.
+
+        The partner's other exports wait until a periodic check finds that the server is working again.
+        """
+
+    def end_hold(self) -> None:
+        """End the hold that began when the partner's server refused a delivery (a `Refused` hold).
+
+        Call this after a successful delivery.
+        """
+
+
+class AttemptContext(DeliveryRecorder, Protocol):
+    """All that a transport may use of the worker's attempt. The lease and the authorization stay with the worker.
+
+    Before authorization, a transport may end the attempt with `release()` or `fail()`. Afterwards, it must end it with
+    `finish()` or `complete_in()`.
+    """
+
+    id: UUID
+    worker_id: str
+    job: ExportJob
+    contract_id: UUID
+    contract: Contract
+    """The version that was active when the export was claimed."""
+    stop: StopSignal
+    """Set when the export is cancelled, the lease is lost, or the worker must shut down."""
+
+    @property
+    def final_name(self) -> str:
+        """The data file's name at the partner. The first access reserves its sequence number."""
+
+    def read(self, read: Callable[[], T]) -> T:
+        """Run a query, and repeat it after a lost connection for as long as the lease lasts."""
+
+    def write_idempotent(self, statement: Callable[[], T]) -> T:
+        """Like `read()`, for a write that is safe to repeat. A change of status is not."""
+
+    def report_uploaded(self, size: int) -> None:
+        """Show users how many bytes have been uploaded so far."""
+
+    def release(self) -> None:
+        """Have the export queued again without counting the attempt, or stop it if it was cancelled."""
+
+    def fail(self, reason: FailureReason, detail: str) -> None:
+        """Fail an export of which nothing was sent."""
+
+    def finish(self, file: ExportFile, verdict: Verdict, evidence: Evidence | None) -> None:
+        """Record the outcome of the delivery, together with its last evidence."""
+
+    def complete_in(self, transaction: Callable[[], WriteResult]) -> None:
+        """Run a transaction that both hands over the file and completes the export.
+
+        It is repeated if it did not commit and the attempt still owns the export.
+        """
 
 
 class Transfer(Protocol):
@@ -80,11 +163,11 @@ class Transport(ABC):
         self.destination = destination
 
     @abstractmethod
-    def is_ready(self, attempt: "Attempt") -> bool:
+    def is_ready(self, attempt: AttemptContext) -> bool:
         """Return whether the file is worth building now. The result and the errors are as in `Transfer.prepare()`."""
 
     @abstractmethod
-    def start(self, attempt: "Attempt", file: ExportFile) -> Transfer:
+    def start(self, attempt: AttemptContext, file: ExportFile) -> Transfer:
         """Plan the delivery of a file, without contacting the partner."""
 
     @abstractmethod

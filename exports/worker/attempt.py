@@ -21,7 +21,7 @@ from exports.files.names import find_file_time, reserve_name
 from exports.files.spool import ExportFile
 from exports.models import ExportAttemptEvent, ExportJob, Selection
 from exports.queue.holds import STRANDED_AFTER, end_refused_hold, hold_destination, wake_next
-from exports.states import FailureReason, PublishingResult, Status
+from exports.states import FailureReason, PublishingResult, Status, WriteResult
 from exports.support.stop_signal import StopReason, StopSignal
 from exports.worker.lease_renewer import HeldLease
 from exports.worker.process import WorkerProcess
@@ -34,7 +34,7 @@ T = TypeVar("T")
 
 
 class Attempt:
-    """One worker's attempt to run an export. It is also what a transport uses to record a delivery.
+    """One worker's attempt to run an export. A transport sees it only as an `AttemptContext`.
 
     From start to finish, the attempt uses the contract version that was active when the export was claimed.
     """
@@ -51,6 +51,8 @@ class Attempt:
         *,
         selection: Selection | None = None,
     ) -> None:
+        self.id = writes.attempt_id
+        self.worker_id = worker.worker_id
         self.selection = selection
         self.job = job
         self.contract_id = contract_id
@@ -74,9 +76,7 @@ class Attempt:
 
         The first access to this property reserves the file's sequence number.
         """
-        return self.write_idempotent(
-            partial(reserve_name, self.job, self.writes.attempt_id, self.contract, self.file_time)
-        )
+        return self.write_idempotent(partial(reserve_name, self.job, self.id, self.contract, self.file_time))
 
     @contextmanager
     def watch(self, claimed_at: float) -> Iterator[None]:
@@ -89,7 +89,7 @@ class Attempt:
             claimed_at: The value of `time.monotonic()` just before the worker ran the SQL to claim the export.
         """
         job_id = self.job.id
-        attempt_id = self.writes.attempt_id
+        attempt_id = self.id
         worker = self.worker
         self.lease = worker.renewer.start_renewing(
             job_id, attempt_id, partial(self.stop.set, StopReason.LEASE_LOST), claimed_at
@@ -120,8 +120,11 @@ class Attempt:
         """
         return retry_idempotent(statement, deadline=self.lease.current_until)
 
-    def append(self, record: Evidence) -> None:
-        self.writes.append(encode(record))
+    def report_uploaded(self, size: int) -> None:
+        self.progress_tracker.uploaded(size)
+
+    def append(self, record: Evidence) -> bool:
+        return self.writes.append(encode(record))
 
     def record_intent(self, record: AboutToPublish, *, sends_contacts: bool) -> PublishingResult:
         """Run `record_publishing`. Only `RECORDED` allows the files to be published."""
@@ -134,7 +137,7 @@ class Attempt:
             lambda: ExportAttemptEvent.objects.append_evidence(
                 job_id=original.id,
                 attempt_id=original.get_attempt_id(),
-                observed_by=self.worker.worker_id,
+                observed_by=self.worker_id,
                 detail=encode(record),
             )
         )
@@ -158,6 +161,13 @@ class Attempt:
         written = self.writes.finish_delivery(status, reason, verdict.reason, last)
         logger.info("delivery_ended", extra={"outcome": status, "proof": verdict.proof, "written": written})
 
+    def complete_in(self, transaction: Callable[[], WriteResult]) -> None:
+        written = self.writes.complete_delivery(transaction)
+        logger.info("delivery_ended", extra={"outcome": Status.COMPLETED, "written": written})
+
+    def fail(self, reason: FailureReason, detail: str) -> None:
+        self.writes.finish_failed(reason, detail)
+
     def release(self) -> None:
         """End this attempt by releasing its lease, so that the recovery job requeues the export.
 
@@ -180,7 +190,7 @@ class Attempt:
                 self.job.destination_id,
                 cause,
                 reason,
-                self.worker.worker_id,
+                self.worker_id,
                 has_new_identity=has_new_identity,
                 is_outage=is_outage,
             )
@@ -198,7 +208,7 @@ class Attempt:
 
         Call this after a successful delivery.
         """
-        self._write_hold(lambda: end_refused_hold(self.job.destination_id, self.worker.worker_id))
+        self._write_hold(lambda: end_refused_hold(self.job.destination_id, self.worker_id))
 
     def wake_next(self) -> None:
         was_late = self.job.woken_at - self.job.created_at >= STRANDED_AFTER

@@ -117,7 +117,7 @@ def _build_file(attempt: Attempt) -> ExportFile:
     with attempt.worker.threads.building(attempt.stop), metrics.phase_seconds.labels("build").time():
         file = build(
             attempt.job.id,
-            attempt.writes.attempt_id,
+            attempt.id,
             attempt.job.tenant_id,
             attempt.contract.with_values(attempt.job.column_values),
             attempt.stop,
@@ -142,7 +142,7 @@ def _hold_if_unsafe(attempt: Attempt, file: ExportFile) -> bool:
     )
     if not findings:
         return False
-    attempt.write_idempotent(lambda: hold_for_review(attempt.job, findings, attempt.worker.worker_id))
+    attempt.write_idempotent(lambda: hold_for_review(attempt.job, findings, attempt.worker_id))
     attempt.release()
     return True
 
@@ -191,7 +191,7 @@ def _authorize_once(attempt: Attempt, file: ExportFile) -> Authorization:
     """
     *earlier, last = split_bitmap(file.contacts)
     for piece in earlier:
-        attempt.write_idempotent(partial(record_piece, attempt.writes.attempt_id, piece))
+        attempt.write_idempotent(partial(record_piece, attempt.id, piece))
     return attempt.writes.authorize(file, attempt.final_name, last, lease_until=attempt.lease.current_until)
 
 

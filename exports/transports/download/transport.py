@@ -5,10 +5,9 @@ The intent to publish, the file and the outcome commit together, so the outcome 
 
 # ruff: noqa: ARG002 - most operations need a server
 
-import logging
 from collections.abc import Callable, Sequence
 from datetime import datetime
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from django.db import transaction
 
@@ -22,13 +21,8 @@ from exports.files.spool import ExportFile
 from exports.models import ExportAttemptEvent, ExportJob, Hold
 from exports.states import PublishingResult, Status, WriteResult
 from exports.support.failpoints import failpoint
-from exports.transports.base import ScanResult, Transport, end_outage
+from exports.transports.base import AttemptContext, ScanResult, Transport, end_outage
 from exports.transports.download.storage import FileUnreadableError, store_file
-
-if TYPE_CHECKING:
-    from exports.worker.attempt import Attempt
-
-logger = logging.getLogger(__name__)
 
 MAX_FILE_MEGABYTES: Final = 50
 MAX_FILE_BYTES: Final = MAX_FILE_MEGABYTES * 1024 * 1024
@@ -47,7 +41,7 @@ class _NotStoredError(ExportError):
 
 
 class DownloadTransfer:
-    def __init__(self, attempt: "Attempt", file: ExportFile) -> None:
+    def __init__(self, attempt: AttemptContext, file: ExportFile) -> None:
         self._attempt = attempt
         self._file = file
 
@@ -61,26 +55,21 @@ class DownloadTransfer:
 
     def run(self) -> None:
         try:
-            written = self._attempt.writes.complete_delivery(self._store)
+            self._attempt.complete_in(self._store)
         except _NotStoredError as error:
             verdict = Verdict(Conclusion.NOT_DELIVERED, Proof.NOT_PUBLISHED, "The file was not stored.")
             self._attempt.finish(self._file, verdict, error.evidence)
-        else:
-            logger.info("delivery_ended", extra={"outcome": Status.COMPLETED, "written": written})
 
     @transaction.atomic(durable=True)
     def _store(self) -> WriteResult:
         attempt = self._attempt
-        job_id = attempt.job.id
-        attempt_id = attempt.writes.attempt_id
-        worker_id = attempt.worker.worker_id
 
         # An erasure that committed during this transaction would miss the file.
         share_links(attempt.job.tenant_id)
         intent = ExportAttemptEvent.objects.record_publishing(
-            job_id=job_id,
-            attempt_id=attempt_id,
-            observed_by=worker_id,
+            job_id=attempt.job.id,
+            attempt_id=attempt.id,
+            observed_by=attempt.worker_id,
             detail=encode(AboutToPublish(files=(), for_download=True)),
             deadline_seconds=attempt.contract.connection.deadline_seconds,
             sends_contacts=True,
@@ -93,9 +82,9 @@ class DownloadTransfer:
         except FileUnreadableError as error:
             raise _NotStoredError(_FILE_LOST) from error
         written = ExportJob.objects.finish_delivery(
-            job_id=job_id,
-            attempt_id=attempt_id,
-            worker_id=worker_id,
+            job_id=attempt.job.id,
+            attempt_id=attempt.id,
+            worker_id=attempt.worker_id,
             outcome=Status.COMPLETED,
             reason=None,
             explanation=STORED.reason,
@@ -116,10 +105,10 @@ class DownloadTransport(Transport):
 
     report_class = ConnectionReport
 
-    def is_ready(self, attempt: "Attempt") -> bool:
+    def is_ready(self, attempt: AttemptContext) -> bool:
         return True
 
-    def start(self, attempt: "Attempt", file: ExportFile) -> DownloadTransfer:
+    def start(self, attempt: AttemptContext, file: ExportFile) -> DownloadTransfer:
         return DownloadTransfer(attempt, file)
 
     def test_connection(self, save: Callable[[ConnectionReport], None]) -> ConnectionReport:

@@ -1,11 +1,8 @@
 """What a delivery to any server records, and the checks on its case that must precede publishing."""
 
-from __future__ import annotations
-
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import Final
 
-from exports.choices import HoldCause
 from exports.delivery.evidence import (
     REFUSED_INTENTS,
     AboutToPublish,
@@ -18,54 +15,17 @@ from exports.delivery.evidence import (
 )
 from exports.delivery.facts import Case, ExpectedFile
 from exports.delivery.proof_rules import Evaluator, Verdict, evaluate, find_obstacle
-from exports.errors import PartnerUnavailableError
 from exports.files.spool import ExportFile
 from exports.queries.delivery_case import add_earlier_files, build_case
 from exports.states import PublishingResult
+from exports.transports.base import AttemptContext, DeliveryRecorder
 from exports.transports.remote.responses import find_earlier_acknowledgment
 from exports.transports.remote.retries import DeliveryAbortedError
 from exports.transports.remote.session import RemoteSession
 from exports.transports.remote.terms import RemoteTerms
 
-if TYPE_CHECKING:
-    from exports.worker.attempt import Attempt
 
-
-class DeliveryRecorder(Protocol):
-    """The interface through which a delivery stores evidence and puts a partner's exports on hold.
-
-    The methods do not raise an exception if the database is unreachable.
-    """
-
-    def append(self, record: Evidence) -> None:
-        """Store an evidence record about this attempt's delivery."""
-
-    def record_intent(self, record: AboutToPublish, *, sends_contacts: bool) -> PublishingResult:
-        """Record that the worker is about to publish files. Only `RECORDED` allows it to proceed.
-
-        `sends_contacts` is false if the partner already has the data file, so that privacy requests cannot stop it.
-        """
-
-    def append_to_original(self, record: Evidence) -> None:
-        """Store an evidence record about the delivery of the export that this one replaces."""
-
-    def hold(self, cause: HoldCause, message: str) -> None:
-        """Put the partner on hold, so that its other exports wait."""
-
-    def hold_unreachable(self, error: PartnerUnavailableError) -> None:
-        """Put the partner on hold because its server is unreachable.
-
-        The partner's other exports wait until a periodic check finds that the server is working again.
-        """
-
-    def end_hold(self) -> None:
-        """End the hold that began when the partner's server refused a delivery (a `Refused` hold).
-
-        Call this after a successful delivery.
-        """
-
-
-def open_case(attempt: Attempt, file: ExportFile) -> Case:
+def open_case(attempt: AttemptContext, file: ExportFile) -> Case:
     job = attempt.job
     data = ExpectedFile(attempt.final_name, file.bytes, file.sha256.hex(), file.rows)
     return attempt.read(lambda: add_earlier_files(job, build_case(job, attempt.contract.proof, data)))

@@ -4,13 +4,11 @@ A worker can freeze after it records `AboutToPublish`. It then loses its lease, 
 publish. A later attempt therefore destroys the frozen attempt's uploads, or else waits for that attempt's deadline.
 """
 
-from __future__ import annotations
-
 import time
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from functools import lru_cache, partial
-from typing import TYPE_CHECKING, Final
+from typing import Final
 from uuid import UUID
 
 from exports.contracts.contract import Contract
@@ -18,9 +16,7 @@ from exports.delivery.evidence import AboutToPublish, Evidence, Fenced, encode
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_contract, load_evidence
 from exports.sql import execute
-
-if TYPE_CHECKING:
-    from exports.worker.attempt import Attempt
+from exports.transports.base import AttemptContext
 
 MAX_CLOCK_SKEW: Final = timedelta(minutes=1)
 
@@ -64,7 +60,7 @@ class EarlierAttempt:
         return [record for record in self.evidence if isinstance(record, AboutToPublish)]
 
 
-def find_earlier_attempts(attempt: Attempt) -> list[EarlierAttempt]:
+def find_earlier_attempts(attempt: AttemptContext) -> list[EarlierAttempt]:
     """Start fencing, and return the attempts that must not publish their files after `attempt` does.
 
     Attempts are fenced in three cases:
@@ -92,12 +88,12 @@ def _was_sequential(contract_id: UUID) -> bool:
     return bool(was_sequential)
 
 
-def _find_attempts_for_key(attempt: Attempt) -> list[EarlierAttempt]:
+def _find_attempts_for_key(attempt: AttemptContext) -> list[EarlierAttempt]:
     jobs = ExportJob.objects.authorized_for_key(attempt.job.original_id)
     return [_load_attempt(attempt, job, must_wait=True) for job in jobs]
 
 
-def _mark_predecessors(attempt: Attempt) -> list[EarlierAttempt]:
+def _mark_predecessors(attempt: AttemptContext) -> list[EarlierAttempt]:
     """Fence this partner's earlier export attempts, and return each one with its temporary file names.
 
     A fenced attempt may no longer publish files. However, another process may already be publishing a
@@ -117,18 +113,18 @@ def _mark_predecessors(attempt: Attempt) -> list[EarlierAttempt]:
     return predecessors
 
 
-def record_fence(attempt: Attempt, job: ExportJob) -> None:
+def record_fence(attempt: AttemptContext, job: ExportJob) -> None:
     if any(isinstance(record, Fenced) for record in load_evidence(job)):
         return
     ExportAttemptEvent.objects.append_evidence(
         job_id=job.id,
         attempt_id=job.get_attempt_id(),
-        observed_by=attempt.worker.worker_id,
+        observed_by=attempt.worker_id,
         detail=encode(Fenced(by_job_id=attempt.job.id)),
     )
 
 
-def _load_attempt(attempt: Attempt, job: ExportJob, *, must_wait: bool) -> EarlierAttempt:
+def _load_attempt(attempt: AttemptContext, job: ExportJob, *, must_wait: bool) -> EarlierAttempt:
     """Load the attempt of the earlier export `job`. With `must_wait`, it may publish until its delivery deadline."""
     contract = load_contract(job) or attempt.contract
     harmless_at = time.monotonic()

@@ -1,25 +1,20 @@
 """The checks on the partner's server that can make an attempt wait before it has sent anything."""
 
-from __future__ import annotations
-
 from functools import partial
-from typing import TYPE_CHECKING
 
 from exports.choices import HoldCause
 from exports.delivery.evidence import Found
 from exports.delivery.proof_rules import Verdict
 from exports.queue.holds import hold_uncollected
 from exports.states import FailureReason
+from exports.transports.base import AttemptContext
 from exports.transports.remote.contract_overlaps import was_approved_untested
 from exports.transports.remote.reused_names import stat_final_names
 from exports.transports.remote.server import ServerTransport, Session
 from exports.transports.remote.terms import get_terms, waits_for_collection
 
-if TYPE_CHECKING:
-    from exports.worker.attempt import Attempt
 
-
-def hold_if_overlapping(transport: ServerTransport[Session], attempt: Attempt) -> bool:
+def hold_if_overlapping(transport: ServerTransport[Session], attempt: AttemptContext) -> bool:
     """Pause the partner if its contract was approved untested and overlaps another. Return whether it was paused.
 
     Such a contract has not been compared with those of other tenants. It must sign in first, so that a tenant without
@@ -35,7 +30,7 @@ def hold_if_overlapping(transport: ServerTransport[Session], attempt: Attempt) -
     return found is not None
 
 
-def hold_if_name_taken(transport: ServerTransport[Session], attempt: Attempt) -> bool:
+def hold_if_name_taken(transport: ServerTransport[Session], attempt: AttemptContext) -> bool:
     """Hold the export until the partner removes a file of the same name. Return whether there is such a file.
 
     This check runs early to avoid two needless steps: building the file, and fencing earlier attempts.
@@ -50,14 +45,14 @@ def hold_if_name_taken(transport: ServerTransport[Session], attempt: Attempt) ->
     return is_taken
 
 
-def end_obstructed(attempt: Attempt, verdict: Verdict) -> None:
+def end_obstructed(attempt: AttemptContext, verdict: Verdict) -> None:
     """End an attempt that found its name taken, or its original delivered. The export waits or fails."""
     if waits_for_collection(attempt.contract.proof):
         _wait_for_collection(attempt)
     else:
-        attempt.writes.finish_failed(FailureReason(verdict.conclusion), verdict.reason)
+        attempt.fail(FailureReason(verdict.conclusion), verdict.reason)
 
 
-def _wait_for_collection(attempt: Attempt) -> None:
-    attempt.write_idempotent(partial(hold_uncollected, attempt.job, attempt.final_name, attempt.worker.worker_id))
+def _wait_for_collection(attempt: AttemptContext) -> None:
+    attempt.write_idempotent(partial(hold_uncollected, attempt.job, attempt.final_name, attempt.worker_id))
     attempt.release()

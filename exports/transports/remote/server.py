@@ -3,7 +3,7 @@
 from abc import abstractmethod
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, closing
-from typing import TYPE_CHECKING, ClassVar, Generic, Self, TypeVar
+from typing import ClassVar, Generic, Self, TypeVar
 from uuid import UUID
 
 from exports.contracts.connection import ConnectionTerms
@@ -12,11 +12,8 @@ from exports.contracts.versions import load_versions, read_contract
 from exports.delivery.evidence import Evidence, PublishedFile
 from exports.delivery.facts import Case
 from exports.support.credentials import Credential
-from exports.transports.base import Transport
+from exports.transports.base import AttemptContext, Transport
 from exports.transports.remote.session import RemoteSession
-
-if TYPE_CHECKING:
-    from exports.worker.attempt import Attempt
 
 Session = TypeVar("Session", bound=RemoteSession)
 
@@ -35,7 +32,7 @@ class ServerTransport(Transport, Generic[Session]):
     def open_session(self) -> Session:
         """Sign in with the contract's credential, or raise PartnerUnavailableError."""
 
-    def borrow_session(self, attempt: "Attempt") -> AbstractContextManager[Session]:  # noqa: ARG002
+    def borrow_session(self, attempt: AttemptContext) -> AbstractContextManager[Session]:  # noqa: ARG002
         """Sign in for a check before the build. A transport may keep the session for the attempt's delivery."""
         return closing(self.open_session())
 

@@ -4,22 +4,19 @@ from abc import ABC
 from collections.abc import Sequence
 from contextlib import closing
 from datetime import datetime
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from exports.errors import PartnerUnavailableError
 from exports.models import ExportJob, Hold
-from exports.transports.base import OverlappingDestination, ScanResult, get_transport_class
+from exports.transports.base import AttemptContext, OverlappingDestination, ScanResult, get_transport_class
 from exports.transports.remote import contract_overlaps, file_checks, polling, scans
 from exports.transports.remote.readiness import hold_if_name_taken, hold_if_overlapping
 from exports.transports.remote.server import ServerTransport, Session
 from exports.transports.remote.terms import get_terms
 
-if TYPE_CHECKING:
-    from exports.worker.attempt import Attempt
-
 
 class RemoteTransport(ServerTransport[Session], ABC):
-    def is_ready(self, attempt: "Attempt") -> bool:
+    def is_ready(self, attempt: AttemptContext) -> bool:
         if hold_if_overlapping(self, attempt):
             return False
         return not hold_if_name_taken(self, attempt)

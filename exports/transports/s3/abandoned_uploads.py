@@ -3,13 +3,10 @@
 The recorded upload IDs are used, because partners often forbid listing uploads.
 """
 
-from __future__ import annotations
-
 import logging
 import time
 from collections.abc import Callable, Iterable
 from functools import partial
-from typing import TYPE_CHECKING
 
 from django.db.models import Exists, OuterRef, Q
 
@@ -21,14 +18,12 @@ from exports.models import Destination, ExportAttemptEvent
 from exports.models.base import EvidenceJSON
 from exports.queries.delivery_case import load_evidence
 from exports.states import EventKind, Status
+from exports.transports.base import AttemptContext
 from exports.transports.remote.clean_up import has_ended, record_clean_up
 from exports.transports.remote.fencing import EarlierAttempt, find_earlier_attempts, record_fence
 from exports.transports.s3.bucket import Bucket
 from exports.transports.s3.errors import RefusedError
 from exports.transports.s3.terms import get_terms
-
-if TYPE_CHECKING:
-    from exports.worker.attempt import Attempt
 
 logger = logging.getLogger(__name__)
 
@@ -36,7 +31,7 @@ OpenBucket = Callable[[Contract], Bucket]
 """Returns the bucket of a contract version, with a credential that is valid now."""
 
 
-def fence(attempt: Attempt, open_bucket: OpenBucket) -> float:
+def fence(attempt: AttemptContext, open_bucket: OpenBucket) -> float:
     """Keep earlier attempts from publishing, and return the monotonic time from which none of them can any more.
 
     Raise RequestError if the attempt's own server does not respond.
@@ -49,7 +44,7 @@ def fence(attempt: Attempt, open_bucket: OpenBucket) -> float:
     return all_harmless_at
 
 
-def _fence(attempt: Attempt, earlier: EarlierAttempt, open_bucket: OpenBucket) -> float:
+def _fence(attempt: AttemptContext, earlier: EarlierAttempt, open_bucket: OpenBucket) -> float:
     """Try to abort an earlier attempt's uploads, and return the monotonic time from which it cannot publish."""
     attempt.write_idempotent(partial(record_fence, attempt, earlier.job))
     evidence = attempt.read(partial(load_evidence, earlier.job))  # After the fence, so that no upload is missed.

@@ -4,8 +4,6 @@ Before authorization, it fences earlier attempts, checks the names, and starts a
 file. After it, it sends the parts, checks the names again, and completes each upload once, in order.
 """
 
-from __future__ import annotations
-
 import io
 import threading
 import time
@@ -13,7 +11,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 from http import HTTPStatus
-from typing import TYPE_CHECKING, BinaryIO, Final, TypeVar
+from typing import BinaryIO, Final, TypeVar
 
 from exports.choices import HoldCause
 from exports.delivery.control_files import render_control_file
@@ -31,13 +29,13 @@ from exports.delivery.evidence import (
     ServerResponse,
     StatResult,
     UploadStarted,
-    encode,
 )
 from exports.delivery.proof_rules import Conclusion, evaluate_file
 from exports.errors import BuildInterruptedError, BuildStoppedError
 from exports.files.spool import ExportFile
 from exports.support.failpoints import failpoint
 from exports.support.network import before_remote_wait
+from exports.transports.base import AttemptContext
 from exports.transports.remote.delivery_log import DeliveryLog, open_case
 from exports.transports.remote.readiness import end_obstructed
 from exports.transports.remote.retries import (
@@ -54,9 +52,6 @@ from exports.transports.s3.errors import NoResponseError, NotSentError, RefusedE
 from exports.transports.s3.publishing import OpenUpload
 from exports.transports.s3.session import S3Session
 
-if TYPE_CHECKING:
-    from exports.worker.attempt import Attempt
-
 MAX_PREPARE_SECONDS: Final = 10.0
 """For how long a server's passing faults are retried before authorization. After that, the partner is held."""
 MAX_SETTLE_SECONDS: Final = 5.0
@@ -70,7 +65,7 @@ T = TypeVar("T")
 
 
 class S3Transfer:
-    def __init__(self, attempt: Attempt, file: ExportFile, open_bucket: OpenBucket) -> None:
+    def __init__(self, attempt: AttemptContext, file: ExportFile, open_bucket: OpenBucket) -> None:
         self._attempt: Final = attempt
         self._log: Final = DeliveryLog(open_case(attempt, file), attempt)
         self._file: Final = file
@@ -99,7 +94,7 @@ class S3Transfer:
         finally:
             unregister()
         started = UploadStarted(uploads=tuple(open_upload.upload for open_upload in self._uploads))
-        if not attempt.writes.append(encode(started)):
+        if not attempt.append(started):
             raise BuildInterruptedError("The uploads could not be recorded.")
         self._log.add_without_storing(started)
         return True
@@ -210,7 +205,7 @@ class S3Transfer:
     def _send_parts(self) -> None:
         data, *controls = self._uploads
         try:
-            data.send_parts(self._attempt.progress_tracker.uploaded)
+            data.send_parts(self._attempt.report_uploaded)
             for control in controls:
                 control.send_parts()
         except OSError as error:

@@ -1,12 +1,10 @@
 """The S3 implementation of `exports.transports.base.Transport`."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Final
+from typing import Final
 from uuid import UUID
 
 from exports.conf import get_settings
@@ -27,7 +25,7 @@ from exports.delivery.proof_rules import find_missing_files
 from exports.errors import PartnerUnavailableError
 from exports.files.spool import ExportFile
 from exports.support.credentials import Credential, SecretError
-from exports.transports.base import ScanResult
+from exports.transports.base import AttemptContext, ScanResult
 from exports.transports.remote.credentials import read_credential
 from exports.transports.remote.transport import RemoteTransport
 from exports.transports.s3 import abandoned_uploads
@@ -39,9 +37,6 @@ from exports.transports.s3.errors import NotSentError, RefusedError, RequestErro
 from exports.transports.s3.publishing import OpenUpload
 from exports.transports.s3.session import S3Session
 from exports.transports.s3.terms import S3Terms, get_terms
-
-if TYPE_CHECKING:
-    from exports.worker.attempt import Attempt
 
 MAX_NOTICE_SECONDS: Final = 60.0
 MAX_CHECK_SECONDS: Final = 60.0
@@ -72,7 +67,7 @@ class S3Transport(RemoteTransport[S3Session]):
             session.find("access-check", with_hash=False)
         return session
 
-    def start(self, attempt: Attempt, file: ExportFile) -> S3Transfer:
+    def start(self, attempt: AttemptContext, file: ExportFile) -> S3Transfer:
         bucket = _open_bucket(self._terms, attempt.job.tenant_id)
         return S3Transfer(attempt, file, partial(self._find_bucket, bucket))
 

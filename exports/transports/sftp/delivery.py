@@ -1,31 +1,27 @@
 """The steps that an export attempt takes on an SFTP server. `publishing` has the protocol itself."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from exports.files.spool import ExportFile
+from exports.transports.base import AttemptContext
 from exports.transports.remote.delivery_log import open_case
 from exports.transports.remote.readiness import end_obstructed
 from exports.transports.sftp.connections import SessionPool
 from exports.transports.sftp.fencing import begin_fencing
 from exports.transports.sftp.publishing import Publisher
 
-if TYPE_CHECKING:
-    from exports.worker.attempt import Attempt
-
 
 class SftpTransfer:
-    def __init__(self, attempt: Attempt, file: ExportFile, pool: SessionPool) -> None:
+    def __init__(self, attempt: AttemptContext, file: ExportFile, pool: SessionPool) -> None:
         self._attempt: Final = attempt
         self._file: Final = file
         self._publisher: Final = Publisher(
             open_case(attempt, file),
-            attempt.writes.attempt_id,
+            attempt.id,
             file.open,
             pool=pool,
             recorder=attempt,
-            progress=attempt.progress_tracker.uploaded,
+            progress=attempt.report_uploaded,
         )
 
     def prepare(self) -> bool:

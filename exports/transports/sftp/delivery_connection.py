@@ -12,7 +12,7 @@ from exports.delivery.evidence import Interrupted, NotPublishedReason
 from exports.errors import BuildStoppedError
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopSignal
-from exports.transports.remote.delivery_log import DeliveryRecorder
+from exports.transports.base import DeliveryRecorder
 from exports.transports.remote.retries import (
     GRACE_SECONDS,
     MAX_DISCONNECTED_SECONDS,

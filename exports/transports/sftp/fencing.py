@@ -1,23 +1,18 @@
 """Fences earlier attempts by removing their temporary files, so that they have nothing left to rename."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
+from exports.transports.base import AttemptContext
 from exports.transports.remote.fencing import EarlierAttempt, find_earlier_attempts
 from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.connections import open_session
 from exports.transports.sftp.preflight import EarlierFile
 from exports.transports.sftp.terms import SftpTerms, get_terms
 
-if TYPE_CHECKING:
-    from exports.worker.attempt import Attempt
 
-
-def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
+def begin_fencing(attempt: AttemptContext) -> list[EarlierFile]:
     """Return the files that the fenced attempts left on the partner's server, after removing any in another account.
 
     The caller must either remove each file or wait until the fenced attempt's delivery deadline has passed.
@@ -28,7 +23,7 @@ def begin_fencing(attempt: Attempt) -> list[EarlierFile]:
     return files
 
 
-def _fence_earlier_attempt(attempt: Attempt, earlier: EarlierAttempt) -> Iterator[EarlierFile]:
+def _fence_earlier_attempt(attempt: AttemptContext, earlier: EarlierAttempt) -> Iterator[EarlierFile]:
     terms = get_terms(earlier.contract)
     names: list[str] = []
     for intent in earlier.intents:
@@ -46,7 +41,7 @@ def _fence_earlier_attempt(attempt: Attempt, earlier: EarlierAttempt) -> Iterato
             yield replace(file, folder=None)
 
 
-def _remove_with_old_account(attempt: Attempt, terms: SftpTerms, file: EarlierFile) -> bool:
+def _remove_with_old_account(attempt: AttemptContext, terms: SftpTerms, file: EarlierFile) -> bool:
     """Remove an earlier attempt's file from the partner's server, and return whether the file is gone.
 
     This function connects with the same SFTP account as the earlier attempt. Under the current account, the file's

@@ -6,7 +6,7 @@ from typing import Final, NamedTuple
 
 from exports.delivery.evidence import Found, Interrupted, PublishedFile, Reply, ServerResponse, StatResult
 from exports.support.failpoints import failpoint
-from exports.transports.remote.delivery_log import DeliveryRecorder
+from exports.transports.base import DeliveryRecorder
 from exports.transports.remote.retries import DeliveryAbortedError, RetryableError
 from exports.transports.sftp.client.packets import PERMISSION_DENIED, UNSUPPORTED
 from exports.transports.sftp.client.upload import Progress

@@ -40,7 +40,8 @@ from exports.delivery.proof_rules import (
 from exports.errors import BuildStoppedError, PartnerUnavailableError
 from exports.support.failpoints import failpoint
 from exports.support.stop_signal import StopSignal
-from exports.transports.remote.delivery_log import DeliveryLog, DeliveryRecorder
+from exports.transports.base import DeliveryRecorder
+from exports.transports.remote.delivery_log import DeliveryLog
 from exports.transports.remote.retries import BACKOFF_SECONDS, DeliveryAbortedError, RetryableError
 from exports.transports.remote.reused_names import find_existing_responses
 from exports.transports.sftp.client.connection import ConnectError, ConnectFailure

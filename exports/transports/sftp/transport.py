@@ -1,10 +1,8 @@
 """The SFTP implementation of `exports.transports.base.Transport`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Final
+from typing import Final
 from uuid import UUID
 
 from exports.conf import get_settings
@@ -14,7 +12,7 @@ from exports.delivery.facts import Case
 from exports.errors import BuildStoppedError
 from exports.files.spool import ExportFile
 from exports.support.credentials import Credential, Secret
-from exports.transports.base import ScanResult
+from exports.transports.base import AttemptContext, ScanResult
 from exports.transports.remote.transport import RemoteTransport
 from exports.transports.sftp import notices, preflight
 from exports.transports.sftp.client.connection import ConnectError
@@ -26,9 +24,6 @@ from exports.transports.sftp.orphaned_files import remove_orphaned_files
 from exports.transports.sftp.report import SftpReport
 from exports.transports.sftp.session import SftpSession
 from exports.transports.sftp.terms import ExistenceCheck, SftpTerms, get_terms
-
-if TYPE_CHECKING:
-    from exports.worker.attempt import Attempt
 
 
 class SftpTransport(RemoteTransport[SftpSession]):
@@ -49,7 +44,7 @@ class SftpTransport(RemoteTransport[SftpSession]):
         return open_session(self._terms)
 
     @contextmanager
-    def borrow_session(self, attempt: Attempt) -> Iterator[SftpSession]:
+    def borrow_session(self, attempt: AttemptContext) -> Iterator[SftpSession]:
         pool = SessionPool(attempt.contract_id, self._terms)
         try:
             session = pool.open(attempt.stop)
@@ -63,7 +58,7 @@ class SftpTransport(RemoteTransport[SftpSession]):
             pool.release(session)
         session.raise_if_silent()
 
-    def start(self, attempt: Attempt, file: ExportFile) -> SftpTransfer:
+    def start(self, attempt: AttemptContext, file: ExportFile) -> SftpTransfer:
         return SftpTransfer(attempt, file, SessionPool(attempt.contract_id, self._terms))
 
     def test_connection(self, save: Callable[[SftpReport], None]) -> SftpReport:

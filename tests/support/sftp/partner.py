@@ -104,8 +104,9 @@ class MemoryRecorder:
     has_objection: Callable[[], bool] = lambda: False
     on_hold: Callable[[], None] = lambda: None
 
-    def append(self, record: Evidence) -> None:
+    def append(self, record: Evidence) -> bool:
         self.evidence.append(record)
+        return True
 
     def record_intent(self, record: AboutToPublish, *, sends_contacts: bool) -> PublishingResult:
         if not self.may_publish(record):
