@@ -6,7 +6,7 @@ Code outside a transport's package sees only the base class, so the type checker
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from importlib import import_module
-from typing import TYPE_CHECKING, Annotated, ClassVar
+from typing import Annotated, ClassVar
 from uuid import UUID
 
 from pydantic import Field
@@ -15,10 +15,6 @@ from pydantic.fields import FieldInfo
 from exports.choices import Proof, TransportKind
 from exports.contracts.base import UNLESS_DOWNLOADED, Line, Terms
 from exports.contracts.delivery import ControlFile
-
-if TYPE_CHECKING:
-    from exports.contracts.contract import Contract
-    from exports.delivery.evidence import Evidence
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,6 +55,16 @@ class ServerFacts:
     host_keys: Sequence[str] = ()
     """Repeats one of the `facts`, for the REST clients of release 1.0."""
     facts: Mapping[str, Sequence[str]]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ContractFacts:
+    """The parts of a contract with which its connection's terms can conflict."""
+
+    file_name: str
+    has_reusable_name: bool
+    only_changes: bool
+    notices_to: str
 
 
 class ConnectionTerms(Terms):
@@ -113,8 +119,11 @@ class ConnectionTerms(Terms):
         """Completes "We uploaded a file to" in a message to the partner."""
         return ""
 
-    def describe_server(self, evidence: Sequence["Evidence"]) -> ServerFacts | None:  # noqa: ARG002
-        """Return what the receipt of a delivery with this evidence says, or None if there is no server."""
+    def describe_server(self, identities: Sequence[str]) -> ServerFacts | None:  # noqa: ARG002
+        """Return what the receipt of a delivery says, or None if there is no server.
+
+        `identities` has what the server presented during the delivery, such as host keys.
+        """
         return None
 
     @property
@@ -134,7 +143,7 @@ class ConnectionTerms(Terms):
         """Return what these terms mean for files whose names follow the pattern `file_name`."""
         return ProofTerms()
 
-    def find_contract_conflicts(self, contract: "Contract") -> Iterator[tuple[str, str]]:  # noqa: ARG002
+    def find_contract_conflicts(self, contract: ContractFacts) -> Iterator[tuple[str, str]]:  # noqa: ARG002
         """Yield (term name, message) for each conflict between these terms and the rest of their contract."""
         yield from ()
 

@@ -14,7 +14,7 @@ from pydantic.fields import FieldInfo
 from exports.choices import TransportKind
 from exports.contracts import checks, name_patterns
 from exports.contracts.base import Terms
-from exports.contracts.connection import ConnectionTerms, ProofTerms, get_terms_class, parse_connection
+from exports.contracts.connection import ConnectionTerms, ContractFacts, ProofTerms, get_terms_class, parse_connection
 from exports.contracts.delivery import DeliveryTerms
 from exports.contracts.file_format import FileTerms
 from exports.contracts.selection import SelectionTerms
@@ -80,7 +80,13 @@ class Contract(DeliveryTerms, ContentTerms):
 
     def find_conflicts(self) -> Iterator[tuple[str, str]]:
         yield from super().find_conflicts()
-        yield from self.connection.find_contract_conflicts(self)
+        facts = ContractFacts(
+            file_name=self.file_name,
+            has_reusable_name=self.proof.has_reusable_name,
+            only_changes=self.only_changes,
+            notices_to=self.notices_to,
+        )
+        yield from self.connection.find_contract_conflicts(facts)
 
     @property
     def proof(self) -> ProofTerms:

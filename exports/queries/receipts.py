@@ -15,6 +15,7 @@ from rest_framework import serializers
 from exports.choices import HoldCause
 from exports.contracts.connection import ServerFacts
 from exports.contracts.versions import read_contract
+from exports.delivery.evidence import AboutToPublish
 from exports.models import ExportAttemptEvent
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.evidence_text import (
@@ -191,7 +192,9 @@ def _describe_server(history: History) -> ServerFacts | None:
     contract = read_contract(history.contract_version.id)
     if contract is None:
         return None
-    return contract.connection.describe_server(list(history.evidence.values()))
+    intents = [record for record in history.evidence.values() if isinstance(record, AboutToPublish)]
+    identities = dict.fromkeys(intent.server_identity for intent in intents if intent.server_identity)
+    return contract.connection.describe_server(list(identities))
 
 
 def _list_decisions(history: History, format_outcome: EventFormatter) -> list[_ReceiptRecord]:

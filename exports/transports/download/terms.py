@@ -1,13 +1,10 @@
 """The terms of a partner whose files are downloaded and passed on by hand."""
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Final, Literal
+from typing import Final, Literal
 
 from exports.choices import TransportKind
-from exports.contracts.connection import ConnectionTerms
-
-if TYPE_CHECKING:
-    from exports.contracts.contract import Contract
+from exports.contracts.connection import ConnectionTerms, ContractFacts
 
 
 class DownloadTerms(ConnectionTerms):
@@ -19,7 +16,7 @@ class DownloadTerms(ConnectionTerms):
 
     kind: Literal[TransportKind.DOWNLOAD] = TransportKind.DOWNLOAD
 
-    def find_contract_conflicts(self, contract: "Contract") -> Iterator[tuple[str, str]]:
+    def find_contract_conflicts(self, contract: ContractFacts) -> Iterator[tuple[str, str]]:
         if contract.only_changes:
             yield (
                 "only_changes",

@@ -13,7 +13,7 @@ from pydantic.fields import FieldInfo
 
 from exports.contracts import checks, name_patterns
 from exports.contracts.base import Applies, Folder, Line, ShownAs, Terms
-from exports.contracts.connection import ConnectionTerms, ProofTerms
+from exports.contracts.connection import ConnectionTerms, ContractFacts, ProofTerms
 from exports.contracts.contract import Contract
 from exports.contracts.delivery import MAX_CONTROL_FILES, ControlFile, expand_name
 
@@ -179,13 +179,12 @@ class RemoteTerms(FolderTerms, AccountTerms):
                 disappears = accepted and self.acknowledged_by is AcknowledgedBy.DISAPPEARS
                 yield ResponseFile(folder, name, accepted, disappears)
 
-    def find_contract_conflicts(self, contract: Contract) -> Iterator[tuple[str, str]]:
-        has_reusable_name = contract.proof.has_reusable_name
+    def find_contract_conflicts(self, contract: ContractFacts) -> Iterator[tuple[str, str]]:
         if self.overwrites and contract.only_changes:
             yield "if_name_taken", "Overwriting an uncollected file would lose its changes. Choose to wait."
-        elif self.overwrites and not has_reusable_name:
+        elif self.overwrites and not contract.has_reusable_name:
             yield "if_name_taken", "A name with {key} or a sequence number is never overwritten. Choose to wait."
-        if has_reusable_name and contract.only_changes and self.rejection_name:
+        if contract.has_reusable_name and contract.only_changes and self.rejection_name:
             yield "rejection_name", "A rejection must identify one file. Add {nnn} or {key} to the file name."
         yield from self._find_related_name_conflicts(contract.file_name)
 

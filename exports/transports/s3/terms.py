@@ -12,9 +12,8 @@ from pydantic import AfterValidator, Field
 from exports.choices import Proof, TransportKind
 from exports.contracts import checks
 from exports.contracts.base import Applies, Folder, Line, Terms
-from exports.contracts.connection import ProofTerms, ServerFacts
+from exports.contracts.connection import ContractFacts, ProofTerms, ServerFacts
 from exports.contracts.contract import Contract
-from exports.delivery.evidence import Evidence
 from exports.transports.remote.terms import AccountTerms, FolderTerms, RemoteTerms
 
 DEFAULT_PORTS: Final = {"http": 80, "https": 443}
@@ -118,7 +117,7 @@ class BucketTerms(AccountTerms):
     def upload_target(self) -> str:
         return f"s3://{self.bucket}/{self.get_key('')}"
 
-    def describe_server(self, evidence: Sequence[Evidence]) -> ServerFacts:  # noqa: ARG002
+    def describe_server(self, identities: Sequence[str]) -> ServerFacts:  # noqa: ARG002
         parts = urlsplit(self.endpoint or f"https://s3.{self.region}.amazonaws.com")
         facts = {
             "Bucket": self.upload_target,
@@ -173,14 +172,14 @@ class S3Terms(BucketTerms, RemoteTerms):
             forbids_overwriting=self.is_write_only,
         )
 
-    def find_contract_conflicts(self, contract: Contract) -> Iterator[tuple[str, str]]:
+    def find_contract_conflicts(self, contract: ContractFacts) -> Iterator[tuple[str, str]]:
         yield from super().find_contract_conflicts(contract)
         if not self.is_write_only:
             return
         for name in ("acknowledgment_name", "rejection_name"):
             if getattr(self, name):
                 yield name, f"{_NEEDS_READING} leave this empty."
-        if contract.proof.has_reusable_name:
+        if contract.has_reusable_name:
             yield "file_name", f"{_NEEDS_READING} add {{nnn}} or {{key}} to the name."
 
 

@@ -10,9 +10,8 @@ from pydantic import AfterValidator, BeforeValidator, Field
 from exports.choices import Proof, TransportKind
 from exports.contracts import checks
 from exports.contracts.base import Applies, Folder, Line, ShownAs, Terms
-from exports.contracts.connection import ProofTerms, ServerFacts
+from exports.contracts.connection import ContractFacts, ProofTerms, ServerFacts
 from exports.contracts.contract import Contract
-from exports.delivery.evidence import AboutToPublish, Evidence
 from exports.transports.remote.terms import AccountTerms, FolderTerms, RemoteTerms
 from exports.transports.sftp.host_keys import check_host_key, describe_host_key, split_host_keys
 
@@ -89,16 +88,14 @@ class ServerTerms(AccountTerms):
     def upload_target(self) -> str:
         return f"{self.folder} on your SFTP server"
 
-    def describe_server(self, evidence: Sequence[Evidence]) -> ServerFacts:
-        intents = [record for record in evidence if isinstance(record, AboutToPublish)]
-        keys = list(dict.fromkeys(intent.server_identity for intent in intents if intent.server_identity))
+    def describe_server(self, identities: Sequence[str]) -> ServerFacts:
         facts = {
             "Server": [f"{self.user}@{self.host}:{self.port}"],
             "Folder": [self.folder],
-            "Host key presented": keys or ["Not recorded"],
+            "Host key presented": identities or ["Not recorded"],
         }
         return ServerFacts(
-            host=self.host, port=self.port, user=self.user, folder=self.folder, host_keys=keys, facts=facts
+            host=self.host, port=self.port, user=self.user, folder=self.folder, host_keys=identities, facts=facts
         )
 
     @property
@@ -177,9 +174,9 @@ class SftpTerms(PublishingTerms, ServerTerms, RemoteTerms):
             size_identifies=self.size_identifies,
         )
 
-    def find_contract_conflicts(self, contract: Contract) -> Iterator[tuple[str, str]]:
+    def find_contract_conflicts(self, contract: ContractFacts) -> Iterator[tuple[str, str]]:
         yield from super().find_contract_conflicts(contract)
-        if contract.proof.has_reusable_name and not self.can_check_files:
+        if contract.has_reusable_name and not self.can_check_files:
             yield (
                 "existence_check",
                 "A reusable name needs a check for the previous file. Allow one, or add {nnn} to the name.",
