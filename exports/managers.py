@@ -33,45 +33,6 @@ class StatementManager(models.Manager[Model]):
         return WriteResult.APPLIED if self._execute(name, prepare=True, **params) else WriteResult.REFUSED
 
 
-_DESTINATION = "FROM destinations d WHERE d.id = destination_id AND d.tenant_id = export_jobs.tenant_id"
-_DELAY = "FROM holds h WHERE h.job_id = export_jobs.id AND h.cause = 'Delayed'"
-_POLICY_ANNOTATIONS = {
-    "web_request_id": "(SELECT c.web_request_id FROM creation_requests c WHERE c.job_id = export_jobs.id)",
-    "selection_id": "(SELECT c.selection_id FROM creation_requests c WHERE c.job_id = export_jobs.id)",
-    "column_values": """coalesce((SELECT c.column_values::json FROM creation_requests c
-                                    WHERE c.job_id = export_jobs.id), '{}')""",
-    "is_delayed": f"EXISTS (SELECT {_DELAY} AND h.ended_at IS NULL AND h.until > clock_timestamp())",
-    "delayed_until": f"(SELECT max(least(h.until, h.ended_at)) {_DELAY})",
-    "tenant_is_active": "(SELECT t.is_active FROM tenants t WHERE t.id = tenant_id)",
-    "destination_is_enabled": f"(SELECT d.is_enabled {_DESTINATION})",
-    "contract_id": f"(SELECT d.active_contract_id {_DESTINATION})",
-    # The claim itself checks the concurrency limit.
-    "hold_reason": """(SELECT h.reason FROM exports_holds_on(id, version, destination_id, tenant_id) h
-                        WHERE h.cause <> 'Full' LIMIT 1)""",
-    # Saves a claim that would fail. Without a Full hold, the end of a running attempt would not wake the export.
-    "running_while_full": """coalesce((SELECT exports_running_at(h.destination_id) FROM holds h
-                                        WHERE h.destination_id = export_jobs.destination_id
-                                          AND h.cause = 'Full' AND h.ended_at IS NULL), 0)""",
-}
-"""The `ExportJob` annotations that the export policy needs, each mapped to its SQL expression."""
-
-# One snapshot has both, so that a source which passes from one state to the other is seen in either.
-_SOURCE_ANNOTATIONS = {
-    "due_runs": """ARRAY(
-        SELECT json_build_array(s.next_run_at, s.name, (SELECT l.name FROM lists l WHERE l.id = s.target_list_id))
-        FROM database_syncs s
-        WHERE s.tenant_id = export_jobs.tenant_id AND s.next_run_at <= clock_timestamp()
-        UNION ALL
-        SELECT json_build_array(i.due_at, (SELECT s.name FROM database_syncs s WHERE s.id = i.sync_id),
-                                (SELECT l.name FROM lists l WHERE l.id = i.target_list_id))
-        FROM contact_imports i
-        WHERE i.tenant_id = export_jobs.tenant_id AND i.status IN ('Queued', 'Running')
-          AND i.source IN ('sync', 'api', 'command'))""",
-    "holding_import_ids": """ARRAY(
-        SELECT i.id FROM contact_imports i WHERE i.tenant_id = export_jobs.tenant_id AND i.holds_exports)""",
-}
-
-
 class ExportJobManager(StatementManager[Model]):
     def create_export(
         self,
@@ -190,39 +151,6 @@ class ExportJobManager(StatementManager[Model]):
         The caller must have locked the export's row.
         """
         return self._write("request_stop", tenant_id=tenant_id, job_id=job_id, request_id=request_id)
-
-    def find_for_policy(self, job_id: UUID) -> Model | None:
-        """Return an export annotated with the values that the export policy needs.
-
-        Return None if the export does not exist.
-
-        This query runs for every export. It uses a prepared statement, because an equivalent QuerySet takes ten
-        times as long.
-        """
-        return self._find_annotated(job_id, _POLICY_ANNOTATIONS)
-
-    def find_with_sources(self, job_id: UUID) -> Model | None:
-        """Like `find_for_policy()`, and with the state of the tenant's syncs and imports."""
-        return self._find_annotated(job_id, _POLICY_ANNOTATIONS | _SOURCE_ANNOTATIONS)
-
-    def _find_annotated(self, job_id: UUID, annotations: dict[str, str]) -> Model | None:
-        columns = [field.attname for field in self.model._meta.fields]  # noqa: SLF001 - documented by Django
-        expressions = ", ".join([*columns, *annotations.values()])
-        rows = execute(f"SELECT {expressions} FROM export_jobs WHERE id = %(id)s", {"id": job_id}, using=self.db)
-        if not rows:
-            return None
-        [row] = rows
-        field_values = row[: len(columns)]
-        annotation_values = row[len(columns) :]
-        job = self.model.from_db(self.db, columns, field_values)
-        for name, value in zip(annotations, annotation_values, strict=True):
-            setattr(job, name, value)
-        return job
-
-    def authorized_for_key(self, original_id: UUID) -> models.QuerySet[Model]:
-        """Return an original export and its replacements, omitting any never authorized for delivery."""
-        same_key = models.Q(id=original_id) | models.Q(replaces_job_id=original_id)
-        return self.filter(same_key, delivery_authorized_at__isnull=False)
 
     def reject(self, *, job_id: UUID, checked_version: int, reasons: Sequence[str]) -> WriteResult:
         """Mark a queued export as `Rejected`, and record the reasons.
@@ -401,6 +329,56 @@ class ExportJobManager(StatementManager[Model]):
             job_id=job_id,
         )
         return [woken_id for (woken_id,) in rows]
+
+    def find_for_policy(self, job_id: UUID, **extra_annotations: str) -> Model | None:
+        """Return an export annotated with the values that the export policy needs.
+
+        Return None if the export does not exist. `extra_annotations` are SQL expressions to read in the same query.
+
+        This query runs for every export. It uses a prepared statement, because an equivalent QuerySet takes ten
+        times as long.
+        """
+        annotations = _POLICY_ANNOTATIONS | extra_annotations
+        columns = [field.attname for field in self.model._meta.fields]  # noqa: SLF001 - documented by Django
+        expressions = ", ".join([*columns, *annotations.values()])
+        rows = execute(f"SELECT {expressions} FROM export_jobs WHERE id = %(id)s", {"id": job_id}, using=self.db)
+        if not rows:
+            return None
+        [row] = rows
+        field_values = row[: len(columns)]
+        annotation_values = row[len(columns) :]
+        job = self.model.from_db(self.db, columns, field_values)
+        for name, value in zip(annotations, annotation_values, strict=True):
+            setattr(job, name, value)
+        return job
+
+    def authorized_for_key(self, original_id: UUID) -> models.QuerySet[Model]:
+        """Return an original export and its replacements, omitting any never authorized for delivery."""
+        same_key = models.Q(id=original_id) | models.Q(replaces_job_id=original_id)
+        return self.filter(same_key, delivery_authorized_at__isnull=False)
+
+
+_DESTINATION = "FROM destinations d WHERE d.id = destination_id AND d.tenant_id = export_jobs.tenant_id"
+_DELAY = "FROM holds h WHERE h.job_id = export_jobs.id AND h.cause = 'Delayed'"
+_POLICY_ANNOTATIONS = {
+    "web_request_id": "(SELECT c.web_request_id FROM creation_requests c WHERE c.job_id = export_jobs.id)",
+    "selection_id": "(SELECT c.selection_id FROM creation_requests c WHERE c.job_id = export_jobs.id)",
+    "column_values": """coalesce((SELECT c.column_values::json FROM creation_requests c
+                                    WHERE c.job_id = export_jobs.id), '{}')""",
+    "is_delayed": f"EXISTS (SELECT {_DELAY} AND h.ended_at IS NULL AND h.until > clock_timestamp())",
+    "delayed_until": f"(SELECT max(least(h.until, h.ended_at)) {_DELAY})",
+    "tenant_is_active": "(SELECT t.is_active FROM tenants t WHERE t.id = tenant_id)",
+    "destination_is_enabled": f"(SELECT d.is_enabled {_DESTINATION})",
+    "contract_id": f"(SELECT d.active_contract_id {_DESTINATION})",
+    # The claim itself checks the concurrency limit.
+    "hold_reason": """(SELECT h.reason FROM exports_holds_on(id, version, destination_id, tenant_id) h
+                        WHERE h.cause <> 'Full' LIMIT 1)""",
+    # Saves a claim that would fail. Without a Full hold, the end of a running attempt would not wake the export.
+    "running_while_full": """coalesce((SELECT exports_running_at(h.destination_id) FROM holds h
+                                        WHERE h.destination_id = export_jobs.destination_id
+                                          AND h.cause = 'Full' AND h.ended_at IS NULL), 0)""",
+}
+"""The `ExportJob` annotations that the export policy needs, each mapped to its SQL expression."""
 
 
 class AttemptEventManager(StatementManager[Model]):

@@ -6,20 +6,22 @@ A one-off selection limits a single export to some of the contacts that the part
 import json
 import uuid
 from collections.abc import Collection, Sequence
+from contextlib import suppress
 from typing import Final, NamedTuple, TypeVar
 from uuid import UUID
 
 from pydantic import TypeAdapter, ValidationError
 
-from exports.contacts.conditions import Conditions, Entry, OneRowPer
+from exports.contacts.conditions import Conditions, Entry, OneRowPer, find_list_conditions
 from exports.contacts.fields import get_fields
 from exports.contacts.matching.identifiers import get_hasher
 from exports.contacts.normalization import normalize_id
 from exports.contracts.contract import ContentTerms, Contract
+from exports.contracts.versions import read_contract
 from exports.errors import NewerDataError, SelectionError
 from exports.files.conditions import compose_entry, compose_merge_key, compose_preference
 from exports.files.source import ContactQuery
-from exports.models import Contact, Selection
+from exports.models import Contact, ExportJob, Selection
 from exports.stored_formats import SELECTION, has_unknown_option
 
 MAX_LISTED_CONTACTS: Final = 10_000
@@ -93,6 +95,17 @@ def get_conditions(selection: Selection) -> tuple[Entry, ...]:
             field can cause this.
     """
     return _parse(_CONDITIONS, selection.conditions)
+
+
+def uses_list(job: ExportJob, name: str) -> bool:
+    """Return whether the contract or the selection of an export from `find_for_policy()` names this list."""
+    entries: list[Entry] = []
+    if contract := read_contract(job.contract_id):
+        entries += contract.filters
+    if job.selection_id:
+        with suppress(SelectionError):  # Such an export is rejected.
+            entries += get_conditions(Selection.objects.defer("numbers").get(id=job.selection_id))
+    return any(name in condition.values for condition in find_list_conditions(entries))
 
 
 def get_rule(selection: Selection) -> OneRowPer | None:

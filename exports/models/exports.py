@@ -67,7 +67,7 @@ class ExportJob(StatementOwned):
     hold_reason: str | None
     running_while_full: int
 
-    # `objects.find_with_sources()` also sets these.
+    # `exports.queue.sources.find_with_sources()` also sets these.
     due_runs: Sequence[object] = ()
     holding_import_ids: Sequence[UUID] = ()
 

@@ -31,7 +31,7 @@ from exports.contracts.versions import read_contract
 from exports.files.safety import Finding
 from exports.models import Destination, ExportJob, Hold
 from exports.models.base import ClockTimestamp
-from exports.queue.sources import describe_source_wait
+from exports.queue.sources import describe_source_wait, find_with_sources
 from exports.states import Status
 from exports.support.failpoints import failpoint
 
@@ -302,7 +302,7 @@ def _check_source_wait(hold: Hold) -> None:
     delay = get_retry_delay((timezone.now() - hold.created_at) / 4, WATCH_INTERVAL, MAX_SOURCE_CHECK_DELAY)
     unended.update(retry_at=ClockTimestamp() + delay)
 
-    job = ExportJob.objects.find_with_sources(cast("UUID", hold.job_id))
+    job = find_with_sources(cast("UUID", hold.job_id))
     if job is None or job.status != Status.QUEUED or job.version != hold.version or not job.tenant_is_active:
         unended.update(ended_at=ClockTimestamp(), ended_by=MAINTENANCE, ended_reason="The export no longer waits.")
     elif reason := describe_source_wait(job):

@@ -4,23 +4,36 @@ It waits for the runs that were due when it became ready to start. Later ones do
 starve it. A run that fails or needs a person ends the wait, and the safety checks then hold the export.
 """
 
-from contextlib import suppress
 from datetime import datetime, timedelta
 from typing import Final, NamedTuple
+from uuid import UUID
 
 from django.db.models import Q, QuerySet
 from pydantic import TypeAdapter
 
 from exports.choices import HoldCause
-from exports.contacts.conditions import Entry, find_list_conditions
-from exports.contracts.versions import read_contract
-from exports.errors import SelectionError
-from exports.files.selections import get_conditions
-from exports.models import ExportJob, Hold, Selection
+from exports.files.selections import uses_list
+from exports.models import ExportJob, Hold
 from exports.models.base import ClockTimestamp
 
 MAX_QUIET_WAIT: Final = timedelta(minutes=30)
 """How long an export may wait before anyone is told. A sync that is being tried again gives up well before."""
+
+# One snapshot has both, so that a source which passes from one state to the other is seen in either.
+_SOURCE_ANNOTATIONS: Final = {
+    "due_runs": """ARRAY(
+        SELECT json_build_array(s.next_run_at, s.name, (SELECT l.name FROM lists l WHERE l.id = s.target_list_id))
+        FROM database_syncs s
+        WHERE s.tenant_id = export_jobs.tenant_id AND s.next_run_at <= clock_timestamp()
+        UNION ALL
+        SELECT json_build_array(i.due_at, (SELECT s.name FROM database_syncs s WHERE s.id = i.sync_id),
+                                (SELECT l.name FROM lists l WHERE l.id = i.target_list_id))
+        FROM contact_imports i
+        WHERE i.tenant_id = export_jobs.tenant_id AND i.status IN ('Queued', 'Running')
+          AND i.source IN ('sync', 'api', 'command'))""",
+    "holding_import_ids": """ARRAY(
+        SELECT i.id FROM contact_imports i WHERE i.tenant_id = export_jobs.tenant_id AND i.holds_exports)""",
+}
 
 
 class _DueRun(NamedTuple):
@@ -34,6 +47,11 @@ class _DueRun(NamedTuple):
 _DUE_RUNS: Final = TypeAdapter(list[_DueRun])
 
 
+def find_with_sources(job_id: UUID) -> ExportJob | None:
+    """Like `ExportJob.objects.find_for_policy()`, and with the state of the tenant's syncs and imports."""
+    return ExportJob.objects.find_for_policy(job_id, **_SOURCE_ANNOTATIONS)
+
+
 def describe_source_wait(job: ExportJob) -> str:
     """Return what an export from `find_with_sources()` must wait for, or an empty string."""
     runs = _DUE_RUNS.validate_python(job.due_runs)
@@ -43,7 +61,7 @@ def describe_source_wait(job: ExportJob) -> str:
     for run in runs:
         if ready_at is not None and run.due_at > ready_at:
             continue
-        if run.list_name is not None and not _uses_list(job, run.list_name):
+        if run.list_name is not None and not uses_list(job, run.list_name):
             continue
         if run.sync_name is None:
             return "An import has not finished yet."
@@ -72,13 +90,3 @@ def _find_ready_time(job: ExportJob) -> datetime | None:
     if others.filter(Q(job_id=job.id) | is_wider, has_ended_since).exists():
         return None
     return wait.created_at
-
-
-def _uses_list(job: ExportJob, name: str) -> bool:
-    entries: list[Entry] = []
-    if contract := read_contract(job.contract_id):
-        entries += contract.filters
-    if job.selection_id:
-        with suppress(SelectionError):  # Such an export is rejected.
-            entries += get_conditions(Selection.objects.defer("numbers").get(id=job.selection_id))
-    return any(name in condition.values for condition in find_list_conditions(entries))

@@ -22,7 +22,7 @@ from exports.models import ExportJob, Selection
 from exports.queue.holds import hold_for_sources, hold_full
 from exports.queue.policy import Allow, BuiltInReason, PolicyHold, Reject, decide
 from exports.queue.problems import record_export_problem
-from exports.queue.sources import describe_source_wait
+from exports.queue.sources import describe_source_wait, find_with_sources
 from exports.states import Claim, Status, WriteResult
 from exports.support.failpoints import failpoint
 from exports.worker.attempt import Attempt
@@ -45,7 +45,7 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
     if worker.drain.has_begun:
         return
 
-    find = partial(ExportJob.objects.find_with_sources, job_id)
+    find = partial(find_with_sources, job_id)
     job = retry_idempotent(find, deadline=time.monotonic() + CLAIM_TIMEOUT_SECONDS)
     if job is None or job.status != Status.QUEUED:
         _acknowledge(acknowledge)
