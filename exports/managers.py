@@ -308,7 +308,7 @@ class ExportJobManager(StatementManager[Model]):
         return [job_id for (job_id,) in rows]
 
     def wake_waiting(
-        self, *, destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None
+        self, *, destination_id: UUID, batch: int, woken_before: datetime | None, job_id: UUID | None
     ) -> list[UUID]:
         """Create wake-up messages for up to `batch` queued exports of one partner, and return the export IDs.
 
@@ -316,8 +316,7 @@ class ExportJobManager(StatementManager[Model]):
         have gone longest without a wake-up message come first.
 
         Args:
-            woken_before: Skip exports that got a wake-up message at or after this time. Pass "infinity" to
-                disable this filter.
+            woken_before: If given, skip exports that got a wake-up message at or after this time.
             job_id: If given, create a message only for this export.
         """
         rows = self._execute(
@@ -325,7 +324,7 @@ class ExportJobManager(StatementManager[Model]):
             prepare=False,
             destination_id=destination_id,
             batch=batch,
-            woken_before=woken_before,
+            woken_before=woken_before or "infinity",
             job_id=job_id,
         )
         return [woken_id for (woken_id,) in rows]

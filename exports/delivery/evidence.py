@@ -112,6 +112,10 @@ class FileToPublish(EvidenceRecord):
     final: Text
     before: StatResult
 
+    @property
+    def has_temporary_name(self) -> bool:
+        return bool(self.temporary)
+
 
 class PublishedFile(EvidenceRecord):
     """The result of trying to publish one file, by a rename or a direct write.

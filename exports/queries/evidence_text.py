@@ -48,7 +48,7 @@ def describe_evidence(record: evidence.Evidence, sent: ExpectedFile | None = Non
             return "No privacy request excluded a contact when the file was stored."
         case evidence.UploadStarted():
             return "Opened an upload, which the partner's listings do not show."
-        case evidence.AboutToPublish(files=(file,), directly=False) if not file.temporary:
+        case evidence.AboutToPublish(files=(file,), directly=False) if not file.has_temporary_name:
             return f"Uploaded all of {file.final}, and began to publish it."
         case evidence.AboutToPublish(files=files, directly=directly):
             names = ", ".join(file.final for file in files)

@@ -220,9 +220,9 @@ def wake_next(destination_id: UUID, *, was_late: bool = False) -> None:
     """
     [(is_full,)] = sql.execute(_IS_FULL, {"destination_id": destination_id})
     if is_full:
-        wake(destination_id, batch=1, woken_before="infinity", job_id=None)
+        wake(destination_id, batch=1)
     elif was_late:
-        wake(destination_id, batch=1, woken_before=get_stranded_before(), job_id=None)
+        wake(destination_id, batch=1, woken_before=get_stranded_before())
 
 
 def get_stranded_before() -> datetime:
@@ -316,7 +316,7 @@ def _wake_scope(hold: Hold, before: datetime) -> int:
     woken = 0
     for destination in _find_waiting(hold, before):
         free_slots = count_free_slots(destination, before)
-        woken += len(wake(destination.id, free_slots, before, job_id=None))
+        woken += len(wake(destination.id, free_slots, before))
     return woken
 
 
@@ -376,7 +376,7 @@ def _wake_destination(destination: Destination, before: datetime) -> int:
     destination gets a hold with the cause `Full`.
     """
     free_slots = count_free_slots(destination, before)
-    woken = len(wake(destination.id, free_slots, before, job_id=None))
+    woken = len(wake(destination.id, free_slots, before))
     if find_wakeable(Q(woken_at__lt=before)).filter(id=destination.id).exists():
         hold_full(destination.id, MAINTENANCE)
     return woken
@@ -444,7 +444,9 @@ def count_free_slots(destination: Destination, since: datetime) -> int:
     return contract.concurrency_limit - occupied.count()
 
 
-def wake(destination_id: UUID, batch: int, woken_before: datetime | str, job_id: UUID | None) -> list[UUID]:
+def wake(
+    destination_id: UUID, batch: int, woken_before: datetime | None = None, job_id: UUID | None = None
+) -> list[UUID]:
     """Add wake-up messages to the outbox for up to `batch` of a destination's waiting exports.
 
     The least recently woken exports come first. Return their IDs.

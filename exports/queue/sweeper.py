@@ -110,7 +110,7 @@ def wake_stranded() -> int:
     woken: list[UUID] = []
     for destination in destinations.exclude(active_contract=None):  # The first approval wakes the others.
         batch = min(holds.count_free_slots(destination, before), MAX_STRANDED_BATCH_SIZE)
-        woken += holds.wake(destination.id, batch, before, job_id=None)
+        woken += holds.wake(destination.id, batch, before)
     if woken:
         logger.info("stranded_exports_woken", extra={"woken": len(woken)})
         _record_woken(len(woken))

@@ -366,10 +366,10 @@ class IdentifierReader:
         self._emails = list(index_fields(fields.values(), FieldType.EMAIL))
         self._phones = list(index_fields(fields.values(), FieldType.PHONE))
         self._country = min(index_fields(fields.values(), FieldType.COUNTRY), default=None)
-        self._details: dict[int, int] = {}  # from an index in a contact's values to one in `Details`
+        self._details: dict[int, str] = {}  # from an index in a contact's values to a part of `Details`
         for role, field in get_roles(fields).items():
             if role in Details._fields:
-                self._details[field.position - 1] = Details._fields.index(role)
+                self._details[field.position - 1] = role
 
     def read(
         self,
@@ -426,14 +426,14 @@ class IdentifierReader:
         return phones
 
     def _read_details(self, originals: Values, normalized: Values) -> Details:
-        texts = [""] * len(Details._fields)
+        texts = {}
         for index, part in self._details.items():
             text = originals[index]
             if text and text not in SPREADSHEET_ERRORS:
                 texts[part] = text
         if self._country is not None and (country := normalized[self._country]):
-            texts[-1] = country
-        return Details._make(texts)
+            texts["country"] = country
+        return Details(**texts)
 
 
 def find_emails(text: str) -> list[str]:

@@ -2,43 +2,42 @@
 
 from collections.abc import Iterator
 from contextlib import closing
-from dataclasses import replace
 
+from exports.delivery.evidence import FileToPublish
 from exports.transports.base import AttemptContext
 from exports.transports.remote.fencing import EarlierAttempt, find_earlier_attempts
 from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.connections import open_session
-from exports.transports.sftp.preflight import EarlierFile
+from exports.transports.sftp.preflight import EarlierFile, EarlierUpload, UnremovableUpload
 from exports.transports.sftp.terms import SftpTerms, get_terms
 
 
-def begin_fencing(attempt: AttemptContext) -> list[EarlierFile]:
-    """Return the files that the fenced attempts left on the partner's server, after removing any in another account.
-
-    The caller must either remove each file or wait until the fenced attempt's delivery deadline has passed.
-    """
-    files: list[EarlierFile] = []
+def begin_fencing(attempt: AttemptContext) -> list[EarlierUpload]:
+    """Remove the files that earlier attempts left in other accounts, and return what is left for `fence_uploads()`."""
+    uploads: list[EarlierUpload] = []
     for earlier in find_earlier_attempts(attempt):
-        files += _fence_earlier_attempt(attempt, earlier)
-    return files
+        uploads += _fence_earlier_attempt(attempt, earlier)
+    return uploads
 
 
-def _fence_earlier_attempt(attempt: AttemptContext, earlier: EarlierAttempt) -> Iterator[EarlierFile]:
+def _fence_earlier_attempt(attempt: AttemptContext, earlier: EarlierAttempt) -> Iterator[EarlierUpload]:
     terms = get_terms(earlier.contract)
-    names: list[str] = []
+    planned_files: list[FileToPublish] = []
     for intent in earlier.intents:
-        names += [planned.temporary for planned in intent.files]
+        planned_files += intent.files
 
-    for name in dict.fromkeys(names):
+    temporary_names = [planned.temporary for planned in planned_files if planned.has_temporary_name]
+    for name in dict.fromkeys(temporary_names):
         file = EarlierFile(name, terms.upload_folder, earlier.harmless_at)
-        if not name:
-            # A direct write leaves nothing to remove. Exclusive creation protects a replacement, but not a sequence.
-            if attempt.contract.is_sequential or earlier.contract.is_sequential:
-                yield replace(file, folder=None)
-        elif terms.account == attempt.contract.connection.account:
+        if terms.account == attempt.contract.connection.account:
             yield file
         elif not _remove_with_old_account(attempt, terms, file):
-            yield replace(file, folder=None)
+            yield UnremovableUpload(earlier.harmless_at)
+
+    # A direct write leaves nothing to remove. Exclusive creation protects a replacement, but not a sequence.
+    writes_directly = any(not planned.has_temporary_name for planned in planned_files)
+    if writes_directly and (attempt.contract.is_sequential or earlier.contract.is_sequential):
+        yield UnremovableUpload(earlier.harmless_at)
 
 
 def _remove_with_old_account(attempt: AttemptContext, terms: SftpTerms, file: EarlierFile) -> bool:

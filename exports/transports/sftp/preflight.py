@@ -19,39 +19,41 @@ logger = logging.getLogger(__name__)
 
 @dataclass(frozen=True)
 class EarlierFile:
-    """A temporary file left on the partner's server by an earlier attempt, which may still try to publish it.
-
-    Attributes:
-        folder: The file's folder, or None if the current attempt cannot remove anything from that folder.
-        harmless_at: The monotonic time after which the earlier attempt can no longer publish.
-    """
+    """A temporary file that an earlier attempt may publish until `harmless_at`, a monotonic time."""
 
     name: str
-    folder: str | None
+    folder: str
     harmless_at: float
 
     def remove(self, session: SftpSession) -> bool:
-        return self.folder is not None and session.remove(self.name, self.folder).reply is Reply.ACCEPTED
+        return session.remove(self.name, self.folder).reply is Reply.ACCEPTED
 
 
-def remove_earlier_files(
-    session: SftpSession, terms: SftpTerms, files: Sequence[EarlierFile], stop: StopSignal
-) -> None:
-    """Remove the temporary files that earlier export attempts left on the server.
+@dataclass(frozen=True)
+class UnremovableUpload:
+    """An earlier attempt's direct write, or its file in another account. Only waiting until `harmless_at` helps."""
 
-    This prevents those attempts from publishing their files (invariants I8 and I12). If a file cannot be
-    removed, wait until the attempt that uploaded it has passed its delivery deadline.
+    harmless_at: float
+
+
+EarlierUpload = EarlierFile | UnremovableUpload
+
+
+def fence_uploads(session: SftpSession, terms: SftpTerms, uploads: Sequence[EarlierUpload], stop: StopSignal) -> None:
+    """Keep earlier attempts from publishing their uploads (invariants I8 and I12).
+
+    Remove each upload, or else wait until its attempt has passed its delivery deadline.
 
     Raises:
         BuildStoppedError: The `stop` signal was set while this function was waiting.
     """
-    for file in files:
+    for upload in uploads:
         if terms.may_remove:
-            is_removed = file.remove(session)
+            is_removed = isinstance(upload, EarlierFile) and upload.remove(session)
             if is_removed or session.is_broken:  # After a broken session, the caller reconnects and starts again.
                 continue
         before_remote_wait.get()()
-        if stop.wait(max(0.0, file.harmless_at - time.monotonic())):
+        if stop.wait(max(0.0, upload.harmless_at - time.monotonic())):
             raise BuildStoppedError
 
 

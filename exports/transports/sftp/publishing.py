@@ -50,7 +50,7 @@ from exports.transports.sftp.client.upload import Progress
 from exports.transports.sftp.connections import SessionPool
 from exports.transports.sftp.delivery_connection import SHUTDOWN_TIMEOUT_SECONDS, DeliveryConnection
 from exports.transports.sftp.final_names import NOT_OBSERVED, FinalNames
-from exports.transports.sftp.preflight import EarlierFile, remove_earlier_files, require_visibility
+from exports.transports.sftp.preflight import EarlierUpload, fence_uploads, require_visibility
 from exports.transports.sftp.session import SftpSession
 from exports.transports.sftp.temporary_files import CollectedOnCloseError, File, TemporaryFiles, list_local_files
 from exports.transports.sftp.terms import Publishing
@@ -99,7 +99,7 @@ class Publisher:
         The caller saves this record together with the export's outcome.
         """
 
-    def prepare(self, stop: StopSignal, earlier: Sequence[EarlierFile] = ()) -> Verdict | None:
+    def prepare(self, stop: StopSignal, earlier: Sequence[EarlierUpload] = ()) -> Verdict | None:
         """Prepare the partner's server for the delivery, without sending any contact data.
 
         The steps are:
@@ -126,7 +126,7 @@ class Publisher:
             session = self._connection.open(stop)
             unregister = stop.on_set(partial(session.set_deadline, SHUTDOWN_TIMEOUT_SECONDS))
             try:
-                remove_earlier_files(session, self._terms, earlier, stop)
+                fence_uploads(session, self._terms, earlier, stop)
                 verdict = self._begin(session)
             finally:
                 unregister()

@@ -124,7 +124,18 @@ class TemporaryFiles:
         """
         opened: dict[str, Callable[[], bytes]] = {}
         try:
-            observed = self._write_and_stat(session, files, progress, opened)
+            with ExitStack() as writing:  # Started uploads are finished even if a later file is refused.
+                for file in files:
+                    if not file.is_written:
+                        writing.callback(self._begin_write(session, file, progress))
+                # These requests follow the writes without waiting for them, which saves round trips.
+                stat_waits = self._begin_stat(session, files)
+                unchecked = [file.temporary for file in files if not file.is_checked]
+                opened = session.open_early(unchecked, self._folder)
+
+            observed: dict[str, StatResult] = {}
+            for wait in stat_waits:
+                observed |= wait()
             for file in files:
                 if not file.is_checked:
                     self._check(session, file, observed[file.temporary], opened.pop(file.temporary, None))
@@ -135,38 +146,13 @@ class TemporaryFiles:
             raise RetryableError("stat", observed[finals[-1]].text)
         return {name: observed[name] for name in finals}
 
-    def _write_and_stat(
-        self,
-        session: SftpSession,
-        files: Sequence[File],
-        progress: Progress,
-        opened: dict[str, Callable[[], bytes]],
-    ) -> dict[str, StatResult]:
-        """Upload the files that are not yet written, then `stat` every file's temporary and final names.
-
-        Return the `stat` results, keyed by name.
-
-        To save time, this method may also start opening the files that still need verification. For each of
-        these files, it stores a function in `opened`, keyed by temporary name. The function waits for the
-        file's SFTP handle.
-        """
-        with ExitStack() as writing:  # Started uploads are finished even if a later file is refused.
-            for file in files:
-                if not file.is_written:
-                    writing.callback(self._begin_write(session, file, progress))
-            temporaries = [file.temporary for file in files]
-            finals = [file.expected.name for file in files]
-            if self._folder:
-                waits = [session.begin_stat_many(temporaries, self._folder), session.begin_stat_many(finals)]
-            else:
-                waits = [session.begin_stat_many([*temporaries, *finals])]
-            unchecked = [file.temporary for file in files if not file.is_checked]
-            opened |= session.open_early(unchecked, self._folder)
-
-        observed: dict[str, StatResult] = {}
-        for wait in waits:
-            observed |= wait()
-        return observed
+    def _begin_stat(self, session: SftpSession, files: Sequence[File]) -> list[Callable[[], dict[str, StatResult]]]:
+        """Ask for each file's temporary and final names, and return functions that wait for the results, by name."""
+        temporaries = [file.temporary for file in files]
+        finals = [file.expected.name for file in files]
+        if self._folder:
+            return [session.begin_stat_many(temporaries, self._folder), session.begin_stat_many(finals)]
+        return [session.begin_stat_many([*temporaries, *finals])]
 
     def stat(self, session: SftpSession, files: Sequence[File]) -> dict[str, StatResult]:
         """Check whether the temporary copy of each file in `files` exists on the server.

@@ -22,7 +22,7 @@ from exports.delivery.proof_rules import Conclusion
 from exports.support.stop_signal import StopSignal
 from exports.transports.remote import retries
 from exports.transports.sftp import final_names, temporary_files
-from exports.transports.sftp.preflight import EarlierFile
+from exports.transports.sftp.preflight import EarlierFile, UnremovableUpload
 from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, collect_files_immediately, run_flaky_server
 from tests.support.sftp.partner import DeliveryAttempt, MemoryRecorder, TestPartner
 
@@ -70,16 +70,17 @@ def test_frozen_worker_cannot_publish_after_its_export_is_replaced(partner: Test
     assert partner.names() == []
 
 
-@pytest.mark.parametrize(("may_remove", "folder"), [(False, "/"), (True, None)])
+@pytest.mark.parametrize(("may_remove", "is_in_reach"), [(False, True), (True, False)])
 def test_replacement_is_delayed_by_an_undeletable_temporary_file(
     partner: TestPartner,
     *,
     may_remove: bool,
-    folder: str | None,
+    is_in_reach: bool,
 ) -> None:
     export = DeliveryAttempt(partner.with_terms(may_remove=may_remove)).replace()
     stop = StopSignal()
-    earlier = EarlierFile(".contacts.part", folder, harmless_at=time.monotonic() + 3_600)
+    harmless_at = time.monotonic() + 3_600
+    earlier = EarlierFile(".contacts.part", "/", harmless_at) if is_in_reach else UnremovableUpload(harmless_at)
     with closing(export.plan()) as delivery, patch.object(stop, "wait", return_value=False) as wait:
         assert delivery.prepare(stop, [earlier]) is None
     assert wait.call_args.args[0] == pytest.approx(3_600, rel=0.1)
