@@ -11,7 +11,7 @@ from exports.admin.base.access import available_tenants, has_many_tenants, may, 
 
 
 @dataclass(frozen=True)
-class Entry:
+class MenuEntry:
     """A sidebar link, shown only to users with `permission`. `url_name` is in the admin namespace."""
 
     label: str
@@ -29,23 +29,23 @@ class Entry:
         return self.label
 
 
-OVERVIEW: Final = Entry("Overview", "index", "view_exportjob")
-EXPORTS: Final = Entry("Exports", "exports_exportjob_changelist", "view_exportjob")
-ATTENTION: Final = Entry("Needs attention", "attention", "view_exportjob")
-SCHEDULES: Final = Entry("Schedules", "exports_schedule_changelist", "view_schedule")
-CONTACTS: Final = Entry("Contacts", "exports_contact_changelist", "view_contact")
-IMPORTS: Final = Entry("Imports", "imports", "view_contactimport")
-FIELDS: Final = Entry("Fields", "fields", "view_contactfield")
-LISTS: Final = Entry("Lists", "lists", "view_identifierlist")
-PRIVACY: Final = Entry("Privacy requests", "privacy_requests", "view_privacyrequest")
-PARTNERS: Final = Entry("Partners", "exports_destination_changelist", "view_destination")
-NOTIFICATIONS: Final = Entry("Notifications", "exports_subscription_changelist", "view_exportjob")
-TEAM: Final = Entry("Team", "team", "view_membership")
-CLIENTS: Final = Entry("API clients", "exports_client_changelist", "view_client")
-TENANTS: Final = Entry("Organizations", "exports_tenant_changelist", "view_tenant", "Organization")
-HEALTH: Final = Entry("Health", "health", "view_exportjob")
-HOLDS: Final = Entry("Holds", "exports_hold_changelist", "view_hold")
-AUDIT_LOG: Final = Entry("Audit log", "audit_log", "view_auditentry")
+OVERVIEW: Final = MenuEntry("Overview", "index", "view_exportjob")
+EXPORTS: Final = MenuEntry("Exports", "exports_exportjob_changelist", "view_exportjob")
+ATTENTION: Final = MenuEntry("Needs attention", "attention", "view_exportjob")
+SCHEDULES: Final = MenuEntry("Schedules", "exports_schedule_changelist", "view_schedule")
+CONTACTS: Final = MenuEntry("Contacts", "exports_contact_changelist", "view_contact")
+IMPORTS: Final = MenuEntry("Imports", "imports", "view_contactimport")
+FIELDS: Final = MenuEntry("Fields", "fields", "view_contactfield")
+LISTS: Final = MenuEntry("Lists", "lists", "view_identifierlist")
+PRIVACY: Final = MenuEntry("Privacy requests", "privacy_requests", "view_privacyrequest")
+PARTNERS: Final = MenuEntry("Partners", "exports_destination_changelist", "view_destination")
+NOTIFICATIONS: Final = MenuEntry("Notifications", "exports_subscription_changelist", "view_exportjob")
+TEAM: Final = MenuEntry("Team", "team", "view_membership")
+CLIENTS: Final = MenuEntry("API clients", "exports_client_changelist", "view_client")
+TENANTS: Final = MenuEntry("Organizations", "exports_tenant_changelist", "view_tenant", "Organization")
+HEALTH: Final = MenuEntry("Health", "health", "view_exportjob")
+HOLDS: Final = MenuEntry("Holds", "exports_hold_changelist", "view_hold")
+AUDIT_LOG: Final = MenuEntry("Audit log", "audit_log", "view_auditentry")
 
 SECTIONS: Final = {
     "": (OVERVIEW, ATTENTION, EXPORTS, SCHEDULES, PARTNERS, CONTACTS, IMPORTS, LISTS, PRIVACY),
@@ -76,7 +76,7 @@ def build_sidebar(request: HttpRequest) -> dict[str, Any]:
     }
 
 
-def _find_current_entry(path: str, entries: list[Entry]) -> Entry | None:
+def _find_current_entry(path: str, entries: list[MenuEntry]) -> MenuEntry | None:
     """Return the entry to highlight: the one whose URL is the longest prefix of `path`."""
     if path.startswith(HOLDS.url):
         path = ATTENTION.url  # Holds are listed there.

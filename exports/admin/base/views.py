@@ -28,7 +28,7 @@ from exports.admin.base.access import (
     selected_tenant,
     tenant_scope,
 )
-from exports.admin.base.navigation import Entry
+from exports.admin.base.navigation import MenuEntry
 from exports.admin.base.reauthentication import require_reauthentication
 from exports.admin.base.stale_forms import get_shown_digest, is_stale, refuse_stale_form
 from exports.contacts.locks import is_lock_timeout
@@ -95,7 +95,7 @@ class RecordType(Generic[Record]):
 
     rows: QuerySet[Record] | Callable[[HttpRequest], QuerySet[Record]]
     tenant_path: str
-    section: Entry
+    section: MenuEntry
     url_name: str = ""
     get_title: Callable[[Record], str] = str
 
@@ -126,7 +126,7 @@ class Page(TemplateView, Generic[Record]):
         requires_reauthentication: Whether the user must confirm their identity to submit the page, but not to read it.
     """
 
-    parent: ClassVar[Entry | RecordType[Any]]
+    parent: ClassVar[MenuEntry | RecordType[Any]]
     permission: ClassVar[str | tuple[str, ...]]
     title = ""
     tenant_preposition = ""
@@ -180,7 +180,7 @@ class Page(TemplateView, Generic[Record]):
     def trail(self) -> Breadcrumbs:
         """The section, and then the record's page. The last one may be this page."""
         parent = self.parent
-        if isinstance(parent, Entry):
+        if isinstance(parent, MenuEntry):
             return [(parent.get_label(self.request), parent.url)]
 
         trail = [(parent.section.get_label(self.request), parent.section.url)]

@@ -17,7 +17,7 @@ from django.utils.html import format_html
 from exports.admin.base import navigation
 from exports.admin.base.access import audit, require_permission
 from exports.admin.base.lists import ConsoleAdmin
-from exports.admin.base.navigation import Entry
+from exports.admin.base.navigation import MenuEntry
 from exports.admin.base.views import RecordType
 from exports.admin.schedules.forms import ScheduleForm, get_initial_values
 from exports.admin.selections import SelectionFormView, describe_selection
@@ -59,7 +59,7 @@ def _refuse_duplicate(schedule: Schedule) -> None:
 
 
 class AddScheduleView(SelectionFormView):
-    parent: ClassVar[Entry | RecordType[Any]] = navigation.SCHEDULES
+    parent: ClassVar[MenuEntry | RecordType[Any]] = navigation.SCHEDULES
     permission = "add_schedule"
     template_name = "admin/exports/schedule.html"
     form_class = ScheduleForm

@@ -11,7 +11,7 @@ from exports import models
 from exports.access import TenantScope, describe_required_role
 from exports.admin.base import navigation
 from exports.admin.base.access import may, per_request, selected_scope
-from exports.admin.base.navigation import Entry
+from exports.admin.base.navigation import MenuEntry
 from exports.admin.base.views import AttentionItem, Page
 from exports.admin.system.records import CANCELLATION_REQUESTS, DELIVERY_KEYS
 from exports.background.heartbeats import ComponentStatus, read_heartbeats
@@ -20,8 +20,8 @@ from exports.operations import health
 from exports.queries.backups import find_last_backup
 
 RAW_RECORDS: Final = (
-    Entry("Attempt events", "exports_exportattemptevent_changelist", "view_exportattemptevent"),
-    Entry("Outbox", "exports_outboxmessage_changelist", "view_outboxmessage"),
+    MenuEntry("Attempt events", "exports_exportattemptevent_changelist", "view_exportattemptevent"),
+    MenuEntry("Outbox", "exports_outboxmessage_changelist", "view_outboxmessage"),
     CANCELLATION_REQUESTS,
     DELIVERY_KEYS,
 )

@@ -11,7 +11,7 @@ from exports.admin.base.access import selected_scope, tenant_scope
 from exports.admin.base.filters import KindFilter
 from exports.admin.base.formats import render_component, time_tag
 from exports.admin.base.lists import ConsoleAdmin, paginate
-from exports.admin.base.navigation import Entry
+from exports.admin.base.navigation import MenuEntry
 from exports.admin.base.views import Page
 from exports.admin.status_text import describe_decision
 from exports.delivery.evidence import MAX_DETAIL_LENGTH, decode
@@ -29,10 +29,10 @@ The limit applies only if the user is restricted to specific tenants and enters 
 events table has no tenant column, so no index can filter it by tenant.
 """
 MAX_SUMMARY_LENGTH = 120
-CANCELLATION_REQUESTS = Entry(
+CANCELLATION_REQUESTS = MenuEntry(
     "Cancellation requests", "exports_cancellationrequest_changelist", "view_cancellationrequest"
 )
-DELIVERY_KEYS = Entry("Delivery keys", "exports_delivery_changelist", "view_delivery")
+DELIVERY_KEYS = MenuEntry("Delivery keys", "exports_delivery_changelist", "view_delivery")
 
 
 class ExportAttemptEventAdmin(ConsoleAdmin):

@@ -13,7 +13,7 @@ from django.urls import reverse
 from exports.access import TenantScope
 from exports.actions.review_rewind import ReviewError, drop_item, find_blockers, finish_review, send_item
 from exports.admin.base.access import audit, may, tenant_scope
-from exports.admin.base.navigation import Entry
+from exports.admin.base.navigation import MenuEntry
 from exports.admin.base.views import AttentionItem, Page
 from exports.admin.system.rewind_forms import Decision, DecisionsForm, FinishForm
 from exports.models import RewindSignal, Tenant
@@ -47,7 +47,7 @@ def list_open_rewind(request: HttpRequest, _scope: TenantScope) -> Iterator[Atte
 
 
 class RewindReviewView(Page[Any]):
-    parent = Entry("Database rewind", "rewind", "change_hold")
+    parent = MenuEntry("Database rewind", "rewind", "change_hold")
     permission = "change_hold"
     template_name = "admin/exports/rewind.html"
 
