@@ -21,7 +21,7 @@ from exports.support.dates import format_time
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class TimelineEntry:
     """One fact in an export's timeline. `note` is the reason that was given for it."""
 
     at: datetime
@@ -52,7 +52,7 @@ INEFFECTIVE_CANCELLATIONS: Mapping[str, str] = {
 }
 
 
-def build_timeline(history: History) -> list[Entry]:
+def build_timeline(history: History) -> list[TimelineEntry]:
     entries = [
         *_list_decisions(history),
         *_list_holds(history),
@@ -71,72 +71,74 @@ def _by(actor: str | None) -> str:
     return ""
 
 
-def _list_decisions(history: History) -> Iterator[Entry]:
+def _list_decisions(history: History) -> Iterator[TimelineEntry]:
     job = history.job
     if schedule_id := Schedule.parse_actor(job.created_by):
-        yield Entry(job.created_at, "Created by", schedule_id=schedule_id)
+        yield TimelineEntry(job.created_at, "Created by", schedule_id=schedule_id)
     else:
         title = "Created" if job.replaces_job_id is None else "Created as a replacement"
-        yield Entry(job.created_at, title + _by(job.created_by), job.replacement_reason)
+        yield TimelineEntry(job.created_at, title + _by(job.created_by), job.replacement_reason)
     for change in history.terms:
         title = f"Partner changed from {change.from_destination.name} to {change.to_destination.name}"
-        yield Entry(change.recorded_at, title + _by(change.changed_by), change.reason)
+        yield TimelineEntry(change.recorded_at, title + _by(change.changed_by), change.reason)
     for entry in AuditEntry.objects.about(job).filter(action=REPEAT_CONFIRMED):
         reason, _, _export_ids = entry.detail.rpartition("Repeats: ")  # The IDs are for the audit log.
-        yield Entry(entry.recorded_at, f"Sending the mailing again was confirmed{_by(entry.actor)}", reason.strip())
+        yield TimelineEntry(
+            entry.recorded_at, f"Sending the mailing again was confirmed{_by(entry.actor)}", reason.strip()
+        )
     yield from map(_describe_cancellation, history.cancellations)
     for rejection in history.rejections:
-        yield Entry(rejection.recorded_at, "Rejected")
+        yield TimelineEntry(rejection.recorded_at, "Rejected")
     for dismissal in history.dismissals:
         title = "Dismissal undone" if dismissal.is_undone else "Dismissed"
-        yield Entry(dismissal.recorded_at, title + _by(dismissal.recorded_by), dismissal.reason)
+        yield TimelineEntry(dismissal.recorded_at, title + _by(dismissal.recorded_by), dismissal.reason)
 
 
-def _describe_cancellation(request: CancellationRequest) -> Entry:
+def _describe_cancellation(request: CancellationRequest) -> TimelineEntry:
     actor = format_actor(request.requested_by)
     if badge := INEFFECTIVE_CANCELLATIONS.get(request.outcome):
-        return Entry(request.recorded_at, f"{actor} tried to cancel", request.reason, badge)
+        return TimelineEntry(request.recorded_at, f"{actor} tried to cancel", request.reason, badge)
     verb = "Stop requested" if request.outcome == CancellationOutcome.STOP_REQUESTED else "Cancelled"
-    return Entry(request.recorded_at, f"{verb} by {actor}", request.reason)
+    return TimelineEntry(request.recorded_at, f"{verb} by {actor}", request.reason)
 
 
-def _list_holds(history: History) -> Iterator[Entry]:
+def _list_holds(history: History) -> Iterator[TimelineEntry]:
     for hold in history.holds:
         if hold.cause == HoldCause.DELAYED:
             yield from _describe_delay(hold, history)
             continue
         began = max(hold.created_at, history.job.created_at)
-        yield Entry(began, f"On hold: {label_hold(hold)}{_by(hold.created_by)}", hold.reason)
+        yield TimelineEntry(began, f"On hold: {label_hold(hold)}{_by(hold.created_by)}", hold.reason)
         if hold.ended_at is not None and (history.waited_until is None or hold.ended_at <= history.waited_until):
-            yield Entry(hold.ended_at, f"Hold ended{_by(hold.ended_by)}", hold.ended_reason)
+            yield TimelineEntry(hold.ended_at, f"Hold ended{_by(hold.ended_by)}", hold.ended_reason)
 
 
-def _describe_delay(hold: Hold, history: History) -> Iterator[Entry]:
+def _describe_delay(hold: Hold, history: History) -> Iterator[TimelineEntry]:
     """Yield one entry for a cancellation window or start time, once the export has waited for it or skipped it."""
     if hold.ended_at and (by := _by(hold.ended_by)):
-        yield Entry(hold.ended_at, f"Started early{by}")
+        yield TimelineEntry(hold.ended_at, f"Started early{by}")
     elif hold.until and hold.until <= (history.waited_until or timezone.now()):
         if history.request and history.request.not_before == hold.until:
-            yield Entry(hold.until, f"Waited for its start time, {format_time(timezone.localtime(hold.until))}")
+            yield TimelineEntry(hold.until, f"Waited for its start time, {format_time(timezone.localtime(hold.until))}")
         else:
             seconds = round((hold.until - hold.created_at).total_seconds())
-            yield Entry(hold.until, f"Waited {seconds:,} s for a cancellation")
+            yield TimelineEntry(hold.until, f"Waited {seconds:,} s for a cancellation")
 
 
-def _list_sweeps(history: History) -> Iterator[Entry]:
+def _list_sweeps(history: History) -> Iterator[TimelineEntry]:
     """Yield one entry for all sweeps, because only their number and the time of the last wake-up are stored."""
     job = history.job
     # The sweeper also wakes exports that the policy holds back, which explains nothing while they wait.
     if job.sweep_count and job.attempt_count:
         times = "once" if job.sweep_count == 1 else f"{job.sweep_count:,} times"
-        yield Entry(
+        yield TimelineEntry(
             job.woken_at,
             f"The sweeper repeated its message to the workers {times}",
             "The export was still waiting for a worker.",
         )
 
 
-def _list_events(history: History) -> Iterator[Entry]:
+def _list_events(history: History) -> Iterator[TimelineEntry]:
     is_delivered = any(
         event.kind == EventKind.FINISHED and event.outcome == Status.COMPLETED for event in history.events
     )
@@ -147,22 +149,22 @@ def _list_events(history: History) -> Iterator[Entry]:
         if isinstance(record, evidence.AboutToPublish) and record.for_download:
             continue  # Likewise.
         if isinstance(record, evidence.AboutToPublish) and not record.directly:
-            yield Entry(event.recorded_at, f"Uploaded {format_size(history.job.expected_file_bytes)}")
+            yield TimelineEntry(event.recorded_at, f"Uploaded {format_size(history.job.expected_file_bytes)}")
         elif record is not None:
             text = describe_evidence(record, read_expected_file(history.job))
-            yield Entry(event.recorded_at, text.removesuffix(".") + _added_by(event))
+            yield TimelineEntry(event.recorded_at, text.removesuffix(".") + _added_by(event))
         else:
             yield _describe_transition(event, history)
 
 
-def _list_downloads(history: History) -> Iterator[Entry]:
+def _list_downloads(history: History) -> Iterator[TimelineEntry]:
     if (file := history.stored_file) is None:
         return
     for download in file.downloads.all():
         verb = "Counted as downloaded" if download.is_presumed else "Downloaded"
-        yield Entry(download.recorded_at, verb + _by(download.downloaded_by))
+        yield TimelineEntry(download.recorded_at, verb + _by(download.downloaded_by))
     if file.ended_by:
-        yield Entry(file.available_until, file.ended_by.label)
+        yield TimelineEntry(file.available_until, file.ended_by.label)
 
 
 def _was_accepted(record: evidence.Published) -> bool:
@@ -175,24 +177,24 @@ def _added_by(event: ExportAttemptEvent) -> str:
     return ""
 
 
-def _describe_transition(event: ExportAttemptEvent, history: History) -> Entry:
+def _describe_transition(event: ExportAttemptEvent, history: History) -> TimelineEntry:
     at = event.recorded_at
     match kind := EventKind(event.kind):
         case EventKind.CLAIMED:
             claims = [claim for claim in history.events if claim.kind == EventKind.CLAIMED]
             number = claims.index(event) + 1
-            return Entry(at, f"Attempt {number} started")
+            return TimelineEntry(at, f"Attempt {number} started")
         case EventKind.REQUEUED_BY_RECOVERY if event.detail == RETURNED:
-            return Entry(at, "Queued again without counting the attempt")
+            return TimelineEntry(at, "Queued again without counting the attempt")
         case EventKind.FINISHED | EventKind.RESOLVED_BY_RECOVERY:
             title = ENDINGS.get(event.outcome) or _describe_delivery(history)
             if kind is EventKind.FINISHED:
-                return Entry(at, title)
-            return Entry(at, title, "Recovery took over, and did not send the file again.", badge="Worker lost")
+                return TimelineEntry(at, title)
+            return TimelineEntry(at, title, "Recovery took over, and did not send the file again.", badge="Worker lost")
         case EventKind.RECONCILED | EventKind.CORRECTED:
-            return Entry(at, describe_decision(event, _by(event.observed_by)))
+            return TimelineEntry(at, describe_decision(event, _by(event.observed_by)))
         case _:
-            return Entry(at, TITLES[kind])
+            return TimelineEntry(at, TITLES[kind])
 
 
 def _describe_delivery(history: History) -> str:
