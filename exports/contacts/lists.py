@@ -19,7 +19,7 @@ from exports.contacts.conditions import Stored, find_list_conditions, read_store
 from exports.contacts.fields import ContactDataError
 from exports.contacts.list_matches import find_near_matches, find_released, match_all_contacts, match_contacts
 from exports.contacts.locks import share_store
-from exports.contacts.matching.identifiers import Entry
+from exports.contacts.matching.identifiers import HashedEntry
 from exports.models import (
     AuditEntry,
     CreationRequest,
@@ -257,7 +257,7 @@ class NewEntries:
         self._removed: set[int] = set()
         self.has_changes = False
 
-    def add(self, entry: Entry, line: int = 0) -> None:
+    def add(self, entry: HashedEntry, line: int = 0) -> None:
         """Add an entry. `line` is 0 unless it comes from a file."""
         for value in entry.hashes:
             part = self._ranges[value >> _RANGE_BITS]

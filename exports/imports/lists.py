@@ -10,7 +10,7 @@ from exports.contacts.list_matches import find_near_matches, find_spared
 from exports.contacts.lists import NewEntries
 from exports.contacts.matching.identifiers import (
     ADDRESS_PARTS,
-    Entry,
+    HashedEntry,
     Hasher,
     Identifiers,
     get_hasher,
@@ -187,17 +187,17 @@ def _respell_ids(batch: list[tuple[int, Subject]], spellings: IdSpellings, repor
     return batch
 
 
-def _hash_row(row: Subject, kind: ListKind, hasher: Hasher) -> Entry:
+def _hash_row(row: Subject, kind: ListKind, hasher: Hasher) -> HashedEntry:
     match kind:
         case ListKind.PHONE:
-            return Entry([hasher.hash(IdentifierKind.PHONE, number) for number in list_phones(row)])
+            return HashedEntry([hasher.hash(IdentifierKind.PHONE, number) for number in list_phones(row)])
         case ListKind.EMAIL:
-            return Entry(hasher.hash_emails(row.email))
+            return HashedEntry(hasher.hash_emails(row.email))
         case ListKind.ID:
             external_id = remove_invisible(row.external_id).strip()
             if not external_id:
-                return Entry()
-            return Entry([hasher.hash_id(normalize_id(external_id))])
+                return HashedEntry()
+            return HashedEntry([hasher.hash_id(normalize_id(external_id))])
         case ListKind.POSTAL:
             return hasher.hash_listed_address(row.details)
         case ListKind.NAME_POSTAL:
@@ -267,19 +267,19 @@ class RecipientImporter(ListImporter):
         return report
 
 
-def _make_exact_entry(contact: Identifiers, kind: ListKind) -> Entry:
+def _make_exact_entry(contact: Identifiers, kind: ListKind) -> HashedEntry:
     """Return the entry for one of our own contacts. Its spelling is known, so it needs no near matches."""
     address, name = contact.address_hash, contact.full_name_hash
     match kind:
         case ListKind.ID:
-            return Entry([contact.id_hash])
+            return HashedEntry([contact.id_hash])
         case ListKind.EMAIL:
-            return Entry(contact.email_hashes)
+            return HashedEntry(contact.email_hashes)
         case ListKind.PHONE:
-            return Entry(contact.phone_hashes)
+            return HashedEntry(contact.phone_hashes)
         case ListKind.POSTAL if address is not None:
-            return Entry([address])
+            return HashedEntry([address])
         case ListKind.NAME_POSTAL if address is not None and name is not None:
             variants = [] if contact.initials_hash is None else [contact.initials_hash ^ address]
-            return Entry([name ^ address], variants)
-    return Entry()
+            return HashedEntry([name ^ address], variants)
+    return HashedEntry()

@@ -108,7 +108,7 @@ class Identifiers(NamedTuple):
         return self.address_hash is not None or bool(self.near_hashes)
 
 
-class Entry(NamedTuple):
+class HashedEntry(NamedTuple):
     """What one row puts on a list. See `ListEntry.is_variant`. The row is unusable if it has no `hashes`."""
 
     hashes: Sequence[int] = ()
@@ -262,12 +262,12 @@ class Hasher:
         in_order = [columns[name] for name in Identifiers._fields]
         return list(map(Identifiers._make, zip(*in_order, strict=True)))
 
-    def hash_listed_address(self, details: Details) -> Entry:
+    def hash_listed_address(self, details: Details) -> HashedEntry:
         """Return the entry for a list of addresses. `exports.contacts.list_matches` compares it with contacts."""
         address = _read_address(_shorten(details))
         address_text = _format_address(address, address.street.unit)
         if not address_text:
-            return Entry()
+            return HashedEntry()
 
         keys = []
         for reading in address.readings:
@@ -276,9 +276,9 @@ class Hasher:
             keys += list_address_keys(reading, address.postal_code, unit="")
             keys += list_address_keys(reading, address.postal_code, unit)
         (near_hashes,) = self._hash_near([keys])
-        return Entry([self.hash("address", address_text)], list_near_matches(near_hashes))
+        return HashedEntry([self.hash("address", address_text)], list_near_matches(near_hashes))
 
-    def hash_listed_resident(self, details: Details) -> Entry:
+    def hash_listed_resident(self, details: Details) -> HashedEntry:
         """Return the entry for a list of names and addresses. It is compared with contacts in the same way."""
         details = _shorten(details)
         name = _read_name(details)
@@ -298,10 +298,10 @@ class Hasher:
         if address_text and initials_hash is not None:
             address_hash = self.hash("address", address_text)
             variants.append(initials_hash ^ address_hash)
-            return Entry([self.hash("full name", name.whole) ^ address_hash], variants)
+            return HashedEntry([self.hash("full name", name.whole) ^ address_hash], variants)
         if variants:  # An incomplete row is nobody exactly. Its own hash only lets it count toward the list's size.
-            return Entry([self.hash(IdentifierKind.NEAR, f"{variants[0]}|{name.whole}")], variants)
-        return Entry()
+            return HashedEntry([self.hash(IdentifierKind.NEAR, f"{variants[0]}|{name.whole}")], variants)
+        return HashedEntry()
 
     def _hash_all(self, kind: str, texts: Iterable[str]) -> list[int | None]:
         """Return the hash of each text, or None for an empty one."""
