@@ -25,7 +25,7 @@ from exports.contacts.conditions import (
     WITH_SEVERAL_VALUES,
     WITHOUT_VALUE,
     Condition,
-    Entry,
+    FilterEntry,
     Group,
     is_group,
     read_stored,
@@ -195,8 +195,8 @@ class GroupingFormSet(RowFormSet):
         return _nest(_read_row(form) for form in self if not form.is_blank)
 
     @property
-    def items(self) -> list[Entry]:
-        entries: list[Entry] = []
+    def items(self) -> list[FilterEntry]:
+        entries: list[FilterEntry] = []
         for row in self.rows:
             if is_group(row):
                 entries.append(Group.model_validate(row))

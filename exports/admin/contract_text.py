@@ -13,7 +13,7 @@ from exports.contacts.conditions import (
     OPERATOR_LABELS,
     WITH_DAYS,
     Condition,
-    Entry,
+    FilterEntry,
     Group,
     OneRowPer,
     walk,
@@ -82,7 +82,7 @@ def _quote_if_needed(value: str) -> str:
     return f'"{escaped}"'
 
 
-def describe_condition(entry: Entry, fields: Fields) -> str:
+def describe_condition(entry: FilterEntry, fields: Fields) -> str:
     """Return a condition or a group as text, such as "Country is one of DE, AT"."""
     return " or ".join(_describe_comparison(condition, fields) for condition in walk([entry]))
 

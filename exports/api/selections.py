@@ -13,7 +13,7 @@ from exports.contacts.conditions import (
     MAX_CONDITIONS,
     POSTAL_ADDRESS,
     Condition,
-    Entry,
+    FilterEntry,
     Group,
     OneRowPer,
     is_group,
@@ -69,10 +69,10 @@ class GroupSerializer(StrictSerializer):
 
 
 @extend_schema_field(PolymorphicProxySerializer("ConditionOrGroup", [ConditionSerializer, GroupSerializer], None))
-class EntryField(serializers.Field[Entry, Any, Any, Any]):
-    def to_internal_value(self, data: Any) -> Entry:
+class EntryField(serializers.Field[FilterEntry, Any, Any, Any]):
+    def to_internal_value(self, data: Any) -> FilterEntry:
         serializer = GroupSerializer() if is_group(data) else ConditionSerializer()
-        entry: Entry = serializer.run_validation(data)
+        entry: FilterEntry = serializer.run_validation(data)
         return entry
 
 
@@ -109,7 +109,7 @@ class SelectionBody(StrictSerializer):
         help_text="The CRM's contact IDs. The response counts those that match no contact.",
     )
 
-    def validate_conditions(self, entries: list[Entry]) -> list[Entry]:
+    def validate_conditions(self, entries: list[FilterEntry]) -> list[FilterEntry]:
         if len(list(walk(entries))) > MAX_CONDITIONS:
             raise serializers.ValidationError(f"Give at most {MAX_CONDITIONS} conditions, including those in groups.")
         return entries

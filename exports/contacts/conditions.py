@@ -108,7 +108,7 @@ class Group(BaseModel):
     any_of: tuple[Condition, ...] = Field(min_length=1)
 
 
-Entry = Condition | Group
+FilterEntry = Condition | Group
 
 
 class OneRowPer(BaseModel):
@@ -125,7 +125,7 @@ class OneRowPer(BaseModel):
     """The field whose highest or latest value wins. Empty and invalid values lose. The oldest contact wins a tie."""
 
 
-def walk(entries: Iterable[Entry]) -> Iterator[Condition]:
+def walk(entries: Iterable[FilterEntry]) -> Iterator[Condition]:
     """Yield every condition in order, including those in groups."""
     for entry in entries:
         if isinstance(entry, Group):
@@ -134,11 +134,11 @@ def walk(entries: Iterable[Entry]) -> Iterator[Condition]:
             yield entry
 
 
-def list_field_keys(entries: Iterable[Entry]) -> set[str]:
+def list_field_keys(entries: Iterable[FilterEntry]) -> set[str]:
     return {condition.field for condition in walk(entries)}
 
 
-def find_list_conditions(entries: Iterable[Entry]) -> list[Condition]:
+def find_list_conditions(entries: Iterable[FilterEntry]) -> list[Condition]:
     return [condition for condition in walk(entries) if condition.field in LIST_FIELDS]
 
 
@@ -146,14 +146,14 @@ def is_group(entry: object) -> bool:
     return isinstance(entry, Group) or (isinstance(entry, Mapping) and "any_of" in entry)
 
 
-def read_stored(stored: Stored) -> list[Entry]:
+def read_stored(stored: Stored) -> list[FilterEntry]:
     """Return stored entries without validating them. They are fit for inspection, but not for selecting contacts."""
 
     def read(condition: dict[str, Any]) -> Condition:
         attributes: dict[str, Any] = {"field": "", **condition}  # A draft may lack the field.
         return Condition.model_construct(**attributes)
 
-    entries: list[Entry] = []
+    entries: list[FilterEntry] = []
     for entry in stored:
         if is_group(entry):
             entries.append(Group.model_construct(any_of=tuple(map(read, entry["any_of"]))))
@@ -179,7 +179,7 @@ def rewrite_stored(stored: Stored, change: Callable[[Condition], Mapping[str, ob
     return rewritten
 
 
-def _check_count(entries: tuple[Entry, ...]) -> tuple[Entry, ...]:
+def _check_count(entries: tuple[FilterEntry, ...]) -> tuple[FilterEntry, ...]:
     if len(list(walk(entries))) > MAX_CONDITIONS:
         raise ValueError(f"Enter at most {MAX_CONDITIONS} conditions.")
     return entries

@@ -26,7 +26,7 @@ from psycopg.pq.abc import PGconn, PGresult
 
 from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
-from exports.contacts.conditions import Entry, OneRowPer, find_list_conditions
+from exports.contacts.conditions import FilterEntry, OneRowPer, find_list_conditions
 from exports.contracts.checks import describe_character, find_missing_character
 from exports.contracts.contract import ContentTerms
 from exports.contracts.file_format import Encoding, LineEnd
@@ -108,7 +108,7 @@ def build(
     contract_id: UUID | None = None,
     name: str = "contacts.csv",
     day: date | None = None,
-    conditions: Sequence[Entry] = (),
+    conditions: Sequence[FilterEntry] = (),
     numbers: Sequence[int] | None = None,
     one_row_per: OneRowPer | None = None,
     progress: Callable[[int, int], None] = lambda _rows, _size: None,

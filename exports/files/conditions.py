@@ -22,7 +22,7 @@ from exports.contacts.conditions import (
     WITH_DAYS,
     WITH_FRAGMENT,
     Condition,
-    Entry,
+    FilterEntry,
     OneRowPer,
     walk,
 )
@@ -79,7 +79,9 @@ def get_field(key: str, fields: Fields) -> ContactField:
     return fields[key]
 
 
-def compose_entry(entry: Entry, fields: Fields, time_zone: str = "UTC", *, or_invalid: bool = False) -> sql.Composed:
+def compose_entry(
+    entry: FilterEntry, fields: Fields, time_zone: str = "UTC", *, or_invalid: bool = False
+) -> sql.Composed:
     """Translate a condition or a group to a predicate that is true for a matching `contact`, and else false or NULL.
 
     Args:
@@ -151,7 +153,7 @@ def _list_anniversaries(start: date, end: date) -> list[str]:
     return anniversaries
 
 
-def label_entries(entries: Sequence[Entry], fields: Fields) -> list[str]:
+def label_entries(entries: Sequence[FilterEntry], fields: Fields) -> list[str]:
     """Name each condition or group by its fields and lists. The labels are stored permanently, so they have no values.
 
     Labels that would be equal also name their comparisons, as in "Street contains …", and then their position.
@@ -171,7 +173,7 @@ def label_entries(entries: Sequence[Entry], fields: Fields) -> list[str]:
     return unique_labels
 
 
-def _label_entry(entry: Entry, fields: Fields, *, with_comparisons: bool) -> str:
+def _label_entry(entry: FilterEntry, fields: Fields, *, with_comparisons: bool) -> str:
     labels = (_label_condition(condition, fields, with_comparison=with_comparisons) for condition in walk([entry]))
     return " or ".join(dict.fromkeys(labels))
 

@@ -6,7 +6,7 @@ from typing import Final
 from psycopg import sql
 
 from exports.choices import FieldType, Operator
-from exports.contacts.conditions import Condition, Entry, walk
+from exports.contacts.conditions import Condition, FilterEntry, walk
 from exports.contacts.fields import normalized_sql
 from exports.contacts.tags import split_tags
 from exports.errors import SelectionError
@@ -22,7 +22,7 @@ SELECT {value} FROM contacts contact
 WHERE tenant_id = {tenant} AND external_id IS NOT NULL AND {predicate} LIMIT 200""")
 
 
-def describe_idle_exclusions(entries: Iterable[Entry], fields: Fields) -> Iterator[str]:
+def describe_idle_exclusions(entries: Iterable[FilterEntry], fields: Fields) -> Iterator[str]:
     """Yield a warning for each exclusion that names a value which no contact has, or a list which matches nobody.
 
     The warnings reveal whether someone has a value, so show them only to users who may view contacts.
@@ -38,7 +38,7 @@ def describe_idle_exclusions(entries: Iterable[Entry], fields: Fields) -> Iterat
             yield f"No contact has {named} in {fields[condition.field].label}, so nobody is left out for that."
 
 
-def check_tags(entries: Iterable[Entry], fields: Fields) -> None:
+def check_tags(entries: Iterable[FilterEntry], fields: Fields) -> None:
     """Raise SelectionError for a new condition that has several tags as one value, which an import would have split."""
     for condition in walk(entries):
         if condition.field not in fields or fields[condition.field].type != FieldType.TAGS:

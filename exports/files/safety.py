@@ -11,7 +11,7 @@ from typing import Final, NamedTuple, Self
 
 from pydantic import BaseModel, ConfigDict
 
-from exports.contacts.conditions import DATE_WINDOWS, Entry, find_list_conditions, walk
+from exports.contacts.conditions import DATE_WINDOWS, FilterEntry, find_list_conditions, walk
 from exports.contracts.selection import SelectionTerms, TooLong
 from exports.files.counts import BuildCounts, StepKind, UsedList
 
@@ -157,7 +157,7 @@ class MeasuredStep(NamedTuple):
     reached: int
 
 
-def measure_steps(counts: BuildCounts, entries: Iterable[Entry]) -> Iterator[MeasuredStep]:
+def measure_steps(counts: BuildCounts, entries: Iterable[FilterEntry]) -> Iterator[MeasuredStep]:
     """Yield the conditions on fields, whose share should be steady. `entries` are the contract's and the export's.
 
     Lists and privacy requests rightly leave out fewer people once the CRM has flagged or corrected them.

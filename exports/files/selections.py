@@ -12,7 +12,7 @@ from uuid import UUID
 
 from pydantic import TypeAdapter, ValidationError
 
-from exports.contacts.conditions import Conditions, Entry, OneRowPer, find_list_conditions
+from exports.contacts.conditions import Conditions, FilterEntry, OneRowPer, find_list_conditions
 from exports.contacts.fields import get_fields
 from exports.contacts.matching.identifiers import get_hasher
 from exports.contacts.normalization import normalize_id
@@ -46,7 +46,7 @@ class BuiltSelection(NamedTuple):
 def build_selection(
     tenant_id: UUID,
     request_id: UUID,
-    conditions: Sequence[Entry],
+    conditions: Sequence[FilterEntry],
     external_ids: Collection[str] | None,
     one_row_per: OneRowPer | None = None,
 ) -> BuiltSelection:
@@ -87,7 +87,7 @@ def save_selection(selection: Selection) -> None:
     Selection.objects.bulk_create([selection], ignore_conflicts=True)
 
 
-def get_conditions(selection: Selection) -> tuple[Entry, ...]:
+def get_conditions(selection: Selection) -> tuple[FilterEntry, ...]:
     """Return the filter conditions of a one-off contact selection.
 
     Raises:
@@ -99,7 +99,7 @@ def get_conditions(selection: Selection) -> tuple[Entry, ...]:
 
 def uses_list(job: ExportJob, name: str) -> bool:
     """Return whether the contract or the selection of an export from `find_for_policy()` names this list."""
-    entries: list[Entry] = []
+    entries: list[FilterEntry] = []
     if contract := read_contract(job.contract_id):
         entries += contract.filters
     if job.selection_id:

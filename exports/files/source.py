@@ -18,7 +18,7 @@ from exports.contacts.conditions import (
     ADDRESS_RULES,
     LIST_FIELDS,
     Condition,
-    Entry,
+    FilterEntry,
     OneRowPer,
     find_list_conditions,
     walk,
@@ -110,7 +110,7 @@ class Step(NamedTuple):
     kind: StepKind
     label: str
     predicate: sql.Composable | None = None
-    entry: Entry | None = None
+    entry: FilterEntry | None = None
 
 
 @dataclass(frozen=True)
@@ -128,7 +128,7 @@ class ContactQuery:
     tenant_id: UUID
     contract: ContentTerms
     fields: Fields
-    conditions: Sequence[Entry] = ()
+    conditions: Sequence[FilterEntry] = ()
     numbers: Sequence[int] | None = None
     one_row_per: OneRowPer | None = None
 
@@ -137,7 +137,7 @@ class ContactQuery:
         cls,
         tenant_id: UUID,
         contract: ContentTerms,
-        conditions: Sequence[Entry] = (),
+        conditions: Sequence[FilterEntry] = (),
         numbers: Sequence[int] | None = None,
         one_row_per: OneRowPer | None = None,
     ) -> Self:

@@ -17,7 +17,7 @@ from psycopg import sql
 
 from exports.choices import NAME_ROLES, FieldRole, FieldType, Operator
 from exports.contacts.changes import Saved
-from exports.contacts.conditions import Condition, Entry, walk
+from exports.contacts.conditions import Condition, FilterEntry, walk
 from exports.contacts.fields import get_fields, normalized_sql
 from exports.contacts.spreadsheets import IdSpellings
 from exports.contacts.store import BATCH_SIZE
@@ -146,7 +146,7 @@ class Checks:
                 for watch in self._watch_conditions(entries, fields, schedule.time_zone):
                     watch.scheduled_partners.add(schedule.destination.name)
 
-    def _watch_conditions(self, entries: Iterable[Entry], fields: Fields, time_zone: str) -> Iterator[_Watch]:
+    def _watch_conditions(self, entries: Iterable[FilterEntry], fields: Fields, time_zone: str) -> Iterator[_Watch]:
         """Add each condition on an imported field to that field's watch, and yield the watch."""
         for condition in walk(entries):
             if watch := self._watches.get(condition.field):

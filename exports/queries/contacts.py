@@ -5,7 +5,7 @@ from uuid import UUID
 
 from psycopg import sql
 
-from exports.contacts.conditions import Entry
+from exports.contacts.conditions import FilterEntry
 from exports.contacts.fields import get_fields, original_sql
 from exports.files.conditions import compose_entry
 from exports.models import Contact, ContactField
@@ -24,7 +24,7 @@ def count_empty_values(fields: Sequence[ContactField]) -> Sequence[int]:
 
 
 def filter_contacts(
-    tenant_id: UUID, entries: Sequence[Entry], time_zone: str, *, among: Sequence[int] | None, rows: slice
+    tenant_id: UUID, entries: Sequence[FilterEntry], time_zone: str, *, among: Sequence[int] | None, rows: slice
 ) -> tuple[int, list[Contact]]:
     """Return the number of contacts that meet all conditions, and the slice `rows` of them in the order of their IDs.
 

@@ -20,7 +20,7 @@ from exports.admin.conditions import ConditionForm, ConditionFormSet
 from exports.admin.contract_text import describe_explanation
 from exports.admin.privacy.disclosures import MAX_LOADED, get_disclosure_context
 from exports.choices import FieldRole, FieldType
-from exports.contacts.conditions import Entry
+from exports.contacts.conditions import FilterEntry
 from exports.contacts.fields import get_fields, get_summary_fields
 from exports.contacts.search import count_contacts, search_contacts
 from exports.models import AuditEntry, Contact, ContactField, ContactStore
@@ -87,7 +87,7 @@ class ContactListView(Page[Any]):
         page = paginate(self.request, Contact.objects.filter(tenant=self.tenant), order)
         return page.rows, {"page": page}
 
-    def _find_filtered_page(self, search: str, entries: list[Entry]) -> tuple[list[Contact], dict[str, Any]]:
+    def _find_filtered_page(self, search: str, entries: list[FilterEntry]) -> tuple[list[Contact], dict[str, Any]]:
         found = None
         if search:
             found = [contact.id for contact in search_contacts(self.tenant.id, search, MAX_SEARCHED + 1)]

@@ -14,7 +14,7 @@ from exports.admin.base.formats import counted
 from exports.admin.contract_text import ChangedTerm, describe_format, get_field_label
 from exports.admin.match_counts import WITHHELD
 from exports.admin.selections import describe_selection
-from exports.contacts.conditions import Entry
+from exports.contacts.conditions import FilterEntry
 from exports.contracts.contract import Contract
 from exports.errors import SelectionError
 from exports.files.conditions import Fields
@@ -114,7 +114,7 @@ def _describe_schedule(schedule: Schedule | None) -> list[str]:
 
 
 def _describe_counts(tenant_id: UUID, before: Contract | None, after: Contract, fields: Fields) -> str:
-    def count_allowed(contract: Contract, also: Sequence[Entry] = ()) -> int:
+    def count_allowed(contract: Contract, also: Sequence[FilterEntry] = ()) -> int:
         # Any member of a household can be the one that is sent, so the approval covers all of them.
         return ContactQuery(tenant_id, contract.model_copy(update={"one_row_per": None}), fields, also).count()
 
