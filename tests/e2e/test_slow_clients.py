@@ -80,7 +80,7 @@ def caddy_port(web_port: int, tmp_path: Path) -> Iterator[int]:
         caddy.until(lambda: is_listening(port))
         yield port
     finally:
-        caddy.end()
+        caddy.kill()
 
 
 def connect(port: int, data: bytes) -> socket.socket:

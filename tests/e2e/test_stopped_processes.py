@@ -49,7 +49,7 @@ def run_process(name: str, stack: Stack, spool: Path, **variables: str) -> Itera
     try:
         yield process
     finally:
-        process.end()
+        process.kill()
 
 
 def list_unready() -> set[str]:

@@ -84,7 +84,7 @@ class RunningBuild:
     def wait_until_streaming(self) -> None:
         assert self.streaming.wait(20)
 
-    def end(self) -> ExportFile | BaseException | None:
+    def wait_for_result(self) -> ExportFile | BaseException | None:
         """Wait for the build to finish. Return the export file, or the exception if the build raised one."""
         self._thread.join(20)
         assert not self._thread.is_alive()

@@ -17,7 +17,7 @@ from exports.states import Status
 from exports.transports.download import storage
 from tests.support.console.pages import EXPORTS, signed_in, text_of
 from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory, UserFactory
-from tests.support.faults.scenarios import wake
+from tests.support.faults.scenarios import process_wake_up
 from tests.support.queries import get_export, reload
 from tests.support.roles import RoleClient, role
 from tests.support.worker import LocalWorker
@@ -50,7 +50,7 @@ def expire(*jobs: ExportJob, seconds: float = 1) -> None:
 def store_in_child(job_id: UUID) -> None:
     """Run an export in a child process that was started with `child_processes.start()`."""
     with patch.object(storage, "CHUNK_BYTES", SMALL_CHUNK_BYTES):
-        wake(job_id, "worker")
+        process_wake_up(job_id, "worker")
 
 
 def download_in_child(job_id: UUID, user_id: int, target: Path) -> None:

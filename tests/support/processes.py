@@ -114,7 +114,7 @@ class Process:
         except subprocess.TimeoutExpired:
             raise AssertionError(f"Still running after {seconds} s. Output:\n{self.read_output()}") from None
 
-    def end(self) -> None:
+    def kill(self) -> None:
         """Kill the process if it is still running."""
         if self.is_running:
             self._child.kill()
@@ -137,7 +137,7 @@ def running_worker(
             process.wait_for("ready.")
         yield process
     finally:
-        process.end()
+        process.kill()
 
 
 @contextmanager
@@ -147,7 +147,7 @@ def running_dispatcher(environment: Mapping[str, str], log: Path) -> Iterator[Pr
     try:
         yield process
     finally:
-        process.end()
+        process.kill()
 
 
 def is_stopped(pid: int) -> bool:
@@ -175,4 +175,4 @@ def _running_celery(environment: Mapping[str, str], log: Path, *arguments: str, 
         process.wait_for(ready)
         yield process
     finally:
-        process.end()
+        process.kill()

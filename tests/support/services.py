@@ -63,7 +63,7 @@ class Services:
         for process in self._started:
             if process.is_running:
                 os.killpg(process.pid, signal.SIGKILL)
-            process.end()
+            process.kill()
 
     def _spawn(self, role: str, arguments: tuple[str, ...], variables: dict[str, str]) -> Process:
         environment = worker_environment(self._broker_url, self._spool, role)

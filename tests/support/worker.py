@@ -77,7 +77,7 @@ class LocalWorker:
         """Call a function in a background thread, and close the thread's database connections afterwards."""
         return self._pool.submit(_call_and_disconnect, work, using)
 
-    def end(self) -> None:
+    def join_threads(self) -> None:
         """Wait for all background threads."""
         self._pool.shutdown(wait=True)
 

@@ -16,7 +16,7 @@ from django.db import DatabaseError, InterfaceError
 from exports.support import failpoints
 from tests.support.constants import ALIASES
 from tests.support.faults.convergence import advance, assert_invariants, converge
-from tests.support.faults.scenarios import BY_NAME, wake
+from tests.support.faults.scenarios import BY_NAME, process_wake_up
 
 if TYPE_CHECKING:
     from config.dev.partner import PartnerAccount
@@ -48,7 +48,7 @@ def test_invariants_hold_after_two_consecutive_crashes(
 
     failpoints.arm_from(f"{first}=raise")
     with suppress(failpoints.FailpointError, DatabaseError, InterfaceError):
-        wake(job_id, "worker")
+        process_wake_up(job_id, "worker")
     failpoints.disarm()
     failpoints.arm_from(f"{second}=raise")
     for _ in range(RECOVERY_STEPS):

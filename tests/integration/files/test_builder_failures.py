@@ -99,7 +99,7 @@ def test_build_is_interrupted_if_its_database_session_is_terminated(
             "SELECT pg_terminate_backend(%s)", [running.find_server_process(superuser_connection)]
         )
 
-    assert isinstance(running.end(), BuildInterruptedError)
+    assert isinstance(running.wait_for_result(), BuildInterruptedError)
     assert list(spool.iterdir()) == []
 
 
@@ -151,7 +151,7 @@ def test_stopping_a_build_also_ends_its_database_session(tenant: Tenant, spool: 
         running.request_stop()
         wait_until(partial(has_ended, admin, pid))
 
-    assert isinstance(running.end(), BuildStoppedError)
+    assert isinstance(running.wait_for_result(), BuildStoppedError)
     assert list(spool.iterdir()) == []
 
 
@@ -163,7 +163,7 @@ def test_build_can_be_stopped_while_it_waits_for_a_lock(
 
     running.request_stop()
 
-    assert isinstance(running.end(), BuildStoppedError)
+    assert isinstance(running.wait_for_result(), BuildStoppedError)
     assert list(spool.iterdir()) == []
 
 
@@ -216,7 +216,7 @@ def test_build_includes_contacts_committed_while_it_waits_for_a_lock(
     wait_until_blocked(running, holder, admin_url)
     holder.commit()
 
-    file = running.end()
+    file = running.wait_for_result()
 
     assert isinstance(file, ExportFile)
     assert file.rows == 2

@@ -146,7 +146,7 @@ def test_stopping_a_build_ends_the_encryption_process(tenant: Tenant, spool: Pat
 
     running.request_stop()
 
-    assert isinstance(running.end(), BuildStoppedError)
+    assert isinstance(running.wait_for_result(), BuildStoppedError)
     assert (find_encryption_pids(), list(spool.iterdir())) == ([], [])
 
 

@@ -41,7 +41,7 @@ def pause(destination: Destination, /, **scope: Any) -> Hold:
     return run_as("api", HoldFactory.create, **chosen)
 
 
-def end(hold: Hold) -> None:
+def end_hold(hold: Hold) -> None:
     Hold.objects.using("api").filter(id=hold.id).update(ended_at=ClockTimestamp(), ended_by="user:ada")
 
 
@@ -52,7 +52,7 @@ def create_overdue_export(destination: Destination) -> ExportJob:
     return job
 
 
-def wake() -> WakeResult:
+def wake_after_holds() -> WakeResult:
     return run_as("worker", run_once)
 
 
@@ -71,7 +71,7 @@ def test_policy_ignores_holds_that_do_not_apply_to_the_export() -> None:
     for scope in ({}, {"tenant": destination.tenant}, {"destination": None}):
         hold = pause(destination, **scope)
         assert isinstance(evaluate_policy(job), PolicyHold), scope
-        end(hold)
+        end_hold(hold)
     pause(elsewhere)
     run_as(
         "worker",
@@ -91,7 +91,7 @@ def test_sweeper_does_not_enqueue_exports_that_are_on_hold() -> None:
     due = create_overdue_export(free)
     pause(held)
 
-    assert wake() == WakeResult()
+    assert wake_after_holds() == WakeResult()
     assert run_as("worker", sweeper.run_once, 500, time_budget_seconds=20).woken == 1
     assert [reload(job).sweep_count for job in (waiting, due)] == [0, 1]
 
@@ -99,12 +99,12 @@ def test_sweeper_does_not_enqueue_exports_that_are_on_hold() -> None:
 def test_held_exports_are_re_enqueued_once_when_the_hold_ends() -> None:
     destination = DestinationFactory.create(approved=True)
     jobs = [create_overdue_export(destination) for _ in range(3)]
-    end(pause(destination))
+    end_hold(pause(destination))
 
-    assert wake() == WakeResult(woken=3, released=1)
+    assert wake_after_holds() == WakeResult(woken=3, released=1)
     assert were_woken(*jobs) == [True] * 3
     assert [reload(job).sweep_count for job in jobs] == [0] * 3
-    assert wake() == WakeResult()
+    assert wake_after_holds() == WakeResult()
 
 
 @pytest.mark.exhaustive
@@ -116,14 +116,14 @@ def test_concurrency_limit_applies_to_exports_released_from_a_hold() -> None:
         pause(destination, tenant=destination.tenant),
         pause(destination, destination=None),
     ):
-        end(hold)
-    assert wake().woken == 2, "three ended holds still wake only two exports"
-    assert wake() == WakeResult(), "wake-ups in flight occupy both slots"
+        end_hold(hold)
+    assert wake_after_holds().woken == 2, "three ended holds still wake only two exports"
+    assert wake_after_holds() == WakeResult(), "wake-ups in flight occupy both slots"
 
     for job in jobs:
         if were_woken(job) == [True]:
             transitions.claim(reload(job), destination)
-    assert wake() == WakeResult(), "running exports occupy both slots"
+    assert wake_after_holds() == WakeResult(), "running exports occupy both slots"
     for number in range(3, 6):
         run_as("worker", wake_next, destination.id)
         assert sum(were_woken(*jobs)) == number
@@ -143,11 +143,11 @@ def test_export_waiting_for_capacity_is_eventually_enqueued() -> None:
     for _ in range(3):
         run_as("worker", hold_full, destination.id, "worker:test")
     assert Hold.objects.count() == 1, "the open hold is reused"
-    assert wake() == WakeResult()
+    assert wake_after_holds() == WakeResult()
     transitions.backdate_wake_up(job, seconds=31)
-    assert wake() == WakeResult(woken=1)
+    assert wake_after_holds() == WakeResult(woken=1)
     transitions.claim(reload(job), destination)
-    assert wake() == WakeResult(released=1), "no other export is waiting"
+    assert wake_after_holds() == WakeResult(released=1), "no other export is waiting"
     assert Hold.objects.get().ended_by == MAINTENANCE
 
 
@@ -158,7 +158,7 @@ def test_disabling_a_destination_rejects_all_of_its_waiting_exports() -> None:
     jobs = [create_overdue_export(destination) for _ in range(3)]
     run_as("worker", hold_full, destination.id, "worker:test")
     assert run_as("api", change_destination, destination, name=destination.name, is_enabled=False)
-    assert wake().woken == 3
+    assert wake_after_holds().woken == 3
     assert all(isinstance(evaluate_policy(job), Reject) for job in jobs)
 
 
@@ -167,8 +167,8 @@ def test_busy_destination_does_not_delay_other_destinations_after_a_global_hold(
     busy = DestinationFactory.create(approved=True)
     ExportBatchFactory.create(destination=busy, count=1_000)
     alone = create_overdue_export(DestinationFactory.create(approved=True))
-    end(pause(busy, destination=None))
-    assert wake() == WakeResult(woken=Contract.model_fields["max_running"].default + 1, released=1)
+    end_hold(pause(busy, destination=None))
+    assert wake_after_holds() == WakeResult(woken=Contract.model_fields["max_running"].default + 1, released=1)
     assert were_woken(alone) == [True]
 
 
@@ -181,8 +181,8 @@ def test_other_holds_still_apply_after_a_global_hold_ends() -> None:
     global_hold = pause(held, destination=None)
     pause(held)
     run_as("worker", hold_for_review, jobs[1], [Finding(check=Check.NO_CONTACTS)], "worker:test")
-    end(global_hold)
-    wake()
+    end_hold(global_hold)
+    wake_after_holds()
     assert were_woken(*jobs) == [False, False, True]
 
 
@@ -192,8 +192,8 @@ def test_releasing_a_safety_hold_wakes_only_the_held_export() -> None:
     guarded = create_overdue_export(destination)
     other = create_overdue_export(destination)
     run_as("worker", hold_for_review, guarded, [Finding(check=Check.NO_CONTACTS)], "worker:test")
-    end(Hold.objects.get())
-    assert wake() == WakeResult(woken=1, released=1)
+    end_hold(Hold.objects.get())
+    assert wake_after_holds() == WakeResult(woken=1, released=1)
     assert were_woken(guarded, other) == [True, False]
 
 
@@ -201,21 +201,21 @@ def test_releasing_a_safety_hold_wakes_only_the_held_export() -> None:
 def test_export_is_not_woken_while_it_is_locked() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
-    end(pause(destination))
+    end_hold(pause(destination))
     with session("api") as holder:
         holder.execute("BEGIN")
         run_statement(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
-        assert wake().woken == 0
-    assert wake().woken == 1
+        assert wake_after_holds().woken == 0
+    assert wake_after_holds().woken == 1
 
 
 def test_exports_are_enqueued_again_when_a_refusal_hold_expires() -> None:
     destination = DestinationFactory.create(approved=True)
     job = create_overdue_export(destination)
     run_as("worker", hold_destination, destination.id, HoldCause.REFUSED, "Disk full", "worker:test")
-    assert (wake(), isinstance(evaluate_policy(job), PolicyHold)) == (WakeResult(), True)
+    assert (wake_after_holds(), isinstance(evaluate_policy(job), PolicyHold)) == (WakeResult(), True)
     Hold.objects.update(until=ClockTimestamp() - timedelta(seconds=1))
-    assert wake() == WakeResult(woken=1, released=1)
+    assert wake_after_holds() == WakeResult(woken=1, released=1)
 
 
 def test_invalid_contract_does_not_block_other_destinations() -> None:
@@ -223,8 +223,8 @@ def test_invalid_contract_does_not_block_other_destinations() -> None:
     valid = DestinationFactory.create(approved=True)
     DestinationContract.objects.filter(id=get_contract_version(broken).id).update(terms={})
     jobs = [create_overdue_export(broken), create_overdue_export(valid)]
-    end(pause(broken, destination=None))
-    assert wake().woken == 2
+    end_hold(pause(broken, destination=None))
+    assert wake_after_holds().woken == 2
     decision = evaluate_policy(jobs[0])
     assert isinstance(decision, PolicyHold)
     assert "is damaged" in decision.reason

@@ -43,7 +43,7 @@ def test_partner_worker_runs_connection_tests_without_celery_beat(
             test.refresh_from_db()
             assert ConnectionReport.model_validate(test.report).problem == ""
     finally:
-        worker.end()
+        worker.kill()
 
 
 @pytest.mark.exhaustive

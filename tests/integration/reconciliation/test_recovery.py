@@ -355,12 +355,12 @@ def test_recovery_resumes_after_a_lost_database_connection(
 
 
 def end_own_session(admin_url: str) -> Callable[[], None]:
-    def end() -> None:
+    def terminate_backend() -> None:
         pid = connections["worker"].connection.info.backend_pid
         with psycopg.connect(admin_url, autocommit=True) as admin:
             admin.execute("SELECT pg_terminate_backend(%s, 5000)", [pid])
 
-    return end
+    return terminate_backend
 
 
 def test_recovery_counts_an_export_as_unfinished_after_reaching_the_time_limit(

@@ -117,7 +117,7 @@ def check_upgrade(admin_url: str, account: PartnerAccount, dump: Path) -> None:
         worker = LocalWorker()  # The threads of an earlier one would be connected to the test database.
         for job in ExportJob.objects.exclude(destination__name="Archive"):
             worker.run(job)  # Only the queued exports may react to their wake-ups.
-        worker.end()
+        worker.join_threads()
         assert list(Hold.objects.filter(ended_at=None).values_list("reason")) == []
         assert sorted(file.read_text() for file in account.directory.iterdir()) == EXPECTED_FILES
         stored, queued = ExportJob.objects.filter(destination__name="Shop").order_by("created_at")

@@ -43,7 +43,7 @@ def strand(destination: Destination, count: int, seconds: float = 61) -> list[Ex
     return jobs
 
 
-def wake() -> int:
+def wake_stranded() -> int:
     return run_as("worker", sweeper.wake_stranded)
 
 
@@ -58,7 +58,7 @@ def test_all_exports_start_once_a_worker_has_the_signing_key(partner: PartnerAcc
     ExportFactory.create_batch(13, destination=recipient.destination)  # More than the partner's limit.
     keyless = services.start("export worker", "dispatcher")
     keyless.until(lambda: keyless.read_output().count("export_held") == 13)
-    keyless.end()
+    keyless.kill()
     let_pass(61)
 
     services.start("export worker", PGP_SIGNING_KEY=private_key)
@@ -85,11 +85,11 @@ def test_export_starts_within_two_minutes_after_its_message_died_with_a_worker(
 def test_exports_that_cannot_start_cost_a_few_wake_ups_per_minute() -> None:
     strand(DestinationFactory.create(approved=True, terms={"max_running": 4}), 30)
 
-    assert wake() == 4
+    assert wake_stranded() == 4
     mark_published()
-    assert wake() == 0
+    assert wake_stranded() == 0
     let_pass(61)
-    assert wake() == 4
+    assert wake_stranded() == 4
 
 
 @pytest.mark.representative
@@ -104,7 +104,7 @@ def test_export_that_waits_for_a_known_reason_is_not_woken(reason: str) -> None:
     if reason == "paused":
         HoldFactory.create(destination=destination)
 
-    assert wake() == 0
+    assert wake_stranded() == 0
 
 
 @pytest.mark.exhaustive
@@ -124,7 +124,7 @@ def test_wake_ups_that_keep_getting_lost_are_counted_for_the_alert(waits_in_minu
         mark_published()
         let_pass(60 * minutes)
         OutboxMessage.objects.update(published_at=F("published_at") - timedelta(minutes=minutes))
-        assert wake() == 1
+        assert wake_stranded() == 1
 
     assert counters.increase("swept_repeatedly_total") == alerts
 
@@ -136,7 +136,7 @@ def test_repeated_wake_ups_do_not_hide_that_an_export_is_late_but_a_recent_hold_
     for job in (late, resumed):
         transitions.backdate_creation(job, 660)
         transitions.backdate_wake_up(job, seconds=61)
-    assert wake() == 2
+    assert wake_stranded() == 2
 
     run_as("worker", report_late_exports)
 

@@ -118,7 +118,7 @@ def run_deployment(stack: Stack, directory: Path, seed: int) -> Iterator[Deploym
         for role in ("api", "worker", "dispatcher"):
             patch.setenv(URL_VARIABLE[role], through_relay(relays["database"], os.environ[URL_VARIABLE[role]]))
         launcher = Launcher(one_machine(), through_relay(relays["broker"], stack.broker.url()), directory)
-        cleanup.callback(launcher.end)
+        cleanup.callback(launcher.kill_all)
         deployment = Deployment(launcher, relays, directory, seed)
         deployment.processes["web"].wait_for("Booting worker", READY_SECONDS)
         yield deployment

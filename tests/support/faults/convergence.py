@@ -12,7 +12,7 @@ from exports.states import TERMINAL, Status
 from reconciliation import recovery
 from tests.support.audit import find_violations
 from tests.support.factories import Recipient
-from tests.support.faults.scenarios import wake
+from tests.support.faults.scenarios import process_wake_up
 from tests.support.roles import run_as
 from tests.support.transitions import expire_lease
 
@@ -53,7 +53,7 @@ def advance(scenario: Scenario, job_id: uuid.UUID) -> None:
     if retries_after_crash(scenario):
         scenario.act(job_id, scenario.role)
     if job is not None and job.status == Status.QUEUED:
-        wake(job_id, "worker")
+        process_wake_up(job_id, "worker")
     elif job is not None and job.status in IN_PROGRESS:
         expire_lease(job)
         run_as("worker", recovery.recover)

@@ -72,7 +72,7 @@ class Scenario:
         return replace(get_settings(), max_attempts=self.max_attempts)
 
 
-def wake(job_id: uuid.UUID, using: str) -> None:
+def process_wake_up(job_id: uuid.UUID, using: str) -> None:
     """Process one wake-up message with a new worker."""
     run_as(using, run_wake_up, job_id, lambda: None, WorkerProcess())
 
@@ -97,7 +97,7 @@ def _wake_and_stop(job_id: uuid.UUID, using: str) -> None:
     """Run an export, and record a stop request just before its file is built."""
     failpoints.arm("build.before", lambda: _request_stop(job_id, using))
     try:
-        wake(job_id, using)
+        process_wake_up(job_id, using)
     finally:
         failpoints.disarm("build.before")
 
@@ -244,7 +244,7 @@ SCENARIOS = (
         "deliver",
         "worker",
         _queued,
-        wake,
+        process_wake_up,
         (*BEFORE_AUTHORIZATION, *AFTER_AUTHORIZATION),
         DELIVERY_OUTCOMES,
         contract={"control_files": [{"suffix": ".done"}]},
@@ -253,24 +253,39 @@ SCENARIOS = (
         "deliver encrypted",
         "worker",
         _queued,
-        wake,
+        process_wake_up,
         ("build.after", "authorize.after", *(f"delivery.{name}" for name in DELIVERY_STEPS)),
         DELIVERY_OUTCOMES,
         contract={"compression": "gzip", "pgp_keys": str(Tsk.generate("files@partner.example").extract_certificate())},
     ),
     Scenario("stop", "worker", _queued, _wake_and_stop, _before_and_after("stopped"), STOPPED),
-    Scenario("fail", "worker", _queued, wake, _before_and_after("failed"), FAILED, contract={"columns": ["no such"]}),
-    Scenario("name conflict", "worker", _name_in_use, wake, ("delivery.before_remove",), FAILED),
+    Scenario(
+        "fail",
+        "worker",
+        _queued,
+        process_wake_up,
+        _before_and_after("failed"),
+        FAILED,
+        contract={"columns": ["no such"]},
+    ),
+    Scenario("name conflict", "worker", _name_in_use, process_wake_up, ("delivery.before_remove",), FAILED),
     Scenario(
         "release",
         "worker",
         _queued,
-        wake,
+        process_wake_up,
         _before_and_after("returned"),
         frozenset({Status.QUEUED}),
         contract={"port": CLOSED_PORT},
     ),
-    Scenario("reject", "worker", _refused_by_policy, wake, _before_and_after("reject"), frozenset({Status.REJECTED})),
+    Scenario(
+        "reject",
+        "worker",
+        _refused_by_policy,
+        process_wake_up,
+        _before_and_after("reject"),
+        frozenset({Status.REJECTED}),
+    ),
     Scenario("cancel", "api", _queued, _cancel, _before_and_after("cancel.commit"), frozenset({Status.CANCELED})),
     Scenario("edit", "api", _queued, _edit, _before_and_after("terms")),
     Scenario("sweep", "worker", _stale, _sweep, _before_and_after("sweep")),

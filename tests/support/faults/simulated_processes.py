@@ -19,7 +19,7 @@ from exports.states import Status
 from reconciliation import recovery
 from tests.support.constants import ACTOR
 from tests.support.faults.failpoint_list import all_points
-from tests.support.faults.scenarios import wake
+from tests.support.faults.scenarios import process_wake_up
 from tests.support.roles import run_as
 
 if TYPE_CHECKING:
@@ -52,7 +52,7 @@ def run_worker() -> None:
     while True:
         queued = ExportJob.objects.using("worker").filter(status=Status.QUEUED).order_by("?")
         for job_id in queued.values_list("id", flat=True)[:50]:
-            wake(job_id, "worker")
+            process_wake_up(job_id, "worker")
         run_as("worker", recovery.recover)
         run_as("worker", holds.run_once)
         time.sleep(0.05)

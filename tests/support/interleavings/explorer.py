@@ -179,7 +179,7 @@ class ScheduleRun:
         if result.sqlstate is not None:
             self._note_difference(f"{actor.name} could not commit: {result.error}")
         committed = operation == COMMIT and result.sqlstate is None
-        self._expected.end(actor.name, commit=committed)
+        self._expected.end_transaction(actor.name, commit=committed)
         if committed:
             self._endings.append(f"{actor.action.name}: {actor.codes}")
         actor.ended = True

@@ -28,7 +28,7 @@ class Transaction:
         """Whether the transaction has changes or locks that can affect other sessions."""
         return bool(self.changes or self.locks)
 
-    def end(self) -> Change:
+    def release(self) -> Change:
         """Release all locks and return the transaction's changes."""
         changes = self.changes
         self.changes = {}
@@ -88,15 +88,15 @@ class Transactions:
         mine.required_locks = []
         mine.snapshot = {}
         if code == TAKEN:
-            mine.end()  # an error releases locks immediately, before the rollback
+            mine.release()  # an error releases locks immediately, before the rollback
         for row, after in changes.items():
             mine.locks += _locks_of_change(row, view.rows.get(row), after)
         mine.changes |= changes
         return code
 
-    def end(self, name: str, *, commit: bool) -> None:
+    def end_transaction(self, name: str, *, commit: bool) -> None:
         """Commit or roll back the simulated transaction of the session called `name`."""
-        changes = self.open[name].end()
+        changes = self.open[name].release()
         if commit:
             self.committed = self.committed | changes
 

@@ -55,7 +55,7 @@ def run_deployment(network: Network, broker_url: str, directory: Path) -> Iterat
     """Start all processes, wait until they are ready, and kill them when the block exits."""
     launcher = Launcher(network, broker_url, directory)
     with ExitStack() as cleanup:
-        cleanup.callback(launcher.end)
+        cleanup.callback(launcher.kill_all)
         workers = tuple(launcher.worker(machine) for machine in network.machines)
         for machine in network.machines[:2]:
             launcher.web(machine)
@@ -76,10 +76,10 @@ class Launcher:
         self.started: list[tuple[Process, str]] = []
         self.addresses: list[str] = []
 
-    def end(self) -> None:
+    def kill_all(self) -> None:
         """Kill all started processes."""
         for process, _ in self.started:
-            process.end()
+            process.kill()
 
     def worker(self, machine: Machine) -> Process:
         options = ("worker", "-Q", "exports,maintenance", "-c", "4", "-n", f"{machine.name}@tests")

@@ -87,7 +87,7 @@ def three_machines(ports: Sequence[int], directory: Path, clocks: Sequence[dict[
         )
         command = [sys.executable, "-m", "tests.support.machines.port_forwarder", servers, *map(str, ports)]
         forwarder = Process(command, os.environ, directory / "forwarder.log")
-        cleanup.callback(forwarder.end)
+        cleanup.callback(forwarder.kill)
         forwarder.wait_for(LISTENING)
         yield Network(servers, machines)
 

@@ -126,7 +126,7 @@ def local_worker(transactional_db: None) -> Iterator[LocalWorker]:  # noqa: ARG0
     """Provide a worker that runs inside the test process."""
     worker = LocalWorker()
     yield worker
-    worker.end()
+    worker.join_threads()
 
 
 @pytest.fixture
