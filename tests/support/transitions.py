@@ -3,10 +3,8 @@
 They run the same SQL statements as production, under the same database roles.
 """
 
-import uuid
 from collections.abc import Sequence
 from datetime import UTC, datetime
-from typing import Any
 from uuid import UUID
 
 from django.db import connections
@@ -29,35 +27,19 @@ from exports.states import Authorization, Claim, FailureReason, Status, WriteRes
 from exports.worker.contact_bitmap import BitmapPiece
 from tests.support.cancellation import assert_recorded, build_cancellation, submit
 from tests.support.constants import CONTENT, LEASE_SECONDS, SHA256, WORKER_ID
-from tests.support.queries import get_attempt_id, get_contract_version, get_file_hash, get_terms, reload
+from tests.support.database.parameters import authorization_parameters, claim_parameters
+from tests.support.queries import get_attempt_id, get_file_hash, reload
 
 INCONCLUSIVE_EVIDENCE = Document(
     reference="ticket 1", observed_by="user:ann", observed_at=datetime(2026, 5, 3, tzinfo=UTC)
 )
 
 
-def claim_arguments(
-    job: ExportJob, destination: Destination, *, version: int | None = None, max_running: int = 1_000
-) -> dict[str, Any]:
-    """Return keyword arguments for the `claim` SQL statement, including a new attempt ID."""
-    return {
-        "job_id": job.id,
-        "checked_version": version or job.version,
-        "attempt_id": uuid.uuid4(),
-        "worker_id": WORKER_ID,
-        "contract_id": get_contract_version(destination).id,
-        "lease_seconds": LEASE_SECONDS,
-        "destination_id": job.destination_id,
-        "max_running": max_running,
-    }
-
-
 def claim(
     job: ExportJob, destination: Destination, *, version: int | None = None, lease_seconds: float = LEASE_SECONDS
 ) -> UUID:
     """Claim a queued export, using the contract of `destination`, and return the attempt ID."""
-    arguments = claim_arguments(job, destination, version=version)
-    arguments["lease_seconds"] = lease_seconds
+    arguments = claim_parameters(job, destination, version=version, lease_seconds=lease_seconds)
     assert ExportJob.objects.db_manager("worker").claim(**arguments) is Claim.CLAIMED
     attempt_id: UUID = arguments["attempt_id"]
     return attempt_id
@@ -75,18 +57,12 @@ def authorize(
     counts: str = "{}",
 ) -> Authorization:
     """Request delivery authorization, by default for the export's current attempt and a file without contacts."""
-    return ExportJob.objects.db_manager("worker").authorize_delivery(
-        job_id=job.id,
-        attempt_id=attempt_id or get_attempt_id(job),
-        final_name=get_terms(destination).final_name(job.delivery_key),
-        file_rows=1,
-        file_bytes=size,
-        file_sha256=sha256,
-        parts=piece.parts if piece else [],
-        members=piece.members if piece else b"",
-        revision=revision,
-        counts=counts,
+    arguments = authorization_parameters(
+        job, destination, attempt_id=attempt_id, file_bytes=size, file_sha256=sha256, revision=revision, counts=counts
     )
+    if piece:
+        arguments.update(parts=piece.parts, members=piece.members)
+    return ExportJob.objects.db_manager("worker").authorize_delivery(**arguments)
 
 
 def finish(

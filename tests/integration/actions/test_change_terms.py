@@ -31,11 +31,12 @@ from tests.support import valid_histories
 from tests.support.cancellation import build_cancellation, submit
 from tests.support.constants import ALIASES
 from tests.support.database.capture import capture_statements
+from tests.support.database.parameters import claim_parameters
 from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_event_kinds, get_wake_up_ids, reload
 from tests.support.roles import run_as
-from tests.support.transitions import claim_arguments, finish
+from tests.support.transitions import finish
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -72,7 +73,7 @@ def submit_edit(edit: TermsEdit) -> TermsResult:
 
 
 def claim_version(job: ExportJob, destination: Destination, version: int) -> Claim:
-    return ExportJob.objects.db_manager("worker").claim(**claim_arguments(job, destination, version=version))
+    return ExportJob.objects.db_manager("worker").claim(**claim_parameters(job, destination, version=version))
 
 
 def test_editing_an_export_increments_its_version(destination: Destination, other_destination: Destination) -> None:
@@ -193,7 +194,7 @@ def test_editing_an_export_fails_if_a_worker_claims_it_first(
     job = ExportFactory.create(destination=destination)
     with session("worker") as worker:
         with worker.transaction():
-            run_statement(worker, "claim", **claim_arguments(job, destination))
+            run_statement(worker, "claim", **claim_parameters(job, destination))
             editing = BackgroundCall(lambda: submit_edit(build_edit(job, other_destination)))
             wait_until_blocked_by(worker)
         result = editing.result()
@@ -219,7 +220,7 @@ def test_worker_cannot_claim_a_concurrently_edited_export(
 def _edit_in(api: psycopg.Connection[Any], job: ExportJob, to: Destination) -> None:
     edit = build_edit(job, to)
     names = ("tenant_id", "job_id", "destination_id", "expected_version", "changed_by", "reason")
-    run_statement(api, "change_terms", window_seconds=0, **{name: getattr(edit, name) for name in names})
+    run_statement(api, "change_terms", **{name: getattr(edit, name) for name in names})
 
 
 def end_session(admin_url: str) -> None:

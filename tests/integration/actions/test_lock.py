@@ -20,12 +20,12 @@ from exports.models import CancellationRequest, Destination, ExportJob
 from exports.sql import STATEMENTS
 from exports.states import CancellationOutcome, Claim, Status, WriteResult
 from exports.support import failpoints
-from tests.support.cancellation import assert_recorded, build_cancellation, get_record_parameters, submit
+from tests.support.cancellation import assert_recorded, build_cancellation, submit
 from tests.support.constants import ALIASES
+from tests.support.database.parameters import cancellation_parameters, claim_parameters
 from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import reload
-from tests.support.transitions import claim_arguments
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -84,7 +84,7 @@ def test_concurrent_cancellations_of_different_exports_cannot_share_a_request_id
     run_statement(
         holder, "cancel_queued", tenant_id=other.tenant_id, job_id=other.id, request_id=cancellation.request_id
     )
-    run_statement(holder, "record_cancellation", **get_record_parameters(theirs, found, other))
+    run_statement(holder, "record_cancellation", **cancellation_parameters(theirs, found, other))
 
     second = BackgroundCall(lambda: submit(cancellation))
     wait_until_blocked_by(holder)
@@ -177,7 +177,7 @@ def test_claiming_an_export_waits_for_the_row_lock(destination: Destination, hol
 
 
 def try_claim(job: ExportJob, destination: Destination) -> Claim:
-    return ExportJob.objects.db_manager("worker").claim(**claim_arguments(job, destination))
+    return ExportJob.objects.db_manager("worker").claim(**claim_parameters(job, destination))
 
 
 def test_worker_could_claim_an_export_if_cancellation_omitted_the_row_lock(

@@ -8,16 +8,16 @@ import pytest
 
 from exports.models import Destination, ExportJob
 from exports.states import Authorization, CancellationOutcome, Claim, Status
-from tests.support.cancellation import assert_recorded, build_cancellation, get_record_parameters, submit
+from tests.support.cancellation import assert_recorded, build_cancellation, submit
 from tests.support.constants import ALIASES
+from tests.support.database.parameters import authorization_parameters, cancellation_parameters, claim_parameters
 from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
-from tests.support.queries import get_event_kinds, get_terms, reload
-from tests.support.transitions import authorize, claim, claim_arguments
+from tests.support.queries import get_event_kinds, reload
+from tests.support.transitions import authorize, claim
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
-    from uuid import UUID
 
     import psycopg
 
@@ -39,21 +39,6 @@ def worker() -> Iterator[psycopg.Connection[Any]]:
         connection.rollback()
 
 
-def authorize_params(job: ExportJob, attempt_id: UUID, destination: Destination) -> dict[str, Any]:
-    return {
-        "job_id": job.id,
-        "attempt_id": attempt_id,
-        "final_name": get_terms(destination).final_name(job.delivery_key),
-        "file_rows": 1,
-        "file_bytes": 1,
-        "file_sha256": b"x" * 32,
-        "parts": [],
-        "members": b"",
-        "counts": "{}",
-        "revision": 0,
-    }
-
-
 def test_claim_fails_if_the_export_was_canceled_in_the_meantime(
     destination: Destination,
 ) -> None:
@@ -61,7 +46,7 @@ def test_claim_fails_if_the_export_was_canceled_in_the_meantime(
     read = ExportJob.objects.using("worker").get(id=job.id)
 
     request = assert_recorded(submit(build_cancellation(job)))
-    claimed = ExportJob.objects.db_manager("worker").claim(**claim_arguments(read, destination))
+    claimed = ExportJob.objects.db_manager("worker").claim(**claim_parameters(read, destination))
 
     assert read.status == Status.QUEUED
     assert request.outcome == CancellationOutcome.CANCELED_WHILE_QUEUED
@@ -73,7 +58,7 @@ def test_cancellation_becomes_a_stop_request_if_a_worker_claim_commits_first(
     destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
-    run_statement(worker, "claim", **claim_arguments(job, destination))
+    run_statement(worker, "claim", **claim_parameters(job, destination))
 
     cancelling = BackgroundCall(lambda: submit(build_cancellation(job)))
     wait_until_blocked_by(worker)
@@ -88,7 +73,7 @@ def test_cancellation_succeeds_if_a_concurrent_claim_rolls_back(
     destination: Destination, worker: psycopg.Connection[Any]
 ) -> None:
     job = ExportFactory.create(destination=destination)
-    run_statement(worker, "claim", **claim_arguments(job, destination))
+    run_statement(worker, "claim", **claim_parameters(job, destination))
 
     cancelling = BackgroundCall(lambda: submit(build_cancellation(job)))
     wait_until_blocked_by(worker)
@@ -112,7 +97,7 @@ def test_worker_cannot_claim_an_export_if_cancellation_commits_first(
             run_statement(
                 api,
                 "record_cancellation",
-                **get_record_parameters(cancellation, CancellationOutcome.CANCELED_WHILE_QUEUED, job),
+                **cancellation_parameters(cancellation, CancellationOutcome.CANCELED_WHILE_QUEUED, job),
             )
             claiming = BackgroundCall(lambda: _claimed(job, destination))
             wait_until_blocked_by(api)
@@ -124,7 +109,7 @@ def test_worker_cannot_claim_an_export_if_cancellation_commits_first(
 
 def _claimed(job: ExportJob, destination: Destination) -> list[tuple[Any, ...]]:
     with session("worker") as connection:
-        return run_statement(connection, "claim", **claim_arguments(job, destination))
+        return run_statement(connection, "claim", **claim_parameters(job, destination))
 
 
 def test_delivery_is_not_authorized_after_a_stop_request(destination: Destination) -> None:
@@ -152,7 +137,7 @@ def test_delivery_is_not_authorized_after_a_concurrent_stop_request(
             run_statement(
                 api,
                 "record_cancellation",
-                **get_record_parameters(cancellation, CancellationOutcome.STOP_REQUESTED, job),
+                **cancellation_parameters(cancellation, CancellationOutcome.STOP_REQUESTED, job),
             )
             authorizing = BackgroundCall(lambda: authorize(job, destination))
             wait_until_blocked_by(api)
@@ -167,9 +152,8 @@ def test_cancellation_is_too_late_if_delivery_authorization_commits_first(
 ) -> None:
     job = ExportFactory.create(destination=destination)
     attempt_id = claim(job, destination)
-    assert run_statement(worker, "authorize_delivery", **authorize_params(job, attempt_id, destination)) == [
-        ("Authorized",)
-    ]
+    parameters = authorization_parameters(job, destination, attempt_id=attempt_id)
+    assert run_statement(worker, "authorize_delivery", **parameters) == [("Authorized",)]
 
     cancelling = BackgroundCall(lambda: submit(build_cancellation(job)))
     wait_until_blocked_by(worker)

@@ -16,6 +16,7 @@ from exports.sql import PARAMETER, STATEMENTS
 from exports.worker.file_checks import PREVIOUS_FILES
 from reconciliation.recovery import find_expired_attempts
 from tests.support.contracts import make_contract
+from tests.support.database.parameters import make_parameters
 from tests.support.factories import ContactFactory
 from tests.support.factories.export_history import fill_jobs
 from tests.support.roles import run_as
@@ -95,7 +96,7 @@ def test_previous_file_is_found_without_sorting_the_export_history(superuser: ps
 
 @pytest.mark.exhaustive
 def test_sweeper_query_uses_an_index_range_scan() -> None:
-    params = {"sweep_after_seconds": get_settings().sweep_after_seconds, "batch": 100}
+    params = make_parameters("sweep", sweep_after_seconds=get_settings().sweep_after_seconds, batch=100)
     with connections["worker"].cursor() as cursor:
         cursor.execute(f"EXPLAIN {STATEMENTS['sweep'].text}", params)
         plan = "\n".join(row[0] for row in cursor.fetchall())

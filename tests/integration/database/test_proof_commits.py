@@ -11,10 +11,10 @@ from typing import TYPE_CHECKING, Any
 import psycopg
 import pytest
 
-from exports.sql import STATEMENTS
 from exports.states import Role, Status
 from tests.support.database.guards import MISSING_PROOF, insert_event, update_job
 from tests.support.database.initial_states import Row, changes_for, insert, job
+from tests.support.database.sessions import run_statement
 
 if TYPE_CHECKING:
     from tests.support.database.guards import Connect
@@ -93,7 +93,7 @@ def test_cancellation_cannot_commit_unless_its_request_is_recorded(connect_as: C
     api = connect_as(Role.API)
     names = {"tenant_id": row["tenant_id"], "job_id": row["id"], "request_id": uuid.uuid4()}
     api.execute("BEGIN")
-    assert api.execute(STATEMENTS["cancel_queued"].text, names).fetchone() == (row["id"],)
+    assert run_statement(api, "cancel_queued", **names) == [(row["id"],)]
     with pytest.raises(psycopg.Error) as refused:
         api.execute("COMMIT")
     assert refused.value.sqlstate == MISSING_PROOF

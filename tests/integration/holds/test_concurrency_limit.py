@@ -11,10 +11,10 @@ from exports.sql import STATEMENTS
 from exports.states import Claim, Status
 from tests.support import transitions
 from tests.support.constants import ALIASES
+from tests.support.database.parameters import claim_parameters
 from tests.support.database.sessions import BackgroundCall, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_event_kinds, reload
-from tests.support.transitions import claim_arguments
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -32,10 +32,10 @@ def claim_concurrently(text: str) -> list[str]:
     second = ExportFactory.create(destination=destination)
     with session("worker") as first_session, session("worker") as second_session:
         first_session.execute("BEGIN")
-        results = first_session.execute(text.encode(), claim_arguments(first, destination, max_running=1)).fetchall()
+        results = first_session.execute(text.encode(), claim_parameters(first, destination, max_running=1)).fetchall()
         waiting = BackgroundCall(
             lambda: second_session.execute(
-                text.encode(), claim_arguments(second, destination, max_running=1)
+                text.encode(), claim_parameters(second, destination, max_running=1)
             ).fetchall()
         )
         if "pg_advisory_xact_lock" in text:
@@ -72,12 +72,12 @@ def test_claiming_an_export_respects_the_lock_timeout() -> None:
     with session("worker") as first_session, session("worker") as second_session:
         first_session.execute("BEGIN")
         first_session.execute(
-            CLAIM.encode(), claim_arguments(ExportFactory.create(destination=destination), destination)
+            CLAIM.encode(), claim_parameters(ExportFactory.create(destination=destination), destination)
         )
         second_session.execute("SET lock_timeout = '50ms'")
         with pytest.raises(psycopg.errors.LockNotAvailable):
             second_session.execute(
-                CLAIM.encode(), claim_arguments(ExportFactory.create(destination=destination), destination)
+                CLAIM.encode(), claim_parameters(ExportFactory.create(destination=destination), destination)
             )
 
 
@@ -89,9 +89,9 @@ def test_concurrency_limit_applies_to_each_destination_separately() -> None:
     with session("worker") as second_session:
         second_session.execute("BEGIN")
         second_session.execute(
-            CLAIM.encode(), claim_arguments(ExportFactory.create(destination=elsewhere), elsewhere, max_running=5)
+            CLAIM.encode(), claim_parameters(ExportFactory.create(destination=elsewhere), elsewhere, max_running=5)
         )
-        claim = ExportJob.objects.db_manager("worker").claim(**claim_arguments(job, destination, max_running=1))
+        claim = ExportJob.objects.db_manager("worker").claim(**claim_parameters(job, destination, max_running=1))
     assert (claim, reload(job).status) == (Claim.CLAIMED, Status.RUNNING)
 
 
@@ -100,7 +100,7 @@ def test_claim_fails_if_the_destination_is_at_its_concurrency_limit() -> None:
     busy = ExportFactory.create(destination=destination, delivering=True)
     job = ExportFactory.create(destination=destination)
     jobs = ExportJob.objects.db_manager("worker")
-    assert jobs.claim(**claim_arguments(job, destination, max_running=1)) is Claim.FULL
+    assert jobs.claim(**claim_parameters(job, destination, max_running=1)) is Claim.FULL
     assert (reload(job).attempt_count, get_event_kinds(job)) == (0, [])
     transitions.finish(busy)
-    assert jobs.claim(**claim_arguments(job, destination, max_running=1)) is Claim.CLAIMED
+    assert jobs.claim(**claim_parameters(job, destination, max_running=1)) is Claim.CLAIMED

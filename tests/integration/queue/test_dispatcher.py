@@ -16,11 +16,10 @@ from config.dev.stack import Stack
 from exports.background import broker
 from exports.models import ExportJob, OutboxMessage
 from exports.queue import dispatcher, sweeper
-from exports.sql import STATEMENTS
 from exports.states import Status
 from tests.support.broker.apps import use_broker
 from tests.support.broker.messages import get_queued_messages
-from tests.support.constants import ACTOR
+from tests.support.database.sessions import run_statement
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.faults.relay import AcceptMode, Relay
 from tests.support.processes import through_relay
@@ -168,7 +167,14 @@ def test_concurrent_dispatchers_publish_each_outbox_message_once(
 def test_dispatcher_publishes_messages_committed_out_of_order(recipient: Recipient, empty_broker: redis.Redis) -> None:
     late_id = uuid.uuid4()
     with psycopg.connect(**connections["api"].get_connection_params()) as late:
-        late.execute(STATEMENTS["create_export"].text, create_export_parameters(recipient, late_id))
+        run_statement(
+            late,
+            "create_export",
+            job_id=late_id,
+            tenant_id=recipient.tenant.id,
+            destination_id=recipient.destination.id,
+            delivery_key="late",
+        )
         job = ExportFactory.create(destination=recipient.destination)  # Created later, but committed earlier.
         assert dispatch() == 1
         assert [message.job_id for message in get_queued_messages(empty_broker)] == [job.id]
@@ -177,22 +183,6 @@ def test_dispatcher_publishes_messages_committed_out_of_order(recipient: Recipie
     assert dispatch() == 1
     assert {message.job_id for message in get_queued_messages(empty_broker)} == {job.id, late_id}
     assert ExportJob.objects.get(id=late_id).created_at < ExportJob.objects.get(id=job.id).created_at
-
-
-def create_export_parameters(recipient: Recipient, job_id: uuid.UUID) -> dict[str, Any]:
-    return {
-        "job_id": job_id,
-        "tenant_id": recipient.tenant.id,
-        "destination_id": recipient.destination.id,
-        "delivery_key": "late",
-        "web_request_id": None,
-        "selection_id": None,
-        "name": "",
-        "column_values": "{}",
-        "not_before": None,
-        "window_seconds": 0,
-        "created_by": ACTOR,
-    }
 
 
 @pytest.mark.exhaustive

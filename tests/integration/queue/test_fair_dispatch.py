@@ -15,6 +15,7 @@ from exports.models import OutboxMessage
 from exports.queue import dispatcher
 from exports.sql import STATEMENTS
 from tests.support.broker.messages import get_queued_messages
+from tests.support.database.parameters import make_parameters
 from tests.support.factories import ExportFactory, Recipient, RecipientFactory
 from tests.support.roles import run_as
 from tests.support.worker import LocalWorker, paused_at
@@ -217,7 +218,7 @@ def test_dispatcher_reads_few_rows_even_if_the_outbox_is_large(recipient: Recipi
     with connection.cursor() as cursor:
         cursor.execute("ANALYZE outbox")
         explain = f"EXPLAIN (ANALYZE, FORMAT JSON) {STATEMENTS['take_outbox'].text}"
-        cursor.execute(explain, {"batch": 20, "after_tenant": uuid.UUID(int=0), "after_destinations": "{}"})
+        cursor.execute(explain, make_parameters("take_outbox", batch=20, after_tenant=uuid.UUID(int=0)))
         ((plan,),) = cursor.fetchall()
     scans = [node for node in flatten_plan(plan[0]["Plan"]) if node.get("Relation Name") == "outbox"]
     assert {node["Node Type"] for node in scans} <= {"Index Scan", "Index Only Scan"}

@@ -20,11 +20,12 @@ from exports.queue import policy, sweeper
 from exports.states import Claim, Status
 from exports.support import failpoints
 from tests.support.constants import ALIASES
+from tests.support.database.parameters import claim_parameters
 from tests.support.database.sessions import BackgroundCall, run_statement, session
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import get_wake_up_ids, reload
 from tests.support.roles import run_as
-from tests.support.transitions import backdate_wake_up, claim_arguments
+from tests.support.transitions import backdate_wake_up
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -72,7 +73,7 @@ def test_sweeper_skips_an_export_that_a_worker_is_claiming(destination: Destinat
     backdate_wake_up(job, seconds=31 * MINUTE)
     with session("worker") as worker:
         worker.autocommit = False
-        run_statement(worker, "claim", **claim_arguments(job, destination))
+        run_statement(worker, "claim", **claim_parameters(job, destination))
         swept = sweep()
         worker.commit()
 
@@ -86,7 +87,7 @@ def test_sweeper_skips_an_export_that_was_just_claimed(destination: Destination)
 
     def claimed_meanwhile() -> None:
         with session("worker") as worker:
-            run_statement(worker, "claim", **claim_arguments(job, destination))
+            run_statement(worker, "claim", **claim_parameters(job, destination))
 
     failpoints.arm("sweep.before", claimed_meanwhile)
 
@@ -262,7 +263,7 @@ def test_export_enqueued_twice_is_claimed_once(destination: Destination) -> None
     backdate_wake_up(job, seconds=31 * MINUTE)
     sweep()
     jobs = ExportJob.objects.db_manager("worker")
-    claims = [jobs.claim(**claim_arguments(job, destination)) for _ in get_wake_up_ids(job)]
+    claims = [jobs.claim(**claim_parameters(job, destination)) for _ in get_wake_up_ids(job)]
 
     assert claims == [Claim.CLAIMED, Claim.LOST]
 

@@ -25,9 +25,10 @@ from reconciliation.actions import DecisionResult, count_evidence
 from tests.support import decisions, transitions
 from tests.support.constants import ALIASES
 from tests.support.database.guards import insert_event
+from tests.support.database.parameters import authorization_parameters
 from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory, OverwriteAgreementFactory
-from tests.support.queries import get_terms, reload
+from tests.support.queries import reload
 from tests.support.roles import run_as
 from tests.support.worker import paused_at
 
@@ -99,25 +100,14 @@ def test_concurrent_requests_create_one_replacement() -> None:
     original = ExportFactory.create(unknown=True)
     with session("api") as first:
         first.execute("BEGIN")
-        run_statement(first, "create_replacement", **_parameters(original))
+        run_statement(
+            first, "create_replacement", job_id=uuid.uuid4(), tenant_id=original.tenant_id, original_job_id=original.id
+        )
         second = BackgroundCall(lambda: decisions.request_replacement(original))
         wait_until_blocked_by(first)
         first.execute("COMMIT")
     assert isinstance(second.result(), ReplacementExists)
     assert ExportJob.objects.filter(replaces_job_id=original.id).count() == 1
-
-
-def _parameters(original: ExportJob) -> dict[str, Any]:
-    return {
-        "job_id": uuid.uuid4(),
-        "tenant_id": original.tenant_id,
-        "original_job_id": original.id,
-        "created_by": decisions.APPROVER,
-        "replacement_reason": "x",
-        "web_request_id": None,
-        "window_seconds": 0,
-        "overwrite_agreement_ref": None,
-    }
 
 
 def test_second_replacement_is_refused_if_the_first_replacement_completed() -> None:
@@ -164,13 +154,9 @@ def _correction(job: ExportJob) -> dict[str, Any]:
         "attempt_id": job.attempt_id,
         "recorded_status": job.status,
         "corrected_status": "Completed",
-        "failure_reason": None,
         "evidence_count": count_evidence(job.id, job.attempt_id),
         "corrected_by": decisions.CORRECTOR,
         "evidence_ref": "ticket 8",
-        "reason": "late evidence",
-        "allow_same_user": False,
-        "is_self_approved": False,
     }
 
 
@@ -316,20 +302,7 @@ def test_correction_waits_for_a_concurrent_delivery_authorization() -> None:
     job = start_replacement(original, destination)
     with session("worker") as authorizing:
         authorizing.execute("BEGIN")
-        rows = run_statement(
-            authorizing,
-            "authorize_delivery",
-            job_id=job.id,
-            attempt_id=job.attempt_id,
-            final_name=get_terms(destination).final_name(job.delivery_key),
-            file_rows=1,
-            file_bytes=1,
-            file_sha256=b"x",
-            parts=[],
-            members=b"",
-            counts="{}",
-            revision=0,
-        )
+        rows = run_statement(authorizing, "authorize_delivery", **authorization_parameters(job, destination))
         assert rows == [("Authorized",)]
         correcting = BackgroundCall(lambda: _complete_directly(original))
         wait_until_blocked_by(authorizing)

@@ -17,10 +17,11 @@ from exports.states import Authorization, CancellationOutcome, EventKind, Failur
 from exports.support import failpoints
 from reconciliation import recovery
 from tests.support.cancellation import assert_recorded, build_cancellation, submit
-from tests.support.constants import ALIASES, CONTENT, LEASE_SECONDS, SHA256
+from tests.support.constants import ALIASES, LEASE_SECONDS
+from tests.support.database.parameters import authorization_parameters
 from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import ExportFactory
-from tests.support.queries import get_attempt_id, get_event_kinds, get_terms, get_wake_up_ids, reload
+from tests.support.queries import get_attempt_id, get_event_kinds, get_wake_up_ids, reload
 from tests.support.recovery import RUN_ID, recover, requeue
 from tests.support.transitions import about_to_publish, append_evidence, authorize, claim, expire_lease, published
 
@@ -39,21 +40,6 @@ def requeue_params(job: ExportJob) -> dict[str, Any]:
         "expired_attempt_id": job.attempt_id,
         "max_attempts": 5,
         "recovery_run_id": RUN_ID,
-    }
-
-
-def authorize_params(job: ExportJob, destination: Destination) -> dict[str, Any]:
-    return {
-        "job_id": job.id,
-        "attempt_id": job.attempt_id,
-        "final_name": get_terms(destination).final_name(job.delivery_key),
-        "file_rows": 1,
-        "file_bytes": len(CONTENT),
-        "file_sha256": SHA256,
-        "parts": [],
-        "members": b"",
-        "counts": "{}",
-        "revision": 0,
     }
 
 
@@ -111,7 +97,8 @@ def test_recovery_does_not_requeue_if_the_worker_authorizes_delivery_first(
     shorten_lease(job)
     with session("worker") as worker:
         worker.autocommit = False
-        assert run_statement(worker, "authorize_delivery", **authorize_params(job, destination)) == [("Authorized",)]
+        rows = run_statement(worker, "authorize_delivery", **authorization_parameters(job, destination))
+        assert rows == [("Authorized",)]
         wait_for_expiry(job)
         requeuing = BackgroundCall(lambda: requeue(job))
         wait_until_blocked_by(worker)
@@ -199,15 +186,8 @@ def test_recovery_skips_an_export_that_starts_publishing_concurrently(
     expire_lease(job)
     with session("worker") as worker:
         worker.autocommit = False
-        announced = {
-            "job_id": job.id,
-            "attempt_id": job.attempt_id,
-            "observed_by": "worker:test",
-            "detail": encode(about_to_publish(job)),
-            "deadline_seconds": 3_600,
-            "sends_contacts": True,
-        }
-        assert run_statement(worker, "record_publishing", **announced)
+        intent = encode(about_to_publish(job))
+        assert run_statement(worker, "record_publishing", job_id=job.id, attempt_id=job.attempt_id, detail=intent)
         recovering = BackgroundCall(lambda: without_lock_timeout(recover))
         wait_until_blocked_by(worker)
         worker.commit()

@@ -12,6 +12,7 @@ from django.db import connections
 
 from exports.sql import STATEMENTS
 from exports.states import Role
+from tests.support.database.parameters import make_parameters
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS
 
 if TYPE_CHECKING:
@@ -51,9 +52,9 @@ def repeatable_read_by_default(admin_url: str, target: str) -> Iterator[None]:
             admin.execute(f"{alter} RESET default_transaction_isolation")
 
 
-def run_statement(connection: psycopg.Connection[Any], name: str, **params: Any) -> list[tuple[Any, ...]]:
-    """Run a registered statement on the given connection and return its rows."""
-    return connection.execute(STATEMENTS[name].text.encode(), params).fetchall()
+def run_statement(connection: psycopg.Connection[Any], name: str, /, **given: Any) -> list[tuple[Any, ...]]:
+    """Run a registered statement and return its rows. Parameters that are not given have their defaults."""
+    return connection.execute(STATEMENTS[name].text.encode(), make_parameters(name, **given)).fetchall()
 
 
 class BackgroundCall:

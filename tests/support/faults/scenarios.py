@@ -20,8 +20,7 @@ from exports.actions.request_cancellation import CancellationInput, request_canc
 from exports.conf import ExportSettings, get_settings
 from exports.models import Destination, ExportJob
 from exports.queue import dispatcher, holds, sweeper
-from exports.sql import STATEMENTS
-from exports.states import Status
+from exports.states import CancellationOutcome, Status
 from exports.support import failpoints
 from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
@@ -29,6 +28,8 @@ from reconciliation import recovery
 from reconciliation.polling import poll_destination
 from tests.support import transitions
 from tests.support.constants import ACTOR, CLOSED_PORT, CONTENT
+from tests.support.database.parameters import cancellation_parameters
+from tests.support.database.sessions import run_statement
 from tests.support.factories import ExportFactory, HoldFactory, Recipient, RecipientFactory
 from tests.support.roles import run_as
 from tests.support.transitions import expire_lease
@@ -109,19 +110,11 @@ def _request_stop(job_id: uuid.UUID, using: str) -> None:
     a separate connection.
     """
     job = ExportJob.objects.using(using).get(id=job_id)
-    request = {"tenant_id": job.tenant_id, "job_id": job_id, "request_id": uuid.uuid4()}
-    details = {
-        "requested_by": ACTOR,
-        "reason": None,
-        "outcome": "StopRequested",
-        "found_status": "Running",
-        "found_attempt_id": job.attempt_id,
-        "found_attempt_count": job.attempt_count,
-        "found_delivery_authorized_at": None,
-    }
+    request = CancellationInput(tenant_id=job.tenant_id, job_id=job_id, request_id=uuid.uuid4(), requested_by=ACTOR)
+    record = cancellation_parameters(request, CancellationOutcome.STOP_REQUESTED, job)
     with psycopg.connect(os.environ["API_DATABASE_URL"], dbname=connections[using].settings_dict["NAME"]) as api:
-        api.execute(STATEMENTS["request_stop"].text, request)
-        api.execute(STATEMENTS["record_cancellation"].text, request | details)
+        run_statement(api, "request_stop", tenant_id=job.tenant_id, job_id=job_id, request_id=request.request_id)
+        run_statement(api, "record_cancellation", **record)
 
 
 def _edit(job_id: uuid.UUID, using: str) -> None:

@@ -5,14 +5,12 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime, timedelta
 from functools import cache
 from typing import Any
-from uuid import UUID
-
-from psycopg.types.json import Jsonb
 
 from exports.actions.request_cancellation import decide
 from exports.models import ExportJob
 from exports.sql import STATEMENTS
 from exports.states import CancellationOutcome, Role, Status
+from tests.support.database.parameters import DEFAULTS
 from tests.support.interleavings.exports import ABOUT_TO_PUBLISH, MAX_ATTEMPTS, uid
 from tests.support.interleavings.rules import APPLIED, MISSING, REFUSED, SEEN, TAKEN, Call
 from tests.support.interleavings.sessions import Result, Session
@@ -24,24 +22,17 @@ SWEEP_AFTER_SECONDS = 1800
 In the test data, each export's last wake-up message is either one minute or three hours old.
 """
 
-
-LAST_TENANT = UUID(int=2**128 - 1)
-"""The highest possible tenant ID.
-
-Tests pass this ID to the dispatcher as `after_tenant`. No tenant has a higher ID, so the dispatcher
-starts again from the first tenant and skips no outbox message.
-"""
 WOKEN_BEFORE = "woken before the moment given"
 """A placeholder for an SQL parameter. `compose()` replaces it with a timestamp 30 seconds in the past."""
 
 
 @cache
 def parameters(call: Call, index: int) -> dict[str, Any]:
-    """Return a value for every parameter that the SQL statements use.
+    """Return a value for every parameter of the SQL statements: the defaults, and what the model depends on.
 
     `index` identifies the database session, and is used to give each session a unique worker name.
     """
-    return _identities(call) | _actors(call, index) | _values(call) | _texts(call) | _found(call)
+    return DEFAULTS | _identities(call) | _actors(call, index) | _values(call) | _texts(call) | _found(call)
 
 
 def _identities(call: Call) -> dict[str, Any]:
@@ -75,9 +66,6 @@ def _values(call: Call) -> dict[str, Any]:
         "max_attempts": MAX_ATTEMPTS,
         "max_running": 1,
         "sweep_after_seconds": SWEEP_AFTER_SECONDS,
-        "batch": 1,
-        "after_tenant": LAST_TENANT,
-        "after_destinations": "{}",
         "evidence_count": call.evidence_count,
         "outcome": call.outcome or call.to.value,
         "resolution": call.to.value,
@@ -85,20 +73,8 @@ def _values(call: Call) -> dict[str, Any]:
         "recorded_status": call.recorded.value,
         "failure_reason": call.reason and call.reason.value,
         "allow_same_user": call.allow_same_user,
-        "is_self_approved": False,
-        "for_seconds": None,
-        "has_new_identity": False,
-        "is_outage": False,
         "deadline_seconds": call.deadline_seconds,
         "woken_before": WOKEN_BEFORE,
-        "file_rows": 1,
-        "file_bytes": 10,
-        "file_sha256": b"\0",
-        "parts": [],
-        "members": b"",
-        "counts": "{}",
-        "revision": 0,
-        "sends_contacts": True,
     }
 
 
@@ -108,23 +84,8 @@ def _texts(call: Call) -> dict[str, Any]:
         if call.evidence.startswith(ABOUT_TO_PUBLISH)
         else f"{call.to.value}: {call.evidence}",
         "explanation": call.evidence,
-        "evidence_conclusion": None,
-        "justification": None,
         "evidence_summary": call.evidence,
         "evidence_ref": call.evidence,
-        "evidence": None,
-        "reason": "because",
-        "reasons": Jsonb(["because"]),
-        "replacement_reason": "because",
-        "web_request_id": None,
-        "selection_id": None,
-        "not_before": None,
-        "name": "",
-        "column_values": Jsonb({}),
-        "window_seconds": 0,
-        "overwrite_agreement_ref": None,
-        "cause": "Full",
-        "stop_point": "before delivery",
         "delivery_key": f"key-{call.key}",
         "final_name": f"contacts-key-{call.key}.csv",
     }

@@ -18,6 +18,7 @@ from exports.models import Destination, ExportJob, FileName, Hold
 from exports.states import Authorization, Claim
 from tests.support import transitions
 from tests.support.contracts import change_terms
+from tests.support.database.parameters import claim_parameters
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory
 from tests.support.mutants import outdated_files
 from tests.support.queries import get_attempt_id, get_terms
@@ -49,7 +50,7 @@ def sequential_attempt_runs_alone() -> bool:
     destination = activate(destination, file_name=KEYED)
     return (
         ExportJob.objects.db_manager("worker").claim(
-            **transitions.claim_arguments(ExportFactory.create(destination=destination), destination)
+            **claim_parameters(ExportFactory.create(destination=destination), destination)
         )
         is Claim.FULL
     )
@@ -144,7 +145,7 @@ def moved_export_is_delayed_only_by_window() -> bool:
 
 def claim_is_refused_under_repeatable_read() -> bool:
     destination = DestinationFactory.create(approved=True)
-    arguments = transitions.claim_arguments(ExportFactory.create(destination=destination), destination)
+    arguments = claim_parameters(ExportFactory.create(destination=destination), destination)
     try:
         with transaction.atomic(using="worker"), connections["worker"].cursor() as cursor:
             cursor.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ")
