@@ -22,7 +22,7 @@ from exports.states import CancellationOutcome, Claim, Status, WriteResult
 from exports.support import failpoints
 from tests.support.cancellation import assert_recorded, build_cancellation, submit
 from tests.support.constants import ALIASES
-from tests.support.database.parameters import cancellation_parameters, claim_parameters
+from tests.support.database.parameters import cancellation_parameters, claim_parameters, make_parameters
 from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.queries import reload
@@ -189,7 +189,7 @@ def test_worker_could_claim_an_export_if_cancellation_omitted_the_row_lock(
     """
     job = ExportFactory.create(destination=destination)
     read = STATEMENTS[LOCK].text.replace("FOR NO KEY UPDATE", "")
-    row = holder.execute(read.encode(), {"tenant_id": job.tenant_id, "job_id": job.id}).fetchone()
+    row = holder.execute(read.encode(), make_parameters(LOCK, tenant_id=job.tenant_id, job_id=job.id)).fetchone()
 
     assert try_claim(job, destination) is Claim.CLAIMED
     assert row is not None
@@ -220,7 +220,7 @@ def test_locking_an_export_for_update_would_block_new_evidence(
     """
     job = ExportFactory.create(destination=destination, running=True)
     read = STATEMENTS[LOCK].text.replace("FOR NO KEY UPDATE", "FOR UPDATE")
-    holder.execute(read.encode(), {"tenant_id": job.tenant_id, "job_id": job.id})
+    holder.execute(read.encode(), make_parameters(LOCK, tenant_id=job.tenant_id, job_id=job.id))
 
     with session("worker") as worker:
         inserting = BackgroundCall(lambda: run_statement(worker, "append_evidence", **_evidence(job)))
