@@ -17,6 +17,7 @@ from exports.actions.create_export import Created
 from exports.contracts.contract import Contract
 from exports.states import Status
 from exports.transports.sftp.fencing import begin_fencing
+from exports.transports.sftp.preflight import EarlierFile, EarlierUpload, UnremovableUpload
 from reconciliation.actions import DecisionResult
 from tests.support import decisions
 from tests.support.constants import ALIASES
@@ -30,9 +31,11 @@ from tests.support.worker import LocalWorker
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
-@pytest.mark.parametrize(("changes", "folder"), [({}, "/"), ({"folder": "/new"}, "/"), ({"user": "other"}, None)])
+@pytest.mark.parametrize(
+    ("changes", "kind"), [({}, EarlierFile), ({"folder": "/new"}, EarlierFile), ({"user": "other"}, UnremovableUpload)]
+)
 def test_fencing_uses_the_contract_of_the_earlier_attempt(
-    partner: PartnerAccount, changes: dict[str, Any], folder: str | None
+    partner: PartnerAccount, changes: dict[str, Any], kind: type[EarlierUpload]
 ) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"deadline_seconds": 1_000, "may_remove": False})
     job = ExportFactory.create(destination=recipient.destination, replacement=True)
@@ -46,10 +49,12 @@ def test_fencing_uses_the_contract_of_the_earlier_attempt(
         job=job, contract_id=version.id, contract=Contract(**version.terms), read=lambda query: run_as("worker", query)
     )
 
-    [file] = begin_fencing(attempt)
+    [upload] = begin_fencing(attempt)
 
-    assert (file.name, file.folder) == (about_to_publish(original).files[0].temporary, folder)
-    remaining = timedelta(seconds=file.harmless_at - time.monotonic())
+    assert isinstance(upload, kind)
+    if isinstance(upload, EarlierFile):
+        assert (upload.name, upload.folder) == (about_to_publish(original).files[0].temporary, "/")
+    remaining = timedelta(seconds=upload.harmless_at - time.monotonic())
     assert original.delivery_authorized_at is not None
     assert (timezone.now() + remaining - original.delivery_authorized_at).total_seconds() == pytest.approx(
         1_060, abs=20
