@@ -1,7 +1,7 @@
 # Every target works in a fresh clone with Python 3.11 to 3.14 and access to a package index.
 # Recipes use `exec` so that Python receives signals directly.
 
-.PHONY: help install run backup restore demo test test-all test-unit test-image coverage mutants soak bench docs pictures release-data lint lock clean
+.PHONY: help install run backup restore demo dev test test-all test-unit test-image coverage mutants soak bench docs pictures release-data format lint lock clean
 .DEFAULT_GOAL := help
 
 PYTHON := .venv/bin/python
@@ -19,6 +19,7 @@ help:
 	@echo "make backup        Write the database and the secrets to an archive in backups (or TO=...)"
 	@echo "make restore       Restore the archive FROM=... into an empty RUN_DIR, frozen for review"
 	@echo "make demo          Run the demo with sample data (ONCE=1 exits after the sample exports)"
+	@echo "make dev           Run the demo with a console that reloads when you save a file"
 	@echo "make test          Test every feature against real servers (ARGS=... is passed to pytest)"
 	@echo "make test-all      Also run the exhaustive tests: further cases, drills and browser jobs"
 	@echo "make test-unit     Run the tests that need no servers"
@@ -30,6 +31,7 @@ help:
 	@echo "make docs          Build the documentation in site/"
 	@echo "make pictures      Regenerate the documentation's screenshots (needs Chromium)"
 	@echo "make release-data  Pin the migrations, and keep a sample database for upgrade tests"
+	@echo "make format        Sort the imports and format the code"
 	@echo "make lint          Check formatting, style, types, imports, migrations and deployment settings"
 	@echo "make install       Create or update .venv (BASE_PYTHON=... selects the interpreter)"
 	@echo "make lock          Pin requirements/*.in with hashes (ARGS=--upgrade updates the pins)"
@@ -67,6 +69,9 @@ restore: .venv/.has-demo
 
 demo: .venv/.has-moto
 	@exec $(PYTHON) manage.py demo "$$DEMO_DIR" $(if $(filter-out 0,$(ONCE)),--once)
+
+dev: .venv/.has-moto
+	@exec $(PYTHON) manage.py demo "$$DEMO_DIR" --reload
 
 test: PROCESSES := 3
 test: .venv/.has-test
@@ -110,6 +115,10 @@ pictures: .venv/.has-test
 
 release-data: .venv/.has-test
 	@EXPORT_TEST_RECORD_RELEASE=1 exec $(PYTHON) -m pytest -m exhaustive tests/integration/releases/test_upgrades.py
+
+format: .venv/.has-test
+	@$(PYTHON) -m ruff check --select I --fix-only .
+	@exec $(PYTHON) -m ruff format .
 
 lint: .venv/.has-test
 	@exec $(PYTHON) -m config.dev.lint

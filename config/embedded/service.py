@@ -2,7 +2,7 @@
 
 import sys
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 
@@ -44,10 +44,15 @@ def run_service(
     address: tuple[str, int],
     drain_seconds: float,
     report: Callable[[str], None],
+    *,
+    names: Sequence[str] = (),
 ) -> Iterator[Service]:
-    """Start all processes, and wait until the console at `address` is ready. Drain them after the block."""
+    """Start the processes, and wait until the console at `address` is ready. Drain them after the block.
+
+    `names` selects the processes, as for `manage.py serve`. By default, all are started.
+    """
     report("Starting the console and workers")
-    process = directory.processes.start("serve", [sys.executable, "manage.py", "serve"], environment)
+    process = directory.processes.start("serve", [sys.executable, "manage.py", "serve", *names], environment)
     try:
         _wait_until_ready(process, *address)
         yield Service(process, directory, report)

@@ -13,6 +13,7 @@ from botocore.exceptions import BotoCoreError, ClientError
 from pydantic import BaseModel
 
 from config.dev.bucket_server import BucketAccount, start_moto
+from config.dev.demo.console import choose_address, start_reloading_console
 from config.dev.demo.history import add_history
 from config.dev.demo.partners import ANALYTICS, get_account_name
 from config.dev.demo.plan import BUCKET, make_plan
@@ -20,9 +21,10 @@ from config.dev.demo.receivers import MailServer, WebhookReceiver
 from config.dev.demo.samples import DOWNLOAD_TITLE, SAMPLES, Demo, Result, copy_bucket, run_download, run_sample
 from config.dev.stack import DRAIN_SECONDS, Stack, make_environment
 from config.embedded.builds import announce_builds
-from config.embedded.directory import LOOPBACK, StackDirectory, find_console_port, is_listening
-from config.embedded.processes import DevstackError, ShutdownRequestedError, wait_until, write_private
-from config.embedded.service import run_service
+from config.embedded.directory import LOOPBACK, StackDirectory, is_listening
+from config.embedded.processes import DevstackError, Process, ShutdownRequestedError, wait_until, write_private
+from config.embedded.service import Service, run_service
+from config.processes import PROCESSES
 
 SHORT_TIMINGS = {
     "EXPORT_LEASE_SECONDS": "8",
@@ -55,11 +57,13 @@ class Progress(BaseModel):
         write_private(directory / _PROGRESS_FILE, self.model_dump_json(indent=1))
 
 
-def run_demo(directory: Path, report: Callable[[str], None], *, once: bool) -> bool:
+def run_demo(directory: Path, report: Callable[[str], None], *, once: bool, reload: bool) -> bool:
     """Run the demo in `directory`, and return whether the sample exports and notifications were as expected.
 
     If `once` is false, the servers keep running afterward until the user stops them.
+    If `reload` is true, the console follows changes to the source code.
     """
+    host, port = choose_address()
     with contextlib.ExitStack() as cleanup:
         stack = Stack(directory, report=report)
         cleanup.callback(stack.stop)
@@ -86,16 +90,21 @@ def run_demo(directory: Path, report: Callable[[str], None], *, once: bool) -> b
             progress.save(directory)
         receiver.secret = progress.seeded["secrets"][receiver.url]
 
-        port = find_console_port()
         address = f"http://{LOOPBACK}:{port}"
         environment |= SHORT_TIMINGS
         environment |= {
             "DJANGO_SETTINGS_MODULE": "config.settings.demo",
-            "WEB_BIND": f"{LOOPBACK}:{port}",
+            "WEB_BIND": f"{host}:{port}",
             "PUBLIC_URL": address,
         }
+        names = list(PROCESSES)
+        console = None
+        if reload:
+            names.remove("web")
+            console = start_reloading_console(stack.directory, environment, host, port)
+            report(f"The console reloads when you save a file. Its log is {console.log}")
         service = cleanup.enter_context(
-            run_service(stack.directory, environment, (LOOPBACK, port), DRAIN_SECONDS, report)
+            run_service(stack.directory, environment, (LOOPBACK, port), DRAIN_SECONDS, report, names=names)
         )
         demo = Demo(service, address, progress.seeded, bucket)
         report_access(demo, plan["people"], report)
@@ -112,10 +121,16 @@ def run_demo(directory: Path, report: Callable[[str], None], *, once: bool) -> b
 
         if not once:
             report(f"\nSign in at {address}/admin/ as root, and start with “Try it”.\nServing until Ctrl-C.")
-            with contextlib.suppress(ShutdownRequestedError):
-                while True:
-                    service.supervise()
+            serve_until_stopped(service, console)
     return is_as_intended
+
+
+def serve_until_stopped(service: Service, console: Process | None) -> None:
+    with contextlib.suppress(ShutdownRequestedError):
+        while True:
+            service.supervise()
+            if console and not console.is_running():
+                raise DevstackError(f"The console exited: {console.read_last_lines()}")
 
 
 def start_warm_up(stack: Stack) -> None:

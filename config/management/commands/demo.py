@@ -1,4 +1,4 @@
-"""The command behind `make demo`."""
+"""The command behind `make demo` and `make dev`."""
 
 import sys
 from argparse import ArgumentParser
@@ -20,12 +20,13 @@ class Command(StandaloneCommand):
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("directory", type=Path, metavar="DIR", nargs="?", default=Path("demo-data"))
         parser.add_argument("--once", action="store_true", help="exit after the sample exports")
+        parser.add_argument("--reload", action="store_true", help="reload the console when its source code changes")
 
-    def handle(self, *_: Any, directory: Path, once: bool, **__: Any) -> None:
+    def handle(self, *_: Any, directory: Path, once: bool, reload: bool, **__: Any) -> None:
         """Run the demo. Exit with status 1 if it cannot start or a sample export has an unexpected outcome."""
         handle_stop_signals()
         try:
-            succeeded = run_demo(directory, self.report, once=once)
+            succeeded = run_demo(directory, self.report, once=once, reload=reload)
         except ShutdownRequestedError:
             sys.exit(130)  # The conventional status after Ctrl-C.
         except (DevstackError, OSError) as error:

@@ -12,6 +12,7 @@ import subprocess
 import sys
 import tempfile
 import textwrap
+from collections.abc import Callable
 from pathlib import Path
 
 import psycopg
@@ -21,9 +22,9 @@ import requests
 from config.dev.demo.run import require_earlier_ports
 from config.dev.demo.samples import SAMPLES, find_problem
 from config.embedded.directory import StackDirectory, find_free_port, is_listening
-from config.embedded.processes import PROJECT, DevstackError
+from config.embedded.processes import PROJECT, DevstackError, wait_until
 from config.local_installation import read_env_file
-from tests.support.installation import TIMEOUT_SECONDS, manage, run_service, wait_for
+from tests.support.installation import TIMEOUT_SECONDS, manage, run_python, run_service, wait_for
 from tests.support.plugins.servers import remove_abandoned_stacks
 from tests.support.servers.stack_process import (
     STOP_SECONDS,
@@ -34,6 +35,7 @@ from tests.support.servers.stack_process import (
 )
 
 pytestmark = pytest.mark.processes
+SAVES = 10
 CONTENT = b"a,b\n1,2\n"
 
 
@@ -127,6 +129,54 @@ def test_restarted_demo_repeats_no_sample_and_keeps_changes(directory: Path) -> 
         assert query("SELECT id FROM auth_user_groups") == []
 
 
+@pytest.mark.soak
+def test_console_listens_on_web_bind_and_shows_edits_even_after_a_syntax_error(directory: Path, tmp_path: Path) -> None:
+    project = tmp_path / "project"
+    copy_project(project)
+    bind = f"127.0.0.1:{find_free_port()}"
+    command = [sys.executable, str(project / "manage.py"), "demo", str(directory), "--reload"]
+
+    def fetch(path: str) -> str:
+        try:
+            return requests.get(f"http://{bind}{path}", timeout=TIMEOUT_SECONDS).text
+        except requests.ConnectionError:  # The console is restarting.
+            return ""
+
+    def save_until(file: Path, text: str, condition: Callable[[], bool]) -> None:
+        """Save repeatedly, because a reloader that has just started misses changes before its first scan."""
+        for _ in range(SAVES):
+            file.write_text(text)
+            if wait_until(condition, TIMEOUT_SECONDS / SAVES):
+                return
+        pytest.fail(f"The console did not notice the change to {file}.")
+
+    with run_service(command, {"WEB_BIND": bind}, tmp_path / "demo.log") as demo:
+        demo.wait_for("Serving until Ctrl-C.", TIMEOUT_SECONDS)
+        assert "NOT AS INTENDED" not in demo.read_output()
+
+        save_until(project / "templates/account/login.html", "Edited", lambda: fetch("/admin/") == "Edited")
+        styles = "/static/exports/css/base.css"
+        save_until(project / f"exports{styles}", "p {}", lambda: fetch(styles) == "p {}")
+
+        views = project / "exports/admin/exports/cancel.py"
+        source = views.read_text()
+        save_until(views, "def (", lambda: "SyntaxError" in (directory / "logs/console.log").read_text())
+        save_until(views, source, lambda: fetch("/admin/") == "Edited")
+    assert find_processes(directory) == []
+    assert fetch("/admin/") == ""
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("host", "message"), [("127.0.0.1", "Cannot listen on"), ("192.0.2.1", "with one of")])
+def test_demo_refuses_an_unusable_web_bind_before_it_starts(tmp_path: Path, host: str, message: str) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as taken:
+        result = run_python({"WEB_BIND": f"{host}:{taken.getsockname()[1]}"}, "manage.py", "demo", tmp_path / "demo")
+
+    assert result.returncode == 1
+    assert message in result.stderr
+    assert not (tmp_path / "demo").exists()
+
+
 @pytest.mark.exhaustive
 def test_demo_refuses_to_move_a_partner_whose_port_is_taken(directory: Path) -> None:
     with contextlib.closing(StackDirectory(directory)) as opened:
@@ -142,11 +192,15 @@ def assert_every_outcome(run: RunningCommand, directory: Path) -> None:
     assert find_processes(directory) == []
 
 
-def apply_first_change(project: Path) -> None:
-    """Apply the steps in docs/first-change.md to a copy of the source code."""
+def copy_project(project: Path) -> None:
     for name in ("config", "exports", "reconciliation", "templates"):
         shutil.copytree(PROJECT / name, project / name)
     shutil.copy(PROJECT / "manage.py", project)
+
+
+def apply_first_change(project: Path) -> None:
+    """Apply the steps in docs/first-change.md to a copy of the source code."""
+    copy_project(project)
     page = (PROJECT / "docs/first-change.md").read_text()
     for change in re.findall(r"^ +```diff\n(.*?)^ +```$", page, re.DOTALL | re.MULTILINE):
         subprocess.run(
