@@ -19,6 +19,7 @@ from config.dev.stack import Stack
 from config.embedded.processes import DevstackError
 from tests.bench import parts
 from tests.bench.bench import DURABLE, Bench, Sizes, set_up_django
+from tests.bench.chart import draw_chart, find_speeds
 from tests.bench.results import PartResult, format_table, write_results
 
 INTERRUPTED = 130
@@ -44,16 +45,19 @@ def main(arguments: Sequence[str]) -> int:
     except KeyboardInterrupt:
         return INTERRUPTED
     file = options.results / f"bench-{time.strftime('%Y%m%d-%H%M%S')}.json"
-    _print(f"\n{write_results(file, results)}\n\n{format_table(results)}\n\n{file}")
+    _print(f"\n{write_results(file, results, sizes)}\n\n{format_table(results)}\n\n{file}")
+    if speeds := find_speeds(results):
+        chart = file.with_suffix(".svg")
+        chart.write_text(draw_chart(speeds), encoding="utf-8")
+        _print(str(chart))
     return int(any(result.failed for result in results))
 
 
 def _parse(arguments: Sequence[str]) -> argparse.Namespace:
-    names = [*parts.DEFAULT, parts.CONSOLE]
     parser = argparse.ArgumentParser(prog="make bench", description=__doc__)
-    parser.add_argument("parts", nargs="*", choices=[*names, []], metavar="PART", help=", ".join(names))
+    parser.add_argument("parts", nargs="*", choices=[*parts.ALL, []], metavar="PART", help=", ".join(parts.ALL))
     parser.add_argument("--directory", type=Path, default=Path("bench-data"), help="caches servers and data sets")
-    parser.add_argument("--results", type=Path, default=Path("bench-results"), help="receives the JSON report")
+    parser.add_argument("--results", type=Path, default=Path("bench-results"), help="receives the report and the chart")
     parser.add_argument("--rounds", type=int, default=3, help="repetitions of each comparison")
     parser.add_argument("--jobs", type=int, default=67_000, help="exports in the long history of the console part")
     parser.add_argument("--rows", type=int, default=1_000_000, help="contacts in the large data set")

@@ -8,9 +8,13 @@ import time
 from collections.abc import Callable, Sequence
 from dataclasses import asdict, dataclass, field
 from datetime import UTC, datetime
+from fnmatch import fnmatchcase
 from pathlib import Path
 from statistics import median
 from typing import ParamSpec
+
+from exports import __version__
+from tests.bench.bench import Sizes
 
 FSYNC_SAMPLES = 50
 HEADERS = ("part", "measure", "value", "target", "", "detail")
@@ -32,17 +36,28 @@ class Figure:
     at_most: float | None = None
     detail: str = ""
 
+    @property
+    def is_missed(self) -> bool:
+        if self.at_least is not None:
+            return self.value < self.at_least
+        return self.at_most is not None and self.value > self.at_most
+
+    def format_value(self) -> str:
+        value = f"{self.value:,.3g}" if abs(self.value) < 100 else f"{self.value:,.0f}"
+        return f"{value} {self.unit}".strip()
+
+    def format_target(self) -> str:
+        if self.at_least is not None:
+            return f">= {self.at_least:g}"
+        if self.at_most is not None:
+            return f"<= {self.at_most:g}"
+        return ""
+
     def get_cells(self) -> tuple[str, ...]:
         """Return the cells of this measurement's row in the benchmark report."""
-        value = f"{self.value:,.3g}" if abs(self.value) < 100 else f"{self.value:,.0f}"
-        target = verdict = ""
-        if self.at_least is not None:
-            target = f">= {self.at_least:g}"
-            verdict = "met" if self.value >= self.at_least else "missed"
-        elif self.at_most is not None:
-            target = f"<= {self.at_most:g}"
-            verdict = "met" if self.value <= self.at_most else "missed"
-        return self.measure, f"{value} {self.unit}".strip(), target, verdict, self.detail
+        target = self.format_target()
+        verdict = "missed" if self.is_missed else "met"
+        return self.measure, self.format_value(), target, verdict if target else "", self.detail
 
 
 @dataclass
@@ -60,12 +75,26 @@ class PartResult:
     seconds: float = 0.0
     load_after: float = 0.0
 
+    @property
+    def is_complete(self) -> bool:
+        return not self.skipped and not self.failed
+
     def get_rows(self) -> list[tuple[str, ...]]:
         """Return this benchmark's rows for the results table."""
         rows: list[tuple[str, ...]] = [(self.part, *figure.get_cells()) for figure in self.figures]
-        if self.skipped or self.failed:
+        if not self.is_complete:
             rows.append((self.part, "skipped" if self.skipped else "FAILED", "", "", "", self.skipped or self.failed))
         return rows
+
+
+def find_figure(results: Sequence[PartResult], part: str, pattern: str) -> Figure | None:
+    """Return the figure whose name matches a shell-style pattern, or None if its part was not completed."""
+    for result in results:
+        if result.part == part and result.is_complete:
+            figures = [figure for figure in result.figures if fnmatchcase(figure.measure, pattern)]
+            assert len(figures) == 1, f"{len(figures)} figures of the part {part} match {pattern!r}."
+            return figures[0]
+    return None
 
 
 def format_table(results: list[PartResult]) -> str:
@@ -83,11 +112,17 @@ def format_table(results: list[PartResult]) -> str:
     return "\n".join([line.rstrip() for line in lines] + ["", "load before → after, time: " + "; ".join(loads)])
 
 
-def write_results(file: Path, results: list[PartResult]) -> dict[str, object]:
+def write_results(file: Path, results: list[PartResult], sizes: Sizes) -> dict[str, object]:
     """Write the benchmark results and a description of the machine to a JSON file. Return the description."""
     machine = describe_machine()
     taken_at = datetime.now(UTC).isoformat(timespec="seconds")
-    report = {"taken_at": taken_at, "machine": machine, "parts": [asdict(result) for result in results]}
+    report = {
+        "taken_at": taken_at,
+        "release": __version__,
+        "machine": machine,
+        "sizes": asdict(sizes),
+        "parts": [asdict(result) for result in results],
+    }
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text(json.dumps(report, indent=1) + "\n", encoding="utf-8")
     return machine

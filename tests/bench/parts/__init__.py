@@ -22,3 +22,4 @@ The `build`, `people` and `delta` parts share one set of contacts, which the `im
 """
 CONSOLE = "console"
 """The name of the console benchmark. It runs only on request, because it takes longer than all others together."""
+ALL = (*DEFAULT, CONSOLE)

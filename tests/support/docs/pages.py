@@ -1,6 +1,7 @@
 """Extract code blocks, inline code and commands from the documentation."""
 
 import re
+from collections.abc import Iterable
 from pathlib import Path
 
 from config.embedded.processes import PROJECT
@@ -32,3 +33,20 @@ def find_inline_code(page: Path) -> list[str]:
 def find_commands(page: Path) -> set[str]:
     """Return the management commands that a documentation page mentions, with their arguments."""
     return {command.strip() for command in re.findall(r"manage\.py ([^`\n#)]+)", page.read_text())}
+
+
+def format_table(header: Iterable[str], rows: Iterable[Iterable[str]]) -> str:
+    header = list(header)
+    lines = []
+    for cells in (header, ["---"] * len(header), *rows):
+        escaped = [cell.replace("|", r"\|") for cell in cells]
+        lines.append(f"| {' | '.join(escaped)} |")
+    return "\n".join(lines)
+
+
+def replace_block(text: str, name: str, content: str) -> str:
+    """Return `text` with `content` between the markers `<!-- begin NAME -->` and `<!-- end NAME -->`."""
+    match = re.search(rf"<!-- begin {name} -->(.*?)<!-- end {name} -->", text, re.DOTALL)
+    assert match, f"The page has no markers for {name!r}."
+    # Without the blank lines, MkDocs would treat the markers as part of a table.
+    return f"{text[: match.start(1)]}\n\n{content}\n\n{text[match.end(1) :]}"

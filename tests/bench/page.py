@@ -1,0 +1,124 @@
+"""Put the results of `make bench` into docs/performance.md, and draw its chart.
+
+If a part is in several reports, the last one counts. So a part can be measured again after a fix.
+"""
+
+import argparse
+import json
+import sys
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from tests.bench import parts
+from tests.bench.chart import draw_chart, find_speeds
+from tests.bench.results import Figure, PartResult, find_figure
+from tests.support.docs.pages import DOCS, format_table, replace_block
+
+
+class Row(NamedTuple):
+    """A line of the page. `measure` is a pattern for `find_figure()`."""
+
+    label: str
+    part: str
+    measure: str
+
+
+TABLES = {
+    "needs": (
+        Row("CPU time of the first import", "imports", "first import *, CPU time"),
+        Row("CPU time on the best night", "imports", "daily *, CPU time"),
+        Row("CPU time on the worst night", "imports", "* every row, CPU time"),
+        Row("Peak memory of an import", "imports", "worker's peak memory"),
+        Row("Database space for the contacts", "imports", "database space *"),
+        Row("Further space after the worst night", "imports", "database growth *"),
+        Row("Memory of the idle application, without its servers", "idle", "4 *: application memory"),
+    ),
+    "capacity": (
+        Row("CPU time per export, on loopback", "end_to_end", "loopback: CPU per export"),
+        Row("CPU time per export, 100 ms away", "end_to_end", "100 ms: CPU per export"),
+        Row("Commits per export, 100 ms away", "end_to_end", "100 ms: commits per export"),
+        Row("Time until an idle installation starts an export, p99", "latency", "idle, p99"),
+        Row("Response to a cancellation under load, p99", "cancel", "response under load, p99"),
+    ),
+    "matching": (
+        Row("FEBRL 4: found by a register", "matching", "FEBRL 4, register: left out"),
+        Row("FEBRL 4: found by objections", "matching", "FEBRL 4, objections: left out"),
+        Row("City: found by a register", "matching", "city, register: left out"),
+        Row("City: found by objections", "matching", "city, objections: left out"),
+        Row("City: others left out by a register", "matching", "city, register: others left out"),
+        Row("City: others left out by objections", "matching", "city, objections: others left out"),
+        Row("The same, among English names", "matching", "city, English names, objections: others left out"),
+        Row("The same, among Punjabi names", "matching", "city, Punjabi names, objections: others left out"),
+        Row("City: others erased", "matching", "city, erasures: others erased"),
+    ),
+}
+
+
+def publish(files: Sequence[Path], docs: Path = DOCS) -> None:
+    reports = [json.loads(file.read_text(encoding="utf-8")) for file in files]
+    setups = {_describe_setup(report) for report in reports}
+    if len(setups) > 1:
+        sys.exit("\n".join(["The reports must be of one release, machine and size:", *sorted(setups)]))
+    results = _merge_results(reports)
+
+    blocks = {name: _render_rows(rows, results) for name, rows in TABLES.items()}
+    blocks["missed targets"] = _render_missed(results)
+    blocks["run"] = setups.pop()
+    measured = {result.part for result in results if result.is_complete}
+    if missing := [part for part in parts.ALL if part not in measured]:
+        blocks["run"] += f"\nThese parts were not measured: {', '.join(missing)}."
+
+    page = docs / "performance.md"
+    text = page.read_text(encoding="utf-8")
+    for name, content in blocks.items():
+        text = replace_block(text, name, content)
+    (docs / "pictures/comparisons.svg").write_text(draw_chart(find_speeds(results)), encoding="utf-8")
+    page.write_text(text, encoding="utf-8")
+
+
+def _describe_setup(report: dict[str, Any]) -> str:
+    machine = report["machine"]
+    sizes = report["sizes"]
+    return (
+        f"These figures are from release {report['release']}, with {sizes['contacts']:,} contacts and uploads of "
+        f"{sizes['megabytes']:,} MiB. The machine ran {machine['system']} and Python {machine['python']}, with "
+        f"{machine['cores']} logical processors and {machine['memory_gb']} GB of memory."
+    )
+
+
+def _merge_results(reports: Sequence[dict[str, Any]]) -> list[PartResult]:
+    results = {}
+    for report in reports:
+        for stored in report["parts"]:
+            figures = [Figure(**figure) for figure in stored["figures"]]
+            results[stored["part"]] = PartResult(**stored | {"figures": figures})
+    return list(results.values())
+
+
+def _render_rows(rows: Sequence[Row], results: Sequence[PartResult]) -> str:
+    lines = []
+    for row in rows:
+        if figure := find_figure(results, row.part, row.measure):
+            lines.append((row.label, figure.format_value(), figure.detail))
+        else:
+            lines.append((row.label, "not measured", ""))
+    return format_table(("Measurement", "Result", "Details"), lines)
+
+
+def _render_missed(results: Sequence[PartResult]) -> str:
+    lines = [
+        (result.part, figure.measure, figure.format_value(), figure.format_target())
+        for result in results
+        for figure in result.figures
+        if figure.is_missed
+    ]
+    if not lines:
+        return "No measurement missed its target."
+    return format_table(("Part", "Measurement", "Result", "Target"), lines)
+
+
+if __name__ == "__main__":
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("reports", nargs="+", type=Path, metavar="REPORT", help="a JSON file in bench-results")
+    publish(parser.parse_args().reports)
