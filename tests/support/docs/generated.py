@@ -10,17 +10,15 @@ from collections.abc import Callable, Iterable
 from itertools import pairwise
 
 import yaml
-from prometheus_client.metrics import MetricWrapperBase
 
 from config.embedded.processes import PROJECT
 from config.env import VARIABLES, Environment
 from config.processes import PROCESSES
-from exports import metrics
 from exports.conf import ExportSettings
 from exports.delivery.proof_rules import RULES, UNPROVEN
 from exports.feed_kinds import FeedKind
 from exports.states import TRANSITIONS
-from tests.support.docs.pages import DOCS
+from tests.support.docs.pages import DOCS, format_table, replace_block
 
 UNSTABLE_SETTINGS = {
     "DEBUG",
@@ -44,16 +42,10 @@ UNSTABLE_SETTINGS = {
 """The settings for tuning and development, which docs/compatibility.md does not promise to keep."""
 
 
-def _format_table(header: Iterable[str], rows: Iterable[Iterable[str]]) -> str:
-    header = list(header)
-    lines = [header, ["---"] * len(header), *(list(row) for row in rows)]
-    return "\n".join(f"| {' | '.join(cells)} |" for cells in lines)
-
-
 def render_verdicts() -> str:
     """Return the documentation table of the rules that decide whether a file was delivered."""
     rows = [(row.name, row.verdict) for row in RULES] + [("anything else", UNPROVEN)]
-    return _format_table(("Rule", "Verdict", "Reason"), ((name, each.conclusion, each.reason) for name, each in rows))
+    return format_table(("Rule", "Verdict", "Reason"), ((name, each.conclusion, each.reason) for name, each in rows))
 
 
 def _join_sorted(values: Iterable[object]) -> str:
@@ -63,7 +55,7 @@ def _join_sorted(values: Iterable[object]) -> str:
 def render_transitions() -> str:
     """Return the documentation table of status transitions and the database roles that may perform them."""
     rows = ((str(before or "(new)"), str(after), _join_sorted(roles)) for (before, after), roles in TRANSITIONS.items())
-    return _format_table(("From", "To", "Database roles"), rows)
+    return format_table(("From", "To", "Database roles"), rows)
 
 
 def _read_field_docstrings(cls: type) -> dict[str, str]:
@@ -77,18 +69,23 @@ def _read_field_docstrings(cls: type) -> dict[str, str]:
 
 
 def render_settings() -> str:
-    """Return the table of environment variables for the documentation.
+    """Return the table of the stable environment variables for the documentation.
 
     Raise KeyError if a setting has no docstring.
     """
     docstrings = _read_field_docstrings(Environment) | _read_field_docstrings(ExportSettings)
     rows = []
     for variable, name in VARIABLES.items():
+        if variable in UNSTABLE_SETTINGS:
+            continue
         field = Environment.model_fields.get(name)
         default = field.default if field else getattr(ExportSettings(), name)
-        description = f"*Unstable.* {docstrings[name]}" if variable in UNSTABLE_SETTINGS else docstrings[name]
-        rows.append((f"`{variable}`", "" if default in ("", (), None) else f"`{default}`", description))
-    return _format_table(("Variable", "Default", "Description"), rows)
+        rows.append((f"`{variable}`", "" if default in ("", (), None) else f"`{default}`", docstrings[name]))
+    return format_table(("Variable", "Default", "Description"), rows)
+
+
+def render_unstable_settings() -> str:
+    return _join_sorted(f"`{variable}`" for variable in UNSTABLE_SETTINGS)
 
 
 def render_processes() -> str:
@@ -97,19 +94,7 @@ def render_processes() -> str:
         (f"`{name}`", process.purpose, _join_sorted(f"`exports_{role}`" for role in process.roles))
         for name, process in PROCESSES.items()
     )
-    return _format_table(("Process", "Purpose", "Database roles"), rows)
-
-
-def render_metrics() -> str:
-    """Return the documentation table of per-process metrics."""
-    rows = []
-    for metric in vars(metrics).values():
-        if isinstance(metric, MetricWrapperBase):
-            (family,) = metric.describe()
-            name = f"{family.name}_total" if family.type == "counter" else family.name
-            labels = _join_sorted(f"`{label}`" for label in metric._labelnames)
-            rows.append((f"`{name}`", family.type, labels, family.documentation))
-    return _format_table(("Metric", "Type", "Labels", "Description"), sorted(rows))
+    return format_table(("Process", "Purpose", "Database roles"), rows)
 
 
 def render_stable_metrics() -> str:
@@ -127,21 +112,21 @@ def render_statements() -> str:
         assert header, path
         effect = " ".join(header[1].replace("--", "").split()).removeprefix("none; ")
         rows.append((f"`{path.relative_to(PROJECT)}`", effect[0].upper() + effect[1:]))
-    return _format_table(("Statement", "Effect"), rows)
+    return format_table(("Statement", "Effect"), rows)
 
 
 def render_events() -> str:
     rows = ((f"`{kind}`", kind.label, "Yes" if kind.is_problem else "") for kind in FeedKind)
-    return _format_table(("Type", "In the console", "May need a person"), rows)
+    return format_table(("Type", "In the console", "May need a person"), rows)
 
 
 TABLES: dict[str, Callable[[], str]] = {
     "events": render_events,
-    "metrics": render_metrics,
     "processes": render_processes,
     "settings": render_settings,
     "stable metrics": render_stable_metrics,
     "statements": render_statements,
+    "unstable settings": render_unstable_settings,
     "verdicts": render_verdicts,
     "transitions": render_transitions,
 }
@@ -151,9 +136,8 @@ TABLES: dict[str, Callable[[], str]] = {
 def update_tables(text: str) -> str:
     """Return the text of a documentation page after regenerating its tables."""
     for name, render in TABLES.items():
-        if match := re.search(rf"<!-- begin {name} -->(.*?)<!-- end {name} -->", text, re.DOTALL):
-            # Without the blank lines, MkDocs would treat the markers as part of the table.
-            text = f"{text[: match.start(1)]}\n\n{render()}\n\n{text[match.end(1) :]}"
+        if f"<!-- begin {name} -->" in text:
+            text = replace_block(text, name, render())
     return text
 
 
