@@ -50,7 +50,7 @@ APPROVER_REQUIRED = (
 class Answer:
     """A user's answer to one of the yes-or-no questions on the form for replacing an export.
 
-    `source` describes where the user got the information.
+    `source` says where the information comes from. The console leaves it empty unless the records give the answer.
     """
 
     yes: bool
@@ -376,6 +376,7 @@ def _format_reason(request: ReplacementRequest) -> str:
     for text, answer in statements:
         source = f" ({answer.source})" if answer.source else ""
         lines.append(f"{text}: {'yes' if answer.yes else 'no'}{source}")
-    if answers.why_nevertheless.strip():
-        lines.append(f"nevertheless, because: {answers.why_nevertheless.strip()}")
+    justification = answers.why_nevertheless.strip()
+    if justification and justification != request.reason.strip():
+        lines.append(f"nevertheless, because: {justification}")
     return "\n".join([request.reason.strip(), *lines])

@@ -10,15 +10,15 @@ from typing import Any, Final
 from django import forms
 from django.http import QueryDict
 
-from exports.actions.create_replacement import Answer, Answers, find_refusal, list_objections
-from exports.admin.base.forms import ActionForm, conditional, hidden_uuid, long_text, radio_choice, short_text
+from exports.actions.create_replacement import Answer, Answers, find_refusal
+from exports.admin.base.forms import ActionForm, hidden_uuid, long_text, radio_choice
 from exports.admin.exports.situations import Situation
 from exports.delivery.evidence import AccessRevoked, PartnerStatement
 from exports.models import BulkAction, ExportJob, OverwriteAgreement
 from exports.queries.evidence_text import describe_evidence, format_actor, get_decision_reference, is_user_decision
 from exports.queries.history import History
 from exports.queries.replacements import find_proven_unsent
-from exports.states import EventKind, FailureReason, Status
+from exports.states import EventKind, FailureReason
 
 MAX_AGREEMENTS: Final = 100
 QUESTIONS: Final = ("may_still_upload", "was_tried", "deduplicates")
@@ -29,9 +29,7 @@ def _question(label: str, help_text: str) -> forms.ChoiceField:
 
 
 class ReplaceForm(ActionForm):
-    """The form for replacing an export.
-
-    The user enters a reason and answers questions about the risk of a duplicate delivery.
+    """Asks about the three conditions of a safe replacement, and for a reason, which also justifies any risk.
 
     Args:
         is_unsent: Whether there is proof that no file was sent. If so, the form omits the questions.
@@ -40,20 +38,16 @@ class ReplaceForm(ActionForm):
     """
 
     request_id = hidden_uuid()
-    reason = long_text("Reason", rows=2)
     may_still_upload = _question(
         "Can the first attempt still deliver its file?",
         "Answer yes unless its worker has ended or can no longer reach the partner.",
     )
-    may_still_upload_source = short_text("How was that checked?")
     was_tried = _question("Was the partner asked whether the file arrived?", "If it arrived, do not replace it.")
-    was_tried_source = short_text("Who was asked and when, or why not?")
     deduplicates = _question(
         "Does the partner ignore duplicates?",
         "Answer no unless you know that it would process only one of two copies.",
     )
-    deduplicates_source = conditional(short_text("If yes, where is that documented?"))
-    why_nevertheless = conditional(long_text("Why is the risk of a duplicate acceptable?", rows=2))
+    reason = long_text("Reason", rows=2)
     agreement = forms.ChoiceField(
         label="Overwrite agreement",
         required=False,
@@ -78,18 +72,13 @@ class ReplaceForm(ActionForm):
         self.known_answers = [(self.fields[name].label, answer) for name, answer in known.items()]
         self._omit_answered_questions()
         self._offer_agreements()
+        if not is_unsent:
+            self.fields["reason"].help_text = "Say why the risk of a duplicate is acceptable."
 
     def _omit_answered_questions(self) -> None:
         for name in QUESTIONS:
             if self.is_unsent or name in self.known:
-                del self.fields[name], self.fields[f"{name}_source"]
-
-        if self.is_unsent:
-            del self.fields["why_nevertheless"]
-        elif self.original.status == Status.OUTCOME_UNKNOWN:
-            self.fields["why_nevertheless"].required = True
-        else:
-            self.fields["why_nevertheless"].help_text = "Required if any answer leaves that risk open."
+                del self.fields[name]
 
     def _offer_agreements(self) -> None:
         recorded = OverwriteAgreement.objects.filter(
@@ -101,21 +90,6 @@ class ReplaceForm(ActionForm):
         # An agreement that is selected must be in view, even where none is asked for.
         if not (choices and self.may_overwrite) and not self["agreement"].value():
             self.fields["agreement"].widget = forms.HiddenInput()
-
-    def clean(self) -> dict[str, Any]:
-        """Validate the replacement form.
-
-        Require a justification if the partner could receive a duplicate.
-        """
-        if self.cleaned_data.get("deduplicates") == "yes" and self.cleaned_data.get("deduplicates_source") == "":
-            self.add_error("deduplicates_source", "State where it is documented that the partner ignores duplicates.")
-        if self.errors:
-            return self.cleaned_data
-
-        answers = self.get_answers()
-        if answers and not answers.why_nevertheless and (objections := list_objections(self.original, answers)):
-            self.add_error("why_nevertheless", f"{' '.join(objections)} Explain why that risk is acceptable.")
-        return self.cleaned_data
 
     def get_answers(self) -> Answers | None:
         """Return the answers to the form's questions about the risk of a duplicate delivery.
@@ -129,14 +103,13 @@ class ReplaceForm(ActionForm):
             original_may_still_upload=self._get_answer("may_still_upload"),
             reconciliation_was_tried=self._get_answer("was_tried"),
             partner_deduplicates=self._get_answer("deduplicates"),
-            why_nevertheless=self.cleaned_data["why_nevertheless"],
+            why_nevertheless=self.cleaned_data["reason"],
         )
 
     def _get_answer(self, question: str) -> Answer:
         if question in self.known:
             return self.known[question]
-        values = self.cleaned_data
-        return Answer(yes=values[question] == "yes", source=values[f"{question}_source"])
+        return Answer(yes=self.cleaned_data[question] == "yes", source="")
 
     @property
     def proposal(self) -> dict[str, Any]:
@@ -206,10 +179,8 @@ def build_bulk_form(
     """
     originals = [situation.original for situation in situations]
 
-    # The form is about one export, so an unsaved one stands in for all, with the riskiest status among them.
-    stand_in = ExportJob(status=Status.FAILED)
-    if any(original.job.status == Status.OUTCOME_UNKNOWN for original in originals):
-        stand_in.status = Status.OUTCOME_UNKNOWN
+    # The form is about one export, so an unsaved one stands in for all.
+    stand_in = ExportJob()
     partners = {original.job.destination for original in originals}
     if len(partners) == 1:
         stand_in.destination = originals[0].job.destination

@@ -206,14 +206,9 @@ def test_resumed_bulk_replacement_creates_no_duplicates(destination: Destination
 
     planned = ruth.get(path)
     assert "3 Skipped, because another export sends the same mailing" in text_of(planned)
-    refused = ruth.post(path, {**fields_of(planned), **REPLACEMENT_ANSWERS})
-    assert "Fill in “Why is the risk of a duplicate acceptable?”." in text_of(refused)
-    assert (
-        ruth.post(
-            path, {**fields_of(planned), **REPLACEMENT_ANSWERS, "why_nevertheless": "no answer", "send_again": "on"}
-        ).status_code
-        == 302
-    )
+    refused = ruth.post(path, {**fields_of(planned), **REPLACEMENT_ANSWERS, "reason": ""})
+    assert "Fill in “Reason”." in text_of(refused)
+    assert ruth.post(path, {**fields_of(planned), **REPLACEMENT_ANSWERS, "send_again": "on"}).status_code == 302
     run_bulk_actions()
     BulkActionItem.objects.update(outcome=None)  # simulates a crash before the outcomes were saved
     BulkAction.objects.update(finished_at=None)
@@ -221,7 +216,7 @@ def test_resumed_bulk_replacement_creates_no_duplicates(destination: Destination
 
     created = ExportJob.objects.exclude(replaces_job_id=None)
     assert {job.created_by for job in created} == {"user:ruth"}
-    assert all(REPLACEMENT_ANSWERS["was_tried_source"] in str(job.replacement_reason) for job in created)
+    assert all("reconciliation was tried: yes" in str(job.replacement_reason) for job in created)
     assert Counter(row["outcome"] for row in download_results(ruth, path)) == {
         "Replacement created": 3,
         "Cannot be replaced; nothing was changed": 1,

@@ -244,7 +244,6 @@ def fill_in_every_form(job: ExportJob, other_partner: Destination) -> dict[str, 
     exports = ExportJob.objects.filter(destination__in=(job.destination, other_partner))
     return REPLACEMENT_ANSWERS | {
         "request_id": uuid.uuid4(),
-        "why_nevertheless": "urgent",
         "send_again": "on",
         "shown_exports": " ".join(str(export.id) for export in exports),
         "destination": other_partner.id,
@@ -408,7 +407,7 @@ def test_operator_cannot_replace_what_may_have_arrived(operator: RoleClient, ten
 
     creators = (histories.unknown, histories.reconciled, corrected_against_proof, contradicted, replaced_in_doubt)
     jobs = [create(DestinationFactory.create(tenant=tenant, approved=True)) for create in creators]
-    everything = REPLACEMENT_ANSWERS | {"why_nevertheless": "urgent", "send_again": "on"}
+    everything = REPLACEMENT_ANSWERS | {"send_again": "on"}
 
     for job in jobs:
         response = operator.post(export_url(job.id, "replace"), everything | {"request_id": str(uuid.uuid4())})

@@ -96,7 +96,7 @@ def test_replacement_form_fills_in_its_duplicate_risk_answers_from_the_evidence(
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
     decisions.reconcile(job, Status.FAILED)
 
-    response = submit_form(approver, get_url(job), reason="lost", deduplicates="yes", deduplicates_source="section 4")
+    response = submit_form(approver, get_url(job), reason="lost", deduplicates="yes")
 
     assert response.status_code == 302
     reason = str(replacements_of(job)[0].replacement_reason)
@@ -117,16 +117,6 @@ def doubtful(failed: ExportJob) -> ExportJob:
     return failed
 
 
-@pytest.mark.exhaustive
-def test_no_deduplication_needs_a_justification_but_no_source(approver: RoleClient, doubtful: ExportJob) -> None:
-    answers = REPLACEMENT_ANSWERS | {"deduplicates": "no", "deduplicates_source": ""}
-
-    assert "Explain why that risk is acceptable." in text_of(submit_form(approver, get_url(doubtful), **answers))
-    assert submit_form(approver, get_url(doubtful), **answers, why_nevertheless="they checked").status_code == 302
-
-    assert "deduplicates on the key: no\n" in str(replacements_of(doubtful)[-1].replacement_reason)
-
-
 @pytest.mark.representative
 @pytest.mark.parametrize("missing", REPLACEMENT_ANSWERS)
 def test_replacement_form_rejects_incomplete_answers(approver: RoleClient, doubtful: ExportJob, missing: str) -> None:
@@ -139,43 +129,29 @@ def test_replacement_form_rejects_incomplete_answers(approver: RoleClient, doubt
 
 
 @pytest.mark.exhaustive
-@pytest.mark.parametrize(
-    ("question", "against"), [("may_still_upload", "yes"), ("was_tried", "no"), ("deduplicates", "no")]
-)
-def test_risky_replacement_requires_a_justification(
-    approver: RoleClient, doubtful: ExportJob, question: str, against: str
-) -> None:
-    response = submit_form(approver, get_url(doubtful), **{**REPLACEMENT_ANSWERS, question: against})
-    assert response.status_code == 400
-    assert "Explain why that risk is acceptable." in text_of(response)
-    assert 'href="#id_why_nevertheless"' in response.content.decode()
+def test_risky_replacement_asks_three_conditions_and_one_reason(approver: RoleClient, doubtful: ExportJob) -> None:
+    answers = {"may_still_upload": "yes", "was_tried": "no", "deduplicates": "no", "reason": "nobody can settle it"}
+    page = approver.get(get_url(doubtful))
+    assert [field.name for field in page.context["form"].visible_fields()] == list(answers)
+    assert "Say why the risk of a duplicate is acceptable." in text_of(page)
 
-    submit_form(
-        approver,
-        get_url(doubtful),
-        **{**REPLACEMENT_ANSWERS, question: against, "why_nevertheless": "nobody can settle it"},
-    )
+    submit_form(approver, get_url(doubtful), **answers)
 
     _first, created = replacements_of(doubtful)
-    assert all(
-        REPLACEMENT_ANSWERS[name] in str(created.replacement_reason)
-        for name in REPLACEMENT_ANSWERS
-        if name.endswith("source")
-    )
-    assert "nobody can settle it" in str(created.replacement_reason)
+    assert str(created.replacement_reason).splitlines() == [
+        "nobody can settle it",
+        "the original may still upload: yes",
+        "reconciliation was tried: no",
+        "the partner deduplicates on the key: no",
+    ]
 
 
 @pytest.mark.exhaustive
-def test_replacement_requires_a_justification_if_the_outcome_is_unknown(
-    approver: RoleClient, destination: Destination
-) -> None:
+def test_one_reason_justifies_replacing_an_unknown_outcome(approver: RoleClient, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
 
-    assert "(optional)" not in text_of(approver.get(get_url(job)))
-    assert "Fill in “Why is the risk of a duplicate acceptable?”." in text_of(
-        submit_form(approver, get_url(job), **REPLACEMENT_ANSWERS)
-    )
-    assert submit_form(approver, get_url(job), **REPLACEMENT_ANSWERS, why_nevertheless="no answer").status_code == 302
+    assert submit_form(approver, get_url(job), **REPLACEMENT_ANSWERS | {"reason": " "}).status_code == 400
+    assert submit_form(approver, get_url(job), **REPLACEMENT_ANSWERS).status_code == 302
 
 
 @pytest.mark.exhaustive

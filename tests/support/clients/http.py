@@ -100,7 +100,7 @@ def send_with_retries(client: Client, operation: Operation, history: list[Respon
             return
 
 
-JUSTIFICATION = {"reason": "it is missing", "why_nevertheless": "it is needed"}
+JUSTIFICATION = {"reason": "it is missing"}
 QUESTIONS = {
     "may_still_upload": "original_may_still_upload",
     "was_tried": "reconciliation_was_tried",
@@ -112,7 +112,7 @@ QUESTIONS = {
 def call_api(endpoint: Endpoint, operation: Operation) -> ParsedResponse:
     """Perform an operation through the REST API."""
     assessments = {name: {"yes": True, "source": "ticket 7"} for name in QUESTIONS.values()}
-    questionnaire = {**assessments, "why_nevertheless": JUSTIFICATION["why_nevertheless"]}
+    questionnaire = {**assessments, "why_nevertheless": "it is needed"}
     edit = {"destination_id": operation.target, "expected_version": operation.version, "reason": operation.request}
     requests: dict[str, tuple[str, dict[str, Any]]] = {
         "read": (f"{operation.job}/", {}),
@@ -156,7 +156,7 @@ def call_console(endpoint: Endpoint, operation: Operation) -> ParsedResponse:
         _, _, text = endpoint.send(f"{PAGES}{operation.job}/change/")
         found = re.search(r"export_jobs .*?<pre[^>]*>(.*?)</pre>", text, re.DOTALL)
         return (READ, Observation.from_row(json.loads(unescape(found[1]))[0])) if found else NOT_FOUND
-    assessments = dict.fromkeys(QUESTIONS, "yes") | {f"{name}_source": "ticket 7" for name in QUESTIONS}
+    assessments = dict.fromkeys(QUESTIONS, "yes")
     page = {"create": "start/", "replace": f"{operation.target}/replace/", "edit": f"{operation.job}/terms/"}
     form = (
         assessments

@@ -18,11 +18,8 @@ EXPORTS = "/admin/exports/exportjob/"
 REPLACEMENT_ANSWERS = {
     "reason": "the partner lost it",
     "may_still_upload": "no",
-    "may_still_upload_source": "its access was revoked, ticket 7",
     "was_tried": "yes",
-    "was_tried_source": "ticket 8",
     "deduplicates": "yes",
-    "deduplicates_source": "contract, section 4",
 }
 """Form data for replacing an export when there is no risk of a duplicate delivery."""
 
