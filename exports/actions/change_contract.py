@@ -235,7 +235,7 @@ def _approve(
     if is_risky and not accepts_overwrite_risk:
         return ApprovalResult.OVERWRITE_RISK_NOT_ACCEPTED
     if is_risky:
-        approval.reason += f"\n{OVERWRITE_RISK_ACCEPTED}"
+        approval.reason = f"{approval.reason}\n{OVERWRITE_RISK_ACCEPTED}".lstrip()
 
     approval.contract = version
     approval.baseline = baseline

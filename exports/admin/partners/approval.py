@@ -81,16 +81,18 @@ _BASELINE_LABELS: Final = {
 class DecisionForm(ActionForm):
     """The form for approving or declining a contract version.
 
-    The approver must give a reason. For some contract changes, the approver must also choose whether to keep or
-    reset the partner's delta baseline.
+    For some contract changes, the approver must choose whether to keep or reset the partner's delta baseline.
     """
 
     reason = long_text("Reason", help_text="Saved permanently in the audit log.", rows=2)
 
     def __init__(
-        self, *args: Any, choices: Sequence[BaselineChoice] = (), has_risk: bool = False, **kwargs: Any
+        self, *args: Any, choices: Sequence[BaselineChoice], has_risk: bool, needs_reason: bool, **kwargs: Any
     ) -> None:
         super().__init__(*args, **kwargs)
+        if not needs_reason:
+            del self.fields["reason"]
+
         is_approving = self.data.get("do") != "decline"
         if has_risk:
             self.fields["accepts_overwrite_risk"] = forms.BooleanField(
@@ -179,9 +181,15 @@ class VersionView(PartnerFormPage):
         return super().get_form_kwargs() | self._get_questions()
 
     def _get_questions(self) -> dict[str, Any]:
-        """Return the arguments that tell `DecisionForm` what to ask besides the reason."""
+        """Return the arguments that tell `DecisionForm` what to ask."""
         may_approve = self.is_proposed and not self.needs_other_approver
-        return {"choices": self.baseline_choices, "has_risk": may_approve and has_overwrite_risk(self.record)}
+        # The author gave a reason with the proposal, and has nobody else to explain the decision to.
+        decides_alone = self.record.created_by == self.actor and self.destination.tenant.allows_self_approval
+        return {
+            "choices": self.baseline_choices,
+            "has_risk": may_approve and has_overwrite_risk(self.record),
+            "needs_reason": not decides_alone,
+        }
 
     @cached_property
     def overlap(self) -> str:
@@ -292,7 +300,7 @@ class VersionView(PartnerFormPage):
             self.record,
             Approval.CONFIRMED if approves else Approval.DECLINED,
             decided_by=self.actor,
-            reason=form.cleaned_data["reason"],
+            reason=form.cleaned_data.get("reason", ""),
             baseline=BaselineChoice(baseline) if baseline else None,
             accepts_overwrite_risk=form.cleaned_data.get("accepts_overwrite_risk", False),
             allow_same_user=self.destination.tenant.allows_self_approval,
@@ -352,7 +360,7 @@ class VersionView(PartnerFormPage):
 
 
 def _describe_decision(decision: ContractDecision) -> Notice:
-    notes = [decision.reason]
+    notes = [decision.reason] if decision.reason else []
     if decision.baseline:
         notes.append(_BASELINE_LABELS[BaselineChoice(decision.baseline)])
     if decision.is_self_approved:

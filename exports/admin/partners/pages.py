@@ -270,7 +270,8 @@ class DestinationContractAdmin(ConsoleAdmin):
         if (decision := get_decision(version)) is None:
             return None
         verb = "Approved" if decision.decision == Approval.CONFIRMED else "Declined"
-        return f"{verb} by {format_actor(decision.decided_by)}: {decision.reason}"
+        outcome = f"{verb} by {format_actor(decision.decided_by)}"
+        return f"{outcome}: {decision.reason}" if decision.reason else outcome
 
     @admin.display(description="author")
     def author(self, version: DestinationContract) -> str:

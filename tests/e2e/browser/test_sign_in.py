@@ -68,8 +68,13 @@ def test_user_can_sign_in_with_an_authenticator_app(anonymous: BrowserTab, open_
     anonymous.check_accessibility("add-authenticator-app")
     key = page.locator("code.id").inner_text()
     enter_code(anonymous, generate_totp_code(key), "Add authenticator")
-    page.get_by_role("heading", name="Recovery Codes").wait_for()
+    page.get_by_role("heading", name="Recovery codes").wait_for()
     anonymous.check_accessibility("recovery-codes")
+    with page.expect_download() as download:
+        page.get_by_role("link", name="Download", exact=True).click()
+    assert page.locator("main pre").inner_text().split() == download.value.path().read_text().split()
+    page.get_by_role("link", name="Continue").click()
+    page.wait_for_url("**/admin/")
     press(anonymous, "Sign out")
 
     again = open_tab(None)
@@ -95,7 +100,7 @@ def test_user_can_sign_in_with_a_passkey(anonymous: BrowserTab) -> None:
     page.get_by_label("Passwordless").check()
     anonymous.check_accessibility("add-passkey")
     press(anonymous, "Add")
-    page.get_by_role("heading", name="Recovery Codes").wait_for()
+    page.get_by_role("heading", name="Recovery codes").wait_for()
     press(anonymous, "Sign out")
 
     press(anonymous, "Sign in with a passkey")

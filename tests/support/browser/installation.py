@@ -55,7 +55,7 @@ def create_first_user(page: Page) -> str:
     secret = page.locator("code.id").inner_text()
     page.get_by_role("textbox", name="Code").fill(generate_totp_code(secret))
     press(page, "Add authenticator")
-    page.get_by_role("heading", name="Recovery Codes").wait_for()
+    page.get_by_role("heading", name="Recovery codes").wait_for()
     return secret
 
 
@@ -74,8 +74,7 @@ def import_contacts(page: Page, content: str, id_column: str = "") -> None:
 
 
 def approve_contract(page: Page) -> None:
-    page.get_by_role("button", name="Approve").wait_for()
-    page.get_by_label("Reason").fill("Matches the agreement")
+    """Approve the user's own proposal, which takes no reason."""
     press(page, "Approve")
     page.get_by_text("is in force").wait_for()
 
