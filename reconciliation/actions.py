@@ -25,6 +25,7 @@ from exports.queries.delivery_case import load_case_for_user
 from exports.states import UNDELIVERED, EventKind, FailureReason, Status, WriteResult
 from exports.support.failpoints import failpoint
 from reconciliation.conf import ALIAS
+from reconciliation.corrections import accepts_name_and_size, confirms_name_and_size
 from reconciliation.managers import outcomes
 
 logger = logging.getLogger(__name__)
@@ -48,7 +49,7 @@ class DecisionResult(Enum):
     AGAINST_EVIDENCE = auto()
     """The delivery evidence does not prove the chosen status, and the user gave no justification."""
     NOT_PROVED = auto()
-    """The export cannot be corrected to `Completed`, because no evidence proves that its file arrived."""
+    """The export cannot be corrected to `Completed`, because no evidence ties a file at the partner to it."""
     NOT_AUTHORIZED = auto()
     """Delivery was never authorized, so there is no outcome to correct."""
     IS_DOWNLOAD = auto()
@@ -122,10 +123,8 @@ def correct_outcome(decision: Decision) -> DecisionResult:
         return DecisionResult.NOT_AUTHORIZED
     if job.destination.traits.stores_files:
         return DecisionResult.IS_DOWNLOAD
-    if decision.status is Status.COMPLETED:
-        verdict = evaluate_for_user(job)
-        if verdict is None or verdict.conclusion is not Conclusion.COMPLETED:
-            return DecisionResult.NOT_PROVED
+    if decision.status is Status.COMPLETED and not _may_mark_delivered(job):
+        return DecisionResult.NOT_PROVED
     assert decision.failure_reason in list_failure_reasons(job, decision.status)  # noqa: S101 - validated by the form
     reconciled = find_event(job, EventKind.RECONCILED)
     if reconciled is not None and reconciled.observed_by in find_possible_aliases(decision.decided_by):
@@ -133,6 +132,15 @@ def correct_outcome(decision: Decision) -> DecisionResult:
             return DecisionResult.SAME_USER
         decision = replace(decision, is_self_approved=True)
     return _record_decision(decision, EventKind.CORRECTED)
+
+
+def _may_mark_delivered(job: ExportJob) -> bool:
+    case = load_case_for_user(job)
+    if case is None:
+        return False
+    if evaluate(case, Evaluator.USER).conclusion is Conclusion.COMPLETED:
+        return True
+    return confirms_name_and_size(case.evidence, case.files[0]) and accepts_name_and_size(job, case)
 
 
 def list_failure_reasons(job: ExportJob, status: Status) -> tuple[FailureReason | None, ...]:

@@ -99,6 +99,15 @@ class AnswerForm(ActionForm):
     def clean_decision(self) -> None:
         """Check the fields that a subclass adds. Called only if `is_deciding`."""
 
+    @property
+    def decision_reference(self) -> str:
+        """What a decision cites. Like its reason, it may be left out only if the records prove the outcome."""
+        return self.cleaned_data["evidence_ref"] or "the recorded evidence"
+
+    @property
+    def decision_reason(self) -> str:
+        return self.cleaned_data["reason"] or self.answered_case.verdict.reason
+
     def clean_name(self) -> str | None:
         name = get_base_name(self.cleaned_data["name"])
         if name == self.case.history.name_at_partner:

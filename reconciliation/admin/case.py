@@ -24,6 +24,7 @@ from exports.queries.evidence_text import EvidenceSide, classify_evidence, descr
 from exports.queries.history import History, load_history
 from exports.states import Status
 from reconciliation.actions import UserEvidence
+from reconciliation.corrections import accepts_name_and_size, confirms_name_and_size
 
 SIDE_TITLES: Final = {
     EvidenceSide.FOR: "For delivery",
@@ -34,6 +35,12 @@ CONCLUSIONS: Final = {
     Status.COMPLETED: "The records prove that it arrived.",
     Status.FAILED: "The records prove that it did not arrive.",
     None: "The records prove neither outcome.",
+}
+CHECK_LOGS: Final = "Their software may have collected the file and moved it. Ask them to check their logs too."
+AFTER_DENIAL: Final[dict[str, str]] = {
+    Status.OUTCOME_UNKNOWN: f"{CHECK_LOGS} If they are sure, select “It did not arrive”.",
+    Status.COMPLETED: CHECK_LOGS,
+    Status.FAILED: "The partner's latest answer agrees with the record: they never received it.",
 }
 
 
@@ -47,11 +54,13 @@ class AttemptCase:
     """An export's current attempt, with all of its evidence.
 
     `delivery` is the input of the proof rules. It is None if the attempt's contract cannot be read.
+    `accepts_name_and_size` says whether the export has failed, and can be corrected without a checksum.
     """
 
     history: History
     evidence: tuple[Evidence, ...]
     delivery: Case | None
+    accepts_name_and_size: bool
 
     @property
     def job(self) -> ExportJob:
@@ -76,6 +85,12 @@ class AttemptCase:
     @property
     def proven_status(self) -> Status | None:
         return STATUS_BY_CONCLUSION.get(self.verdict.conclusion)
+
+    @property
+    def may_be_marked_delivered(self) -> bool:
+        if self.proven_status is Status.COMPLETED:
+            return True
+        return self.accepts_name_and_size and confirms_name_and_size(self.evidence, self.sent)
 
     @property
     def was_delivery_proved(self) -> bool:
@@ -118,6 +133,9 @@ class AttemptCase:
             values = [difference.text for difference in self.differences]
             advice = "Check what you entered, or ask whether they renamed, converted or unpacked it."
             return Notice("amber", "This is not the file that we sent.", (*values, advice))
+        if self.proven_status is None and self.may_be_marked_delivered:
+            advice = "No other export can have sent a file of that name. With a reason, it can be marked as delivered."
+            return Notice("blue", "Their file has our name and size.", (advice,))
 
         notes = []
         if self.verdict.reason != UNPROVEN.reason:
@@ -131,10 +149,20 @@ class AttemptCase:
         statement = find_current_statement(self.evidence)
         if statement and statement.lacks_control_files:
             return "Save the answer without deciding, and the control file is delivered."
-        if statement and not statement.received and self.job.status != Status.FAILED:
-            return "Their software may have collected the file and moved it. Ask them to check their logs too."
+        if statement and not statement.received:
+            return AFTER_DENIAL[self.job.status]
+        if self.accepts_name_and_size:
+            return "To mark it as delivered, the partner must confirm the file's name, and its size or SHA-256."
         if needed_proof := describe_needed_proof(self.delivery):
+            has_name = statement is not None and statement.name is not None
+            if self.delivery and self.delivery.lookalikes and not has_name:
+                needed_proof += " They must also confirm the file's name, because another export had the same size."
+            if self.job.status == Status.OUTCOME_UNKNOWN:
+                needed_proof += " If they cannot, decide with a reason."
             return needed_proof
+        return self._describe_unprovable()
+
+    def _describe_unprovable(self) -> str:
         if self.job.status != Status.OUTCOME_UNKNOWN:
             return "No answer can prove that this export's file arrived."
         if self.delivery and self.sent in (self.delivery.original, *self.delivery.namesakes):
@@ -161,7 +189,10 @@ def load_attempt_case(job_id: UUID) -> AttemptCase:
     job = ExportJob.objects.select_related("destination").get(id=job_id)
     # Read first: a decision is refused if there is more evidence than this, so the page never shows less.
     evidence = load_evidence(job)
-    return AttemptCase(load_history(job), evidence, load_case_for_user(job))
+    history = load_history(job)
+    delivery = load_case_for_user(job)
+    has_failed = job.status == Status.FAILED
+    return AttemptCase(history, evidence, delivery, has_failed and accepts_name_and_size(job, delivery))
 
 
 def describe_needed_proof(case: Case | None) -> str:
@@ -169,15 +200,10 @@ def describe_needed_proof(case: Case | None) -> str:
     if case is None:
         return ""
     if _would_prove(case, size=case.files[0].size):
-        needed = "To prove delivery, the partner must confirm the file's size or SHA-256."
-    elif _would_prove(case, sha256=case.files[0].sha256):
-        needed = "To prove delivery, the partner must confirm the file's SHA-256. Its size alone is not enough."
-    else:
-        return ""
-
-    if case.lookalikes:
-        needed += " They must also confirm the file's name, because another export had the same size or content."
-    return needed
+        return "To prove delivery, the partner must confirm the file's size or SHA-256."
+    if _would_prove(case, sha256=case.files[0].sha256):
+        return "To prove delivery, the partner must confirm the file's SHA-256. Its size alone is not enough."
+    return ""
 
 
 def _would_prove(case: Case, *, size: int | None = None, sha256: str | None = None) -> bool:

@@ -16,9 +16,10 @@ from exports.queries.delivery_case import load_case
 from exports.queries.history import History
 from exports.states import EventKind, FailureReason, Status
 from reconciliation.actions import Decision, correct_outcome, find_other_replacement
-from reconciliation.admin.answer_form import AnswerForm
+from reconciliation.admin.answer_form import Answer, AnswerForm
 from reconciliation.admin.answer_page import AnswerPage
 from reconciliation.admin.case import describe_consequences, describe_earlier_decision, describe_needed_proof
+from reconciliation.corrections import accepts_name_and_size
 
 OPPOSITE: Final[dict[str, Status]] = {Status.COMPLETED: Status.FAILED, Status.FAILED: Status.COMPLETED}
 LABELS: Final[dict[str, str]] = {Status.COMPLETED: "Mark as not delivered", Status.FAILED: "Mark as delivered"}
@@ -33,7 +34,7 @@ class CorrectForm(AnswerForm):
         widget=forms.HiddenInput(), error_messages={"required": INCOMPLETE_FORM, "invalid_choice": INCOMPLETE_FORM}
     )
     failure_reason = radio_choice("What happened instead?", FAILURES, required=False)
-    reason = conditional(long_text("Reason", rows=2))
+    reason = conditional(long_text("Reason", rows=2, help_text="Needed unless the records prove this outcome."))
     against_proof = forms.BooleanField(
         label="The proof is wrong: the partner never had this file",
         required=False,
@@ -66,15 +67,26 @@ class CorrectForm(AnswerForm):
     def is_against_proof(self) -> bool:
         return self.new_status is Status.FAILED and self.answered_case.was_delivery_proved
 
+    @property
+    def suggests_correction(self) -> bool:
+        """Whether the primary button corrects the record, instead of only saving the answer."""
+        if self.new_status is Status.FAILED:
+            return self.is_proven
+        # This one is refused without evidence, so it can be the default while the answer is still being entered.
+        return self["statement"].value() in {None, Answer.RECEIVED} and not self.difference
+
     def clean_decision(self) -> None:
-        self.require("evidence_ref")
-        self.require("reason")
+        if self.new_status is Status.COMPLETED and not self.answered_case.may_be_marked_delivered:
+            self.add_error(None, "Nothing shows that this export's file arrived. You can still save the answer.")
+            return
+
+        if not self.is_proven:
+            self.require("evidence_ref")
+            self.require("reason")
         if self.is_against_proof:
             self.require("against_proof")
         if self.new_status is Status.FAILED:
             self.require("failure_reason")
-        elif not self.is_proven:
-            self.add_error(None, "Marking it as delivered requires proof. Enter what the partner says about its file.")
 
 
 class CorrectView(AnswerPage):
@@ -102,9 +114,10 @@ class CorrectView(AnswerPage):
         if job.status == Status.COMPLETED:
             return None
 
-        if not describe_needed_proof(load_case(job)):
+        case = load_case(job)
+        if not describe_needed_proof(case) and not accepts_name_and_size(job, case):
             note = "Given the other records, no answer of the partner can prove that this export's file arrived."
-            return Notice("grey", "Marking it as delivered requires proof.", (note,))
+            return Notice("grey", "This export cannot be marked as delivered.", (note,))
         if job.replaces_job_id and (other := find_other_replacement(job)):
             sentence = "Another replacement is in progress or was sent, so this one cannot be marked as delivered."
             return Notice("amber", sentence, links=(("Open that replacement", export_url(other.id)),))
@@ -130,8 +143,8 @@ class CorrectView(AnswerPage):
             failure_reason=failure_reason,
             evidence_count=len(form.answered_case.evidence),
             decided_by=self.actor,
-            evidence_ref=values["evidence_ref"],
-            reason=values["reason"],
+            evidence_ref=form.decision_reference,
+            reason=form.decision_reason,
         )
         return self.respond(correct_outcome(decision), f"The record was corrected to: {BADGES[form.new_status].label}.")
 

@@ -1,6 +1,6 @@
 """The page on which staff decide whether an export with an unknown outcome was delivered."""
 
-from typing import Any
+from typing import Any, Final
 
 from django.http import HttpRequest, HttpResponse
 from django.utils.html import format_html
@@ -12,13 +12,15 @@ from exports.queries.evidence_text import find_cause
 from exports.queries.history import History
 from exports.states import EventKind, FailureReason, Status
 from reconciliation.actions import Decision, reconcile_outcome
-from reconciliation.admin.answer_form import AnswerForm
+from reconciliation.admin.answer_form import Answer, AnswerForm
 from reconciliation.admin.answer_page import AnswerPage
 from reconciliation.admin.case import describe_consequences, describe_earlier_decision
 
+BY_EVIDENCE: Final = "evidence"
+
 
 class ReconcileForm(AnswerForm):
-    """Only an outcome that the evidence proves is preselected. Any other needs a reason and a reference."""
+    """Records the outcome that the evidence proves, if there is one. Any other needs a reason and a reference."""
 
     resolution = radio_choice("Did the file arrive?", [], required=False)
     reason = conditional(long_text("Reason", rows=2, help_text="Needed unless the records prove this outcome."))
@@ -26,25 +28,38 @@ class ReconcileForm(AnswerForm):
     def __init__(self, **kwargs: Any) -> None:
         super().__init__(**kwargs)
         job = self.case.job
-        self.initial["resolution"] = self.case.proven_status or Status.OUTCOME_UNKNOWN
+        self.initial["resolution"] = BY_EVIDENCE
         self.fields["resolution"].choices = [  # type: ignore[attr-defined] # declared above
-            (Status.OUTCOME_UNKNOWN, _label("Not yet", "Only the answer is saved, and the outcome stays unknown.")),
+            (BY_EVIDENCE, _label("Go by the evidence", "A proved outcome is recorded. Otherwise, it stays unknown.")),
             (Status.COMPLETED, _label("It arrived", describe_consequences(job, Status.COMPLETED))),
             (Status.FAILED, _label("It did not arrive", describe_consequences(job, Status.FAILED))),
         ]
 
     @property
+    def outcome_by_evidence(self) -> Status | None:
+        if self["statement"].value() == Answer.INCOMPLETE:
+            return None  # The partner is still waiting for the control file.
+        return self.answered_case.proven_status
+
+    @property
+    def new_status(self) -> Status | None:
+        choice = self["resolution"].value()
+        if choice in {Status.COMPLETED, Status.FAILED}:
+            return Status(choice)
+        return self.outcome_by_evidence
+
+    @property
     def is_deciding(self) -> bool:
-        return self["resolution"].value() in {Status.COMPLETED, Status.FAILED}
+        return self.new_status is not None
 
     @property
     def is_proven(self) -> bool:
-        return Status(self.cleaned_data["resolution"]) is self.answered_case.proven_status
+        return self.new_status is self.answered_case.proven_status
 
     def clean_decision(self) -> None:
         if self.has_unseen_difference:
             # The outcome was chosen without knowing this, so the form comes back without it.
-            self.data = dict(self.data.items()) | {"resolution": Status.OUTCOME_UNKNOWN}
+            self.data = dict(self.data.items()) | {"resolution": BY_EVIDENCE}
         elif not self.is_proven:
             self.require("evidence_ref")
             self.require("reason")
@@ -78,7 +93,8 @@ class ReconcileView(AnswerPage):
 
     def decide(self, form: ReconcileForm) -> HttpResponse:
         job = self.record
-        status = Status(form.cleaned_data["resolution"])
+        status = form.new_status
+        assert status is not None  # noqa: S101 - the form is deciding
         decision = Decision(
             tenant_id=job.tenant_id,
             job_id=job.id,
@@ -88,9 +104,8 @@ class ReconcileView(AnswerPage):
             decided_by=self.actor,
             attempt_id=form.cleaned_data["attempt_id"],
             evidence_count=len(form.answered_case.evidence),
-            # The form requires these two unless the evidence proves the outcome.
-            evidence_ref=form.cleaned_data["evidence_ref"] or "the recorded evidence",
-            reason=form.cleaned_data["reason"] or form.answered_case.verdict.reason,
+            evidence_ref=form.decision_reference,
+            reason=form.decision_reason,
         )
         justification = "" if form.is_proven else "Decided for the reason given."
         return self.respond(reconcile_outcome(decision, justification), f"Recorded: {BADGES[status].label}.")

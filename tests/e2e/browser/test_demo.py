@@ -66,7 +66,6 @@ def follow_scenarios(page: Page, demo: Demo) -> None:
 
     start(page, demo, "Correct a record")
     enter_true_answer(page, demo, "Ticket 8")
-    page.get_by_label("Reason").fill("The partner found it.")
     page.get_by_role("button", name="Mark as delivered").click()
     page.locator(".notice", has_text="root confirmed it: Ticket 8").wait_for()
 

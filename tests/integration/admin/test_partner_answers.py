@@ -26,6 +26,7 @@ from tests.support.constants import CONTENT, SHA256
 from tests.support.factories import ContactFactory, ExportFactory, Recipient, RecipientFactory
 from tests.support.privacy import collect_notices, deliver, deliver_unknown, expire_retention_period, suppress
 from tests.support.queries import reload
+from tests.support.rewinds import rewind_database
 from tests.support.roles import RoleClient
 from tests.support.worker import LocalWorker
 
@@ -60,7 +61,7 @@ def recipient(partner: PartnerAccount, tenant: Tenant) -> Recipient:
 def test_matching_answer_and_decision_take_one_submission(staff: RoleClient, unknown: ExportJob) -> None:
     path = f"/in/{unknown.expected_file_name}"
 
-    submit_form(staff, get_url(unknown), **RIGHT, name=path, resolution="Completed")
+    submit_form(staff, get_url(unknown), **RIGHT, name=path)
 
     assert "Delivered. rita confirmed it: Ticket 4711." in text_of(staff.get(get_url(unknown, "change")))
     assert [(answer.name, answer.reference) for answer in list_answers(unknown)] == [
@@ -81,14 +82,12 @@ def test_differing_answer_counts_against_delivery_until_a_right_one_follows(
     page = staff.get(get_url(unknown))
     assert "This is not the file that we sent." in text_of(page)
     assert "For delivery None Against delivery The partner described another file" in text_of(page)
-    assert fields_of(page)["resolution"] == Status.OUTCOME_UNKNOWN
+    assert reload(unknown).status == Status.OUTCOME_UNKNOWN
     for name in ("reconcile", "change", "receipt"):
         shown = text_of(staff.get(get_url(unknown, name)))
         assert (theirs in shown, ours in shown) == (True, True), name
 
     submit_form(staff, get_url(unknown), **RIGHT, name="")
-    assert reload(unknown).status == Status.OUTCOME_UNKNOWN
-    submit_form(staff, get_url(unknown))
     assert (reload(unknown).status, len(list_answers(unknown))) == (Status.COMPLETED, 2)
 
 
@@ -97,7 +96,7 @@ def test_outcome_is_not_recorded_before_the_user_has_seen_a_difference(staff: Ro
         staff, get_url(unknown), **RIGHT | {"size": "1"}, resolution="Completed", reason="They say so"
     )
 
-    assert reload(unknown).status == fields_of(refused)["resolution"] == Status.OUTCOME_UNKNOWN
+    assert (reload(unknown).status, fields_of(refused)["resolution"]) == (Status.OUTCOME_UNKNOWN, "evidence")
     informed = fields_of(refused) | {"resolution": "Completed"}
     assert staff.post(get_url(unknown), informed | {"reason": ""}).status_code == 400
     staff.post(get_url(unknown), informed)
@@ -117,16 +116,58 @@ def test_preview_and_unusable_answers_save_nothing(staff: RoleClient, unknown: E
 
 
 @pytest.mark.exhaustive
-def test_denial_preselects_an_outcome_only_once_access_is_revoked(staff: RoleClient, unknown: ExportJob) -> None:
+def test_denial_decides_the_outcome_only_once_access_is_revoked(staff: RoleClient, unknown: ExportJob) -> None:
     assert get_choices(staff.get(get_url(unknown)), "statement") == ["received", "missing", "unsure"]
-    for values, preselected in (
+    for values, status in (
         (DENIAL | {"statement": "unsure"}, Status.OUTCOME_UNKNOWN),
         (DENIAL, Status.OUTCOME_UNKNOWN),
         ({"is_revoked": "on"}, Status.FAILED),
     ):
         submit_form(staff, get_url(unknown), **values)
-        assert fields_of(staff.get(get_url(unknown)))["resolution"] == preselected
+        assert reload(unknown).status == status
     assert list(map(type, list_answers(unknown))) == [Document, PartnerStatement, AccessRevoked]
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(
+    ("state", "page", "advice"),
+    [
+        ("unknown", "reconcile", "If they are sure, select “It did not arrive”."),
+        ("reconciled_to_failed", "correct", "agrees with the record"),
+        ("completed_without_proof", "correct", "check their logs"),
+    ],
+)
+def test_denial_is_not_answered_with_how_to_prove_delivery(
+    staff: RoleClient, approved_destination: Destination, state: str, page: str, advice: str
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, **{state: True})
+
+    shown = text_of(submit_form(staff, get_url(job, page), **DENIAL, preview="yes"))
+
+    assert advice in shown
+    assert "must confirm" not in shown
+
+
+@pytest.mark.exhaustive
+def test_correction_needs_a_checksum_if_a_restore_may_have_lost_a_replacement(
+    staff: RoleClient, unknown: ExportJob
+) -> None:
+    decisions.reconcile(unknown, Status.FAILED)
+    rewind_database()
+    answer = RIGHT | {"name": str(unknown.expected_file_name), "reason": "They found it"}
+
+    assert submit_form(staff, get_url(unknown, "correct"), **answer | {"sha256": ""}).status_code == 400
+    assert submit_form(staff, get_url(unknown, "correct"), **answer).status_code == 302
+
+
+@pytest.mark.exhaustive
+def test_name_is_not_asked_for_again(staff: RoleClient, unknown: ExportJob) -> None:
+    ExportFactory.create(destination=unknown.destination, completed=True)
+    answer = RIGHT | {"name": str(unknown.expected_file_name), "sha256": ""}
+
+    shown = text_of(submit_form(staff, get_url(unknown), **answer, preview="yes"))
+
+    assert "Its size alone is not enough. If they cannot, decide with a reason." in shown
 
 
 @pytest.mark.exhaustive
@@ -138,7 +179,7 @@ def test_file_that_the_partner_finds_after_denying_it_is_corrected_by_a_colleagu
     assert (get_url(unknown, "answer") in offers, get_url(unknown, "correct") in offers) == (True, False)
 
     submit_form(staff, get_url(unknown, "answer"), **RIGHT)
-    submit_form(sign_in_as("Reconciliation staff", unknown.tenant), get_url(unknown, "correct"), reason="They found it")
+    submit_form(sign_in_as("Reconciliation staff", unknown.tenant), get_url(unknown, "correct"))
 
     assert reload(unknown).status == Status.COMPLETED
 

@@ -162,14 +162,14 @@ def test_reconciliation_requires_an_evidence_reference_if_the_outcome_is_unprove
 
 @pytest.mark.exhaustive
 @pytest.mark.parametrize("size_identifies", [True, False])
-def test_form_explains_which_evidence_a_correction_requires(
+def test_size_without_a_name_corrects_a_record_only_if_the_contract_says_so(
     staff: RoleClient, tenant: Tenant, *, size_identifies: bool
 ) -> None:
     job = ExportFactory.create(
         destination=DestinationFactory.create(approved=True, tenant=tenant, terms={"size_identifies": size_identifies}),
         reconciled_to_failed=True,
     )
-    assert ("size or SHA-256" in text_of(staff.get(get_url(job, "correct")))) is size_identifies
+    assert "name, and its size or SHA-256" in text_of(staff.get(get_url(job, "correct")))
 
     submit_form(staff, get_url(job, "correct"), **STATEMENT, size=str(job.expected_file_bytes), save="yes")
 
@@ -246,7 +246,7 @@ def test_cannot_change_a_failed_export_to_delivered_without_proof(
     waiting = replacement_of(job)
     refused = submit_form(staff, get_url(job, "correct"), **CORRECTION)
     assert refused.status_code == 400
-    assert "Marking it as delivered requires proof." in text_of(refused)
+    assert "Nothing shows that this export's file arrived." in text_of(refused)
     transitions.append_evidence(job, decisions.build_partner_statement(job))
     with session("default") as holder:  # the page must open while both rows are locked
         holder.execute("BEGIN")
@@ -339,7 +339,7 @@ def test_submitting_a_partner_statement_twice_creates_one_evidence_record(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
-    described = {"size": str(len(CONTENT)), "sha256": SHA256.hex().upper()}
+    described = {"size": "40,000", "sha256": SHA256.hex().upper()}
     opened = staff.get(get_url(job))
 
     responses = [submit(staff, get_url(job), opened, **STATEMENT, **described) for _ in range(2)]
@@ -348,7 +348,7 @@ def test_submitting_a_partner_statement_twice_creates_one_evidence_record(
     event = ExportAttemptEvent.objects.get(job_id=job.id, observed_by="user:rita")
     record = seen.decode(event.detail)
     assert isinstance(record, seen.PartnerStatement)
-    assert (record.received, record.observed_by, record.size) == (True, "user:rita", len(CONTENT))
+    assert (record.received, record.observed_by, record.size) == (True, "user:rita", 40_000)
     assert (record.sha256, record.reference) == (SHA256.hex(), "mail of 3 May")
     assert (event.attempt_id, status_of(job)) == (job.attempt_id, Status.OUTCOME_UNKNOWN)
 
@@ -359,10 +359,12 @@ def test_reporting_a_missing_control_file_triggers_a_poll(staff: RoleClient, ten
         destination=DestinationFactory.create(approved=True, tenant=tenant, terms=terms), unknown=True
     )
     Destination.objects.update(polled_at=job.created_at)
+    transitions.append_evidence(job, decisions.build_partner_statement(job))
 
     submit_form(staff, get_url(job), **STATEMENT | {"statement": "incomplete"})
 
     assert Destination.objects.get(id=job.destination_id).polled_at is None
+    assert status_of(job) == Status.OUTCOME_UNKNOWN
     assert "The partner said that only the control file is missing" in text_of(staff.get(get_url(job)))
 
 

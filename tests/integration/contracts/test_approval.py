@@ -24,10 +24,12 @@ from exports.models import (
     ExportJob,
     Hold,
     OutboxMessage,
+    Tenant,
 )
 from exports.queue.holds import run_once
 from exports.queue.policy import Allow
 from tests.support import transitions
+from tests.support.console.pages import fields_of, sign_in_as, submit_form
 from tests.support.contracts import (
     ANN,
     BOB,
@@ -306,3 +308,19 @@ def test_contract_version_must_be_newer_and_approved_to_become_active(destinatio
         with pytest.raises(Exception, match="only a later, approved contract version"):
             Destination.objects.using("api").filter(id=destination.id).update(active_contract=version)
     assert get_active_version_id(destination) == fourth.id
+
+
+@pytest.mark.exhaustive
+def test_only_the_author_approves_without_a_reason(destination: Destination) -> None:
+    Tenant.objects.update(allows_self_approval=True)
+    author = sign_in_as("Export administrators", destination.tenant, username="ada")
+    colleague = sign_in_as("Export administrators", destination.tenant)
+    version = propose(destination, "user:ada")
+    url = f"/admin/exports/destinationcontract/{version.id}/change/"
+
+    assert submit_form(colleague, url, do="approve").status_code == 400
+    assert "reason" not in fields_of(author.get(url))
+    submit_form(author, url, do="approve")
+
+    assert get_active_version_id(destination) == version.id
+    assert ContractDecision.objects.get().is_self_approved

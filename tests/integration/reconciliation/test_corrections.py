@@ -1,6 +1,7 @@
 """Tests for the evidence that a correction can rest on (invariants I6 and I8)."""
 
 from datetime import timedelta
+from typing import Any
 
 import pytest
 from django.db.models import F
@@ -10,7 +11,7 @@ from config.dev.partner import PartnerAccount
 from exports.access import APPROVERS
 from exports.actions.create_export import Created
 from exports.actions.create_replacement import ReplacementRefused
-from exports.delivery.evidence import PartnerStatement
+from exports.delivery.evidence import Acknowledged, Binding, Found, LaterCheck, PartnerStatement, StatResult
 from exports.delivery.proof_rules import Conclusion
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.operations.pruning import remove_expired
@@ -21,7 +22,7 @@ from tests.support import decisions, transitions
 from tests.support.console.pages import EXPORTS, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.export_series import ExportSeries
-from tests.support.factories import ExportFactory, OverwriteAgreementFactory
+from tests.support.factories import DestinationFactory, ExportFactory, OverwriteAgreementFactory
 from tests.support.queries import get_file_hash, reload
 from tests.support.roles import run_as
 from tests.support.worker import LocalWorker, paused_at
@@ -148,3 +149,115 @@ def test_acknowledgment_that_predates_the_original_does_not_stop_a_replacement(s
     original = series.run_and_lose_file()
 
     assert series.path(series.deliver(replace(original))).name == "c_001.csv"
+
+
+def submit_name_and_size(job: ExportJob, **changes: str) -> Any:
+    answer = {"statement": "received", "name": job.expected_file_name, "size": job.expected_file_bytes}
+    values = answer | {"evidence_ref": "ticket 8", "reason": "They found it."} | changes
+    return submit_form(sign_in_as(STAFF, job.tenant), f"{EXPORTS}{job.id}/correct/", **values)
+
+
+def correct_by_name_and_size(job: ExportJob, **changes: object) -> DecisionResult:
+    statement = decisions.build_partner_statement(job).model_copy(update={"sha256": None, **changes})
+    transitions.append_evidence(job, statement)
+    return decisions.correct(reload(job), Status.COMPLETED)
+
+
+@pytest.mark.exhaustive
+def test_name_and_size_correct_a_record_with_a_reason_and_stop_its_replacement(series: ExportSeries) -> None:
+    original, replacement = fail_and_replace(series)
+
+    refused = submit_name_and_size(original, reason="")
+    assert refused.context["form"].errors.keys() == {"reason"}
+    assert "Their file has our name and size." in text_of(refused)
+    submit_name_and_size(original)
+
+    assert reload(original).status == Status.COMPLETED
+    assert "Disputed" not in text_of(sign_in_as(STAFF, original.tenant).get(f"{EXPORTS}{original.id}/change/"))
+    assert series.run(replacement).failure_reason == FailureReason.ORIGINAL_DELIVERED
+    assert not series.path(original).exists()
+
+
+def test_correction_without_a_checksum_needs_both_our_name_and_our_size() -> None:
+    job = ExportFactory.create(reconciled_to_failed=True)
+    flaws = [
+        ("name", None),
+        ("name", "other.csv"),
+        ("size", None),
+        ("size", 1),
+        ("sha256", "5" * 64),
+        ("received", False),
+        ("lacks_control_files", True),
+    ]
+
+    for attribute, value in flaws:
+        assert correct_by_name_and_size(job, **{attribute: value}) is DecisionResult.NOT_PROVED, attribute
+    assert correct_by_name_and_size(job) is DecisionResult.RECORDED
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("point", ["build.before", "authorize.after"])
+def test_size_that_a_replacement_saw_corrects_nothing_until_the_partner_confirms_it(
+    series: ExportSeries, point: str
+) -> None:
+    series.change_contract(may_read=False)
+    original, replacement = fail_and_replace(series)
+    with paused_at(point) as pause:
+        running = series.local_worker.start(replacement)
+        pause.wait()
+        series.path(original).write_bytes(bytes(original.expected_file_bytes or 0))
+    assert running.result(60)
+    assert reload(replacement).failure_reason == FailureReason.FINAL_NAME_OCCUPIED
+
+    assert decisions.correct(original, Status.COMPLETED) is DecisionResult.NOT_PROVED
+    assert correct_by_name_and_size(original) is DecisionResult.RECORDED
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("state", ["delivering", "completed", "unknown", "reconciled_to_failed"])
+def test_name_and_size_are_refused_if_a_replacement_may_have_written_that_name(state: str) -> None:
+    original = ExportFactory.create(reconciled_to_failed=True)
+    ExportFactory.create(original=original, sha256=bytes(32), **{state: True})
+
+    assert "must confirm the file's SHA-256" in text_of(submit_name_and_size(original))
+    assert correct_by_name_and_size(original) is DecisionResult.NOT_PROVED
+
+
+@pytest.mark.exhaustive
+def test_name_and_size_are_refused_if_the_original_may_have_written_that_name() -> None:
+    replacement = ExportFactory.create(
+        original=ExportFactory.create(reconciled_to_failed=True), reconciled_to_failed=True
+    )
+
+    assert correct_by_name_and_size(replacement) is DecisionResult.NOT_PROVED
+
+
+@pytest.mark.exhaustive
+def test_name_and_size_are_refused_if_the_attempt_never_published() -> None:
+    job = ExportFactory.create(delivering=True)
+    transitions.finish(job, Status.FAILED, FailureReason.NOT_DELIVERED, evidence=[])
+
+    assert correct_by_name_and_size(job) is DecisionResult.NOT_PROVED
+
+
+@pytest.mark.exhaustive
+def test_name_and_size_cannot_show_an_overwrite() -> None:
+    original = ExportFactory.create(failed=True)
+    ref = OverwriteAgreementFactory.create(destination=original.destination).ref
+    job = ExportFactory.create(original=original, overwrite_agreement_ref=ref, delivering=True)
+    intent = transitions.about_to_publish(job, before=Found.PRESENT)
+    decisions.reconcile(transitions.finish(job, Status.OUTCOME_UNKNOWN, evidence=[intent]), Status.FAILED)
+
+    assert correct_by_name_and_size(job) is DecisionResult.NOT_PROVED
+
+
+@pytest.mark.exhaustive
+def test_name_and_size_do_not_outweigh_a_rejection_or_other_content() -> None:
+    destination = DestinationFactory.create(approved=True, terms={"acknowledgment_name": "{name}.ack"})
+    rejected, altered = ExportFactory.create_batch(2, destination=destination, reconciled_to_failed=True)
+    transitions.append_evidence(rejected, Acknowledged(binding=Binding.ATTEMPT, accepted=False))
+    other_content = StatResult(found=Found.PRESENT, size=altered.expected_file_bytes, sha256="5" * 64)
+    transitions.append_evidence(altered, LaterCheck(files={str(altered.expected_file_name): other_content}))
+
+    assert correct_by_name_and_size(rejected) is DecisionResult.NOT_PROVED
+    assert correct_by_name_and_size(altered) is DecisionResult.NOT_PROVED

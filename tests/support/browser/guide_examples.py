@@ -334,15 +334,11 @@ def resolve_problems(demo: Demo, browser: Browser) -> None:
     save(page, "unknown", find_top(page), page.locator("#stages"))
     follow(page, "Reconcile")
     enter_true_answer(page, demo, "Ticket 4711")
-    page.get_by_label("It arrived").check()
     save(page, "reconcile", find_top(page), page.locator("main > .columns"))
 
     page.goto(demo.url)
     submit(page, "Correct a record")
     enter_true_answer(page, demo, "Ticket 4712")
-    submit(page, "Save the answer")
-    page.reload()
-    fill(page, {"Reason": "The partner found the file"})
     save(page, "correct", find_top(page), page.locator("main > .columns"))
 
     page = demo.sign_in(browser, "omar")

@@ -102,7 +102,7 @@ class User:
         answer = self.partner.answer(name)
         self.log(f"the partner says {answer}")
         if answer["statement"] == "missing":
-            # A denial proves nothing, so the page leaves this outcome to the user. It preselects a proved one.
+            # A denial proves nothing, so the page leaves this outcome to the user. It records a proved one.
             return answer | {"resolution": "Failed"}
         if "select “It arrived”" in text_of(screen.response):
             return answer | {"resolution": "Completed"}

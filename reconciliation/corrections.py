@@ -1,0 +1,56 @@
+"""When a person may correct a failed export to delivered, although nothing proves it (invariant I6).
+
+Many partners cannot compute a checksum. Their word on the file's name and size is enough for a decision, provided
+that a file of that name can only be this attempt's. A file that only a replacement saw is not.
+"""
+
+from collections.abc import Sequence
+
+from exports.delivery.evidence import Binding, Evidence
+from exports.delivery.facts import After, Before, Case, ExpectedFile, find_acknowledgments, read_facts
+from exports.delivery.proof_rules import Conclusion, evaluate_files
+from exports.delivery.statements import disputes_delivery, find_current_statement
+from exports.models import ExportJob
+from exports.queries.delivery_case import find_same_name_exports, load_cases, load_contract
+from exports.queries.replacements import find_rewound
+from exports.states import Status
+
+
+def confirms_name_and_size(evidence: Sequence[Evidence], sent: ExpectedFile) -> bool:
+    """Return whether the partner's latest answer is that it has the whole delivery, with our name and size."""
+    statement = find_current_statement(evidence)
+    if statement is None or statement.lacks_control_files or disputes_delivery(statement, sent):
+        return False
+    return statement.name is not None and statement.size is not None
+
+
+def accepts_name_and_size(job: ExportJob, case: Case | None) -> bool:
+    """Return whether the records leave a person free to mark `job` as delivered on its name and size."""
+    if case is None or not _may_have_published(case):
+        return False
+    if any(not response.accepted for response in find_acknowledgments(case, Binding.ATTEMPT)):
+        return False
+
+    facts = read_facts(case, case.files[0])
+    if case.may_overwrite and facts.before is not Before.FREE:
+        return False  # The partner may describe the file that was there before.
+    if facts.after is After.OTHER_FILE and not facts.directly:
+        return False  # Only a direct upload can look like another file, while it is incomplete.
+    return not _may_share_its_name(job)
+
+
+def _may_share_its_name(job: ExportJob) -> bool:
+    """Return whether another attempt may have published a file under the name of `job`'s file."""
+    contract = load_contract(job)
+    if contract is None or find_rewound([job.original_id]):
+        return True
+
+    others = find_same_name_exports(job, contract.connection.location)
+    if others.exclude(status=Status.FAILED).exists():
+        return True
+    return any(case is None or _may_have_published(case) for case in load_cases(list(others)).values())
+
+
+def _may_have_published(case: Case) -> bool:
+    """Judge by the attempt's own records, because the partner's denial is what has turned out to be unreliable."""
+    return evaluate_files(case).conclusion in {Conclusion.COMPLETED, Conclusion.OUTCOME_UNKNOWN}
