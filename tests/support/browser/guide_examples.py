@@ -338,6 +338,7 @@ def resolve_problems(demo: Demo, browser: Browser) -> None:
 
     page.goto(demo.url)
     submit(page, "Correct a record")
+    page.reload()  # Removes the demo's hint.
     enter_true_answer(page, demo, "Ticket 4712")
     save(page, "correct", find_top(page), page.locator("main > .columns"))
 
