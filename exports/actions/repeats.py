@@ -17,7 +17,7 @@ REPEAT_CONFIRMED: Final = "Confirmed sending a mailing again"
 
 
 class RepeatError(ExportError):
-    """Another export sends the same mailing. Nothing was changed."""
+    """Another export sends the same people. Nothing was changed."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,7 +25,7 @@ class RepeatCheck:
     """The mailing that a person is about to send, and which of its exports they have agreed to repeat.
 
     Attributes:
-        accepted_ids: The exports that the page named when they ticked its box.
+        accepted_ids: The exports that the page named when they agreed.
         accepts_all: For a bulk action, whose replacements may repeat each other.
     """
 

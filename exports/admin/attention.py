@@ -219,7 +219,7 @@ def _describe_export(steps: NextSteps) -> AttentionItem:
     if situation.history.name:
         subject = f"{situation.history.name} · {subject}"
     summary = situation.state.summary
-    if situation.later_export:
+    if situation.is_made_up_for:
         summary = f"{summary} Another export has the same selection."
 
     step = steps.shortcut or Step("Open", export_url(job.id))

@@ -1,4 +1,4 @@
-"""The warning that a mailing would be sent again, and the box that a user ticks to send it anyway."""
+"""The warning that the same people would be sent again, and the form in which a user agrees to that."""
 
 from dataclasses import dataclass
 from uuid import UUID
@@ -27,7 +27,7 @@ from exports.states import TERMINAL, Status
 
 
 class RepeatForm(ActionForm):
-    """A tick counts only for `shown_exports`, so that it cannot cover an export that a colleague starts later."""
+    """Agreement counts only for `shown_exports`, so that it cannot cover an export that a colleague starts later."""
 
     shown_exports = forms.CharField(required=False, widget=forms.HiddenInput())
     send_again = forms.BooleanField(required=False)
@@ -69,15 +69,15 @@ def build_warning(request: HttpRequest, mailing: Mailing, own: ExportJob | None 
     if not repeats:
         return None
 
-    initial = {
+    answers = {
         "shown_exports": " ".join(str(job.id) for job in repeats),
         "send_again": read_check(request, mailing).accepts(repeats),
         "repeat_reason": request.POST.get("repeat_reason", ""),
     }
-    form = RepeatForm(initial=initial)
+    form = RepeatForm(answers)
     form.fields["send_again"].label = f"{mailing.destination.name} should receive these contacts a second time"
 
-    listed = list_exports([*repeats, own] if own else repeats)
+    listed = list_exports([*repeats, own] if own and own not in repeats else repeats)
     other = choose_export(repeats)
     return RepeatWarning(
         other=other,
@@ -99,11 +99,8 @@ def list_exports(jobs: list[ExportJob]) -> list[ListedExport]:
 
 
 def choose_export(others: list[ExportJob]) -> ExportJob:
-    """Return the export of a mailing that tells a user most: the first one that was delivered, or else the first."""
-    for job in others:
-        if job.status == Status.COMPLETED:
-            return job
-    return others[0]
+    """Return the export that tells a user most: if possible one of the same mailing, and one that was delivered."""
+    return max(others, key=lambda job: (job.is_same_mailing, job.status == Status.COMPLETED))
 
 
 def label_other(job: ExportJob) -> str:
@@ -122,7 +119,9 @@ def describe_other(mailing: Mailing, other: History) -> SafeString:
     if job.original_id != mailing.original_id:
         difference = _describe_difference(mailing, other)
 
-    if job.status in DROPPED:
+    if not (job.is_same_mailing or mailing.is_delta):
+        headline = _describe_same_people(mailing, other)
+    elif job.status in DROPPED:
         headline = "This mailing was sent before the database was restored. Its file was found at the partner."
     elif difference:
         headline = f"Another export to {partner} has the same selection."
@@ -144,6 +143,15 @@ def describe_other(mailing: Mailing, other: History) -> SafeString:
         moment_tag(job.created_at),
         difference,
     )
+
+
+def _describe_same_people(mailing: Mailing, other: History) -> str:
+    theirs = f"“{other.name}”" if other.name else "Another export"
+    ours = f"“{mailing.name}”" if mailing.name and mailing.name != other.name else "this one"
+    sentence = f"{theirs} is for the same people as {ours}."
+    if other.job.status in DROPPED:
+        return f"{sentence} Its file was found at the partner after the database was restored."
+    return sentence
 
 
 def _describe_difference(mailing: Mailing, other: History) -> str:

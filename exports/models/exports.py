@@ -55,6 +55,9 @@ class ExportJob(StatementOwned):
     sweep_count = models.IntegerField(db_default=0)
     created_at = models.DateTimeField(db_default=ClockTimestamp())
 
+    # Only the searches in `exports.queries.mailings` set this annotation.
+    is_same_mailing: bool
+
     # Policy annotations. Only `objects.find_for_policy()` sets them. None means that the related row does not exist.
     web_request_id: str | None
     selection_id: UUID | None

@@ -1,7 +1,10 @@
-"""Finds the exports that send the same mailing.
+"""Finds the exports that send the same people, or even the same mailing.
 
-The protocol never sends one export twice, but two exports can send the same contacts. They are the same mailing if they
-have the same partner and equal selections, or none. Names and campaign codes do not count, because people retype them.
+The protocol never sends one export twice, but two exports can send the same people: they have the same partner and
+equal selections, or none. That is enough to ask before sending, because one mailing may have been given two names.
+
+They are the same mailing if their names and per-export values, such as a campaign code, are equal too. Only then does
+one make up for the other. Every export that this module returns has the annotation `is_same_mailing`.
 """
 
 import json
@@ -47,6 +50,7 @@ class Mailing:
     destination: Destination
     selection: Selection | None
     column_values: Mapping[str, str]
+    name: str = ""
     original_id: UUID | None = None
     requested_at: datetime | None = None
 
@@ -75,8 +79,10 @@ class Mailing:
 def build_mailing(original: ExportJob, request: CreationRequest | None) -> Mailing:
     """Return the mailing of an export that is not a replacement."""
     if request is None:
-        return Mailing(original.destination, None, {}, original.id, original.created_at)
-    return Mailing(original.destination, request.selection, request.column_values, original.id, original.created_at)
+        return Mailing(original.destination, None, {}, "", original.id, original.created_at)
+    return Mailing(
+        original.destination, request.selection, request.column_values, request.name, original.id, original.created_at
+    )
 
 
 def load_mailing(job_id: UUID) -> Mailing:
@@ -87,14 +93,18 @@ def load_mailing(job_id: UUID) -> Mailing:
 
 
 def find_repeats(mailing: Mailing, limit: int | None = MAX_REPEATS) -> list[ExportJob]:
-    """Return the exports that sending `mailing` now would repeat, newest first. A delta repeats nothing."""
+    """Return the exports whose people `mailing` would send again, newest first. A delta repeats nothing."""
     if mailing.is_delta:
         return []
-    return _search([mailing], limit=limit, depth=None)[0]
+    (repeats,) = _search([mailing], limit=limit, depth=None)
+    if len(repeats) == limit and not any(job.is_same_mailing for job in repeats):
+        # Other mailings must not crowd out the export that matters most.
+        repeats += _search([mailing], limit=1, depth=None, same_mailing_only=True)[0]
+    return repeats
 
 
 def find_other_exports(mailings: Sequence[Mailing]) -> list[list[ExportJob]]:
-    """Return other exports of each mailing, for a page that advises on many exports at once.
+    """Return other exports of each mailing's people, for a page that advises on many exports at once.
 
     A partner can have thousands of exports with other selections, so only its latest are searched. A miss causes no
     duplicate, because every form that sends a file calls `find_repeats()`, which searches them all.
@@ -104,7 +114,9 @@ def find_other_exports(mailings: Sequence[Mailing]) -> list[list[ExportJob]]:
     return _search(mailings, limit=MAX_REPEATS, depth=math.ceil(MAX_COMPARISONS / len(mailings)))
 
 
-def _search(mailings: Sequence[Mailing], *, limit: int | None, depth: int | None) -> list[list[ExportJob]]:
+def _search(
+    mailings: Sequence[Mailing], *, limit: int | None, depth: int | None, same_mailing_only: bool = False
+) -> list[list[ExportJob]]:
     """Return each mailing's exports that are in progress, unknown or recently delivered, newest first, in one query.
 
     Args:
@@ -116,6 +128,8 @@ def _search(mailings: Sequence[Mailing], *, limit: int | None, depth: int | None
         row: dict[str, object] = {
             "position": position,
             "destination_id": mailing.destination.id,
+            "name": mailing.name,
+            "column_values": dict(mailing.column_values),
             "original_id": mailing.original_id,
             "since": mailing.counted_since,
         }
@@ -133,6 +147,7 @@ def _search(mailings: Sequence[Mailing], *, limit: int | None, depth: int | None
         "disputed_ids": _find_disputed_failures(mailings),
         "limit": limit,
         "depth": depth,
+        "same_mailing_only": same_mailing_only,
     }
     jobs: Any = ExportJob.objects.raw(query, params)
     for job in jobs:

@@ -1,9 +1,10 @@
--- For each mailing, the exports that are sending it or have sent it. See exports/queries/mailings.py.
+-- For each mailing, the exports that are sending or have sent the same people. See exports/queries/mailings.py.
 SELECT mailing.position, found.*
 FROM jsonb_to_recordset(%(mailings)s::jsonb)
-         AS mailing (position int, destination_id uuid, rules jsonb, numbers bigint[], original_id uuid, since timestamptz)
+         AS mailing (position int, destination_id uuid, rules jsonb, numbers bigint[], name text, column_values jsonb,
+                     original_id uuid, since timestamptz)
 CROSS JOIN LATERAL (
-    SELECT j.*
+    SELECT j.*, is_same_mailing
     -- One branch for each index. They are read in turn until the limit is reached, so unknown outcomes come first.
     FROM ((SELECT * FROM export_jobs
            WHERE destination_id = mailing.destination_id AND status = 'OutcomeUnknown'
@@ -44,24 +45,30 @@ CROSS JOIN LATERAL (
                    WHERE destination_id = mailing.destination_id AND status IN ('Canceled', 'Stopped')
                      AND strpos(scanned.names, delivery_key) > 0 OFFSET 0) dropped) j
     LEFT JOIN LATERAL (
-        SELECT s.rules, s.numbers
-        FROM creation_requests c JOIN selections s ON s.id = c.selection_id
-        WHERE c.job_id = j.id OFFSET 0) selection ON true
+        SELECT s.rules, s.numbers, c.name, c.column_values
+        FROM creation_requests c LEFT JOIN selections s ON s.id = c.selection_id
+        WHERE c.job_id = j.id OFFSET 0) request ON true
     -- Conditions ignore case.
     CROSS JOIN LATERAL (
         SELECT lower(mailing.rules ->> 'conditions')::jsonb AS ours,
-               lower(selection.rules ->> 'conditions')::jsonb AS theirs) conditions
+               lower(request.rules ->> 'conditions')::jsonb AS theirs) conditions
+    -- People retype names, so case and spaces do not count.
+    CROSS JOIN LATERAL (
+        SELECT lower(replace(coalesce(request.name, ''), ' ', '')) = lower(replace(mailing.name, ' ', ''))
+               AND coalesce(request.column_values, jsonb_build_object()) @> mailing.column_values
+               AS is_same_mailing) compared
     -- The rules for replacements cover the exports with the mailing's own delivery key, but they trust a failure's status.
     WHERE (coalesce(j.replaces_job_id, j.id) IS DISTINCT FROM mailing.original_id OR j.status = 'Failed')
+      AND (is_same_mailing OR NOT %(same_mailing_only)s::boolean)
       AND CASE
-          WHEN mailing.rules IS NULL THEN selection.rules IS NULL
+          WHEN mailing.rules IS NULL THEN request.rules IS NULL
           -- Unlike equality, containment ignores the order of the conditions and of their values.
           ELSE ours @> theirs AND theirs @> ours AND jsonb_array_length(ours) = jsonb_array_length(theirs)
-               AND mailing.rules -> 'one_row_per' = selection.rules -> 'one_row_per'
-               AND (mailing.numbers IS NULL) = (selection.numbers IS NULL)
+               AND mailing.rules -> 'one_row_per' = request.rules -> 'one_row_per'
+               AND (mailing.numbers IS NULL) = (request.numbers IS NULL)
                -- Two lists of contacts may differ in those that have been deleted since.
                AND NOT EXISTS (
-                   SELECT FROM (SELECT number FROM unnest(mailing.numbers || selection.numbers) AS number
+                   SELECT FROM (SELECT number FROM unnest(mailing.numbers || request.numbers) AS number
                                 GROUP BY number HAVING count(*) = 1 OFFSET 0) unshared
                    WHERE {contact_exists})
           END

@@ -150,14 +150,16 @@ def audit(request: HttpRequest, action: str, target: Model, detail: str = "", *,
 
 
 def authorize_preview(request: HttpRequest, tenant_id: UUID, subject: str) -> bool:
-    """Return whether the user may see contact values in a preview. If so, record the access in the audit log.
-
-    A preview is refreshed with every edit, so each `subject` is recorded at most once per `PREVIEW_AUDIT_INTERVAL`.
-    """
+    """Return whether the user may see contact values in a preview. If so, record the access in the audit log."""
     if not may(request, "view_contact"):
         return False
-    entry = {"actor": actor_name(request.user), "action": "Previewed contacts", "detail": subject}
+    audit_preview(request, tenant_id, "Previewed contacts", subject)
+    return True
+
+
+def audit_preview(request: HttpRequest, tenant_id: UUID, action: str, detail: str) -> None:
+    """Record an access to contacts, at most once per `PREVIEW_AUDIT_INTERVAL`, as every edit refreshes a preview."""
+    entry = {"actor": actor_name(request.user), "action": action, "detail": detail}
     since = timezone.now() - PREVIEW_AUDIT_INTERVAL
     if not AuditEntry.objects.about_contacts(tenant_id).filter(recorded_at__gt=since, **entry).exists():
         AuditEntry.objects.record_contact_access(tenant_id=tenant_id, **entry)
-    return True

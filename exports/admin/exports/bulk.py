@@ -87,7 +87,7 @@ RESULTS: dict[str, str] = {
     ALREADY_REPLACED: "Already replaced; nothing was changed",
     NOT_REPLACEABLE: "Cannot be replaced; nothing was changed",
     NEEDS_APPROVER: "May have arrived, so only an approver can replace it",
-    SAME_MAILING: "Skipped, because another export sends the same mailing",
+    SAME_MAILING: "Skipped, because another export is for the same people",
     GIVEN_UP: "Skipped, because it was dismissed. Its own page says why",
     DISPUTED: "Skipped, because evidence disputes its record. Review it individually",
 }
@@ -304,7 +304,7 @@ def _predict_replacements(selected: list[NextSteps]) -> Counter[str]:
 
         if refusal := _find_refusal("replace", steps):
             expected[refusal] += 1
-        elif steps.situation.same_mailing or key in replaced:
+        elif steps.situation.repeats or key in replaced:
             expected[SAME_MAILING] += 1
         else:
             expected[REPLACED] += 1

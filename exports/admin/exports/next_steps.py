@@ -114,7 +114,7 @@ class NextSteps:
             return Advice(Step("Open its replacement", export_url(situation.replacement.id)))
         if disputed := situation.disputed_failure:
             return Advice(Step("Open the disputed replacement", export_url(disputed.job.id)))
-        if later := situation.later_export:
+        if (later := situation.later_export) and situation.is_made_up_for:
             return Advice(Step(label_other(later), export_url(later.id)))
         if dismissed := situation.dismissed_failure:
             return Advice(Step("Open the dismissed export", export_url(dismissed.job.id)))
@@ -237,7 +237,7 @@ class NextSteps:
         situation = self.situation
         if situation.job.status != Status.FAILED or situation.is_disputed or situation.is_dismissed:
             return False
-        return situation.later_export is not None
+        return situation.is_made_up_for
 
 
 def _suggest(step: Step | None, activity: str, permission: str) -> Advice:

@@ -196,10 +196,10 @@ def build_bulk_form(
     )
 
     may_repeat_each_other = len(partners) < len(situations)
-    if may_repeat_each_other or any(situation.same_mailing for situation in situations):
+    if may_repeat_each_other or any(situation.repeats for situation in situations):
         form.fields["send_again"] = forms.BooleanField(
             label="Partners should receive the same contacts a second time",
-            help_text="Otherwise, an export is skipped if another one sends the same mailing.",
+            help_text="Otherwise, an export is skipped if another one is for the same people.",
             required=False,
         )
     return form

@@ -30,7 +30,7 @@ class Situation:
         may_have_arrived: Whether nothing proves that no file with its delivery key was sent.
         is_rewound: Whether a database rewind may have lost the record of such a file.
         remedy: What must change before sending it again can succeed.
-        same_mailing: Some of the exports that sending it again would repeat.
+        repeats: Some of the exports that send the same people.
 
     All but the first are loaded only for an export that may not have delivered, and has no `replacement`.
     """
@@ -43,7 +43,7 @@ class Situation:
     may_have_arrived: bool = True
     is_rewound: bool = False
     remedy: Remedy | None = None
-    same_mailing: list[ExportJob] = field(default_factory=list)
+    repeats: list[ExportJob] = field(default_factory=list)
 
     @property
     def job(self) -> ExportJob:
@@ -118,9 +118,9 @@ class Situation:
 
     @property
     def later_export(self) -> ExportJob | None:
-        """An export of the same mailing that is still to be sent, or was sent after this one was asked for."""
+        """An export of the same people that is still to be sent, or was sent after this one was asked for."""
         later = []
-        for other in self.same_mailing:
+        for other in self.repeats:
             if other.original_id == self.job.original_id:
                 continue
             if other.status in DROPPED:  # Nobody knows when it was sent.
@@ -131,10 +131,16 @@ class Situation:
         return choose_export(later) if later else None
 
     @property
+    def is_made_up_for(self) -> bool:
+        """Whether `later_export` takes this one's place. A delta has all unsent changes, whatever its name."""
+        later = self.later_export
+        return later is not None and (later.is_same_mailing or self.mailing.is_delta)
+
+    @property
     def unknown_export(self) -> ExportJob | None:
-        """Another export whose outcome is unknown, and that sending this one again may repeat."""
-        for other in self.same_mailing:
-            if other.status == Status.OUTCOME_UNKNOWN and not self.mailing.is_delta:
+        """Another export of the same mailing, whose outcome is unknown."""
+        for other in self.repeats:
+            if other.status == Status.OUTCOME_UNKNOWN and other.is_same_mailing and not self.mailing.is_delta:
                 return other
         return None
 
@@ -188,4 +194,4 @@ def _add_facts_for_sending_again(situations: list[Situation]) -> None:
         situation.is_rewound = original_id in rewound
         situation.refusal = refusals.get(original_id, "")
         situation.remedy = remedies.get(situation.job.id)
-        situation.same_mailing = others
+        situation.repeats = others

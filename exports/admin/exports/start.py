@@ -20,11 +20,12 @@ from exports.actions.dismiss_export import dismiss_export
 from exports.actions.holds import send_now
 from exports.actions.repeats import RepeatError
 from exports.admin.base import navigation
-from exports.admin.base.access import authorize_preview, may, tenant_scope
-from exports.admin.base.forms import CONFIRMED, hidden_uuid
+from exports.admin.base.access import audit_preview, authorize_preview, may, tenant_scope
+from exports.admin.base.formats import round_count
+from exports.admin.base.forms import CHANGE, CONFIRMED, hidden_uuid
 from exports.admin.base.stale_forms import get_shown_digest, is_stale, refuse_stale_form
 from exports.admin.base.views import Notice
-from exports.admin.contract_text import describe_counts
+from exports.admin.contract_text import describe_counts, list_selection_fields
 from exports.admin.exports.action_page import ExportAction, export_url, render_busy
 from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.remedies import repeat_url
@@ -39,6 +40,7 @@ from exports.files.names import predict_name
 from exports.files.preview import preview_file
 from exports.files.review import count_file, review_file
 from exports.files.selections import load_query
+from exports.files.source import ContactQuery
 from exports.models import CreationRequest, Destination, ExportJob, Selection
 from exports.queries.exports import as_uuid
 from exports.queries.holds import find_hold
@@ -93,7 +95,7 @@ class StartForm(SelectionForm):
 
 def _is_dealt_with(job: ExportJob) -> bool:
     situation = load_situation(job)
-    return bool(situation.is_given_up or situation.replacement or situation.later_export)
+    return bool(situation.is_given_up or situation.replacement or situation.is_made_up_for)
 
 
 class StartExportView(SelectionFormView):
@@ -136,7 +138,7 @@ class StartExportView(SelectionFormView):
         }
 
     def is_editing(self) -> bool:
-        return CONFIRMED not in self.request.POST
+        return CONFIRMED not in self.request.POST or CHANGE in self.request.POST
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         context = super().get_context_data(**kwargs)
@@ -156,9 +158,6 @@ class StartExportView(SelectionFormView):
             form_kwargs: dict[str, Any] = self.get_form_kwargs() | {"data": form.get_displayed_data()}
             submitted = StartForm(**form_kwargs)
 
-        repeat = None
-        if not submitted.selection_errors:
-            repeat = build_warning(self.request, self._get_mailing(submitted, partner))
         gaps = []
         if form.contract and not form.contract.only_changes:  # A delta repeats nothing.
             gaps = find_recent_gaps(partner)
@@ -169,7 +168,6 @@ class StartExportView(SelectionFormView):
             "rejections": rejections,
             "window_seconds": creation.get_cancellation_window(partner, from_console=True),
             "latest": list_exports(list(exports.order_by("-created_at", "-id")[:1])),
-            "repeat": repeat,
             "gaps": gaps,
             **self._build_review_context(submitted, partner),
         }
@@ -179,7 +177,9 @@ class StartExportView(SelectionFormView):
         requested_at = None
         if self.repeated_job and self.repeated_job.status in UNDELIVERED:
             requested_at = ExportJob.objects.get(id=self.repeated_job.original_id).created_at
-        return Mailing(partner, form.selection, form.column_values, requested_at=requested_at)
+        return Mailing(
+            partner, form.selection, form.column_values, form.cleaned_data["name"], requested_at=requested_at
+        )
 
     def _build_review_context(self, form: StartForm, partner: Destination) -> dict[str, Any]:
         if problems := form.selection_errors:
@@ -190,13 +190,9 @@ class StartExportView(SelectionFormView):
         start = form.cleaned_data.get("not_before") or timezone.now()
         file_name = predict_name(partner.id, contract, start, form.cleaned_data.get("name", ""))
         try:
-            if not authorize_preview(self.request, partner.tenant_id, f"Export to {partner}"):
-                # This user may see the numbers of the approved contract, but not those of their own conditions.
-                query = load_query(partner.tenant_id, contract, None)
-                counts = count_file(query, partner.id)
-                preview = preview_file(query, show_contacts=False, file_name=file_name, counts=counts)
-                return {"preview": preview, "row_count": counts.rows, "is_narrowed": form.selection is not None}
             query = load_query(partner.tenant_id, contract, form.selection)
+            if not authorize_preview(self.request, partner.tenant_id, f"Export to {partner}"):
+                return self._build_count_context(query, partner, file_name)
             review = review_file(query, partner.id, self._get_page())
         except SelectionError as error:
             return {"problems": [str(error)]}
@@ -209,6 +205,18 @@ class StartExportView(SelectionFormView):
             "will_be_held": review.counts.cut and contract.too_long is TooLong.HOLD_THE_EXPORT,
             "unknown_ids": form.unknown_ids_message if form.unknown_ids else "",
         }
+
+    def _build_count_context(self, query: ContactQuery, partner: Destination, file_name: str) -> dict[str, Any]:
+        """Return what a user who may not view contacts gets to see. See "match counts" in docs/security.md."""
+        approved = ContactQuery(query.tenant_id, query.contract, query.fields)
+        counts = count_file(approved, partner.id)
+        preview = preview_file(approved, show_contacts=False, file_name=file_name, counts=counts)
+        if not query.is_narrowed:
+            return {"preview": preview, "row_count": counts.rows}
+
+        fields = ", ".join(list_selection_fields(query))
+        audit_preview(self.request, partner.tenant_id, "Counted contacts", f"Export to {partner}, by {fields}")
+        return {"preview": preview, "rounded_count": round_count(count_file(query, partner.id).rows)}
 
     def _get_page(self) -> int:
         try:
@@ -233,7 +241,7 @@ class StartExportView(SelectionFormView):
         # A colleague may have sent it meanwhile with other contacts, which the check for repeats would not notice.
         if self.repeated_job and is_stale(self.request, _is_dealt_with(self.repeated_job)):
             is_replay = ExportJob.objects.filter(id=job_id).exists()
-            if not (is_replay or find_repeats(mailing)):
+            if not (is_replay or any(other.is_same_mailing for other in find_repeats(mailing))):
                 return refuse_stale_form(self.request, export_url(self.repeated_job.id))
 
         try:
@@ -249,7 +257,7 @@ class StartExportView(SelectionFormView):
                 repeat_check=read_check(self.request, mailing),
             )
         except RepeatError:
-            return self.render(status=409, form=form, is_repeat_refused=True)
+            return self._ask_about_repeat(mailing)
         match result:
             case creation.Created(job) | creation.Repeated(job):
                 self._dismiss_superseded_export(job)
@@ -262,10 +270,35 @@ class StartExportView(SelectionFormView):
             case _:
                 assert_never(result)
 
-    def _dismiss_superseded_export(self, new: ExportJob) -> None:
-        """Dismiss the undelivered export that the user has run again with other contacts.
+    def _ask_about_repeat(self, mailing: Mailing) -> HttpResponse:
+        repeat = build_warning(self.request, mailing)
+        if repeat is None:
+            raise forms.ValidationError(
+                "Nothing was started, because of another export that has just ended. Try again."
+            )
 
-        The two are different mailings, so the old one would go on asking colleagues to send it, without a warning.
+        was_asked = "shown_exports" in self.request.POST
+        has_agreed = repeat.form["send_again"].value()
+        if has_agreed and repeat.needs_reason:
+            repeat.form.add_error("repeat_reason", "Give a reason.")
+
+        entered = self.request.POST.copy()
+        for name in ("csrfmiddlewaretoken", *repeat.form.fields):
+            entered.pop(name, None)
+        return self.render_template(
+            "admin/exports/new_export_repeat.html",
+            status=409,
+            title=f"Send {mailing.destination} the same people again?",
+            repeat=repeat,
+            form=repeat.form,
+            entered=entered.lists(),
+            has_new_export=was_asked and not has_agreed and repeat.form.is_valid(),
+        )
+
+    def _dismiss_superseded_export(self, new: ExportJob) -> None:
+        """Dismiss the undelivered export that the user has run again with other contacts, or under another name.
+
+        The two are different mailings, so the old one would go on asking colleagues to send it.
         """
         old = self.repeated_job
         if old is None or old.destination_id != new.destination_id or not may(self.request, "dismiss_exportjob"):
@@ -273,12 +306,12 @@ class StartExportView(SelectionFormView):
         if old.status not in UNDELIVERED or new.status in UNDELIVERED:
             return
         situation = load_situation(old)
-        if situation.later_export or situation.replacement or situation.disputed_failure:
+        if situation.is_made_up_for or situation.replacement or situation.disputed_failure:
             return  # Its page already leads there.
         if situation.failures:
             old = situation.failures[-1].job  # The one that needs attention.
 
-        reason = f"Run again with another selection, as export {new.id}."
+        reason = f"Run again with changes, as export {new.id}."
         if dismiss_export(old.id, recorded_by=self.actor, reason=reason, is_superseded=True):
             messages.success(self.request, "This export takes the place of the earlier one, which is now dismissed.")
 

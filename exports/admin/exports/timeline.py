@@ -84,7 +84,7 @@ def _list_decisions(history: History) -> Iterator[TimelineEntry]:
     for entry in AuditEntry.objects.about(job).filter(action=REPEAT_CONFIRMED):
         reason, _, _export_ids = entry.detail.rpartition("Repeats: ")  # The IDs are for the audit log.
         yield TimelineEntry(
-            entry.recorded_at, f"Sending the mailing again was confirmed{_by(entry.actor)}", reason.strip()
+            entry.recorded_at, f"Sending the same people again was confirmed{_by(entry.actor)}", reason.strip()
         )
     yield from map(_describe_cancellation, history.cancellations)
     for rejection in history.rejections:

@@ -229,25 +229,19 @@ def test_new_schedule_shows_next_runs(
 
 
 @pytest.mark.exhaustive
-def test_same_mailing_warning_follows_the_selection(operator: BrowserTab, approved_destination: Destination) -> None:
+def test_new_export_asks_about_the_same_mailing_on_submission(
+    operator: BrowserTab, approved_destination: Destination
+) -> None:
     ExportFactory.create(destination=approved_destination, unknown=True)
     page = operator.open(f"{LIST}start/")
-    operator.check_accessibility("same-mailing")
-    page.get_by_role("button", name="Add condition").click()
-    page.get_by_label("Field").select_option("City")
-    page.get_by_label("Value").fill("Berlin")
-    page.get_by_role("button", name="Start the export").wait_for()
     expect(page.locator("#same-mailing")).to_have_count(0)
 
-    operator.open(f"{LIST}start/")
-    page.get_by_label("a second time").check()
-    page.locator("#counts").evaluate("region => region.replaceChildren()")
+    page.get_by_role("button", name="Start the export").click()
     page.get_by_label("Why can this not wait").fill("The printer needs it today")
-    page.get_by_text("The file will have").wait_for()
-    expect(page.get_by_label("Why can this not wait")).to_be_focused()
+    operator.check_accessibility("same-mailing")
     page.get_by_role("button", name="Send a second file").click()
 
-    page.get_by_text("Sending the mailing again was confirmed by olga").wait_for()
+    page.get_by_text("Sending the same people again was confirmed by olga").wait_for()
 
 
 def submit_cancellation(tab: BrowserTab, job: ExportJob) -> str:

@@ -75,7 +75,7 @@ def export(page: Page, partner: TestPartner) -> bytes:
 def export_again(page: Page, partner: TestPartner) -> bytes:
     """Repeat today's mailing on purpose, and return the file that arrives."""
     navigate(page, "Exports", "New export")
-    page.get_by_label("should receive these contacts a second time").check()
+    press(page, "Start the export")
     press(page, "Send a second file")
     return send_now(page, partner)
 

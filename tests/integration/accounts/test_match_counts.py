@@ -1,15 +1,15 @@
 """Tests for how the console shows the number of contacts that match a filter.
 
-A count can reveal contact data, so only approved selections are counted for users who may not view contacts.
+A count can reveal contact data, so users who may not view contacts get exact counts only for approved selections.
 """
 
 import pytest
 from django.contrib.auth.models import Group, User
 
 from exports.actions.change_contract import store_credential
-from exports.models import ConnectionTest, Destination, Tenant
+from exports.models import AuditEntry, ConnectionTest, Destination, Tenant
 from exports.support.credentials import Secret
-from tests.support.console.pages import EXPORTS, signed_in, submit_form, text_of
+from tests.support.console.pages import EXPORTS, fields_of, signed_in, submit_form, text_of
 from tests.support.factories import ApiTestClientFactory, ContactFactory, ContractFactory
 from tests.support.roles import RoleClient
 
@@ -83,19 +83,41 @@ def test_proposal_is_counted_only_for_users_who_may_view_contacts(
 
 @pytest.mark.exhaustive
 @pytest.mark.usefixtures("editor_url")
-def test_new_export_page_does_not_depend_on_the_selection_without_the_permission(
+def test_new_export_page_does_not_tell_one_contact_from_none_without_the_permission(
     web_client: RoleClient, administrator: User
 ) -> None:
     probes = [condition("email", ANNA["email"]), condition("city", "Ulm"), {"external_ids": "C-1\nC-9"}]
     for probe in probes:
         shown = text_of(submit_form(web_client, START, **probe))
-        assert "The contract selects 2 contacts." in shown
+        assert "The contract selects 2 contacts. The file will have fewer than 10 rows" in shown
         assert "Unknown IDs" not in shown
         assert "Rows in the file" not in shown
 
     administrator.groups.add(Group.objects.get(name="Contact managers"))
 
     assert [submit_form(web_client, START, **probe).context["review"].counts.rows for probe in probes] == [1, 0, 1]
+
+
+@pytest.mark.usefixtures("editor_url")
+def test_new_export_rounds_the_count_and_audits_its_fields(
+    web_client: RoleClient, destination: Destination, administrator: User
+) -> None:
+    ContactFactory.create_batch(17, tenant=destination.tenant, city="Ulm")
+    opened = web_client.get(START)
+    assert "will have 19 rows" in text_of(opened)
+
+    for selection, expected in (
+        (condition("city", "Ulm"), "about 20 rows"),
+        (condition("city", "Bonn"), "fewer than 10 rows"),
+        (condition("email", ANNA["email"]) | {"external_ids": "C-1", "merge_by": "city"}, "fewer than 10 rows"),
+    ):
+        assert expected in text_of(web_client.post(START, fields_of(opened) | selection))
+
+    entries = AuditEntry.objects.about_contacts(destination.tenant_id).order_by("id")
+    assert list(entries.values_list("actor", "action", "detail")) == [
+        (f"user:{administrator.username}", "Counted contacts", f"Export to {destination}, by {fields}")
+        for fields in ("City", "City, Email, ID")
+    ]
 
 
 @pytest.mark.exhaustive

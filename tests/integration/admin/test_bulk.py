@@ -205,7 +205,7 @@ def test_resumed_bulk_replacement_creates_no_duplicates(destination: Destination
     )
 
     planned = ruth.get(path)
-    assert "3 Skipped, because another export sends the same mailing" in text_of(planned)
+    assert "3 Skipped, because another export is for the same people" in text_of(planned)
     refused = ruth.post(path, {**fields_of(planned), **REPLACEMENT_ANSWERS, "reason": ""})
     assert "Fill in “Reason”." in text_of(refused)
     assert ruth.post(path, {**fields_of(planned), **REPLACEMENT_ANSWERS, "send_again": "on"}).status_code == 302

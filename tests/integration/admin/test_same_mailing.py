@@ -1,4 +1,4 @@
-"""Nobody sends a mailing a second time from the console without ticking a box."""
+"""Nobody sends a mailing a second time from the console without being asked, and no other mailing is dropped."""
 
 import uuid
 from concurrent.futures import ThreadPoolExecutor
@@ -28,7 +28,7 @@ from exports.models import (
     Selection,
     Tenant,
 )
-from exports.queries.mailings import Mailing, find_repeats
+from exports.queries.mailings import MAX_REPEATS, Mailing, find_repeats
 from exports.queue.holds import hold_for_review
 from exports.states import FailureReason, Status
 from tests.support import transitions
@@ -42,6 +42,7 @@ from tests.support.console.pages import (
     run_bulk_actions,
     sign_in_as,
     sign_in_with_all_roles,
+    start_export,
     submit_form,
     text_of,
 )
@@ -87,9 +88,9 @@ def backdate(job: ExportJob, days: int) -> None:
 def test_failure_that_was_started_anew_is_not_sent_again(recipient: Recipient, local_worker: LocalWorker) -> None:
     omar = sign_in_as("Export operators", recipient.tenant, username="omar")
     ruth = sign_in_as(APPROVERS, recipient.tenant)
-    failed = histories.build_failed(recipient.destination)
+    failed = ExportFactory.create(destination=recipient.destination, failed=True, name="Winter magazine")
     stale_tab = fields_of(ruth.get(export_url(failed.id, "replace")))
-    later_url = submit_form(omar, START, name="Retyped", **CONFIRMED)["Location"]
+    later_url = submit_form(omar, START, name="winter  Magazine", **CONFIRMED)["Location"]
     send_queued(omar, local_worker)
 
     refused = ruth.post(export_url(failed.id, "replace"), stale_tab | {"reason": "fixed"})
@@ -110,6 +111,98 @@ def test_failure_that_was_started_anew_is_not_sent_again(recipient: Recipient, l
     submit_form(ruth, export_url(failed.id, "replace"), reason="fixed", **TICKED)
     send_queued(omar, local_worker)
     assert len(recipient.list_files()) == 2
+
+
+@pytest.mark.exhaustive
+@pytest.mark.usefixtures("check_invariants")
+def test_failed_campaign_is_replaced_although_another_went_to_the_same_people(
+    recipient: Recipient, local_worker: LocalWorker
+) -> None:
+    omar = sign_in_as("Export operators", recipient.tenant)
+    magazine = ExportFactory.create(destination=recipient.destination, failed=True, name="Winter magazine")
+    start_export(omar, name="Raffle tickets")
+    send_queued(omar, local_worker)
+    url = export_url(magazine.id, "replace")
+
+    page = omar.get(export_url(magazine.id))
+    assert find_suggested(page) == find_suggested(omar.get("/admin/attention/")) == {"Replace": url}
+    refused = submit_form(omar, url, reason="fixed")
+    assert (refused.status_code, find_suggested(refused)) == (409, {})
+    for text in (text_of(page), text_of(refused)):
+        assert "“Raffle tickets” is for the same people as “Winter magazine”." in text
+        assert "this mailing" not in text.lower()
+
+    omar.post(url, fields_of(refused) | TICKED)
+    send_queued(omar, local_worker)
+    assert len(recipient.list_files()) == 2
+
+
+@pytest.mark.representative("name")
+@pytest.mark.parametrize(
+    "difference",
+    [
+        pytest.param({"name": "Raffle", "completed": True}, id="name"),
+        pytest.param({"name": ""}, id="blank"),
+        pytest.param({"name": "Raffle", "unknown": True}, id="unknown"),
+        pytest.param({"column_values": {"Campaign": "May"}}, id="code"),
+    ],
+)
+def test_only_the_same_mailing_makes_up_for_a_failure(
+    difference: dict[str, Any], operator: RoleClient, tenant: Tenant
+) -> None:
+    terms = {"columns": ["email", {"header": "Campaign", "format": "per_export"}]}
+    partner = DestinationFactory.create(tenant=tenant, approved=True, terms=terms)
+    magazine = {"destination": partner, "name": "Magazine", "column_values": {"Campaign": "April"}}
+    failed = ExportFactory.create(**magazine, failed=True)
+    ExportFactory.create(**magazine | difference)
+
+    page = operator.get(export_url(failed.id))
+    assert list(find_suggested(page)) == ["Replace"]
+    assert b"dismiss-form" not in page.content
+
+    again = ExportFactory.create(**magazine)
+    assert list(find_suggested(operator.get(export_url(failed.id))).values()) == [export_url(again.id)]
+
+
+@pytest.mark.exhaustive
+def test_other_campaigns_do_not_hide_the_same_mailing(operator: RoleClient, approved_destination: Destination) -> None:
+    ExportFactory.create(destination=approved_destination, completed=True, name="Magazine")
+    ExportFactory.create_batch(MAX_REPEATS, destination=approved_destination, name="Raffle")
+
+    assert "already has this mailing" in text_of(submit_form(operator, START, name="Magazine", **CONFIRMED))
+
+
+@pytest.mark.exhaustive
+def test_export_that_is_run_again_under_another_name_is_settled(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, name="Magzine")
+    transitions.cancel(job)
+    url = operator.get(export_url(job.id, "again"))["Location"]
+    stale_tab = fields_of(operator.get(url))
+
+    submit_form(operator, url, name="Magazine", **CONFIRMED)
+
+    assert find_suggested(operator.get(export_url(job.id))) == {}
+    assert operator.post(url, stale_tab | CONFIRMED)["Location"] == export_url(job.id)
+
+
+def test_new_export_asks_on_submission_and_keeps_the_input(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
+    ExportFactory.create(destination=approved_destination, completed=True, name="Magazine")
+    page = operator.get(START)
+    assert "Start the export" in text_of(page)
+    assert b"notice amber" not in page.content
+    entered = fields_of(page) | {"name": "Raffle"}
+
+    question = operator.post(START, entered | CONFIRMED)
+    assert "“Magazine” is for the same people as “Raffle”." in text_of(question)
+    assert fields_of(operator.post(START, fields_of(question) | {CHANGE: "yes"})) == entered
+    assert ExportJob.objects.count() == 1
+
+    started = operator.post(START, fields_of(question) | {"send_again": "on"})
+    assert operator.get(started["Location"]).context["history"].name == "Raffle"
 
 
 def count_waiting_sessions() -> int:
@@ -144,20 +237,22 @@ def test_simultaneous_submissions_create_one_export(second_page: str, approved_d
 
 
 @pytest.mark.exhaustive
-def test_tick_covers_only_the_exports_that_were_shown(operator: RoleClient, approved_destination: Destination) -> None:
+def test_agreement_covers_only_the_exports_that_were_shown(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
     first = histories.completed(approved_destination)
-    stale_tab = operator.get(START)
-    assert "Start the export" not in text_of(stale_tab)
+    stale_tab = submit_form(operator, START, **CONFIRMED)
     unknown = histories.unknown(approved_destination)
 
     refused = operator.post(START, fields_of(stale_tab) | TICKED | {"repeat_reason": "urgent"})
     assert (refused.status_code, "send_again" in fields_of(refused)) == (409, False)
-    assert operator.post(START, fields_of(refused) | TICKED | {"repeat_reason": " "}).status_code == 409
+    assert "another export since you were asked" in text_of(refused)
+    assert "Give a reason." in text_of(operator.post(START, fields_of(refused) | TICKED | {"repeat_reason": " "}))
     assert ExportJob.objects.count() == 2
 
     (url,) = {operator.post(START, fields_of(refused) | TICKED)["Location"] for _ in range(2)}
     assert AuditEntry.objects.get(action=REPEAT_CONFIRMED).detail == f"urgent\nRepeats: {unknown.id}, {first.id}"
-    assert "Sending the mailing again was confirmed by olga urgent" in text_of(operator.get(url))
+    assert "Sending the same people again was confirmed by olga urgent" in text_of(operator.get(url))
 
 
 def test_exports_count_if_they_send_or_recently_sent(approved_destination: Destination) -> None:
@@ -239,7 +334,10 @@ def test_delta_repeats_nothing(operator: RoleClient, tenant: Tenant) -> None:
     )
     failed = histories.build_failed(partner)
 
-    assert [submit_form(operator, START, **CONFIRMED).status_code for _ in range(2)] == [302, 302]
+    assert [submit_form(operator, START, name=name, **CONFIRMED).status_code for name in ("Monday", "Tuesday")] == [
+        302,
+        302,
+    ]
     assert list(find_suggested(operator.get(export_url(failed.id)))) == ["Open olga's export"]
 
 
@@ -304,7 +402,7 @@ def test_releasing_a_hold_checks_the_mailing(operator: RoleClient, approved_dest
 def test_bulk_replacement_sends_a_mailing_once(operator: RoleClient, approved_destination: Destination) -> None:
     ExportFactory.create_batch(3, destination=approved_destination, failed=True)
     plan = operator.post(f"{EXPORTS}many/?kind=replace&matching=yes")["Location"]
-    expected = "2 Skipped, because another export sends the same mailing"
+    expected = "2 Skipped, because another export is for the same people"
     assert expected in text_of(operator.get(plan))
 
     submit_form(operator, plan, reason="fixed")
@@ -324,7 +422,7 @@ def test_new_export_previews_the_name_and_rows_that_are_sent(
     operator = sign_in_as("Export operators", recipient.tenant)
     page = operator.get(START)
 
-    operator.post(START, fields_of(page) | TICKED)
+    start_export(operator)
     send_queued(operator, local_worker)
 
     _header, *rows = (recipient.inbox / "list_002.csv").read_text().splitlines()
@@ -370,30 +468,29 @@ def test_late_acknowledgment_stops_a_stale_tab(page: str, approved_destination: 
 @pytest.mark.exhaustive
 def test_warning_claims_no_more_than_is_known(operator: RoleClient, approved_destination: Destination) -> None:
     submit_form(operator, START, not_before=f"{timezone.now() + timedelta(days=30):%Y-%m-%dT%H:%M}", **CONFIRMED)
-    assert "is planned for" in text_of(operator.get(START))
+    assert "is planned for" in text_of(submit_form(operator, START, **CONFIRMED))
 
     job = histories.completed(approved_destination)
     ContractFactory.create(destination=approved_destination, active=True, terms={"max_running": 7})
-    assert "already has this mailing" in text_of(operator.get(START))
+    assert "already has this mailing" in text_of(submit_form(operator, START, **CONFIRMED))
 
     transitions.append_evidence(job, Acknowledged(binding=Binding.ATTEMPT, name="file.err", accepted=False))
-    assert "may already have this mailing" in text_of(operator.get(START))
+    assert "may already have this mailing" in text_of(submit_form(operator, START, **CONFIRMED))
 
     ContractFactory.create(destination=approved_destination, active=True, terms={"columns": ["email"]})
-    assert "The contract has changed since" in text_of(operator.get(START))
+    assert "The contract has changed since" in text_of(submit_form(operator, START, **CONFIRMED))
 
 
 @pytest.mark.exhaustive
 def test_new_export_warns_about_empty_rows_first(tenant: Tenant) -> None:
-    partner = DestinationFactory.create(tenant=tenant, approved=True, terms={"columns": ["email"]})
+    DestinationFactory.create(tenant=tenant, approved=True, terms={"columns": ["email"]})
     ContactFactory.create(tenant=tenant)
     ContactFactory.create(tenant=tenant, email="")
-    histories.completed(partner)
 
     text = text_of(sign_in_with_all_roles(tenant).get(START))
 
     assert text.count("would be empty") == 1
-    assert text.index("would be empty") < text.index("From contacts to rows") < text.index("Send a second file")
+    assert text.index("would be empty") < text.index("From contacts to rows")
 
 
 LOST_FILES = "may have files that are missing from our records"

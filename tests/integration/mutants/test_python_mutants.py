@@ -217,6 +217,12 @@ GUARDS = [
         "admin/test_same_mailing.py::test_simultaneous_submissions_create_one_export",
     ),
     (
+        "admin.exports.situations",
+        "later.is_same_mailing",
+        "True",
+        "admin/test_obedient_users.py::test_obedient_users_send_each_campaign_for_one_audience_exactly_once",
+    ),
+    (
         "actions.create_replacement",
         "not self.request.is_approver",
         "False",

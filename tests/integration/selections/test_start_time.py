@@ -21,7 +21,7 @@ from exports.queue.holds import run_once
 from exports.queue.policy import Decision, evaluate_contract
 from exports.states import Status
 from tests.support.audit import find_violations
-from tests.support.console.pages import EXPORTS, fields_of, submit_form, text_of
+from tests.support.console.pages import EXPORTS, fields_of, start_export, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, DestinationFactory, HoldFactory, ScheduleFactory
 from tests.support.roles import RoleClient, run_as
@@ -42,7 +42,7 @@ class AllowEverything:
 
 
 def start(operator: RoleClient, **fields: str) -> ExportJob:
-    assert submit_form(operator, START, confirmed="yes", send_again="on", **fields).status_code == 302
+    start_export(operator, **fields)
     job: ExportJob = ExportJob.objects.latest("created_at")
     return job
 

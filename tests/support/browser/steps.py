@@ -26,5 +26,5 @@ def run_again(page: Page) -> None:
 
 
 def send_second_file(page: Page) -> None:
-    page.get_by_label("should receive these contacts a second time").check()
+    press(page, "Start the export")
     press(page, "Send a second file")

@@ -155,6 +155,16 @@ def submit_and_confirm(web_client: RoleClient, path: str, **values: object) -> A
     return web_client.post(path, {**fields_of(review_page), "confirmed": "yes"})
 
 
+def start_export(web_client: RoleClient, **values: object) -> Any:
+    """Submit "New export", and agree if it asks about another export for the same people."""
+    path = f"{EXPORTS}start/"
+    response = submit_form(web_client, path, confirmed="yes", **values)
+    if response.status_code == 409:
+        response = web_client.post(path, fields_of(response) | {"send_again": "on"})
+    assert response.status_code == 302, text_of(response)
+    return response
+
+
 def run_bulk_actions() -> None:
     """Process all confirmed bulk actions, as the bulk worker does."""
     while run_as("api", bulk_action.run_batch):

@@ -14,7 +14,7 @@ class ReceivedFile(NamedTuple):
 
 @dataclass
 class Partner:
-    """A partner that expects one mailing, and mails every complete file that it gets.
+    """A partner that expects each campaign once, and mails every complete file that it gets.
 
     Attributes:
         moves_files: Whether it empties its folder. Neither recovery nor a replacement can then see what arrived.

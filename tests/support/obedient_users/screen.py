@@ -13,6 +13,7 @@ class Screen(HTMLParser):
         forms: The URL to which each form posts, by the form's ID.
         button: The name and value that the main form's first button submits.
         empty_texts: The text inputs that the page has marked as invalid.
+        typed: What the user has entered, and not yet submitted.
     """
 
     def __init__(self, url: str, response: Any) -> None:
@@ -24,9 +25,14 @@ class Screen(HTMLParser):
         self.forms: dict[str, str] = {}
         self.button: dict[str, str] | None = None
         self.empty_texts: list[str] = []
+        self.typed: dict[str, str] = {}
         self._form_id = ""
         self._is_in_actions = False
         self.feed(response.content.decode())
+
+    @property
+    def asks_about_another_campaign(self) -> bool:
+        return b"is for the same people as" in self.response.content and "action-form" in self.forms
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         attributes = {name: value or "" for name, value in attrs}

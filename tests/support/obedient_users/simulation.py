@@ -1,20 +1,20 @@
-"""Random histories of one mailing, in which colleagues use the console while deliveries go wrong."""
+"""Random histories of campaigns for one audience, in which colleagues use the console while deliveries go wrong."""
 
 import random
 import uuid
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
 from functools import partial
 from itertools import product
-from typing import Final
+from typing import Final, NamedTuple
 
 from config.dev.stack import Stack
 from exports.access import APPROVERS, TenantScope
 from exports.admin.exports.action_page import export_url
 from exports.errors import ExportBuildError
 from exports.files.safety import Check, Finding
-from exports.models import ExportJob
+from exports.models import CreationRequest, ExportJob
 from exports.queries.attention import find_undecided_exports
 from exports.queries.holds import find_holds
 from exports.queue.holds import hold_for_review
@@ -32,7 +32,8 @@ from tests.support.roles import run_as
 from tests.support.worker import LocalWorker, armed
 
 ATTENTION: Final = "/admin/attention/"
-MAX_STEPS: Final = 300
+MAX_STEPS_PER_CAMPAIGN: Final = 300
+CAMPAIGNS: Final = ("magazine", "raffle", "appeal")
 ROLES: Final = {
     "olga": "Export operators",
     "omar": "Export operators",
@@ -73,13 +74,18 @@ class Servers:
     proxied_alias: str
 
 
+class Order(NamedTuple):
+    operator: User
+    campaign: str
+
+
 @dataclass
 class Simulation:
     """One history.
 
     Attributes:
         faults: What goes wrong in the next attempts. Later attempts succeed.
-        senders: The operators who were asked to send the mailing, and have not begun. Neither knows of the other.
+        orders: Who was asked to send which campaign, and has not begun. No operator knows of the other's orders.
         read_pages: Who has read which page since the last change. Reading it again would show nothing new.
         misled: The exports that were recorded as failed because the partner overlooked their file.
     """
@@ -88,21 +94,23 @@ class Simulation:
     rng: random.Random
     partner: Partner
     users: list[User]
-    senders: list[User]
+    campaigns: Sequence[str]
+    orders: list[Order]
     faults: list[Fault]
     log: Callable[[str], None]
     read_pages: set[tuple[User, str]] = field(default_factory=set)
     misled: set[ExportJob] = field(default_factory=set)
 
     def run(self) -> None:
-        for _ in range(MAX_STEPS):
+        for _ in range(MAX_STEPS_PER_CAMPAIGN * len(self.campaigns)):
             steps = self._list_steps()
             assert steps, "A failure is unresolved, and no step is suggested to anyone"
             self.rng.choice(steps)()
             self._withdraw_denial()
             self._judge()
             if self._is_over():
-                assert self.partner.mailed, "Nothing needs attention, but the partner never got the mailing"
+                missing = self._list_missing_campaigns()
+                assert not missing, f"Nothing needs attention, but the partner never got {missing}"
                 self.misled.clear()
                 self._judge()
                 return
@@ -111,9 +119,15 @@ class Simulation:
     def _list_exports(self) -> list[ExportJob]:
         return list(ExportJob.objects.filter(tenant=self.partner.recipient.tenant).order_by("created_at"))
 
+    def _count_files(self, campaign: str) -> int:
+        return sum(file.name.startswith(f"mailing-{campaign}-") for file in self.partner.mailed)
+
+    def _list_missing_campaigns(self) -> list[str]:
+        return [campaign for campaign in self.campaigns if not self._count_files(campaign)]
+
     def _list_steps(self) -> list[Callable[[], None]]:
         steps: list[Callable[[], None]] = [partial(self._submit, user) for user in self.users if user.tabs]
-        if self.senders:
+        if self.orders:
             steps.append(self._begin_mailing)
 
         jobs = self._list_exports()
@@ -141,7 +155,8 @@ class Simulation:
         user.submit_tab()
 
     def _begin_mailing(self) -> None:
-        self.senders.pop().open_form(f"{EXPORTS}start/?destination={self.partner.recipient.destination.id}")
+        operator, campaign = self.orders.pop()
+        operator.open_form(f"{EXPORTS}start/?destination={self.partner.recipient.destination.id}", name=campaign)
 
     def _attempt(self, job: ExportJob) -> None:
         fault = self.faults.pop(0) if self.faults else None
@@ -191,22 +206,26 @@ class Simulation:
 
     def _judge(self) -> None:
         """Compare the records with what the partner has received."""
-        mailed = [file.name for file in self.partner.mailed]
-        assert len(mailed) <= 1, f"The partner got the mailing twice: {mailed}"
+        mailed = sorted(file.name for file in self.partner.mailed)
+        for campaign in self.campaigns:
+            assert self._count_files(campaign) <= 1, f"The partner got {campaign} twice: {mailed}"
 
         jobs = self._list_exports()
-        delivered = [job.expected_file_name for job in jobs if job.status == Status.COMPLETED or job in self.misled]
-        if delivered or all(map(_has_outcome, jobs)):
-            assert delivered == mailed, f"False outcome: the records say {delivered}, and the partner has {mailed}"
+        arrived = [job for job in jobs if job.status == Status.COMPLETED or job in self.misled]
+        delivered = sorted(str(job.expected_file_name) for job in arrived)
+        if not all(map(_has_outcome, jobs)):
+            mailed = [name for name in mailed if name in delivered]  # The others may yet be recorded.
+        assert delivered == mailed, f"False outcome: the records say {delivered}, and the partner has {mailed}"
 
     def _is_over(self) -> bool:
-        if self.senders or any(user.tabs for user in self.users):
+        if self.orders or any(user.tabs for user in self.users):
             return False
         jobs = self._list_exports()
         if not all(map(_has_outcome, jobs)):
             return False
         # A cancelled export needs no attention, but its page still says how to send the mailing.
-        if not self.partner.mailed and any(job.status == Status.CANCELED for job in jobs):
+        cancelled = [job.id for job in jobs if job.status == Status.CANCELED]
+        if CreationRequest.objects.filter(job_id__in=cancelled, name__in=self._list_missing_campaigns()).exists():
             return False
         return not find_undecided_exports(TenantScope(frozenset({self.partner.recipient.tenant.id})))
 
@@ -219,23 +238,31 @@ def _has_outcome(job: ExportJob) -> bool:
     return job.status in TERMINAL and job.status != Status.OUTCOME_UNKNOWN
 
 
-def simulate(servers: Servers, seed: int, faults: list[Fault], *, moves_files: bool = True) -> None:
+def simulate(
+    servers: Servers,
+    seed: int,
+    faults: list[Fault],
+    *,
+    campaigns: Sequence[str] = CAMPAIGNS[:1],
+    moves_files: bool = True,
+) -> None:
     """Run one history for a new organization. A failure tells the history, and gives its seed."""
     rng = random.Random(seed)  # noqa: S311 - reproducible test data
     story: list[str] = []
     account = servers.stack.partner.add_account(f"obedient-{uuid.uuid4().hex}")
     # The check of default file names would report the right replacement of a truncated file as a second write.
-    terms = {"console_cancellation_seconds": 0, "file_name": "mailing-{key}.csv"}
+    terms = {"console_cancellation_seconds": 0, "file_name": "mailing-{export}-{key}.csv"}
     recipient = RecipientFactory.create(account=account, contacts=3, terms=terms)
     partner = Partner(recipient, moves_files)
 
     users = []
     for name, role in ROLES.items():
         users.append(User(name, sign_in_as(role, recipient.tenant), partner, rng, story.append))
-    senders = [user for user in users if ROLES[user.name] == "Export operators"]
+    operators = [user for user in users if ROLES[user.name] == "Export operators"]
+    orders = [Order(operator, campaign) for operator, campaign in product(operators, campaigns)]
 
     try:
-        Simulation(servers, rng, partner, users, senders, list(faults), story.append).run()
+        Simulation(servers, rng, partner, users, campaigns, orders, list(faults), story.append).run()
     except AssertionError as error:
         error.add_note("\n".join([*story, f"EXPORT_TEST_SEED={seed}"]))
         raise

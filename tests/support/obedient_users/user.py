@@ -1,4 +1,4 @@
-"""A user who takes the suggested step, answers truthfully, and ticks no warning."""
+"""A user who takes the suggested step, answers truthfully, and overrides no warning about their own campaign."""
 
 import random
 import re
@@ -34,9 +34,11 @@ class User:
         assert response.status_code == HTTPStatus.OK, f"Dead end: {self.name} got {response.status_code} at {url}"
         return Screen(url, response)
 
-    def open_form(self, url: str) -> None:
+    def open_form(self, url: str, **typed: str) -> None:
         """Open a page in a new tab. By the time that its form is submitted, the page may be stale."""
-        self.tabs.append(self._load_form(url))
+        screen = self._load_form(url)
+        screen.typed = typed
+        self.tabs.append(screen)
         self.log(f"{self.name} opens {url}")
 
     def look_at(self, url: str) -> None:
@@ -75,8 +77,11 @@ class User:
         screen = self.tabs.pop(self.rng.randrange(len(self.tabs)))
         for _ in range(MAX_SUBMISSIONS):
             screen = self._submit(screen)
-            if not screen.empty_texts:
-                return
+            if screen.empty_texts:
+                continue
+            if screen.asks_about_another_campaign:
+                self.tabs.append(screen)  # The question can become stale too.
+            return
         raise AssertionError(f"Dead end: {screen.url} accepts no answer: {text_of(screen.response)}")
 
     def _load_form(self, url: str) -> Screen:
@@ -87,7 +92,9 @@ class User:
     def _submit(self, screen: Screen) -> Screen:
         assert screen.button is not None, f"Dead end: {screen.url} has no button"
 
-        values = fields_of(screen.response) | screen.button
+        values = fields_of(screen.response) | screen.typed | screen.button
+        if screen.asks_about_another_campaign:
+            values["send_again"] = "on"
         for name in screen.empty_texts:
             values[name] = "Ticket 4711"
         for name, answer in TRUE_ANSWERS.items():

@@ -1,0 +1,13 @@
+"""The counts for users who may not view contacts."""
+
+import pytest
+
+from exports.admin.base.formats import round_count
+
+
+@pytest.mark.parametrize(
+    ("count", "expected"),
+    [(0, "fewer than 10"), (9, "fewer than 10"), (10, "about 10"), (626, "about 630"), (2_036, "about 2,000")],
+)
+def test_rounded_count_hides_its_last_digits(count: int, expected: str) -> None:
+    assert round_count(count) == expected
