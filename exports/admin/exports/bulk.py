@@ -10,7 +10,7 @@ from uuid import UUID
 
 from django.contrib import messages
 from django.core.exceptions import PermissionDenied
-from django.db.models import Count, Q, QuerySet
+from django.db.models import Count, OuterRef, Q, QuerySet, Subquery
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect
 from django.urls import reverse
 
@@ -38,12 +38,13 @@ from exports.admin.base import navigation
 from exports.admin.base.access import current_user, may, tenant_scope
 from exports.admin.base.formats import counted, render_csv
 from exports.admin.base.forms import ActionForm, long_text, posted_data
+from exports.admin.base.lists import PAGE_SIZE
 from exports.admin.base.views import Notice, Page, RecordType, reject_null_characters
 from exports.admin.exports.filter_form import ExportFilterForm
 from exports.admin.exports.next_steps import NextSteps, list_next_steps
 from exports.admin.exports.replace_form import ReplaceForm, build_bulk_form
 from exports.admin.status_text import OUTCOMES
-from exports.models import BulkAction, ExportJob
+from exports.models import BulkAction, CreationRequest, ExportJob
 from exports.queries.exports import any_of, as_uuid, sort_by_urgency, visible_exports
 from exports.states import CancellationOutcome, Status
 
@@ -225,6 +226,13 @@ class BulkView(BulkPage):
             return _predict_replacements(self.steps)
         return Counter(_find_refusal("dismiss", steps) or DISMISSED for steps in self.steps)
 
+    def _list_first_exports(self) -> list[ExportJob]:
+        """Return as many exports as a user can tick on one page, each with its `name`."""
+        ids = list(self.record.items.order_by("id").values_list("job_id", flat=True)[:PAGE_SIZE])
+        name = CreationRequest.objects.filter(job_id=OuterRef("id")).values("name")
+        jobs = visible_exports(tenant_scope(self.request)).filter(id__in=ids)
+        return list(jobs.annotate(name=Subquery(name)).order_by("-created_at"))
+
     def _render_plan(self, action: BulkAction, form: ActionForm) -> HttpResponse:
         partners = self.jobs.values_list("tenant__name", "destination__name")
         by_partner = partners.annotate(count=Count("id")).order_by("-count")
@@ -236,6 +244,7 @@ class BulkView(BulkPage):
             form=form,
             total=total,
             is_truncated=total == MAX_EXPORTS,
+            exports=self._list_first_exports(),
             partners=list(by_partner[:MAX_SHOWN]),
             expected=[(count, RESULTS[outcome]) for outcome, count in expected.most_common()],
             button=f"{self.kind.label} {counted(total, 'export')}",

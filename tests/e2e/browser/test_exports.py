@@ -110,6 +110,20 @@ def test_export_list_is_not_refreshed_while_rows_are_selected(operator: BrowserT
 
 
 @pytest.mark.exhaustive
+def test_back_moves_no_tick_to_another_export(operator: BrowserTab, destination: Destination) -> None:
+    own = ExportFactory.create(destination=destination)
+    page = operator.open(LIST)
+    page.get_by_label(f"Select {own.id}").check()
+    page.get_by_role("link", name=destination.name).click()
+    page.wait_for_url(f"**{get_url(own)}")
+    colleagues = ExportFactory.create(destination=destination)
+
+    page.go_back(wait_until="networkidle")  # Chromium restores inputs after the load event.
+
+    assert not page.get_by_label(f"Select {colleagues.id}").is_checked()
+
+
+@pytest.mark.exhaustive
 def test_overview_refreshes_rarely_until_an_export_is_in_progress(
     operator: BrowserTab, destination: Destination
 ) -> None:

@@ -78,6 +78,24 @@ def test_bulk_action_stops_when_its_user_is_deactivated(
     assert BulkActionItem.objects.filter(outcome=bulk_action.NOT_ALLOWED).count() == 3 - done_before
 
 
+@pytest.mark.representative
+@pytest.mark.parametrize("verb", ["cancel", "dismiss", "replace"])
+def test_confirmation_names_its_exports(
+    operator: RoleClient, destination: Destination, verb: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    magazine = ExportFactory.create(destination=destination, name="Winter magazine", created_by="user:ann")
+    unnamed, _unselected = ExportFactory.create_batch(2, destination=destination)
+    path = plan(operator, verb, magazine, unnamed)
+
+    assert list_export_ids(operator, path) == [str(unnamed.id), str(magazine.id)]
+    text = text_of(operator.get(path))
+    assert "by ann" in text.partition(f"Winter magazine · {destination.name}")[2]
+    assert "By partner" not in text
+
+    monkeypatch.setattr("exports.admin.exports.bulk.PAGE_SIZE", 1)
+    assert f"Only 1 of them are shown. By partner Exports Partner 2 {destination.name}" in text_of(operator.get(path))
+
+
 def test_bulk_cancellation_saves_an_outcome_for_each_export(
     operator: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
