@@ -365,18 +365,16 @@ NOT_FOUND = "This export does not exist."
 REQUEST_ID_REUSED = "This request ID was already used for another request. Nothing was changed."
 
 
-def describe_cancellation(request: CancellationRequest, history: History) -> Notice:
-    """Return a notice that describes the recorded outcome of a cancellation request (invariant I9)."""
-    warning = _describe_lost_delivery(history)
+def describe_cancellation(request: CancellationRequest, history: History) -> Notice | None:
+    """Return what a cancellation request's outcome adds to the export's status, if anything (invariant I9)."""
+    may_have_been_sent = bool(_describe_lost_delivery(history))
     match CancellationOutcome(request.outcome):
-        case CancellationOutcome.CANCELED_WHILE_QUEUED | CancellationOutcome.STOP_REQUESTED if warning:
-            return Notice("amber", "Your request was recorded. The export will not be sent now.", (warning,))
-        case CancellationOutcome.CANCELED_WHILE_QUEUED if history.events:
-            return Notice("green", "Cancelled while waiting. Nothing was sent.")
+        case CancellationOutcome.CANCELED_WHILE_QUEUED | CancellationOutcome.STOP_REQUESTED if may_have_been_sent:
+            return Notice("amber", "Your request was recorded. The export will not be sent now.")
         case CancellationOutcome.CANCELED_WHILE_QUEUED:
-            return Notice("green", "Cancelled before it started. Nothing was sent.")
+            return None
         case CancellationOutcome.STOP_REQUESTED:
-            return Notice("green", "Stop requested in time. Nothing will be sent.")
+            return Notice("green", "Stop requested in time.")
         case CancellationOutcome.STOP_ALREADY_REQUESTED:
             cancellation = history.stop_request
             template = "{} already asked it to stop at {}. Your request is recorded too."

@@ -1,10 +1,10 @@
-"""Pages for requesting an export's cancellation and viewing the request's outcome (invariant I9)."""
+"""The page that requests an export's cancellation. The export's own page shows the outcome (invariant I9)."""
 
 from typing import Any, assert_never
 from uuid import UUID
 
 from django.core.exceptions import PermissionDenied
-from django.http import Http404, HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 
 from exports.access import actor_name
@@ -24,7 +24,6 @@ from exports.admin.base.request_ids import next_request_query, request_id_for
 from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import (
     ExportAction,
-    ExportPage,
     export_url,
     render_busy,
 )
@@ -38,7 +37,11 @@ from exports.admin.status_text import (
     describe_recall,
 )
 from exports.models import CancellationRequest, ExportJob
+from exports.queries.exports import as_uuid
+from exports.queries.history import History
 from exports.states import CancellationOutcome, Status
+
+OUTCOME_PARAMETER = "cancellation"
 
 
 class CancelForm(ActionForm):
@@ -53,39 +56,29 @@ def may_cancel(request: HttpRequest, job: ExportJob) -> bool:
     return is_own_replacement or may(request, "cancel_exportjob")
 
 
-class CancellationPage(ExportPage):
-    permission = "view_exportjob"  # The rest depends on the export.
-
-    def check_access(self) -> None:
-        super().check_access()
-        if not may_cancel(self.request, self.record):
-            raise PermissionDenied
+def outcome_url(job_id: UUID, request_id: UUID) -> str:
+    """Return the export's page with a request's outcome. Unlike a message, this cannot end up in another tab."""
+    return f"{export_url(job_id)}?{OUTCOME_PARAMETER}={request_id}"
 
 
-class OutcomeView(CancellationPage):
-    template_name = "admin/exports/cancel_outcome.html"
-    title = "Cancellation request"
-
-    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        recorded = _find_request(self.record, self.kwargs["request_id"])
-        if recorded is None:
-            raise Http404
-        return super().get_context_data(
-            history=self.history,
-            notice=describe_cancellation(recorded, self.history),
-            cancellation=recorded,
-            explains_status=recorded.outcome not in {CancellationOutcome.TOO_LATE, CancellationOutcome.ALREADY_ENDED},
-            **kwargs,
-        )
+def describe_outcome(request: HttpRequest, history: History) -> Notice | None:
+    """Describe the cancellation request in an `outcome_url()`, if it is the user's own."""
+    request_id = as_uuid(request.GET.get(OUTCOME_PARAMETER, ""))
+    if request_id is None:
+        return None
+    recorded = _find_request(history.job, request_id)
+    if recorded is None or recorded.requested_by != actor_name(request.user):
+        return None
+    return describe_cancellation(recorded, history)
 
 
-class CancelView(CancellationPage, ExportAction):
+class CancelView(ExportAction):
     name = "cancel"
     label = "Cancel"
+    permission = "view_exportjob"  # The rest depends on the export.
     form_class = CancelForm
     title = "Cancel this export"
     is_dangerous = True
-    subpages = (("<uuid:request_id>/", OutcomeView, "cancel_outcome"),)
 
     @classmethod
     def accepts(cls, request: HttpRequest, situation: Situation) -> bool:
@@ -93,6 +86,11 @@ class CancelView(CancellationPage, ExportAction):
         job = situation.job
         has_effect = job.status in {Status.QUEUED, Status.RUNNING} and job.stop_request_id is None
         return has_effect and may_cancel(request, job)
+
+    def check_access(self) -> None:
+        super().check_access()
+        if not may_cancel(self.request, self.record):
+            raise PermissionDenied
 
     def get_initial(self) -> dict[str, Any]:
         return {"request_id": request_id_for(self.request, "cancel", self.record.id)}
@@ -103,8 +101,10 @@ class CancelView(CancellationPage, ExportAction):
         effect, button = CANCEL_PROMPTS[outcome]
 
         if earlier := _find_request(job, self.get_initial()["request_id"]):
-            outcome_url = export_url(job.id, "cancel_outcome", earlier.id)
-            links = (("Show the outcome", outcome_url), ("Make a new request", next_request_query(self.request)))
+            links = (
+                ("Show the outcome", outcome_url(job.id, earlier.id)),
+                ("Make a new request", next_request_query(self.request)),
+            )
             kwargs["notice"] = Notice("grey", "You have already made this request.", (), links)
 
         effects = [effect]
@@ -123,7 +123,7 @@ class CancelView(CancellationPage, ExportAction):
         )
         match request_cancellation(cancellation):
             case Recorded(recorded):
-                return redirect(export_url(job.id, "cancel_outcome", recorded.id))
+                return redirect(outcome_url(job.id, recorded.id))
             case Busy(cause=BusyCause.REFUSED):
                 return render_busy(self.request, BUSY, export_url(job.id))
             case Busy():

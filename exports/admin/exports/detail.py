@@ -18,6 +18,7 @@ from exports.admin.exports.action_page import (
     EXPORT,
     ExportPage,
 )
+from exports.admin.exports.cancel import describe_outcome
 from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.timeline import build_stages, build_timeline
 from exports.admin.same_mailing import describe_other
@@ -50,6 +51,7 @@ class ExportView(ExportPage):
         is_delayed = held is not None and held.cause == HoldCause.DELAYED
         context = super().get_context_data(**kwargs) | {
             "history": history,
+            "cancellation_outcome": describe_outcome(self.request, history),
             "next": describe_next(job, held, rejections),
             "steps": NextSteps(self.request, self.situation),
             "is_delayed": is_delayed,

@@ -19,6 +19,7 @@ from tests.support.worker import LocalWorker, paused_at
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 LIST = "/admin/exports/exportjob/"
+OUTCOME_URL = re.compile(r"/change/\?cancellation=")
 
 
 def get_url(job: ExportJob, action: str = "change") -> str:
@@ -32,14 +33,14 @@ def test_cancellation_is_recorded_once_even_if_the_form_is_resubmitted(
     job = ExportFactory.create(destination=destination)
     page = operator.open(get_url(job, "cancel"))
     page.get_by_role("button", name="Cancel this export").dblclick()
-    page.wait_for_url("**/cancel/*-*/")
+    page.wait_for_url(OUTCOME_URL)
     outcome_url = page.url
     assert "Cancelled before it started. Nothing was sent." in operator.text()
 
     page.go_back()
     page.locator("#action-form button[type=submit]").click()
 
-    page.wait_for_url("**/cancel/*-*/")
+    page.wait_for_url(OUTCOME_URL)
     assert page.url == outcome_url
     assert CancellationRequest.objects.count() == 1
 
@@ -48,14 +49,14 @@ def test_cancellation_is_recorded_once_even_if_the_form_is_resubmitted(
 def test_export_can_be_canceled_with_keyboard_only(operator: BrowserTab, destination: Destination) -> None:
     page = operator.open(get_url(ExportFactory.create(destination=destination)))
 
-    for text in ("Cancel", "Cancel this export"):
+    for text, next_url in (("Cancel", re.compile(r"/cancel/$")), ("Cancel this export", OUTCOME_URL)):
         for _ in range(60):
             page.keyboard.press("Tab")
             if page.evaluate("document.activeElement.textContent.trim()") == text:
                 break
         assert operator.style(":focus", "outlineStyle") != "none"
         page.keyboard.press("Enter")
-        page.wait_for_url("**/cancel/**")
+        page.wait_for_url(next_url)
 
     page.get_by_text("Cancelled before it started. Nothing was sent.").wait_for()
 
@@ -259,10 +260,10 @@ def test_new_export_asks_about_the_same_mailing_on_submission(
 
 
 def submit_cancellation(tab: BrowserTab, job: ExportJob) -> str:
-    """Submit an export's cancel form, and return the text of the outcome page."""
+    """Submit an export's cancel form, and return the text of the export's page."""
     page = tab.open(get_url(job, "cancel"))
     page.locator("#action-form button[type=submit]").click()
-    page.wait_for_url("**/cancel/*-*/")
+    page.wait_for_url(OUTCOME_URL)
     return tab.text()
 
 
@@ -292,6 +293,6 @@ def test_cancellation_page_refreshes_to_show_the_final_status(  # noqa: PLR0917 
         standing.resume()
         worker.result()
 
-    olga.page.locator("#state, #badge", has_text=end).wait_for()
+    olga.page.locator("#state", has_text=end).wait_for()
     assert ExportJob.objects.get(id=job.id).status == status
     assert bool(recipient.list_files()) is (status == Status.COMPLETED)

@@ -53,7 +53,6 @@ STAFF = "Reconciliation staff"
 ADMINISTRATORS = "Export administrators"
 ACTION_ROLES = {
     "cancel": OPERATORS,
-    "cancel_outcome": OPERATORS,
     "terms": OPERATORS,
     "dismiss": OPERATORS,
     "again": OPERATORS,
@@ -65,7 +64,7 @@ ACTION_ROLES = {
     "answer": STAFF,
 }
 """Maps each export action in the console to the user role that is needed to open the action's page."""
-SHARED_WITH_DOWNLOADERS = {"cancel", "cancel_outcome", "again", "send_now"}
+SHARED_WITH_DOWNLOADERS = {"cancel", "again", "send_now"}
 BULK_ACTION_TYPES = {"cancel": OPERATORS, "dismiss": OPERATORS, "replace": APPROVERS, "reconcile": STAFF}
 LIST_PAGES = {"start", "many", "bulk", "bulk_table", "download"}
 HOLD_PAGES = {"pause", "freeze", "end"}
@@ -83,13 +82,11 @@ class TenantPages:
 
     tenant: Tenant
     job: ExportJob
-    request_id: uuid.UUID
     pause: Hold
     guard: Hold
 
     def action_url(self, name: str) -> str:
-        more = [self.request_id] if name == "cancel_outcome" else []
-        return reverse(f"admin:exports_exportjob_{name}", args=[self.job.id, *more])
+        return reverse(f"admin:exports_exportjob_{name}", args=[self.job.id])
 
     def records(self) -> dict[str, object]:
         """Map each model name to the primary key of a sample object that belongs to `self.tenant`."""
@@ -112,7 +109,8 @@ def create_tenant_pages(tenant: Tenant | None = None) -> TenantPages:
     waiting = ExportFactory.create(destination=destination)
     run_as("worker", hold_for_review, waiting, [Finding(check=Check.NO_CONTACTS)], "worker-1")
     pause = HoldFactory.create(destination=destination)
-    return TenantPages(destination.tenant, job, cancel(job).id, pause, Hold.objects.get(job_id=waiting.id))
+    cancel(job)
+    return TenantPages(destination.tenant, job, pause, Hold.objects.get(job_id=waiting.id))
 
 
 def get_url(name: str, key: object) -> str:
@@ -173,7 +171,7 @@ def test_export_actions_enforce_role_and_tenant(group: str) -> None:
         is_allowed = may_act(group, name, allowed)
         opened = 405 if name == "send_now" else 200
         assert web_client.get(own.action_url(name)).status_code == (opened if is_allowed else 403), name
-        refused = {"cancel_outcome": 405, "again": 405, "send_now": 302, "correct": 409, "answer": 409}.get(name, 400)
+        refused = {"again": 405, "send_now": 302, "correct": 409, "answer": 409}.get(name, 400)
         body = {} if name == "dismiss" else INVALID_DATA
         assert web_client.post(own.action_url(name), body).status_code == (refused if is_allowed else 403), name
         missing = [own.action_url(name).replace(str(own.job.id), other) for other in (str(uuid.uuid4()), "x")]
@@ -181,8 +179,6 @@ def test_export_actions_enforce_role_and_tenant(group: str) -> None:
             responses = [method(url) for url in (inaccessible.action_url(name), *missing)]
             assert [response.status_code for response in responses] == [404] * 3, name
             assert len({response.content for response in responses}) == 1, name
-    crossed = reverse("admin:exports_exportjob_cancel_outcome", args=[own.job.id, inaccessible.request_id])
-    assert web_client.get(crossed).status_code == (404 if may_act(group, "cancel", OPERATORS) else 403)
     assert count_rows() == before
 
 
@@ -299,7 +295,7 @@ def test_forms_require_csrf_token() -> None:
     web_client = signed_in(UserFactory.create(is_superuser=True))
     before = count_rows()
     web_client.handler.enforce_csrf_checks = True
-    urls = [records.action_url(name) for name in ACTION_ROLES.keys() - {"cancel_outcome"}]
+    urls = [records.action_url(name) for name in ACTION_ROLES]
 
     for url in (*urls, f"{reverse('admin:exports_exportjob_many')}?kind=cancel&matching=yes"):
         assert web_client.post(url, INVALID_DATA).status_code == 403, url

@@ -11,12 +11,13 @@ import psycopg
 import pytest
 from django.db import connections
 
+from exports.admin.exports.action_page import export_url
 from exports.models import CancellationRequest, Destination, ExportJob, Tenant
 from exports.states import CancellationOutcome
 from tests.support.console.pages import fields_of, sign_in_as, text_of
 from tests.support.console.text_rules import find_repeated_sentences
 from tests.support.database.sessions import session
-from tests.support.factories import ExportFactory, TenantFactory
+from tests.support.factories import ExportFactory
 from tests.support.roles import RoleClient
 from tests.support.transitions import cancel
 
@@ -50,7 +51,7 @@ CASES: dict[str, tuple[ExportBuilder, CancellationOutcome, str, str]] = {
         lambda destination: ExportFactory.create(destination=destination, running=True),
         CancellationOutcome.STOP_REQUESTED,
         "Stop this export",
-        "Stop requested in time. Nothing will be sent.",
+        "Stop requested in time. Stopping, requested by olga",
     ),
     "asked to stop": (
         lambda destination: cancelled(ExportFactory.create(destination=destination, running=True)),
@@ -110,7 +111,7 @@ def test_cancel_page_shows_the_recorded_outcome(operator: RoleClient, destinatio
 
     recorded = CancellationRequest.objects.get(job_id=job.id, requested_by="user:olga")
     assert (recorded.outcome, recorded.reason) == (outcome, "the partner called")
-    assert response.redirect_chain == [(f"{get_url(job)}{recorded.id}/", 302)]
+    assert response.redirect_chain == [(f"{export_url(job.id)}?cancellation={recorded.id}", 302)]
     assert text_of(response).count(sentence) == 1
     assert find_repeated_sentences(response.content.decode()) == []
     if outcome is CancellationOutcome.STOP_REQUESTED:
@@ -202,16 +203,13 @@ def test_cancellation_rejects_reused_request_id(operator: RoleClient, destinatio
     assert CancellationRequest.objects.count() == 1
 
 
-def test_outcome_page_returns_404_for_the_wrong_export_or_tenant(
+def test_export_page_shows_only_the_outcome_of_the_users_own_request_for_it(
     operator: RoleClient, destination: Destination
 ) -> None:
-    job = ExportFactory.create(destination=destination)
-    other = ExportFactory.create(destination=destination)
-    recorded = cancel(job)
+    job, other = ExportFactory.create_batch(2, destination=destination, delivering=True)
+    own = cancel(job, "user:olga").id
 
-    assert operator.get(f"{get_url(job)}{recorded.id}/").status_code == 200
-    assert operator.get(f"{get_url(other)}{recorded.id}/").status_code == 404
-    assert operator.get(f"{get_url(job)}{uuid.uuid4()}/").status_code == 404
-    assert (
-        sign_in_as("Export operators", TenantFactory.create()).get(f"{get_url(job)}{recorded.id}/").status_code == 404
-    )
+    for request_id in (own, cancel(job, "user:ann").id, cancel(other, "user:olga").id, uuid.uuid4(), "x"):
+        page = operator.get(export_url(job.id), {"cancellation": str(request_id)})
+        assert page.status_code == 200
+        assert ("Too late to stop" in text_of(page)) == (request_id == own)

@@ -15,12 +15,12 @@ from exports.admin.base import navigation
 from exports.admin.base.checks import check_urls, flatten_urls
 from exports.admin.base.views import Page, build_urls
 from exports.admin.contacts.lists import LIST
-from exports.models import CancellationRequest, ClientToken, ExportJob, PrivacyNotice
+from exports.models import ClientToken, ExportJob, PrivacyNotice
 from tests.support.console.crawler import list_pages, resolve_url
 from tests.support.console.page_data import PageData
 from tests.support.console.pages import sign_in_with_all_roles
 from tests.support.constants import ALIASES
-from tests.support.factories import ApiTestClientFactory, ExportFactory, TenantFactory, UserFactory
+from tests.support.factories import ApiTestClientFactory, TenantFactory, UserFactory
 from tests.support.privacy import suppress
 
 DISABLED_PAGES = re.compile(r"exports_\w+_(history|delete)|app_list")
@@ -81,10 +81,6 @@ def test_no_console_url_accepts_the_ids_of_another_tenant() -> None:
         "exports_client_revoke": [
             ApiTestClientFactory.create(tenants=[tenant]).client.id,
             ClientToken.objects.filter(client=theirs.api_client.client)[0].prefix,
-        ],
-        "exports_exportjob_cancel_outcome": [
-            ExportFactory.create(destination__tenant=tenant).id,
-            CancellationRequest.objects.filter(tenant=theirs.tenant)[0].id,
         ],
     }
     refused = [

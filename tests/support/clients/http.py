@@ -179,8 +179,8 @@ def call_console(endpoint: Endpoint, operation: Operation) -> ParsedResponse:
     assert location.startswith(f"{PAGES}{operation.job}/"), location
     if operation.action == "cancel":
         _, _, text = endpoint.send(location)
-        # The message starts with the outcome, and may continue with the export's current status.
-        message = text.partition('<p class="sentence">')[2]
+        # The outcome comes before the export's current status.
+        message = text.partition('<div class="page-header">')[2]
         outcome = OUTCOMES[min((phrase for phrase in OUTCOMES if phrase in message), key=message.index)]
         return outcome, Observation(AFTER_CANCEL[outcome])
     if operation.action == "edit":

@@ -11,6 +11,7 @@ from django.contrib.auth.models import User
 from django.db.models import Max
 from django.urls import NoReverseMatch, reverse
 
+from exports.admin.exports.cancel import outcome_url
 from exports.admin.exports.filter_form import TABS
 from exports.models import (
     CancellationRequest,
@@ -166,10 +167,7 @@ def _exports(tenant: Tenant) -> Iterator[tuple[str, str]]:
                 yield f"{action}: {status}", reverse(f"admin:exports_exportjob_{action}", args=[job.id])
     request = CancellationRequest.objects.filter(tenant=tenant).order_by("-recorded_at", "-id").first()
     if request is not None:
-        yield (
-            "cancellation outcome",
-            reverse("admin:exports_exportjob_cancel_outcome", args=[request.job_id, request.id]),
-        )
+        yield "cancellation outcome", outcome_url(request.job_id, request.id)
 
 
 def _records(tenant: Tenant) -> Iterator[tuple[str, str]]:
