@@ -59,6 +59,7 @@ MIDDLEWARE = [
     "exports.admin.team.authentication.guard_user_writes",  # before anything reads the user's permissions
     "exports.admin.base.request_sizes.limit_request_size",
     "django.contrib.messages.middleware.MessageMiddleware",
+    "exports.admin.base.ended_sessions.report_ended_session",
     "django.middleware.clickjacking.XFrameOptionsMiddleware",
     # Adds the request ID to every log record.
     "django_structlog.middlewares.RequestMiddleware",

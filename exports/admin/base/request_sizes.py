@@ -35,7 +35,7 @@ def limit_request_size(get_response: Callable[[HttpRequest], HttpResponse]) -> C
 
     def middleware(request: HttpRequest) -> HttpResponse:
         if _is_too_large(request):
-            message = "The request is too large, or your session has ended."
+            message = "Nothing was done. The request is too large, or your session has ended."
             return HttpResponse(message, "text/plain; charset=utf-8", status=HTTPStatus.REQUEST_ENTITY_TOO_LARGE)
         return get_response(request)
 

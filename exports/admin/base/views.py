@@ -124,6 +124,7 @@ class Page(TemplateView, Generic[Record]):
         title: A format string with the fields `record` and `page`. The default is the parent's title.
         tenant_preposition: Appends the tenant to the title if the user has several, as in "New list in Nordwind".
         requires_reauthentication: Whether the user must confirm their identity to submit the page, but not to read it.
+        nothing_done: How the warning begins if the page is submitted after the session has ended.
     """
 
     parent: ClassVar[MenuEntry | RecordType[Any]]
@@ -131,6 +132,7 @@ class Page(TemplateView, Generic[Record]):
     title = ""
     tenant_preposition = ""
     requires_reauthentication: ClassVar[bool] = False
+    nothing_done: ClassVar[str] = "Nothing was done"
     http_method_names = ["get", "head", "post"]
 
     @classmethod

@@ -79,6 +79,7 @@ class CancelView(ExportAction):
     form_class = CancelForm
     title = "Cancel this export"
     is_dangerous = True
+    nothing_done = "Nothing was cancelled"
 
     @classmethod
     def accepts(cls, request: HttpRequest, situation: Situation) -> bool:

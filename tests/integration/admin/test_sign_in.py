@@ -13,10 +13,10 @@ from django.utils import timezone
 from django.utils.http import int_to_base36
 
 from exports.admin.team.authentication import SIGNED_IN_AT, USED_AT
-from exports.models import Tenant
-from tests.support.console.pages import signed_in, text_of
+from exports.models import CancellationRequest, Destination, Tenant
+from tests.support.console.pages import fields_of, signed_in, text_of
 from tests.support.constants import PASSWORD
-from tests.support.factories import AuthenticatorFactory, UserFactory
+from tests.support.factories import AuthenticatorFactory, ExportFactory, UserFactory
 from tests.support.roles import RoleClient
 from tests.support.totp import generate_totp_code, generate_wrong_totp_code
 
@@ -180,3 +180,66 @@ def test_session_ends_after_maximum_lifetime(operator: RoleClient) -> None:
     session.save()
     assert operator.get(LIST).status_code == 302
     assert "_auth_user_id" not in operator.session
+
+
+def sign_in_again(web_client: RoleClient, sign_in_page: Any) -> Any:
+    form = {"login": "olga", "password": PASSWORD, "next": sign_in_page.context["redirect_field_value"]}
+    return web_client.post(LOGIN, form, follow=True)
+
+
+@pytest.mark.representative
+@pytest.mark.parametrize("limit", ["idle time", "lifetime"])
+def test_cancellation_after_the_session_has_ended_says_that_nothing_was_cancelled(
+    operator: RoleClient, destination: Destination, limit: str
+) -> None:
+    url = f"{LIST}{ExportFactory.create(destination=destination).id}/cancel/"
+    form = fields_of(operator.get(url))
+    if limit == "idle time":
+        Session.objects.update(expire_date=timezone.now())
+    else:
+        session = operator.session
+        session[SIGNED_IN_AT] = 0
+        session.save()
+
+    sign_in_page = operator.post(url, form, follow=True)
+    form_page = sign_in_again(operator, sign_in_page)
+
+    warning = "Nothing was cancelled, because your session had ended."
+    assert [text_of(page).count(warning) for page in (sign_in_page, form_page, operator.get(url))] == [1, 1, 0]
+    assert form_page.request["PATH_INFO"] == url
+    assert not CancellationRequest.objects.exists()
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(
+    ("url", "referrer", "expected"),
+    [
+        (f"{LIST}many/?kind=cancel", f"http://testserver{LIST}?status=Queued", f"{LIST}?status=Queued"),
+        ("/admin/account/password/", "", "/admin/account/password/"),
+        (f"{LIST}start/", "http://testserver.example.com/", f"{LIST}start/"),
+    ],
+)
+def test_form_of_an_ended_session_leads_back_to_its_page_after_the_second_factor(
+    web_client: RoleClient, tenant: Tenant, url: str, referrer: str, expected: str
+) -> None:
+    AuthenticatorFactory.create(user=UserFactory.create(tenants=[tenant], role="Export operators", username="olga"))
+
+    prompt = sign_in_again(web_client, web_client.post(url, headers={"referer": referrer}, follow=True))
+    page = web_client.post(prompt.request["PATH_INFO"], {"code": generate_totp_code()}, follow=True)
+
+    assert page.redirect_chain == [(expected, 302)]
+    assert "Nothing was done, because your session had ended. Try again now." in text_of(page)
+
+
+@pytest.mark.exhaustive
+def test_ended_session_causes_no_warning_if_nothing_was_lost(operator: RoleClient) -> None:
+    Session.objects.all().delete()
+
+    pages = [
+        operator.get(LIST, follow=True),
+        operator.post(f"{LIST}start/", {"preview": "yes"}, follow=True),
+        operator.post("/admin/account/logout/", follow=True),
+        sign_in("olga", web_client=operator, follow=True),
+    ]
+
+    assert ["session had ended" in text_of(page) for page in pages] == [False] * 4
