@@ -13,6 +13,7 @@ from pydantic import ValidationError
 
 from exports.admin.base import navigation
 from exports.admin.base.access import may
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Notice
 from exports.admin.contacts.imports import OVERWRITTEN_CHANGES, PERMISSIONS
 from exports.admin.contacts.syncs import SYNC, ScheduledForm, SyncFormView
@@ -258,6 +259,7 @@ class ServerChoiceForm(forms.Form):
 class ChooseServerView(FormPage[Any]):
     parent = navigation.IMPORTS
     permission = "change_databasesync"
+    stale_guard = StaleGuard.NONE
     form_class = ServerChoiceForm
     title = "Fetch files"
     submit_label = "Continue"
@@ -303,6 +305,7 @@ class FileSyncView(SyncFormView):
 
 class AddFileSyncView(FileSyncView):
     parent = navigation.IMPORTS  # type: ignore[assignment]
+    stale_guard = StaleGuard.NONE
     title = "Fetch files"
     tenant_preposition = "into"
 

@@ -18,6 +18,7 @@ from exports.access import TenantScope
 from exports.admin.attention import count_items, list_items, refresh_item_count
 from exports.admin.base import navigation
 from exports.admin.base.access import TENANT_FIELD, may, selected_scope, selected_tenant
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Page
 from exports.compat.redirects import is_local_url
 from exports.contacts.search import count_contacts
@@ -55,6 +56,7 @@ class SwitchTenantView(Page[Any]):
 
     parent = navigation.OVERVIEW
     permission = ()
+    stale_guard = StaleGuard.NONE
     http_method_names = ["post"]
 
     def post(self, request: HttpRequest) -> HttpResponse:

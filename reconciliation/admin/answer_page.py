@@ -10,6 +10,7 @@ from django.template.loader import render_to_string
 
 from exports.admin.base.forms import posted_data
 from exports.admin.base.reauthentication import require_reauthentication
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import ExportAction, export_url, render_busy
 from exports.admin.exports.situations import Situation
@@ -27,6 +28,7 @@ from reconciliation.conf import ALIAS
 class AnswerPage(ExportAction):
     """Saves the partner's answer as evidence, which changes no status (invariant I6), and then any decision."""
 
+    stale_guard = StaleGuard.CUSTOM  # The form counts the evidence that was shown.
     template_name = "admin/reconciliation/answer.html"
     form_class: type[AnswerForm] = AnswerForm
 

@@ -1,4 +1,4 @@
-"""The start-up check that every console URL leads to a page with declared access rules."""
+"""The start-up check that every console URL leads to a page with declared access rules and guards."""
 
 import inspect
 from collections.abc import Collection, Iterable, Iterator
@@ -11,7 +11,8 @@ from django.urls import URLPattern, URLResolver
 from django.views.generic import RedirectView
 
 from exports.admin.base.lists import ConsoleAdmin
-from exports.admin.base.views import Page, RecordType
+from exports.admin.base.stale_forms import StaleGuard
+from exports.admin.base.views import FormPage, Page, RecordType
 
 
 def check_urls(patterns: Iterable[URLPattern | URLResolver]) -> None:
@@ -55,6 +56,21 @@ def _find_problem(page: type[Page[Any]], parameters: Collection[str], permission
         return "have a RecordType as its parent, whose tenant path is checked"
     if is_about_a_record and "pk" not in parameters:
         return "get its record's ID as `pk`"
+
+    accepts_forms = hasattr(page, "post") and "post" in page.http_method_names
+    return _find_guard_problem(page) if accepts_forms else ""
+
+
+def _find_guard_problem(page: type[Page[Any]]) -> str:
+    if not hasattr(page, "stale_guard"):
+        return "declare `stale_guard`"
+    # Otherwise, a page that edits a record could take the answer of the page that adds one.
+    if page.stale_guard is StaleGuard.NONE and "stale_guard" not in vars(page):
+        return "not inherit `StaleGuard.NONE`"
+
+    reads_state = issubclass(page, FormPage) and page.read_state is not FormPage.read_state
+    if page.stale_guard is StaleGuard.STATE and not reads_state:
+        return "be a FormPage that implements `read_state()`"
     return ""
 
 

@@ -4,6 +4,7 @@ A page renders a digest of that state with components/shown_state.html, and the 
 accidents, such as an old tab that enables a schedule again. It takes no lock, and a form without a digest passes.
 """
 
+from enum import Enum, auto
 from typing import Final
 
 from django.contrib import messages
@@ -15,6 +16,17 @@ STALE_FORM: Final = (
     "The form was not applied, because the records have changed since you opened it. This page shows them as they are "
     "now. If you submitted the form twice, your change may already be there."
 )
+
+
+class StaleGuard(Enum):
+    """What keeps a page's form from acting on records that have changed since it was opened."""
+
+    STATE = auto()
+    """`FormPage` refuses the form if the result of `read_state()` has changed."""
+    CUSTOM = auto()
+    """The page or its action has a check of its own, which a comment names."""
+    NONE = auto()
+    """The form means the same however old it is: for example, it adds a record or removes the one that it names."""
 
 
 def get_shown_digest(request: HttpRequest, state: object) -> str:

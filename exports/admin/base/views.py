@@ -30,7 +30,7 @@ from exports.admin.base.access import (
 )
 from exports.admin.base.navigation import MenuEntry
 from exports.admin.base.reauthentication import require_reauthentication
-from exports.admin.base.stale_forms import get_shown_digest, is_stale, refuse_stale_form
+from exports.admin.base.stale_forms import StaleGuard, get_shown_digest, is_stale, refuse_stale_form
 from exports.contacts.locks import is_lock_timeout
 from exports.models import Tenant
 
@@ -121,6 +121,7 @@ class Page(TemplateView, Generic[Record]):
     Attributes:
         parent: A section, or the type of the record that the page is about. It gives the breadcrumbs and `record`.
         permission: The codename that the user needs, or several. An empty tuple admits every signed-in user.
+        stale_guard: The guard against old tabs. A page that accepts POST requests must declare it.
         title: A format string with the fields `record` and `page`. The default is the parent's title.
         tenant_preposition: Appends the tenant to the title if the user has several, as in "New list in Nordwind".
         requires_reauthentication: Whether the user must confirm their identity to submit the page, but not to read it.
@@ -129,6 +130,7 @@ class Page(TemplateView, Generic[Record]):
 
     parent: ClassVar[MenuEntry | RecordType[Any]]
     permission: ClassVar[str | tuple[str, ...]]
+    stale_guard: ClassVar[StaleGuard]
     title = ""
     tenant_preposition = ""
     requires_reauthentication: ClassVar[bool] = False
@@ -263,12 +265,14 @@ class FormPage(Page[Record], FormView):  # type: ignore[type-arg] # generic to t
         raise NotImplementedError
 
     def read_state(self) -> object:
-        """Return what the form overwrites or relies on. If that changes while the page is open, the form is refused."""
-        return None
+        """Return what the form overwrites or relies on, for `StaleGuard.STATE`. Anything more causes false alarms."""
+        raise NotImplementedError
+
+    def is_form_stale(self) -> bool:
+        return self.stale_guard is StaleGuard.STATE and is_stale(self.request, self.read_state())
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        state = self.read_state()
-        if state is not None and is_stale(request, state):
+        if self.is_form_stale():
             return refuse_stale_form(request, self.get_state_url())
         return super().post(request, *args, **kwargs)
 
@@ -283,8 +287,8 @@ class FormPage(Page[Record], FormView):  # type: ignore[type-arg] # generic to t
             "back": self.get_back_url(),
             "effects": self.effects,
         }
-        if (state := self.read_state()) is not None:
-            defaults["shown_state"] = get_shown_digest(self.request, state)
+        if self.stale_guard is StaleGuard.STATE:
+            defaults["shown_state"] = get_shown_digest(self.request, self.read_state())
         return defaults | super().get_context_data(**kwargs)
 
     def form_valid(self, form: BaseForm) -> HttpResponse:

@@ -15,6 +15,7 @@ from django.utils import timezone
 from exports.admin.base import navigation
 from exports.admin.base.lists import PAGE_SIZE, paginate
 from exports.admin.base.rows import RowFormSet
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Page, RecordType, reject_null_characters
 from exports.admin.conditions import ConditionForm, ConditionFormSet
 from exports.admin.contract_text import describe_explanation
@@ -54,6 +55,7 @@ class PartnerAnswer(NamedTuple):
 class ContactListView(Page[Any]):
     parent = navigation.CONTACTS
     permission = "view_contact"
+    stale_guard = StaleGuard.NONE  # It only searches.
     template_name = "admin/exports/contacts/list.html"
 
     def post(self, request: HttpRequest) -> HttpResponse:

@@ -10,6 +10,7 @@ from django.shortcuts import redirect
 
 from exports.admin.base import navigation
 from exports.admin.base.access import audit
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Page, RecordType
 from exports.admin.contacts.forms import ParseForm
 from exports.choices import FieldRole, FieldType
@@ -76,6 +77,7 @@ class FieldListView(Page[Any]):
 class AddFieldView(FormPage[Any]):
     parent = navigation.FIELDS
     permission = "change_contactfield"
+    stale_guard = StaleGuard.NONE
     form_class = FieldForm
     title = "Add a field"
     tenant_preposition = "to"
@@ -94,11 +96,12 @@ class AddFieldView(FormPage[Any]):
 class FieldView(FormPage[ContactField]):
     parent = FIELD
     permission = "change_contactfield"
+    stale_guard = StaleGuard.STATE
     title = "{record}"
     busy_message = BUSY
 
     def read_state(self) -> object:
-        return forms.model_to_dict(self.record, FieldForm.base_fields)
+        return forms.model_to_dict(self.record, ConvertibleFieldForm.base_fields)
 
     def get_initial(self) -> dict[str, Any]:
         return forms.model_to_dict(self.record)
@@ -146,6 +149,7 @@ class FieldView(FormPage[ContactField]):
 class DeleteFieldView(FormPage[ContactField]):
     parent = FIELD
     permission = "change_contactfield"
+    stale_guard = StaleGuard.NONE  # A preview follows.
     title = "Delete the field {record} and its values?"
     submit_label = "Preview the deletion"
     refusals = (ContactDataError,)

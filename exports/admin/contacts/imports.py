@@ -14,6 +14,7 @@ from exports.access import TenantScope, actor_name
 from exports.admin.base import navigation
 from exports.admin.base.access import authorize_preview, may, require_permission, selected_scope
 from exports.admin.base.lists import paginate
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import (
     AttentionItem,
     FormPage,
@@ -130,6 +131,7 @@ class UploadView(FormPage[Any]):
 
     parent = navigation.IMPORTS
     permission = "add_contactimport"
+    stale_guard = StaleGuard.NONE
     template_name = "admin/exports/contacts/upload.html"
     form_class = UploadForm
     title = "Import contacts"
@@ -179,6 +181,7 @@ def submit_identifiers(request: HttpRequest, form: IdentifierFileForm, **values:
 class UploadObjectionsView(FormPage[Any]):
     parent = navigation.PRIVACY
     permission = "add_privacyrequest"
+    stale_guard = StaleGuard.NONE
     form_class = IdentifierFileForm
     title = "Import objections"
     tenant_preposition = "into"
@@ -197,6 +200,7 @@ class MappingView(FormPage[ContactImport]):
 
     parent = IMPORT
     permission = "view_contact"
+    stale_guard = StaleGuard.NONE  # A preview follows.
     template_name = "admin/exports/contacts/mapping.html"
 
     def check_access(self) -> None:
@@ -253,6 +257,7 @@ class ProblemRowsView(Page[ContactImport]):
 class ImportView(Page[ContactImport]):
     parent = IMPORT
     permission = "view_contactimport"
+    stale_guard = StaleGuard.CUSTOM  # The preview's digest.
     template_name = "admin/exports/contacts/import.html"
 
     def get_title(self) -> str:

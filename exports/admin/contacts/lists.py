@@ -15,6 +15,7 @@ from django.utils import timezone
 from exports.admin.base import navigation
 from exports.admin.base.access import audit, may, require_permission
 from exports.admin.base.lists import paginate
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import REFRESH_HEADER, FormPage, Page, RecordType
 from exports.admin.contacts.forms import IdentifierFileForm
 from exports.admin.contacts.imports import ImportSummary, submit_identifiers
@@ -156,6 +157,7 @@ class ListIndexView(Page[Any]):
 class NewListView(FormPage[Any]):
     parent = navigation.LISTS
     permission = "change_identifierlist"
+    stale_guard = StaleGuard.NONE
     form_class = NewListForm
     title = "New list"
     tenant_preposition = "in"
@@ -252,6 +254,7 @@ class MatchForm(forms.Form):
 class NearMatchesView(Page[IdentifierList]):
     parent = LIST
     permission = ("view_identifierlist", "view_contact")
+    stale_guard = StaleGuard.NONE
     template_name = "admin/exports/contacts/list_matches.html"
     title = "Near matches of {record}"
     introduction = (
@@ -287,6 +290,7 @@ class NearMatchesView(Page[IdentifierList]):
 
 
 class ReleasedMatchesView(NearMatchesView):
+    stale_guard = StaleGuard.NONE
     title = "Contacts released from {record}"
     introduction = "These contacts resemble an entry, but were found to be someone else. The list lets them pass."
     button = "Leave out again"
@@ -303,6 +307,7 @@ class ListFormView(FormPage[IdentifierList]):
 
 
 class FillListView(ListFormView):
+    stale_guard = StaleGuard.NONE
     form_class = FillForm
     title = "Upload a file to {record}"
     submit_label = "Upload"
@@ -318,6 +323,7 @@ class FillListView(ListFormView):
 
 
 class AddRecipientsView(ListFormView):
+    stale_guard = StaleGuard.NONE
     form_class = RecipientsForm
     title = "Fill {record} with the recipients of an export"
     submit_label = "Import recipients"
@@ -331,8 +337,12 @@ class AddRecipientsView(ListFormView):
 
 
 class ListSettingsView(ListFormView):
+    stale_guard = StaleGuard.STATE
     form_class = ListSettingsForm
     title = "Maximum age of {record}"
+
+    def read_state(self) -> object:
+        return self.record.max_age_days
 
     def get_initial(self) -> dict[str, Any]:
         return {"max_age_days": self.record.max_age_days}
@@ -342,6 +352,7 @@ class ListSettingsView(ListFormView):
 
 
 class DeleteListView(ListFormView):
+    stale_guard = StaleGuard.NONE
     title = "Delete the list {record} and its entries?"
     submit_label = "Delete the list"
     is_dangerous = True

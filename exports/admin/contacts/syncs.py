@@ -13,6 +13,7 @@ from django.views.decorators.debug import sensitive_post_parameters
 
 from exports.admin.base import navigation
 from exports.admin.base.access import audit, require_permission
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, RecordType
 from exports.admin.contacts.imports import PERMISSIONS
 from exports.admin.schedules.forms import DAYS, TimesForm, find_first_run, get_initial_times
@@ -164,12 +165,11 @@ class SyncPage(FormPage[Sync]):
 
 @method_decorator(sensitive_post_parameters(), name="dispatch")
 class SyncFormView(SyncPage):
+    stale_guard = StaleGuard.STATE
     requires_reauthentication = True
 
     def read_state(self) -> object:
-        if self.parent is not SYNC:
-            return None
-        # Each run changes the sync's row too, so the state is the last time that a user saved it.
+        # Each run changes the sync's row too, so the state is the last time that a user changed it.
         saves = AuditEntry.objects.about(self.record).filter(action=SAVED_SYNC)
         return list(saves.values_list("id")[:1])
 
@@ -179,7 +179,8 @@ class SyncFormView(SyncPage):
     def act(self, form: ScheduledForm) -> HttpResponse:
         with transaction.atomic():
             sync = form.save()
-            audit(self.request, SAVED_SYNC, sync, f"{sync.host}: {', '.join(form.changed)}")
+            if form.changed:
+                audit(self.request, SAVED_SYNC, sync, f"{sync.host}: {', '.join(form.changed)}")
             # A new credential keeps the confirmed mapping. Its run shows at once whether it works.
             if form.needs_review or form.has_new_credential:
                 run = start_sync(sync, self.actor, needs_review=form.needs_review)
@@ -189,6 +190,7 @@ class SyncFormView(SyncPage):
 
 class AddSyncView(SyncFormView):
     parent = navigation.IMPORTS
+    stale_guard = StaleGuard.NONE
     title = "Connect a database"
     tenant_preposition = "to"
 
@@ -212,6 +214,7 @@ class SyncView(SyncFormView):
 
 class RunSyncView(SyncPage):
     parent = SYNC
+    stale_guard = StaleGuard.NONE
     http_method_names = ["post"]
 
     def post(self, request: HttpRequest, *_args: Any, **_kwargs: Any) -> HttpResponse:
@@ -223,6 +226,7 @@ class DeleteSyncView(SyncPage):
     """The page that deletes a sync and its credential. What it has imported is kept."""
 
     parent = SYNC
+    stale_guard = StaleGuard.NONE
     title = "Delete {record}?"
     submit_label = "Delete the sync and keep what it imported"
     is_dangerous = True

@@ -39,6 +39,7 @@ from exports.admin.base.access import current_user, may, tenant_scope
 from exports.admin.base.formats import counted, render_csv
 from exports.admin.base.forms import ActionForm, long_text, posted_data
 from exports.admin.base.lists import PAGE_SIZE
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Notice, Page, RecordType, reject_null_characters
 from exports.admin.exports.filter_form import ExportFilterForm
 from exports.admin.exports.next_steps import NextSteps, list_next_steps
@@ -111,6 +112,7 @@ class PlanView(Page[Any]):
 
     parent = navigation.EXPORTS
     permission = "view_exportjob"
+    stale_guard = StaleGuard.NONE  # A confirmation follows.
     http_method_names = ["post"]
 
     def post(self, request: HttpRequest) -> HttpResponse:
@@ -165,6 +167,8 @@ class BulkPage(Page[BulkAction]):
 
 class BulkView(BulkPage):
     """Shows what a bulk action will do until the user confirms it, and then its progress."""
+
+    stale_guard = StaleGuard.CUSTOM  # The selection is stored, and each export is checked again.
 
     def get_shell_context(self) -> dict[str, Any]:
         shared = {"action": self.record, "is_dangerous": self.kind.is_dangerous, "back": self.get_back_url()}

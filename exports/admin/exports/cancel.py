@@ -21,6 +21,7 @@ from exports.actions.request_cancellation import (
 from exports.admin.base.access import may
 from exports.admin.base.forms import ActionForm, hidden_uuid, long_text
 from exports.admin.base.request_ids import next_request_query, request_id_for
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import (
     ExportAction,
@@ -76,6 +77,7 @@ class CancelView(ExportAction):
     name = "cancel"
     label = "Cancel"
     permission = "view_exportjob"  # The rest depends on the export.
+    stale_guard = StaleGuard.NONE  # Every request is recorded, however late (I9).
     form_class = CancelForm
     title = "Cancel this export"
     is_dangerous = True

@@ -33,6 +33,7 @@ from exports.admin.base.forms import (
     current_step,
     long_text,
 )
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Notice
 from exports.admin.contract_text import describe_condition
 from exports.admin.exports.action_page import (
@@ -80,6 +81,7 @@ class TermsView(ExportAction):
     name = "terms"
     label = "Change partner"
     permission = "change_terms_exportjob"
+    stale_guard = StaleGuard.CUSTOM  # The export's version.
     form_class = TermsForm
     title = "Change the partner"
     refusals = (SelectionError,)

@@ -7,6 +7,7 @@ from django.http import HttpRequest, HttpResponse
 
 from exports.actions.dismiss_export import DISMISSIBLE_STATUSES, dismiss_export
 from exports.admin.base.forms import ActionForm, long_text
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import ExportAction
 from exports.admin.exports.next_steps import NextSteps
@@ -22,6 +23,7 @@ class DismissView(ExportAction):
     name = "dismiss"
     label = "Dismiss"
     permission = "dismiss_exportjob"
+    stale_guard = StaleGuard.STATE
     form_class = DismissForm
 
     @classmethod

@@ -20,6 +20,7 @@ from exports.actions.repeats import RepeatError
 from exports.admin.base.access import current_user, may
 from exports.admin.base.forms import ActionForm, long_text, past_time, posted_data, short_text
 from exports.admin.base.request_ids import next_request_query, request_id_for
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Notice
 from exports.admin.exports.action_page import (
     ExportAction,
@@ -69,6 +70,7 @@ class AgreementForm(ActionForm):
 
 class AgreementView(ExportPage, FormPage[ExportJob]):
     permission = "replace_exportjob"
+    stale_guard = StaleGuard.NONE
     form_class = AgreementForm
     title = "Record an overwrite agreement"
     submit_label = "Record agreement"
@@ -96,6 +98,7 @@ class ReplaceView(ExportAction):
     name = "replace"
     label = submit_label = "Replace"
     permission = "view_exportjob"  # `is_allowed()` adds either of the two permissions to replace.
+    stale_guard = StaleGuard.STATE
     template_name = "admin/exports/replace.html"
     title = "Replace the export to {record.destination.name}"
     subpages = (("agreement/", AgreementView, "replace_agreement"),)

@@ -23,7 +23,7 @@ from exports.admin.base import navigation
 from exports.admin.base.access import audit_preview, authorize_preview, may, tenant_scope
 from exports.admin.base.formats import round_count
 from exports.admin.base.forms import CHANGE, CONFIRMED, hidden_uuid
-from exports.admin.base.stale_forms import get_shown_digest, is_stale, refuse_stale_form
+from exports.admin.base.stale_forms import StaleGuard, get_shown_digest, is_stale, refuse_stale_form
 from exports.admin.base.views import Notice
 from exports.admin.contract_text import describe_counts, list_selection_fields
 from exports.admin.exports.action_page import ExportAction, export_url, render_busy
@@ -103,6 +103,7 @@ class StartExportView(SelectionFormView):
 
     parent = navigation.EXPORTS
     permission = "add_exportjob"
+    stale_guard = StaleGuard.CUSTOM  # See `act()`.
     template_name = "admin/exports/new_export.html"
     form_class = StartForm
     title = "New export"
@@ -351,6 +352,7 @@ class SendNowView(ExportAction):
     name = "send_now"
     label = "Send now"
     permission = "add_exportjob"
+    stale_guard = StaleGuard.NONE
     http_method_names = ["post"]
 
     @classmethod

@@ -22,10 +22,11 @@ from exports.admin.base import navigation
 from exports.admin.base.access import audit, may
 from exports.admin.base.formats import time_tag
 from exports.admin.base.lists import ConsoleAdmin
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, RecordType
 from exports.admin.notifications.forms import MANAGE_WEBHOOKS, SubscriptionForm
 from exports.feed_kinds import FeedKind
-from exports.models import AuditEntry, Channel, FeedEvent, Subscription
+from exports.models import AuditEntry, Channel, FeedEvent, Subscription, SubscriptionSecret
 from exports.notifications.retries import MAX_REFUSED_EVENTS
 from exports.notifications.subscribe import SECRET_OVERLAP, change_subscription, issue_secret, redeliver, subscribe
 from exports.queries.keyset import Keyset
@@ -53,6 +54,7 @@ class AddSubscriptionView(FormPage[Any]):
 
     parent = navigation.NOTIFICATIONS
     permission = "view_exportjob"
+    stale_guard = StaleGuard.NONE
     form_class = SubscriptionForm
     title = "Add a notification"
 
@@ -70,12 +72,13 @@ class AddSubscriptionView(FormPage[Any]):
 class SubscriptionView(FormPage[Subscription]):
     parent = SUBSCRIPTION
     permission = "view_exportjob"
+    stale_guard = StaleGuard.STATE
     template_name = "admin/exports/subscription.html"
     form_class = SubscriptionForm
     success_message = "Saved the notification."
 
     def read_state(self) -> object:
-        return model_to_dict(self.record, EDITED_FIELDS)
+        return model_to_dict(self.record, EDITED_FIELDS) | {"kinds": sorted(self.record.kinds)}
 
     def get_form_kwargs(self) -> dict[str, Any]:
         return super().get_form_kwargs() | {"request": self.request, "instance": self.record}
@@ -108,6 +111,7 @@ class SubscriptionView(FormPage[Subscription]):
 class IssueSecretView(FormPage[Subscription]):
     parent = WEBHOOK
     permission = "view_exportjob"
+    stale_guard = StaleGuard.STATE
     requires_reauthentication = True
     title = "Issue a signing secret"
     submit_label = "Issue secret"
@@ -115,6 +119,11 @@ class IssueSecretView(FormPage[Subscription]):
         "The secret is shown once. The receiver uses it to verify the signature of each request.",
         f"For {SECRET_OVERLAP // timedelta(hours=1)} hours, requests are also signed with earlier secrets.",
     )
+
+    def read_state(self) -> object:
+        # A new secret ends the current one, which the receiver may just have been given.
+        current = SubscriptionSecret.objects.filter(subscription=self.record, ends_at=None)
+        return sorted(current.values_list("id", flat=True))
 
     def act(self, _form: forms.Form) -> HttpResponse:
         secret = issue_secret(self.record)
@@ -126,6 +135,7 @@ class IssueSecretView(FormPage[Subscription]):
 class RedeliverView(FormPage[Subscription]):
     parent = WEBHOOK
     permission = "view_exportjob"
+    stale_guard = StaleGuard.NONE
     submit_label = "Redeliver"
     effects = ("The event keeps its ID, so the receiver can detect a duplicate.",)
     success_message = "The event is queued for delivery."

@@ -33,6 +33,7 @@ from exports.actions.proposed_schedules import get_meaning, list_changed, list_p
 from exports.admin.base import navigation
 from exports.admin.base.access import require_permission
 from exports.admin.base.forms import ActionForm, long_text, radio_choice
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Breadcrumbs, Notice, RecordType
 from exports.admin.contract_text import list_changes
 from exports.admin.match_counts import may_count
@@ -120,6 +121,7 @@ class VersionView(PartnerFormPage):
 
     parent = VERSION
     permission = "view_destinationcontract"
+    stale_guard = StaleGuard.STATE
     template_name = "admin/exports/partner/version.html"
     form_class = DecisionForm
     title = "Contract with {record.destination}, version {record.version}"
@@ -240,9 +242,13 @@ class VersionView(PartnerFormPage):
 
     def read_state(self) -> object:
         if not self.is_proposed or self.record.schedules is None:
-            return None
+            return []
         # An approval overwrites the partner's schedules.
         return [get_meaning(schedule) for schedule in list_portable(self.destination)]
+
+    def is_form_stale(self) -> bool:
+        # Declining overwrites nothing, and `act()` explains better why a version is no longer proposed.
+        return self.request.POST["do"] == "approve" and self.is_proposed and super().is_form_stale()
 
     def _find_previous_approved(self) -> DestinationContract | None:
         for approved in self.versions.approved:  # newest first

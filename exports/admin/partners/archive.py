@@ -19,6 +19,7 @@ from exports.actions.archive_destination import archive_destination, find_cancel
 from exports.admin.base.access import audit, current_user
 from exports.admin.base.formats import counted
 from exports.admin.base.forms import ActionForm, long_text
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Notice
 from exports.admin.partners.base import PartnerFormPage, destination_url
 from exports.contracts.versions import read_contract
@@ -52,6 +53,7 @@ class ArchiveForm(ActionForm):
 
 class ArchiveView(PartnerFormPage):
     permission = "change_destination"
+    stale_guard = StaleGuard.NONE
     form_class = ArchiveForm
     title = "Archive {record}"
     submit_label = "Archive permanently"
@@ -109,6 +111,7 @@ class DeletionRequestView(PartnerFormPage):
     """Shows a letter that asks an archived partner to delete its data (GDPR article 28(3)(g)), and emails it."""
 
     permission = "change_destination"
+    stale_guard = StaleGuard.NONE
     template_name = "admin/exports/partner/deletion_request.html"
     form_class = DeletionRequestForm
     title = "Ask {record} to delete its data"

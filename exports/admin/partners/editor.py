@@ -17,7 +17,7 @@ from pydantic import ValidationError
 from exports.actions.change_contract import propose_contract
 from exports.admin.base.access import authorize_preview
 from exports.admin.base.forms import ActionForm, long_text
-from exports.admin.base.stale_forms import get_shown_digest, is_stale, refuse_stale_form
+from exports.admin.base.stale_forms import StaleGuard, get_shown_digest, is_stale, refuse_stale_form
 from exports.admin.base.views import reject_null_characters
 from exports.admin.contract_text import get_label, list_changes
 from exports.admin.match_counts import WITHHELD, may_count
@@ -127,6 +127,8 @@ class StepView(EditorPage):
     - `goto` saves the input, even if it is invalid, and opens another step or the partner's page.
     - The Continue button saves the input, and opens the next step if the input is valid.
     """
+
+    stale_guard = StaleGuard.CUSTOM  # See `base_values`.
 
     def get_form(self, terms: dict[str, Any], data: QueryDict | None = None, **kwargs: Any) -> StepForm:
         return self.step_forms[self.step](data, terms=terms, contact_fields=self.contact_fields, **kwargs)
@@ -288,6 +290,7 @@ class ReviewStep(EditorPage, PartnerFormPage):
     Proposing the draft starts the connection test.
     """
 
+    stale_guard = StaleGuard.CUSTOM  # The draft's fingerprint.
     step = "contract_review"
     template_name = "admin/exports/partner/step_review.html"
     form_class = ProposalForm
@@ -350,6 +353,8 @@ class ReviewStep(EditorPage, PartnerFormPage):
 
 
 class DiscardDraftView(EditorPage):
+    stale_guard = StaleGuard.NONE  # The draft is the user's own.
+
     def get(self, *_: Any, **__: Any) -> HttpResponse:
         """Redirect to the partner's page without discarding the draft contract.
 

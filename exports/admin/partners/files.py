@@ -20,6 +20,7 @@ from exports.actions.partner_files import (
 from exports.actions.partner_format import MAX_FILE_BYTES, PartnerFile, PartnerFileError
 from exports.admin.base import navigation
 from exports.admin.base.forms import CONFIRMED, ActionForm, long_text
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Notice
 from exports.admin.contract_text import list_changes
 from exports.admin.partners.base import PartnerFormPage, PartnerPage, destination_url, version_url
@@ -70,6 +71,7 @@ class ApplyForm(ActionForm):
 class ApplyFileView(FormPage[Any]):
     parent = navigation.PARTNERS
     permission = ("add_destination", "add_destinationcontract", "add_schedule")
+    stale_guard = StaleGuard.CUSTOM  # The version that the preview was based on.
     form_class = ApplyForm
     title = "Apply a partner file"
     tenant_preposition = "to"
@@ -110,6 +112,7 @@ class CopyForm(ActionForm):
 
 class CopyPartnerView(PartnerFormPage):
     permission = ApplyFileView.permission
+    stale_guard = StaleGuard.NONE
     form_class = CopyForm
     title = "Copy {record}"
     submit_label = "Copy partner"

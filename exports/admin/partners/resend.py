@@ -5,6 +5,7 @@ from django.db import transaction
 
 from exports.admin.base.access import audit
 from exports.admin.base.forms import ActionForm, long_text
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.partners.base import PartnerFormPage
 from exports.contracts.versions import read_contract
 from exports.files.baseline import resend_all
@@ -21,6 +22,7 @@ class ResendView(PartnerFormPage):
     """
 
     permission = "add_exportjob"
+    stale_guard = StaleGuard.NONE
     form_class = ResendForm
     title = "Resend all contacts to {record}"
     submit_label = "Resend all contacts"

@@ -20,6 +20,7 @@ from exports.admin.base.forms import (
     long_text,
     radio_choice,
 )
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage
 from exports.admin.partners.base import PartnerFormPage, destination_url
 from exports.admin.partners.forms import get_connection_form, make_input
@@ -74,6 +75,7 @@ class AddPartnerForm(ActionForm):
 class AddPartnerView(FormPage[Any]):
     parent = navigation.PARTNERS
     permission = ("add_destination", "add_destinationcontract")
+    stale_guard = StaleGuard.NONE
     form_class = AddPartnerForm
     title = "Add a partner"
     tenant_preposition = "of"
@@ -110,6 +112,7 @@ class SettingsForm(ActionForm):
 
 class SettingsView(PartnerFormPage):
     permission = "change_destination"
+    stale_guard = StaleGuard.STATE
     form_class = SettingsForm
     title = "Settings of {record}"
     success_message = "The settings were saved."

@@ -27,6 +27,7 @@ from exports.admin.base.access import (
     tenant_scope,
 )
 from exports.admin.base.lists import paginate
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import REFRESH_HEADER, AttentionItem, Page
 from exports.admin.privacy.matches import ask_about, describe_matches, describe_origin
 from exports.admin.privacy.search import BUSY
@@ -137,6 +138,7 @@ class DecisionsView(Page[Any]):
 
     parent = navigation.PRIVACY
     permission = "view_privacyrequest"
+    stale_guard = StaleGuard.CUSTOM  # `decide_match()` refuses a conflicting decision.
     template_name = "admin/exports/privacy/decisions.html"
     title = "Possible matches"
 

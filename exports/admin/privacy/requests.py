@@ -14,6 +14,7 @@ from django.shortcuts import get_object_or_404, redirect
 from exports.admin.base import navigation
 from exports.admin.base.access import audit, require_permission, selected_scope
 from exports.admin.base.lists import paginate
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import (
     FormPage,
     Page,
@@ -75,6 +76,7 @@ class RequestListView(Page[Any]):
 class RequestView(Page[PrivacyRequest]):
     parent = REQUEST
     permission = "view_privacyrequest"
+    stale_guard = StaleGuard.CUSTOM  # `decide_match()` refuses a conflicting decision.
     template_name = "admin/exports/privacy/request.html"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
@@ -175,6 +177,7 @@ class ActionView(FormPage[PrivacyRequest]):
 
 
 class LiftView(ActionView):
+    stale_guard = StaleGuard.NONE
     title = submit_label = "Lift suppression"
     effect = (
         "The person can be imported and exported again, unless another request applies. "
@@ -191,6 +194,7 @@ class EraseForm(forms.Form):
 
 class EraseView(ActionView):
     permission = "add_privacyrequest"
+    stale_guard = StaleGuard.CUSTOM  # The objection must still be in force.
     template_name = "admin/exports/privacy/erase.html"
     form_class = EraseForm
     title = submit_label = "Erase this person"
@@ -218,6 +222,7 @@ class EraseView(ActionView):
 
 
 class DismissNoticeView(ActionView):
+    stale_guard = StaleGuard.NONE
     title = "Dismiss notice: {page.notice.destination}"
     submit_label = "Dismiss notice"
     effect = (
@@ -239,6 +244,7 @@ class DismissRemovalView(ActionView):
     partner's contact list.
     """
 
+    stale_guard = StaleGuard.NONE
     title = "Dismiss removal row: {page.destination}"
     submit_label = "Dismiss removal row"
     effect = "The person's key is deleted, so no later file will remove the person from this partner's list."

@@ -26,6 +26,7 @@ from exports.admin.base.access import (
     selected_tenant,
     tenant_scope,
 )
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage
 from exports.admin.privacy.disclosures import MAX_LOADED, download_disclosures, get_disclosure_context
 from exports.admin.privacy.matches import ContactNumbersField, describe_contacts, describe_matches, preselect
@@ -133,6 +134,7 @@ class SearchView(FormPage[Any]):
 
     parent = navigation.PRIVACY
     permission = "view_privacyrequest"
+    stale_guard = StaleGuard.CUSTOM  # Each submission searches again.
     template_name = "admin/exports/privacy/search.html"
     form_class = SearchForm
     title = "Find a person"

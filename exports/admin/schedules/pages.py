@@ -18,6 +18,7 @@ from exports.admin.base import navigation
 from exports.admin.base.access import audit, require_permission
 from exports.admin.base.lists import ConsoleAdmin
 from exports.admin.base.navigation import MenuEntry
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import RecordType
 from exports.admin.schedules.forms import ScheduleForm, get_initial_values
 from exports.admin.selections import SelectionFormView, describe_selection
@@ -61,6 +62,7 @@ def _refuse_duplicate(schedule: Schedule) -> None:
 class AddScheduleView(SelectionFormView):
     parent: ClassVar[MenuEntry | RecordType[Any]] = navigation.SCHEDULES
     permission = "add_schedule"
+    stale_guard = StaleGuard.NONE
     template_name = "admin/exports/schedule.html"
     form_class = ScheduleForm
     title = "Add a schedule"
@@ -90,6 +92,7 @@ class ScheduleView(AddScheduleView):
 
     parent = SCHEDULE
     permission = "view_schedule"
+    stale_guard = StaleGuard.STATE
     audit_action = "Changed schedule"
 
     def read_state(self) -> object:

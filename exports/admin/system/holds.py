@@ -36,6 +36,7 @@ from exports.admin.base.formats import format_row_count, moment_tag, render_comp
 from exports.admin.base.forms import ActionForm, hidden_uuid, long_text
 from exports.admin.base.lists import PAGE_SIZE, ConsoleAdmin
 from exports.admin.base.request_ids import request_id_for
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Notice, RecordType
 from exports.admin.same_mailing import build_warning, read_check
 from exports.admin.status_text import BUSY, END_HOLD, REQUEST_ID_REUSED, format_hold_target, label_hold
@@ -206,6 +207,7 @@ class PauseForm(ActionForm):
 class OpenHoldPage(FormPage[Any]):
     parent = navigation.HOLDS
     permission = "add_hold"
+    stale_guard = StaleGuard.CUSTOM  # The hold's ID.
     form_class = PauseForm
     title = "{page.target.title}"
     success_message = "Done: {page.target.title}."
@@ -318,6 +320,7 @@ class EndForm(ActionForm):
 class EndView(FormPage[Hold]):
     parent = _HoldType(Hold.objects.all(), "tenant_id", navigation.HOLDS)
     permission = "view_hold"  # `may_end()` adds the permission that the hold's cause requires.
+    stale_guard = StaleGuard.CUSTOM  # See `intercept()`.
     form_class = EndForm
     success_message = "The hold has ended."
     busy_message = BUSY

@@ -14,6 +14,7 @@ from exports.access import TenantScope
 from exports.actions.review_rewind import ReviewError, drop_item, find_blockers, finish_review, send_item
 from exports.admin.base.access import audit, may, tenant_scope
 from exports.admin.base.navigation import MenuEntry
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import AttentionItem, Page
 from exports.admin.system.rewind_forms import Decision, DecisionsForm, FinishForm
 from exports.models import RewindSignal, Tenant
@@ -49,6 +50,7 @@ def list_open_rewind(request: HttpRequest, _scope: TenantScope) -> Iterator[Atte
 class RewindReviewView(Page[Any]):
     parent = MenuEntry("Database rewind", "rewind", "change_hold")
     permission = "change_hold"
+    stale_guard = StaleGuard.CUSTOM  # The rewind's ID.
     template_name = "admin/exports/rewind.html"
 
     def check_access(self) -> None:

@@ -22,6 +22,7 @@ from exports.admin.base.access import audit, current_user, has_many_tenants, may
 from exports.admin.base.formats import render_active_badge, time_tag
 from exports.admin.base.forms import ActionForm, hidden_uuid, hide_only_tenant
 from exports.admin.base.lists import ConsoleAdmin
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Notice, RecordType
 from exports.models import AuditEntry, Client, ClientScope, ClientToken, Tenant
 from exports.queries.keyset import Keyset
@@ -69,6 +70,7 @@ class ClientForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
 class AddClientView(FormPage[Any]):
     parent = navigation.CLIENTS
     permission = "add_client"
+    stale_guard = StaleGuard.NONE
     requires_reauthentication = True
     form_class = ClientForm
     title = "Add an API client"
@@ -86,13 +88,14 @@ class AddClientView(FormPage[Any]):
 class ClientView(FormPage[Client]):
     parent = CLIENT
     permission = "view_client"
+    stale_guard = StaleGuard.STATE
     requires_reauthentication = True
     template_name = "admin/exports/client.html"
     form_class = ClientForm
 
     def read_state(self) -> object:
         tenant_ids = sorted(tenant.id for tenant in self.record.tenants.all())
-        return self.record.is_active, self.record.scopes, tenant_ids
+        return self.record.is_active, sorted(self.record.scopes), tenant_ids
 
     def check_access(self) -> None:
         super().check_access()
@@ -175,6 +178,7 @@ class IssueTokenView(FormPage[Client]):
 
     parent = CLIENT
     permission = "change_client"
+    stale_guard = StaleGuard.CUSTOM  # The request ID.
     requires_reauthentication = True
     form_class = TokenForm
     title = "Issue a token"
@@ -250,6 +254,7 @@ class RevokeTokenView(FormPage[Client]):
 
     parent = CLIENT
     permission = "change_client"
+    stale_guard = StaleGuard.NONE
     title = "Revoke token {page.token}"
     submit_label = "Revoke token"
     is_dangerous = True

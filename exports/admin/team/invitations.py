@@ -18,6 +18,7 @@ from exports.actions import team
 from exports.admin.base import navigation
 from exports.admin.base.access import current_user, public_url, tenant_scope
 from exports.admin.base.reauthentication import has_reauthenticated, require_reauthentication
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Page, RecordType
 from exports.admin.team.forms import InvitationForm
 from exports.models import Invitation, Tenant
@@ -44,6 +45,7 @@ def _make_link(request: HttpRequest, invitation: Invitation, *, is_emailed: bool
 class InviteView(FormPage[Any]):
     parent = navigation.TEAM
     permission = "add_membership"
+    stale_guard = StaleGuard.NONE
     requires_reauthentication = True
     form_class = InvitationForm
     title = "Invite a colleague"
@@ -79,6 +81,7 @@ class InvitationView(Page[Invitation]):
 
     parent = RecordType(lambda request: find_invitations(tenant_scope(request)), "tenants", navigation.TEAM)
     permission = "add_membership"
+    stale_guard = StaleGuard.NONE
     template_name = "admin/team/invitation.html"
     title = "Invitation for {record.email}"
 

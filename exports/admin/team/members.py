@@ -16,6 +16,7 @@ from exports.actions import team
 from exports.admin.base import navigation
 from exports.admin.base.access import current_user, has_many_tenants, selected_scope, tenant_scope
 from exports.admin.base.lists import paginate
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Page, RecordType
 from exports.admin.team.forms import EmailForm, MemberForm
 from exports.admin.team.invitations import find_invitations
@@ -60,6 +61,7 @@ class MemberPage(FormPage[User]):
 
 class MemberView(MemberPage):
     permission = "view_membership"
+    stale_guard = StaleGuard.STATE
     template_name = "admin/team/member.html"
     form_class = MemberForm
     refusals = (team.UnconfirmedAccountError,)
@@ -90,6 +92,7 @@ class RemoveMemberView(MemberPage):
     """
 
     permission = "delete_membership"
+    stale_guard = StaleGuard.NONE
     title = "Remove from the team"
     submit_label = "Remove user"
     is_dangerous = True
@@ -111,9 +114,13 @@ class RemoveMemberView(MemberPage):
 
 class ChangeEmailView(MemberPage):
     permission = team.RECOVER_ACCOUNTS
+    stale_guard = StaleGuard.STATE
     form_class = EmailForm
     title = "Change email address"
     effects = ("First verify that the owner of the address controls this account.",)
+
+    def read_state(self) -> object:
+        return self.record.email
 
     def get_initial(self) -> dict[str, Any]:
         unconfirmed = UnconfirmedAccount.objects.filter(user=self.record).first()
@@ -145,6 +152,7 @@ class RecoverAccountView(MemberPage):
     """The page for resetting a team member's credentials. No mail server is needed."""
 
     permission = team.RECOVER_ACCOUNTS
+    stale_guard = StaleGuard.NONE  # An intruder must not prevent it by changing a credential.
     form_class = RecoveryForm
     title = submit_label = "Recover account"
     success_message = "Reset the credentials of {record}."

@@ -15,6 +15,7 @@ from exports.admin.base.access import current_user, may
 from exports.admin.base.filters import export_list_links
 from exports.admin.base.formats import render_active_badge
 from exports.admin.base.lists import ConsoleAdmin
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, RecordType
 from exports.admin.system.holds import hold_links
 from exports.models import Membership, Tenant
@@ -53,6 +54,7 @@ class TenantForm(forms.ModelForm):  # type: ignore[type-arg] # generic to the ty
 class AddTenantView(FormPage[Any]):
     parent = navigation.TENANTS
     permission = "add_tenant"
+    stale_guard = StaleGuard.NONE
     requires_reauthentication = True
     form_class = TenantForm
     title = "Add an organization"
@@ -69,6 +71,7 @@ class AddTenantView(FormPage[Any]):
 class EditTenantView(FormPage[Tenant]):
     parent = RecordType(Tenant.objects.all(), "id", navigation.TENANTS, "exports_tenant_change")
     permission = "change_tenant"
+    stale_guard = StaleGuard.STATE
     requires_reauthentication = True
     form_class = TenantForm
     title = "Edit {record}"

@@ -13,8 +13,9 @@ from django.urls import path, resolve, reverse
 from exports.actions import team
 from exports.admin.base import navigation
 from exports.admin.base.checks import check_urls, flatten_urls
-from exports.admin.base.views import Page, build_urls
-from exports.admin.contacts.lists import LIST
+from exports.admin.base.stale_forms import StaleGuard
+from exports.admin.base.views import FormPage, Page, build_urls
+from exports.admin.contacts.lists import LIST, NewListView
 from exports.models import ClientToken, ExportJob, PrivacyNotice
 from tests.support.console.crawler import list_pages, resolve_url
 from tests.support.console.page_data import PageData
@@ -40,6 +41,24 @@ DISABLED_PAGES = re.compile(r"exports_\w+_(history|delete)|app_list")
 def test_incomplete_page_fails_at_start_up(route: str, attributes: dict[str, Any], problem: str) -> None:
     with pytest.raises(ImproperlyConfigured, match=problem):
         check_urls(build_urls([(route, type("NewView", (Page,), attributes), "new")]))
+
+
+@pytest.mark.parametrize(
+    ("base", "attributes", "problem"),
+    [
+        (FormPage, {}, "declare `stale_guard`"),
+        (Page, {"post": Page.get}, "declare `stale_guard`"),
+        (NewListView, {}, "not inherit"),
+        (FormPage, {"stale_guard": StaleGuard.STATE}, "read_state"),
+    ],
+)
+def test_form_without_an_answer_about_old_tabs_fails_at_start_up(
+    base: type, attributes: dict[str, Any], problem: str
+) -> None:
+    page = type("NewView", (base,), {"parent": navigation.LISTS, "permission": "view_contact", **attributes})
+
+    with pytest.raises(ImproperlyConfigured, match=problem):
+        check_urls(build_urls([("x/", page, "new")]))
 
 
 def test_site_with_a_plain_view_fails_at_start_up(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -5,22 +5,37 @@ from typing import Any
 from unittest.mock import patch
 
 import pytest
+from django.contrib import admin
 from django.db import OperationalError
-from django.urls import reverse
+from django.urls import resolve, reverse
 from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
 from exports.actions import run_schedules
 from exports.actions.partner_files import apply_partner_file, export_partner
 from exports.actions.partner_format import PartnerFile
-from exports.admin.base.stale_forms import STALE_FORM
+from exports.admin.base.checks import flatten_urls
+from exports.admin.base.stale_forms import STALE_FORM, StaleGuard
 from exports.admin.exports.action_page import export_url
 from exports.admin.exports.remedies import repeat_url
 from exports.admin.partners.base import destination_url, version_url
-from exports.models import Client, ContractDraft, Destination, ExportJob, Hold, Schedule, Sync, Tenant
+from exports.models import (
+    Client,
+    ContactField,
+    ContractDraft,
+    Destination,
+    ExportJob,
+    Hold,
+    Schedule,
+    Subscription,
+    Sync,
+    Tenant,
+)
 from exports.states import Status
 from tests.support import decisions, transitions
 from tests.support import valid_histories as histories
+from tests.support.console.crawler import list_pages, resolve_url
+from tests.support.console.page_data import PageData
 from tests.support.console.pages import (
     EXPORTS,
     fields_of,
@@ -35,7 +50,15 @@ from tests.support.console.pages import (
 from tests.support.constants import ALIASES
 from tests.support.contracts import finish_test
 from tests.support.export_series import ExportSeries
-from tests.support.factories import ApiTestClientFactory, ContactFieldFactory, ExportFactory, Recipient, UserFactory
+from tests.support.factories import (
+    ApiTestClientFactory,
+    ContactFieldFactory,
+    ExportFactory,
+    ListFactory,
+    Recipient,
+    SubscriptionFactory,
+    UserFactory,
+)
 from tests.support.queries import reload
 from tests.support.roles import RoleClient, run_as
 from tests.support.worker import LocalWorker
@@ -120,13 +143,15 @@ def test_old_tab_overwrites_no_settings(tenant: Tenant, destination: Destination
     owner = signed_in(UserFactory.create(tenants=[tenant], is_superuser=True))
     member = UserFactory.create(tenants=[tenant], role="Export operators")
     field = ContactFieldFactory.create(tenant=tenant, key="score")
-    ApiTestClientFactory.create(tenants=[tenant])
+    ApiTestClientFactory.create(tenants=[tenant], scopes=["view"])
     server = {"host": partner.host, "port": partner.port, "host_keys": partner.host_key, "folder": "/"}
     sync = {"name": "CRM", "user": partner.username, "password": partner.password, "pattern": "*.csv", "mode": "merge"}
     submit_form(owner, "/admin/imports/files/new/?engine=sftp", **server, **sync, cron_line="0 3 * * *")
     changes = {
         reverse("admin:team_member", args=[member.id]): {"is_active": ""},
         reverse("admin:exports_client_change", args=[Client.objects.get().id]): {"is_active": ""},
+        reverse("admin:team_email", args=[member.id]): {"email": "new@example.com"},
+        reverse("admin:list_settings", args=[ListFactory.create(tenant=tenant).id]): {"max_age_days": "7"},
         reverse("admin:field_edit", args=[field.id]): {"label": "Points"},
         reverse("admin:file_sync_edit", args=[Sync.objects.get().id]): {"pattern": "crm*.csv"},
         reverse("admin:exports_destination_settings", args=[destination.id]): {"name": "New", "reason": "Renamed"},
@@ -135,11 +160,78 @@ def test_old_tab_overwrites_no_settings(tenant: Tenant, destination: Destination
 
     for url, change in changes.items():
         old_tab = fields_of(owner.get(url))
+        owner.post(url, old_tab | {"reason": "No change"})
+        assert fields_of(owner.get(url))["shown_state"] == old_tab["shown_state"], f"False alarm: {url}"
+
         assert submit_form(owner, url, **change).status_code == 302, url
         changed = fields_of(owner.get(url))
 
         assert_refused(owner, url, old_tab)
         assert fields_of(owner.get(url)) == changed
+
+
+@pytest.mark.exhaustive
+def test_every_guarded_form_carries_a_digest_that_other_work_leaves_alone() -> None:
+    """A form without a digest passes, so a template that omits it would turn the guard off."""
+    data = PageData()
+    data.grow(1, adds_tenants=False)
+    owner = signed_in(UserFactory.create(is_superuser=True, tenants=[data.tenant]))
+    views = {each.name: getattr(each.callback, "view_class", None) for each in flatten_urls(admin.site.get_urls())}
+    guarded = {name for name, view in views.items() if getattr(view, "stale_guard", None) is StaleGuard.STATE}
+    urls = [resolve_url(owner, page) for page in list_pages(data.tenant) if not page.name.startswith("list ")]
+    names = {url: resolve(url.partition("?")[0]).url_name for url in urls}
+
+    def read_digests() -> dict[str, str | None]:
+        return {url: fields_of(owner.get(url)).get("shown_state") for url in urls if names[url] in guarded}
+
+    digests = read_digests()
+    ExportFactory.create(destination=data.destination)
+    Sync.objects.update(listed_at=timezone.now())
+
+    assert {names[url] for url, digest in digests.items() if digest} == guarded
+    assert read_digests() == digests
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(("kind", "change"), [("text", {"role": "street"}), ("number", {"currency": "EUR"})])
+def test_old_tab_keeps_a_fields_role_and_currency(tenant: Tenant, kind: str, change: dict[str, str]) -> None:
+    user = sign_in_with_all_roles(tenant)
+    ContactField.objects.update(role="")  # Only one field can have each role.
+    field = ContactFieldFactory.create(tenant=tenant, key="extra", type=kind)
+    url = reverse("admin:field_edit", args=[field.id])
+    old_tab = fields_of(user.get(url))
+    ContactField.objects.filter(id=field.id).update(**change)
+
+    assert_refused(user, url, old_tab)
+
+
+@pytest.mark.exhaustive
+def test_reloading_a_signing_secret_does_not_replace_it(tenant: Tenant) -> None:
+    owner = signed_in(UserFactory.create(tenants=[tenant], is_superuser=True))
+    webhook = SubscriptionFactory.create(tenant=tenant, url="https://example.com/")
+    url = reverse("admin:exports_subscription_secret", args=[webhook.id])
+    form = fields_of(owner.get(url))
+    assert "whsec_" in text_of(owner.post(url, form))
+
+    assert_refused(owner, url, form)
+    assert "whsec_" in text_of(submit_form(owner, url))
+
+
+@pytest.mark.exhaustive
+def test_order_of_ticks_does_not_make_a_form_stale(tenant: Tenant) -> None:
+    owner = signed_in(UserFactory.create(tenants=[tenant], is_superuser=True))
+    client = ApiTestClientFactory.create(tenants=[tenant]).client
+    subscription = SubscriptionFactory.create(tenant=tenant, url="https://example.com/")
+    urls = (
+        reverse("admin:exports_client_change", args=[client.id]),
+        reverse("admin:exports_subscription_change", args=[subscription.id]),
+    )
+    digests = [fields_of(owner.get(url))["shown_state"] for url in urls]
+
+    Client.objects.update(scopes=client.scopes[::-1])
+    Subscription.objects.update(kinds=subscription.kinds[::-1])
+
+    assert [fields_of(owner.get(url))["shown_state"] for url in urls] == digests
 
 
 @pytest.mark.exhaustive
@@ -246,7 +338,8 @@ def test_narrower_selection_is_not_sent_after_a_colleague_has_run_the_export_aga
 
 
 @pytest.mark.exhaustive
-def test_approval_overwrites_only_the_schedules_that_its_page_showed(recipient: Recipient) -> None:
+@pytest.mark.parametrize("declines", [False, True])
+def test_approval_overwrites_only_the_schedules_that_its_page_showed(recipient: Recipient, *, declines: bool) -> None:
     user = sign_in_with_all_roles(recipient.tenant)
     schedule_url = submit_form(user, ADD_SCHEDULE, **WEEKLY, name="Weekly")["Location"]
     file = PartnerFile.parse(export_partner(Destination.objects.get()).replace("30 6 ", "30 7 "))
@@ -260,8 +353,12 @@ def test_approval_overwrites_only_the_schedules_that_its_page_showed(recipient: 
     assert_refused(user, version_url(version), old_tab | approval)
     assert Schedule.objects.get().next_run_at is None
 
-    submit_form(user, version_url(version), **approval)
-    assert Schedule.objects.get().cron_line == "30 7 * * 1"
+    if declines:
+        decline = old_tab | {"do": "decline", "reason": "Too late"}
+        assert "was declined" in text_of(user.post(version_url(version), decline, follow=True))
+    else:
+        submit_form(user, version_url(version), **approval)
+        assert Schedule.objects.get().cron_line == "30 7 * * 1"
 
 
 @pytest.mark.exhaustive

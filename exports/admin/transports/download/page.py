@@ -10,6 +10,7 @@ from django.utils.http import content_disposition_header
 from exports.access import actor_name
 from exports.admin.base.access import audit, current_user
 from exports.admin.base.reauthentication import require_reauthentication
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import (
     ExportAction,
@@ -41,6 +42,7 @@ class DownloadView(ExportAction):
     name = "file"
     label = "Download"
     permission = "download_exportjob"
+    stale_guard = StaleGuard.CUSTOM  # `start_download()` checks the file again.
     template_name = "admin/exports/transports/download/file.html"
     title = "Download the file"
 

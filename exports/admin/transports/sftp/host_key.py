@@ -8,6 +8,7 @@ from django.http import Http404, HttpResponse, HttpResponseRedirect
 from pydantic import ValidationError
 
 from exports.actions.change_contract import propose_contract
+from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.partners.base import PartnerFormPage, version_url
 from exports.choices import TransportKind
 from exports.contracts.contract import Contract
@@ -37,6 +38,7 @@ class HostKeyView(PartnerFormPage):
     """
 
     permission = "add_destinationcontract"
+    stale_guard = StaleGuard.CUSTOM  # The key that was shown.
     template_name = "admin/exports/transports/sftp/host_key.html"
     form_class = HostKeyForm
     title = "Review new host key"
