@@ -231,11 +231,11 @@ class BulkView(BulkPage):
         return Counter(_find_refusal("dismiss", steps) or DISMISSED for steps in self.steps)
 
     def _list_first_exports(self) -> list[ExportJob]:
-        """Return as many exports as a user can tick on one page, each with its `name`."""
+        """Return as many exports as a user can tick on one page, each with its `requested_name`."""
         ids = list(self.record.items.order_by("id").values_list("job_id", flat=True)[:PAGE_SIZE])
         name = CreationRequest.objects.filter(job_id=OuterRef("id")).values("name")
         jobs = visible_exports(tenant_scope(self.request)).filter(id__in=ids)
-        return list(jobs.annotate(name=Subquery(name)).order_by("-created_at"))
+        return list(jobs.annotate(requested_name=Subquery(name)).order_by("-created_at"))
 
     def _render_plan(self, action: BulkAction, form: ActionForm) -> HttpResponse:
         partners = self.jobs.values_list("tenant__name", "destination__name")
