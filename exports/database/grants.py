@@ -41,7 +41,7 @@ IMPORT_STATE = (
     "sync_id target_list_id status settings size sample needs_review added changed unchanged deleted invalid skipped"
     " unreadable problems ignored_columns preview_digest detail attempt_id lease_expires_at interruptions rows_read"
     " percent notes columns risks layout is_long queued_at started_at confirmed_by finished_at is_dismissed stalls_at"
-    " name file_id kept_newer kept_numbers as_of failing_since"
+    " name mode file_id kept_newer kept_numbers as_of failing_since"
 )
 HOLD_REASON = "reason has_new_host_key is_outage"
 HOLD_END = "until retry_at ended_at ended_by ended_reason released_at"
