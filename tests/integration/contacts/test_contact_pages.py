@@ -121,7 +121,10 @@ def test_uploaded_file_is_imported_only_after_confirmation(manager: RoleClient, 
     assert read_values(tenant, "opt_out", normalized=True) == {"1": "false", "2": "true"}
 
     second = CRM_FILE.splitlines()[0] + "\n1;zoe@example.org;DE;06.05.2007;yes;10\n"
-    preview_and_confirm(manager, upload(manager, second, "full"))
+    url = upload(manager, second, "full")
+    run_imports()
+    submit_form(manager, url, action="confirm")
+    run_imports()
     assert read_values(tenant, "birthday", normalized=True) == {"1": "2007-05-06"}
     assert "salary" not in get_fields(tenant.id)
     assert "crm.csv Completed Upload 0 1 1 0 0" in text_of(manager.get("/admin/imports/"))

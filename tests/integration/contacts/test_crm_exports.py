@@ -12,7 +12,7 @@ from exports.contacts.values import MAX_COLUMNS
 from exports.models import Tenant
 from tests.support.console.pages import sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
-from tests.support.contacts import import_text, preview_and_confirm, read_values
+from tests.support.contacts import import_text, preview_and_confirm, read_values, run_imports
 from tests.support.lists import CallCentre, not_on
 from tests.support.privacy import suppress
 from tests.support.roles import RoleClient
@@ -90,6 +90,7 @@ def test_suggested_mapping_of_a_wide_file_works(manager: RoleClient, tenant: Ten
     assert get_fields(tenant.id).keys() >= {"npe01_workemail_c", "npsp_do_not_contact_c"}
     assert read_values(tenant, "npo02_totaloppamount_c") == {SALESFORCE_ID: "120.0"}
     again = upload(manager, make_salesforce_file(columns))
+    run_imports()
     assert submit_form(manager, f"{again}mapping/").status_code == 302
 
 
