@@ -4,6 +4,7 @@
    data-interval    While this element is present, wait this many seconds between those replacements.
    data-load        Load this element's text from the given URL.
    data-preview     On input, post this form with preview=yes and replace the elements with the listed ids.
+   data-key         Keep this element and its inputs during a preview, unless the attribute's value has changed.
    data-submit      Submit this form when one of its select boxes changes, through its data-refresh button if it has one.
    data-resets      On input in this element, select the first radio button with the given name.
    data-copy        Copy the attribute's value.
@@ -144,6 +145,7 @@
                 for (const id of form.dataset.preview.split(" ")) {
                     const region = document.getElementById(id);
                     const fresh = page?.getElementById(id);
+                    if (region?.dataset.key && (!fresh || fresh.dataset.key === region.dataset.key)) continue;
                     if (fresh) region?.replaceWith(fresh);
                     else region?.replaceChildren("The preview could not be updated.");
                 }
