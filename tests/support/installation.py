@@ -116,5 +116,6 @@ def deliver_export(service: Process, port: int, seeded: Mapping[str, Any], partn
         assert response.status == 201, response.data
         url += f"{response.json()['id']}/"
         wait_for(service, lambda: client.request("GET", url).json()["status"] == "Completed")
-    (file,) = partner.directory.iterdir()
+    # The connection test of the seeded contract may be running now.
+    (file,) = [path for path in partner.directory.iterdir() if "connection-test-" not in path.name]
     assert len(set(file.read_text().splitlines())) == 1 + CONTACT_COUNT

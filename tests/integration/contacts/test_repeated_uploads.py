@@ -24,7 +24,7 @@ def upload(manager: RoleClient, name: str, members: Sequence[int], cells: dict[s
     )
     response = submit_form(manager, "/admin/imports/new/", file=SimpleUploadedFile(name, content), **inputs)
     run_imports()
-    return response["Location"]
+    return str(response["Location"])
 
 
 def confirm(manager: RoleClient, url: str) -> None:
