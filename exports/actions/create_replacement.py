@@ -54,7 +54,7 @@ class Answer:
     """
 
     yes: bool
-    source: str
+    source: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

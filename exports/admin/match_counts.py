@@ -2,7 +2,7 @@
 
 A count can reveal personal data. For example, the number of contacts that match "email is X and birthday is before
 1980" reveals whether that person was born before 1980. Hiding small counts would not help, because the difference
-between two large counts reveals the same.
+between two large counts reveals the same. *New export* shows a rounded count instead; see docs/security.md.
 """
 
 from typing import Final

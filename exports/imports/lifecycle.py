@@ -196,13 +196,19 @@ def confirm_import(record: ContactImport, preview_digest: str, confirmed_by: str
 
 
 def cancel_import(record: ContactImport, canceled_by: str) -> bool:
-    """Cancel an import, or return False if it has already finished. It changes no contacts, even if it was running."""
+    """End an import, or return False if it has already finished. It changes no contacts, even if it was running."""
     detail = f"Cancelled by {canceled_by.removeprefix('user:')}."
-    if record.sync_id and record.status == ImportStatus.WAITING and not record.needs_review:
+    is_questioned_run = record.sync_id and record.status == ImportStatus.WAITING and not record.needs_review
+    if is_questioned_run:
         return _reject_preview(record, detail)
-    # Nobody has decided against the data of a scheduled run, so it must go on holding exports.
-    status = ImportStatus.FAILED if record.is_scheduled else ImportStatus.CANCELED
-    return ContactImport.objects.filter(id=record.id).finish(status, detail=detail)
+    if record.is_scheduled:
+        return _abort_scheduled_run(record, detail)
+    return ContactImport.objects.filter(id=record.id).finish(ImportStatus.CANCELED, detail=detail)
+
+
+def _abort_scheduled_run(record: ContactImport, detail: str) -> bool:
+    """Fail a run, so that it goes on holding exports. Nobody has decided against its data."""
+    return ContactImport.objects.filter(id=record.id).finish(ImportStatus.FAILED, detail=detail)
 
 
 def _reject_preview(record: ContactImport, detail: str) -> bool:

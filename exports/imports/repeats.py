@@ -41,7 +41,7 @@ def inherit_choices(record: ContactImport, header: Sequence[str]) -> None:
 def _find_repeated(record: ContactImport, header: Sequence[str]) -> ContactImport | None:
     """Return the latest upload all of whose imported columns this file has, preferring one with a similar name.
 
-    The name tells the weekly `members-0104.csv` from an occasional `new-members.csv` with the same columns.
+    Once both have been uploaded, the name tells `members-0104.csv` from `new-members.csv` with the same columns.
     """
     fitting = []
     for upload in find_uploads(record.tenant_id).only("name", "mode", "settings")[:MAX_EARLIER_IMPORTS]:

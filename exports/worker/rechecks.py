@@ -87,7 +87,7 @@ def _update_or_end_hold(hold: Hold) -> None:
 
 
 def _is_overtaken(job: ExportJob, hold: Hold) -> bool:
-    """Return whether another export of the same mailing has taken the place of a held one.
+    """Return whether another export for the same people may have taken the place of a held one.
 
     That is a later export that a person started or that was sent, or an earlier one that a person released.
     """

@@ -156,7 +156,7 @@ class AttemptCase:
         if needed_proof := describe_needed_proof(self.delivery):
             has_name = statement is not None and statement.name is not None
             if self.delivery and self.delivery.lookalikes and not has_name:
-                needed_proof += " They must also confirm the file's name, because another export had the same size."
+                needed_proof += " They must also confirm the file's name, because another export's file looks the same."
             if self.job.status == Status.OUTCOME_UNKNOWN:
                 needed_proof += " If they cannot, decide with a reason."
             return needed_proof

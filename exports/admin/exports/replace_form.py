@@ -109,7 +109,7 @@ class ReplaceForm(ActionForm):
     def _get_answer(self, question: str) -> Answer:
         if question in self.known:
             return self.known[question]
-        return Answer(yes=self.cleaned_data[question] == "yes", source="")
+        return Answer(yes=self.cleaned_data[question] == "yes")
 
     @property
     def proposal(self) -> dict[str, Any]:

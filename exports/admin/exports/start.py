@@ -170,6 +170,7 @@ class StartExportView(SelectionFormView):
             "window_seconds": creation.get_cancellation_window(partner, from_console=True),
             "latest": list_exports(list(exports.order_by("-created_at", "-id")[:1])),
             "gaps": gaps,
+            "superseded": self._find_superseded_export(partner.id),
             **self._build_review_context(submitted, partner),
         }
 
@@ -279,8 +280,8 @@ class StartExportView(SelectionFormView):
             )
 
         was_asked = "shown_exports" in self.request.POST
-        has_agreed = repeat.form["send_again"].value()
-        if has_agreed and repeat.needs_reason:
+        agreement_covers_all = repeat.form["send_again"].value()
+        if agreement_covers_all and repeat.needs_reason:
             repeat.form.add_error("repeat_reason", "Give a reason.")
 
         entered = self.request.POST.copy()
@@ -293,25 +294,28 @@ class StartExportView(SelectionFormView):
             repeat=repeat,
             form=repeat.form,
             entered=entered.lists(),
-            has_new_export=was_asked and not has_agreed and repeat.form.is_valid(),
+            has_new_export=was_asked and not agreement_covers_all and repeat.form.is_valid(),
         )
 
-    def _dismiss_superseded_export(self, new: ExportJob) -> None:
-        """Dismiss the undelivered export that the user has run again with other contacts, or under another name.
-
-        The two are different mailings, so the old one would go on asking colleagues to send it.
-        """
+    def _find_superseded_export(self, partner_id: uuid.UUID) -> ExportJob | None:
+        """Return the undelivered export whose place the new one takes, if that still asks colleagues to send it."""
         old = self.repeated_job
-        if old is None or old.destination_id != new.destination_id or not may(self.request, "dismiss_exportjob"):
-            return
-        if old.status not in UNDELIVERED or new.status in UNDELIVERED:
-            return
+        if old is None or old.destination_id != partner_id or old.status not in UNDELIVERED:
+            return None
+        if not may(self.request, "dismiss_exportjob"):
+            return None
         situation = load_situation(old)
         if situation.is_made_up_for or situation.replacement or situation.disputed_failure:
-            return  # Its page already leads there.
+            return None  # Its page already leads there.
         if situation.failures:
-            old = situation.failures[-1].job  # The one that needs attention.
+            return situation.failures[-1].job  # The one that needs attention.
+        return old
 
+    def _dismiss_superseded_export(self, new: ExportJob) -> None:
+        """Dismiss the export that the user has run again as another mailing: with other contacts or a new name."""
+        old = self._find_superseded_export(new.destination_id)
+        if old is None or new.status in UNDELIVERED:
+            return
         reason = f"Run again with changes, as export {new.id}."
         if dismiss_export(old.id, recorded_by=self.actor, reason=reason, is_superseded=True):
             messages.success(self.request, "This export takes the place of the earlier one, which is now dismissed.")

@@ -179,7 +179,9 @@ def test_export_that_is_run_again_under_another_name_is_settled(
     job = ExportFactory.create(destination=approved_destination, name="Magzine")
     transitions.cancel(job)
     url = operator.get(export_url(job.id, "again"))["Location"]
-    stale_tab = fields_of(operator.get(url))
+    page = operator.get(url)
+    assert "takes the place of the export that was not delivered, even under a new name" in text_of(page)
+    stale_tab = fields_of(page)
 
     submit_form(operator, url, name="Magazine", **CONFIRMED)
 
