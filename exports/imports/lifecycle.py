@@ -166,13 +166,20 @@ def _get_settings(sync: Sync) -> ImportSettings:
     return ImportSettings(columns=earlier.columns, default_country=earlier.default_country)
 
 
-def request_preview(record: ContactImport, settings: ImportSettings) -> bool:
-    """Save a new column mapping for a paused import, and queue a preview of the import.
+def request_preview(record: ContactImport, settings: ImportSettings, mode: ImportMode | None = None) -> bool:
+    """Save a new column mapping for a paused import, and any new mode, and queue its preview.
 
     Return False if the import is no longer paused.
     """
     paused = ContactImport.objects.filter(id=record.id, status__in=PAUSED_STATUSES)
-    return _queue(paused, settings=settings.as_json(), needs_review=True, preview_digest="", confirmed_by="")
+    return _queue(
+        paused,
+        mode=mode or record.mode,
+        settings=settings.as_json(),
+        needs_review=True,
+        preview_digest="",
+        confirmed_by="",
+    )
 
 
 def overwrite_newer(record: ContactImport) -> bool:

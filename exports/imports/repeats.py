@@ -18,43 +18,48 @@ def find_uploads(tenant_id: UUID) -> ContactImportQuerySet:
 
 
 def inherit_choices(record: ContactImport, header: Sequence[str]) -> None:
-    """Give an unmapped upload the choices of the one that it repeats, if any, without saving it.
+    """Give an unmapped upload the choices of the one that it repeats, without saving it.
 
-    It gets the mode if its user has left that open, and the mapping if that decides on every column.
+    It stays unmapped if a choice is left for its user: the mode, or the field of a column.
     """
-    earlier = _find_repeated(record, header)
-    if earlier is None:
-        return
+    candidates = _list_repeated(record, header)
     settings = ImportSettings.model_validate(record.settings)
-    if settings.inherits_mode:
-        record.mode = earlier.mode
-
-    before = ImportSettings.model_validate(earlier.settings)
-    targets = {"", *get_fields(record.tenant_id)}
-    columns = {name: key for name, key in before.columns.items() if name in header and key in targets}
-    if set(header) <= {*columns, before.id_column}:
-        # The number format is left out, so that it is still checked against this file's numbers.
-        choices = before.model_dump(include={"id_column", *REMEMBERED_SETTINGS}, exclude={"decimal_separator"})
-        record.settings = settings.replace(columns=columns, **choices).as_json()
+    if settings.needs_mode and len({upload.mode for upload in candidates}) == 1:
+        record.mode = candidates[0].mode
+        settings = settings.replace(needs_mode=False)
+    if candidates and not settings.needs_mode:
+        settings = _inherit_mapping(settings, candidates[0], header)
+    record.settings = settings.as_json()
 
 
-def _find_repeated(record: ContactImport, header: Sequence[str]) -> ContactImport | None:
-    """Return the latest upload all of whose imported columns this file has, preferring one with a similar name.
+def _list_repeated(record: ContactImport, header: Sequence[str]) -> list[ContactImport]:
+    """Return the uploads that this one may repeat, newest first. It has all of their imported columns.
 
-    Once both have been uploaded, the name tells `members-0104.csv` from `new-members.csv` with the same columns.
+    A similar name settles it, and so tells `members-0104.csv` from `new-members.csv` with the same columns.
     """
-    fitting = []
-    for upload in find_uploads(record.tenant_id).only("name", "mode", "settings")[:MAX_EARLIER_IMPORTS]:
+    candidates = []
+    for upload in find_uploads(record.tenant_id).only("tenant_id", "name", "mode", "settings")[:MAX_EARLIER_IMPORTS]:
         settings = ImportSettings.model_validate(upload.settings)
         imported = {name for name, key in settings.columns.items() if key}
         if {*imported, settings.id_column} <= set(header):
-            fitting.append(upload)
+            candidates.append(upload)
 
-    def rank(upload: ContactImport) -> tuple[bool, int]:
-        has_similar_name = _keep_letters(upload.name) == _keep_letters(record.name)
-        return has_similar_name, len(upload.settings.get("columns", {}).keys() & set(header))
+    # A narrow file, such as one of opt-outs, has only columns that the full file has too.
+    same_columns = [upload for upload in candidates if upload.settings.get("columns", {}).keys() >= set(header)]
+    candidates = same_columns or candidates
+    namesakes = [upload for upload in candidates if _keep_letters(upload.name) == _keep_letters(record.name)]
+    return namesakes[:1] or candidates
 
-    return max(fitting, key=rank, default=None)
+
+def _inherit_mapping(settings: ImportSettings, earlier: ContactImport, header: Sequence[str]) -> ImportSettings:
+    before = ImportSettings.model_validate(earlier.settings)
+    targets = {"", *get_fields(earlier.tenant_id)}
+    columns = {name: key for name, key in before.columns.items() if name in header and key in targets}
+    if not set(header) <= {*columns, before.id_column}:
+        return settings
+    # The number format is left out, so that it is still checked against this file's numbers.
+    choices = before.model_dump(include={"id_column", *REMEMBERED_SETTINGS}, exclude={"decimal_separator"})
+    return settings.replace(columns=columns, **choices)
 
 
 def _keep_letters(name: str) -> str:

@@ -108,10 +108,10 @@ class UploadForm(DatedFileForm):
     def clean(self) -> None:
         if self.errors:
             return
-        inherits_mode = self.cleaned_data["mode"] == _AS_BEFORE
-        self.mode = ImportMode.MERGE if inherits_mode else self.cleaned_data["mode"]
+        needs_mode = self.cleaned_data["mode"] == _AS_BEFORE
+        self.mode = ImportMode.MERGE if needs_mode else self.cleaned_data["mode"]
         layout = {name: self.cleaned_data[name] or None for name in ("sheet", "encoding", "delimiter", "header_line")}
-        self.settings = ImportSettings.model_validate({**layout, "inherits_mode": inherits_mode})
+        self.settings = ImportSettings.model_validate({**layout, "needs_mode": needs_mode})
         self.sample: list[list[str]] = []
         self.notes: list[str] = []
         file = self.cleaned_data["file"].file
@@ -287,7 +287,12 @@ class MappingForm(ColumnsForm, ParseForm):
             choices=[("", "Choose a column"), *((name, name) for name in self._header)],
             help_text="Identifies a contact in every import. A list without IDs can use its email column.",
         )
-        self.order_fields(["id_column", "default_country"])
+        if self.settings.needs_mode:
+            self.fields["mode"] = forms.ChoiceField(
+                choices=[("", "Choose a mode"), *ImportMode.choices],
+                help_text="Earlier uploads do not show whether this file has all of your contacts.",
+            )
+        self.order_fields(["mode", "id_column", "default_country"])
 
     def _add_column_inputs(self) -> list[str]:
         """Add the choice of a field for each column, and return what is preselected."""
@@ -332,7 +337,10 @@ class MappingForm(ColumnsForm, ParseForm):
         if is_suggested and id_column not in self.settings.columns and targets[id_index] != NEW_FIELD + FieldType.EMAIL:
             targets[id_index] = ""  # the field was suggested before the user chose this column as the ID
         self.settings = self._map_columns(targets).replace(
-            id_column=id_column, null_marker=self.cleaned_data["null_marker"], **self.get_parse_settings()
+            needs_mode=False,
+            id_column=id_column,
+            null_marker=self.cleaned_data["null_marker"],
+            **self.get_parse_settings(),
         )
 
         ambiguous = next(filter(is_ambiguous_number, self._list_numbers(self.settings)), None)

@@ -232,7 +232,7 @@ class MappingView(FormPage[ContactImport]):
         return {**super().get_form_kwargs(), "record": self.record}
 
     def act(self, form: ColumnsForm) -> HttpResponse | None:
-        if not request_preview(self.record, form.settings):
+        if not request_preview(self.record, form.settings, form.cleaned_data.get("mode")):
             return self._refuse()
         return None
 

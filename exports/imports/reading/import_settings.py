@@ -63,8 +63,8 @@ class ImportSettings(BaseModel):
     unknown_columns: UnknownColumns = UnknownColumns.IGNORE
     allows_deletions: bool = False
     """Whether a full import may delete any number of contacts without confirmation."""
-    inherits_mode: bool = False
-    """Whether an upload gets the mode of the one that it repeats, once its columns are known."""
+    needs_mode: bool = False
+    """Whether an upload's mode is to be taken from the upload that it repeats, or else chosen with its mapping."""
 
     date_order: DateOrder | None = None
     default_country: str | None = None

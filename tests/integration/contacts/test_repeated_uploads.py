@@ -49,7 +49,7 @@ def test_repeated_upload_goes_to_a_calm_preview_with_the_same_choices(
     url = upload(manager, name, range(1, 31))
 
     preview = manager.get(url)
-    assert "will be deleted, as last time" in text_of(preview)
+    assert "not in this file will be deleted" in text_of(preview)
     assert b'value="confirm">Confirm import' in preview.content
     assert list_members(tenant) == list(range(30))
 
@@ -76,11 +76,17 @@ def test_new_column_must_be_mapped_but_the_upload_stays_full(manager: RoleClient
 
 
 @pytest.mark.exhaustive
-def test_other_kind_of_file_deletes_nobody(manager: RoleClient, tenant: Tenant) -> None:
-    url = upload(manager, "towns.csv", range(1, 30), {"Town": "York"})
+@pytest.mark.parametrize("cells", [CELLS, {"Town": "York"}], ids=["both modes were used", "other columns"])
+def test_mode_is_asked_for_if_earlier_uploads_leave_it_open(
+    manager: RoleClient, tenant: Tenant, cells: dict[str, str]
+) -> None:
+    confirm(manager, upload(manager, "joined.csv", [30], mode="merge"))
 
-    preview_and_confirm(manager, url.removesuffix("mapping/"))
-    assert list_members(tenant) == list(range(30))
+    url = upload(manager, "January.csv", range(1, 31), cells)
+
+    assert list(submit_form(manager, url).context["form"].errors) == ["mode"]
+    preview_and_confirm(manager, url.removesuffix("mapping/"), mode="full")
+    assert list_members(tenant) == list(range(1, 31))
 
 
 @pytest.mark.exhaustive
