@@ -52,6 +52,7 @@ def directory() -> Iterator[Path]:
     StackDirectory(path).remove()
 
 
+@pytest.mark.timeout(600)  # It starts dozens of processes, one after another.
 def test_partner_delivers_the_same_bytes_from_another_installation(
     stack: Stack, spool: Path, partner: PartnerAccount, local_worker: LocalWorker, directory: Path
 ) -> None:
