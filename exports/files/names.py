@@ -22,6 +22,7 @@ from exports.models.base import ClockTimestamp
 from exports.sql import execute
 from exports.states import Status
 
+EXAMPLE_EXPORT_NAME: Final = "export-name"
 EXAMPLE_KEY: Final = "…"
 """Stands for the delivery key in a preview."""
 

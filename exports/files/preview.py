@@ -15,7 +15,7 @@ from exports.files.conditions import Fields
 from exports.files.counts import BuildCounts
 from exports.files.exclusions import describe_idle_exclusions
 from exports.files.layout import begin_file, compose_copy, end_file
-from exports.files.names import EXAMPLE_KEY
+from exports.files.names import EXAMPLE_EXPORT_NAME, EXAMPLE_KEY
 from exports.files.source import ContactQuery, ContactReference, read_statistics
 
 MAX_ROWS: Final = 3
@@ -94,7 +94,7 @@ def preview_file(
     has_rows = counts.rows > 0
     is_sample = not (show_contacts and has_rows)
     now = datetime.now(ZoneInfo(query.contract.time_zone))
-    name = file_name or query.contract.final_name(EXAMPLE_KEY, now)
+    name = file_name or query.contract.final_name(EXAMPLE_KEY, now, export_name=EXAMPLE_EXPORT_NAME)
     text = _render_text(query, name, now.date(), counts.rows, is_sample=is_sample)
     unencodable = query.find_unencodable(MAX_LISTED_CONTACTS) if has_rows else []
     preview = Preview(file_name=name, text=text, is_sample=is_sample, has_unencodable=bool(unencodable))

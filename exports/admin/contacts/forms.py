@@ -102,7 +102,7 @@ class UploadForm(DatedFileForm):
         super().__init__(**kwargs)
         modes = dict(ImportMode.choices)
         if has_uploads:
-            modes = {_AS_BEFORE: "As last time for this kind of file", **modes}
+            modes = {_AS_BEFORE: "As before for files with these columns, which may delete missing contacts", **modes}
         self.fields["mode"] = forms.ChoiceField(choices=modes, initial=next(iter(modes)), widget=forms.RadioSelect)
 
     def clean(self) -> None:

@@ -12,6 +12,7 @@ from exports.contracts.contract import Contract
 from exports.contracts.drafts import find_inapplicable
 from exports.contracts.file_format import Compression
 from exports.files.conditions import Fields
+from exports.files.names import EXAMPLE_EXPORT_NAME, EXAMPLE_KEY
 from exports.models import Destination, IdentifierList, Schedule
 
 _SUMMARIZED: Final = {"filters", "one_row_per", "columns", "only_changes", "notices_to"}
@@ -94,7 +95,7 @@ class Summary:
 
     @property
     def example_name(self) -> str:
-        return self.contract.final_name("…")
+        return self.contract.final_name(EXAMPLE_KEY, export_name=EXAMPLE_EXPORT_NAME)
 
     @property
     def settings(self) -> Iterator[tuple[str, list[str]]]:

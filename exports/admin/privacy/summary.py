@@ -60,7 +60,7 @@ def _list_notes(request: PrivacyRequest, *, has_pending_removals: bool) -> Itera
     elif has_pending_removals:
         yield "A partner still has to receive the removal."
     elif request.status == "InProgress" and request.contact_ids:
-        yield "Any partner that received them is being notified."
+        yield "Notices are being prepared for any partner that received them."
     if request.kind == RequestKind.ERASURE and request.contact_ids and not request.erased_at:
         yield "Their identifiers are kept until every notice and removal row is delivered or dismissed."
 

@@ -5,6 +5,7 @@ import re
 import pytest
 from django.contrib.auth.models import Permission, User
 from django.db import connections
+from django.urls import reverse
 
 from exports.models import Destination, ExportJob
 from exports.queue.policy import NO_CONTRACT
@@ -31,6 +32,17 @@ def test_confirmation_page_explains_delta_exports(operator: RoleClient, approved
     shown = text_of(submit_form(operator, START, destination=str(approved_destination.id)))
 
     assert "as changes since the last delivery" in shown
+
+
+@pytest.mark.exhaustive
+def test_partner_page_shows_that_files_are_named_after_their_export(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
+    ContractFactory.create(destination=approved_destination, terms={"file_name": "{export}-{key}.csv"}, active=True)
+
+    page = operator.get(reverse("admin:exports_destination_change", args=[approved_destination.id]))
+
+    assert "export-name-….csv" in text_of(page)
 
 
 @pytest.mark.exhaustive
