@@ -4,6 +4,7 @@ import csv
 import os
 import shlex
 import subprocess
+import time
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import UTC, datetime
@@ -178,6 +179,7 @@ def test_salesforce_recipe_posts_only_a_fresh_file(acme: Organization, live_serv
         for number, name in enumerate(NAMES)
     ]
     import_text(acme.tenant, "\n".join([header, *rows]), "--full", "--add-fields")
+    time.sleep(1)  # The script dates its file in whole seconds, and it must be the newer one.
     (tmp_path / "result.csv").write_text("\n".join([header, *rows[1:]]))
     sf = tmp_path / "sf"
     sf.touch(0o755)
