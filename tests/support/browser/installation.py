@@ -66,10 +66,12 @@ def import_contacts(page: Page, content: str, id_column: str = "") -> None:
     )
     page.get_by_label("Add, update, and delete missing contacts").check()
     press(page, "Continue")
+    page.wait_for_url(lambda url: "/imports/new/" not in url)
     if id_column:
         page.get_by_label("ID column").select_option(id_column)
-    for button in ("Preview", "Confirm import"):
-        press(page, button)
+    if page.url.endswith("/mapping/"):  # A repeated upload skips that page.
+        press(page, "Preview")
+    press(page, "Confirm import")
     page.get_by_text("Completed", exact=True).first.wait_for()
 
 
