@@ -240,8 +240,8 @@ def test_lease_is_not_logged_as_lost_after_the_attempt_finishes(
     injected = proxy.inject("finish_delivery", Fault.HOLD_REPLY)  # The write commits, but its response is delayed.
     running = local_worker.start(job, proxied_worker)
     injected.wait()
-    (lease,) = local_worker.worker(proxied_worker).renewer._leases
-    wait_until(lambda: lease.is_finished)  # The next renewal matches no row.
+    renewer = local_worker.worker(proxied_worker).renewer
+    wait_until(lambda: not renewer._leases)  # The next renewal matches no row, so the renewer forgets the lease.
     injected.release()
 
     assert running.result()
