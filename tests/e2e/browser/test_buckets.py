@@ -11,7 +11,7 @@ from playwright.sync_api import Browser
 
 from config.embedded.directory import find_free_port
 from tests.support.browser.contract_editor import set_up_bucket_partner
-from tests.support.browser.installation import approve_contract, create_first_user, navigate, press
+from tests.support.browser.installation import approve_own_contract, create_first_user, navigate, press
 from tests.support.browser.tab import BrowserTab
 from tests.support.installation import make_run, manage
 from tests.support.s3.partner import Server
@@ -72,7 +72,7 @@ def test_nightly_file_is_fetched_over_sftp_and_delivered_to_a_bucket(
 
         fetch_contacts(tab, crm, totp_secret)
         set_up_bucket_partner(page, minio.account, bucket="mailing-house", columns=["Family name", "Postal code"])
-        approve_contract(page)
+        approve_own_contract(page)
         navigate(page, "Exports", "New export")
         press(page, "Start the export")
         press(page, "Send now")

@@ -17,7 +17,7 @@ from config.embedded.directory import find_free_port
 from tests.support.browser.contract_editor import finish_step, select_contacts
 from tests.support.browser.installation import (
     ActionCounter,
-    approve_contract,
+    approve_own_contract,
     create_first_user,
     import_contacts,
     navigate,
@@ -76,7 +76,7 @@ def add_print_shop(tab: BrowserTab) -> None:
     finish("file")
     finish("review", "Submit")
     tab.check_accessibility("approval")
-    approve_contract(page)
+    approve_own_contract(page)
     tab.check_accessibility("partner")
 
 

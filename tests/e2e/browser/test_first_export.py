@@ -13,7 +13,7 @@ from playwright.sync_api import Browser, Page
 from config.embedded.directory import find_free_port
 from tests.support.browser.contract_editor import set_up_partner
 from tests.support.browser.installation import (
-    approve_contract,
+    approve_own_contract,
     create_first_user,
     import_contacts,
     navigate,
@@ -54,7 +54,7 @@ def add_partner(page: Page, partner: TestPartner) -> None:
         conditions=[("Country", "is", "Germany"), ("Postal consent", "is", "Yes")],
         columns=["Family name", "Street", "Postal code"],
     )
-    approve_contract(page)
+    approve_own_contract(page)
 
 
 def schedule_weekly(page: Page) -> None:

@@ -11,7 +11,7 @@ import pytest
 from playwright.sync_api import Browser, Page
 
 from config.embedded.directory import find_free_port
-from tests.support.browser.installation import ActionCounter, approve_contract, create_first_user, press, send_now
+from tests.support.browser.installation import ActionCounter, approve_own_contract, create_first_user, press, send_now
 from tests.support.browser.tab import BrowserTab
 from tests.support.installation import make_run, manage
 from tests.support.sftp.partner import TestPartner
@@ -106,7 +106,7 @@ def add_mailing_house(tab: BrowserTab, partner: TestPartner) -> None:
     page.get_by_label("File name").wait_for()
     press(page, "Continue")
     press(page, "Submit and test the connection")
-    approve_contract(page)
+    approve_own_contract(page)
 
 
 def test_first_household_mailing_takes_at_most_45_actions(

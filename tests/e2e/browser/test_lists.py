@@ -17,7 +17,7 @@ from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
 from reconciliation.polling import poll_destination
 from tests.support.browser.contract_editor import set_up_partner
-from tests.support.browser.installation import ActionCounter, approve_contract, navigate, press
+from tests.support.browser.installation import ActionCounter, approve_own_contract, navigate, press
 from tests.support.browser.tab import BrowserTab, run_in_thread
 from tests.support.constants import ALIASES
 from tests.support.contacts import run_imports
@@ -98,7 +98,7 @@ def test_weekly_call_list_leaves_out_an_uploaded_register(
         columns=["ID", "Phone"],
     )
     run_in_thread(partial(run_as, "acknowledger", poll_destination, Destination.objects.get().id))
-    approve_contract(page)
+    approve_own_contract(page)
     navigate(page, "Schedules", "Add a schedule")
     page.get_by_label("Cron expression").fill("0 6 * * 1")
     press(page, "Save")

@@ -20,7 +20,7 @@ from config.embedded.directory import find_free_port
 from tests.support.browser.contract_editor import set_up_partner
 from tests.support.browser.installation import (
     ActionCounter,
-    approve_contract,
+    approve_own_contract,
     create_first_user,
     import_contacts,
     navigate,
@@ -124,7 +124,7 @@ def add_partner(
         columns=columns,
         on_step=lambda step: finish_selection() if step == "selection" else None,
     )
-    approve_contract(page)
+    approve_own_contract(page)
 
 
 def add_print_shop(tab: BrowserTab, partner: TestPartner) -> None:

@@ -75,8 +75,7 @@ def import_contacts(page: Page, content: str, id_column: str = "") -> None:
     page.get_by_text("Completed", exact=True).first.wait_for()
 
 
-def approve_contract(page: Page) -> None:
-    """Approve the user's own proposal, which takes no reason."""
+def approve_own_contract(page: Page) -> None:
     press(page, "Approve")
     page.get_by_text("is in force").wait_for()
 
