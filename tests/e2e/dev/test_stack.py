@@ -8,6 +8,7 @@ import os
 import shutil
 import signal
 import time
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -65,7 +66,8 @@ def test_devstack_data_survives_a_server_crash(directory: Path) -> None:
     with run_stack(directory) as run:
         write_row(directory)
         for process in psutil.Process(run.process.pid).children(recursive=True):
-            process.kill()
+            with suppress(psutil.NoSuchProcess):  # PostgreSQL's children exit when it dies.
+                process.kill()
         assert run.wait() == 1
     assert "exited unexpectedly" in run.output
     with run_stack(directory):
