@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from django.contrib.auth.models import User
 from django.db import connections
-from playwright.sync_api import sync_playwright
+from playwright.sync_api import expect, sync_playwright
 
 from config.embedded.directory import StackDirectory
 from tests.support.browser.chromium import find_chromium
@@ -35,6 +35,7 @@ def chromium(django_db_setup: None) -> Iterator[Browser]:  # noqa: ARG001 - orde
     Playwright's event loop runs in the main thread until the browser closes.
     """
     program = _require_chromium()
+    expect.set_options(timeout=30_000)  # It ignores a page's timeout, and would wait only five seconds.
     connections.close_all()  # Django keeps separate connections while an event loop runs.
     with pytest.MonkeyPatch.context() as patch, sync_playwright() as playwright:
         # Django otherwise refuses queries in a thread with a running event loop.

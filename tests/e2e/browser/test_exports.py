@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Callable
+from contextlib import nullcontext
 
 import pytest
 from django.contrib.sessions.models import Session
@@ -69,6 +70,7 @@ def test_error_summary_receives_focus_if_the_form_is_invalid(operator: BrowserTa
     page.get_by_role("button", name="Cancel this export").click()
 
     page.get_by_role("alert").wait_for()
+    page.wait_for_load_state()
     assert "error-summary" in page.evaluate("document.activeElement.className")
     page.get_by_role("alert").get_by_role("link").click()
     assert page.evaluate("document.activeElement.id") == "id_reason"
@@ -138,7 +140,7 @@ def test_overview_refreshes_rarely_until_an_export_is_in_progress(
     page.clock.run_for(29_000)
     assert page.evaluate("sent") == 0
     page.clock.run_for(1_000)
-    expect(page.locator("#numbers")).to_contain_text(re.compile(r"In progress\s*1"), timeout=30_000)
+    expect(page.locator("#numbers")).to_contain_text(re.compile(r"In progress\s*1"))
 
     page.clock.run_for(5_000)
     assert page.evaluate("sent") == 2
@@ -175,6 +177,7 @@ def test_filtering_and_canceling_work_without_javascript(
     page.get_by_role("link", name="In progress").click()
     page.get_by_label("Partner").select_option(destination.name)
     page.get_by_role("button", name="Filter").click()
+    page.wait_for_load_state()  # The style sheet hides the button.
     assert page.get_by_role("button", name="Cancel").count() == 0
     page.get_by_label(f"Select {job.id}").check()
     page.get_by_role("button", name="Cancel").first.click()
@@ -231,7 +234,9 @@ def test_new_schedule_shows_next_runs(
     page = ann.open(LIST)
     page.get_by_role("link", name="Schedules").click()
     page.get_by_role("link", name="Add a schedule").click()
-    page.get_by_label("Partner").select_option(str(destination.id))
+    page.wait_for_load_state()
+    with page.expect_navigation() if has_scripts else nullcontext():  # A script reloads the form for the partner.
+        page.get_by_label("Partner").select_option(str(destination.id))
     page.get_by_label("Days").select_option("Monday to Friday")
     page.get_by_label("Time", exact=True).fill("06:30")
     page.get_by_label("Time zone").select_option("Europe/Berlin")
@@ -239,6 +244,7 @@ def test_new_schedule_shows_next_runs(
     page.get_by_role("button", name="Save", exact=True).click()
 
     page.get_by_text("Enabled. At 06:30 on Monday through Friday (Europe/Berlin).").wait_for()
+    page.wait_for_load_state()
     assert page.get_by_text("06:30 C").count() == 5
     ann.check_accessibility("schedule")
 

@@ -118,6 +118,7 @@ def test_long_select_box_is_searched_by_any_part_of_a_name(open_tab: Callable[..
     tab = open_tab(UserFactory.create(tenants=[tenant], role="Contact managers"))
     page = tab.open("/admin/contacts/")
     page.get_by_role("button", name="Filter").click()
+    page.wait_for_load_state()
     field = page.get_by_label("Field", exact=True)
 
     field.click()

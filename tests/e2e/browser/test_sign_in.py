@@ -103,6 +103,7 @@ def test_user_can_sign_in_with_a_passkey(anonymous: BrowserTab) -> None:
     page.get_by_role("heading", name="Recovery codes").wait_for()
     press(anonymous, "Sign out")
 
+    page.wait_for_load_state()  # The button needs its script.
     press(anonymous, "Sign in with a passkey")
     page.wait_for_url("**/admin/")
     assert page.get_by_text("rita").count()

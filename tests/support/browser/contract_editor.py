@@ -87,6 +87,7 @@ def select_contacts(page: Page, columns: Sequence[str], conditions: Sequence[tup
         page.locator(f"#columns-{index}").get_by_label("Field", exact=True).select_option(label=label)
     for number, (label, comparison, value) in enumerate(conditions, start=1):
         page.get_by_role("button", name="Add condition").click()
+        page.wait_for_load_state()  # A script turns the value's input into a select box.
         row = page.get_by_role("group", name=f"Condition {number}")
         row.get_by_label("Field").select_option(label=label)
         row.get_by_label("Comparison").select_option(label=comparison)

@@ -113,6 +113,7 @@ class BrowserTab:
 
     def text(self) -> str:
         """Return the text of the page's main content with normalized whitespace."""
+        self.page.wait_for_load_state()
         return " ".join(self.page.locator("main").inner_text().split())
 
     def style(self, selector: str, name: str) -> str:
