@@ -276,8 +276,8 @@ def test_cancellation_returns_busy_result_if_its_query_is_aborted(
     lock_export(holder, job)
 
     submission = BackgroundCall(lambda: submit(cancellation))
-    waiting = wait_until_blocked_by(holder)
     if failure == "statement cancelled":
+        waiting = wait_until_blocked_by(holder)
         with psycopg.connect(admin_url, autocommit=True) as admin:
             admin.execute("SELECT pg_cancel_backend(%s)", [waiting])
 

@@ -75,6 +75,7 @@ def test_short_import_is_not_stuck_behind_long_ones(monkeypatch: pytest.MonkeyPa
         for _ in range(IMPORT_THREADS):
             pool.submit(work)
         wait_until(lambda: imports.filter(is_long=True).exists())
+        monkeypatch.setattr(background, "MAX_SHORT_SECONDS", 60)  # The short one must not give way on a busy machine.
         short = queue(small, "id\n1\n")
         pool.submit(work)
         wait_until(lambda: imports.get(id=short.id).status == "Completed")

@@ -106,7 +106,7 @@ def test_statement_of_an_import_may_take_longer_than_one_of_a_request(
         assert record.added == 1
         execute("SET statement_timeout = 0", prepare=False)
         with pytest.raises(OperationalError):  # The client's own limit applies again.
-            wait()
+            execute("SELECT pg_sleep(30)")
 
 
 def test_import_parses_only_changed_rows(tenant: Tenant) -> None:

@@ -6,12 +6,13 @@ the write was applied, was not applied, or has an unknown result.
 
 from __future__ import annotations
 
-import threading
-from concurrent.futures import wait
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from django.db import connections
 
+from exports.compat.driver_connection import open_driver_connection
+from exports.compat.psycopg_timeout import set_response_timeout
 from exports.database import lost_response
 from exports.states import Status
 from tests.support.constants import ALIASES
@@ -21,7 +22,7 @@ from tests.support.faults import attempt_writes
 from tests.support.faults.attempt_writes import ATTEMPT_WRITES, AttemptWrite
 from tests.support.faults.relay import AcceptMode
 from tests.support.faults.wire_proxy import Fault
-from tests.support.waiting import WAIT_TIMEOUT_SECONDS, lock_export_tables, wait_until
+from tests.support.waiting import lock_export_tables
 from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:
@@ -89,44 +90,47 @@ def test_write_is_applied_once_despite_a_long_outage(
 ) -> None:
     monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", 0.1)
     context = write.prepare(recipient, proxied_worker)
-    refused = threading.Event()
+    reread_after_loss = lost_response.reread_after_loss
+    rereads: list[object] = []
 
-    def start_outage() -> None:
-        proxy.set_accept_mode(AcceptMode.RESET)
-        accepted_before = proxy.accepted
-        threading.Thread(target=end_outage, args=(proxy, accepted_before, refused)).start()
+    def reread_during_outage(*args: Any, **kwargs: Any) -> object:
+        rereads.append(reread_after_loss(*args, **kwargs))
+        if len(rereads) == 3:  # The write, the check before its retry and the retry have all failed.
+            proxy.set_accept_mode(AcceptMode.OPEN)
+        return rereads[-1]
 
-    proxy.inject(write.statement, Fault.CUT_REPLY, then=start_outage)
+    monkeypatch.setattr(lost_response, "reread_after_loss", reread_during_outage)
+    proxy.inject(write.statement, Fault.CUT_REPLY, then=lambda: proxy.set_accept_mode(AcceptMode.RESET))
 
     assert write.write(context) == write.applied
 
-    assert refused.is_set()
+    assert len(rereads) == 3
     assert_applied_once(write, context)
-
-
-def end_outage(proxy: WireProxy, accepted_before: int, refused: threading.Event) -> None:
-    """End the simulated database outage after the proxy has reset four connection attempts."""
-    wait_until(lambda: proxy.accepted >= accepted_before + 4)
-    refused.set()
-    proxy.set_accept_mode(AcceptMode.OPEN)
 
 
 @pytest.mark.representative("authorize")
 @each_write
-@pytest.mark.usefixtures("short_timeouts")
 def test_worker_detects_that_a_write_committed_despite_a_timeout(
-    write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, local_worker: LocalWorker
+    write: AttemptWrite, proxy: WireProxy, proxied_worker: str, recipient: Recipient, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     context = write.prepare(recipient, proxied_worker)
-    injected = proxy.inject(write.statement, Fault.BLACK_HOLE)
-    future = local_worker.call(lambda: write.write(context), using=proxied_worker)
-    injected.wait()
+    injected = proxy.inject(write.statement, Fault.HOLD_REPLY)
+    reread_after_loss = lost_response.reread_after_loss
 
-    done, _ = wait([future], WAIT_TIMEOUT_SECONDS)
-    proxy.cut()  # Unblock the thread if the timeout did not work.
-    assert done, "The write did not time out"
+    def reread_after_commit(*args: Any, **kwargs: Any) -> object:
+        injected.wait()  # A reread ends the session, which would roll back a slow write.
+        injected.release()
+        return reread_after_loss(*args, **kwargs)
 
-    assert future.result() == write.applied
+    monkeypatch.setattr(lost_response, "reread_after_loss", reread_after_commit)
+    # Only the client gives up early. The server must finish the write, however slow it is.
+    session = open_driver_connection(connections[proxied_worker])
+    session.execute("SET client_connection_check_interval = 0")
+    set_response_timeout(session, 0.3)
+
+    assert write.write(context) == write.applied
+
+    assert injected.released.is_set(), "The write did not time out"
     assert_applied_once(write, context)
 
 

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 from django.db import connections
 
+from exports.database import lost_response
 from exports.states import Status
 from exports.support import failpoints
 from tests.support.constants import ALIASES
@@ -16,7 +17,7 @@ from tests.support.faults.attempt_writes import ATTEMPT_WRITES, AttemptWrite
 from tests.support.faults.wire_proxy import Fault
 from tests.support.queries import get_transitions, reload
 from tests.support.recovery import recover
-from tests.support.waiting import lock_export_tables
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS, lock_export_tables
 from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:
@@ -30,8 +31,9 @@ each_write = pytest.mark.parametrize("write", ATTEMPT_WRITES, ids=[write.name fo
 
 
 @pytest.fixture
-def restart(stack: Stack) -> Iterator[Callable[[], None]]:
+def restart(stack: Stack, monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[[], None]]:
     """Yield a function that restarts PostgreSQL. Each pytest process has its own server."""
+    monkeypatch.setattr(lost_response, "REREAD_TIMEOUT_SECONDS", WAIT_TIMEOUT_SECONDS)  # It must outlast the restart.
 
     def stop_and_start() -> None:
         failpoints.disarm()  # Otherwise, a retried write would trigger another restart.

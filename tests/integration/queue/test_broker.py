@@ -126,7 +126,8 @@ def test_message_is_requeued_during_database_outage(
         job = dispatch_export(recipient)
         wait_until(lambda: proxy.accepted >= tries + 2)  # At least two failed connection attempts.
         assert reload(job).status == Status.QUEUED
-        assert [message.job_id for message in get_all_messages(empty_broker)] == [job.id]
+        # While the worker takes or returns the message, it can be seen in neither place or in both.
+        wait_until(lambda: [message.job_id for message in get_all_messages(empty_broker)] == [job.id])
 
         proxy.set_accept_mode(AcceptMode.OPEN)
         wait_until(lambda: reload(job).status == Status.COMPLETED)

@@ -41,6 +41,7 @@ from tests.support.transitions import (
     finish,
     published,
 )
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -222,8 +223,20 @@ def hanging(silent: SilentServer, monkeypatch: pytest.MonkeyPatch) -> Destinatio
 
 @pytest.mark.exhaustive
 def test_unresponsive_server_does_not_block_recovery_of_other_exports(
-    reachable: Destination, partner: PartnerAccount, hanging: Destination, silent: SilentServer
+    reachable: Destination,
+    partner: PartnerAccount,
+    hanging: Destination,
+    silent: SilentServer,
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
+    def check_remote_files(jobs: list[ExportJob], observed_by: str) -> None:
+        remote_file_checks.check_remote_files(jobs, observed_by)
+        # The shortened wait is meant only for the server that hangs.
+        if thread := remote_file_checks._threads.get(reachable.id):
+            thread.join(WAIT_TIMEOUT_SECONDS)
+        assert silent.called.wait(WAIT_TIMEOUT_SECONDS)
+
+    monkeypatch.setattr(recovery, "check_remote_files", check_remote_files)
     stuck = crash_before_publish(hanging)
     delivered = crash_before_publish(reachable)
     built = ExportFactory.create(destination=reachable, running=True)

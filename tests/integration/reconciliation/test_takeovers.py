@@ -9,7 +9,6 @@ from typing import Any
 from uuid import UUID
 
 import pytest
-from django.db import connections
 
 from exports.delivery.evidence import encode
 from exports.models import Destination, ExportAttemptEvent, ExportJob
@@ -94,12 +93,14 @@ def test_recovery_does_not_requeue_if_the_worker_authorizes_delivery_first(
     destination: Destination, *, commits: bool
 ) -> None:
     job = ExportFactory.create(destination=destination, running=True)
-    shorten_lease(job)
+    expire_lease(job)
     with session("worker") as worker:
         worker.autocommit = False
+        # The lease is current only during the authorization, so nothing but the status can stop the requeue.
+        run_statement(worker, "renew_lease", job_id=job.id, attempt_id=job.attempt_id, lease_seconds=LEASE_SECONDS)
         rows = run_statement(worker, "authorize_delivery", **authorization_parameters(job, destination))
         assert rows == [("Authorized",)]
-        wait_for_expiry(job)
+        assert run_statement(worker, "renew_lease", job_id=job.id, attempt_id=job.attempt_id, lease_seconds=-1.0)
         requeuing = BackgroundCall(lambda: requeue(job))
         wait_until_blocked_by(worker)
         worker.commit() if commits else worker.rollback()
@@ -107,25 +108,6 @@ def test_recovery_does_not_requeue_if_the_worker_authorizes_delivery_first(
 
     assert written is (WriteResult.REFUSED if commits else WriteResult.APPLIED)
     assert reload(job).status == (Status.DELIVERING if commits else Status.QUEUED)
-
-
-def shorten_lease(job: ExportJob) -> None:
-    """Make the export's lease expire in half a second."""
-    with connections["default"].cursor() as cursor:
-        cursor.execute(
-            "UPDATE export_jobs SET lease_expires_at = clock_timestamp() + interval '0.5 s' WHERE id = %s", [job.id]
-        )
-
-
-def wait_for_expiry(job: ExportJob) -> None:
-    """Sleep until the export's lease has expired.
-
-    This function does not lock the export's row, and ignores uncommitted lease renewals.
-    """
-    with session("default") as owner:
-        owner.execute(
-            "SELECT pg_sleep_until(lease_expires_at + interval '1 ms') FROM export_jobs WHERE id = %s", [job.id]
-        )
 
 
 def run_once_at(point: str, action: Callable[[], object]) -> None:

@@ -25,7 +25,7 @@ from tests.support.factories import DestinationFactory, ExportFactory, Recipient
 from tests.support.monitoring import set_heartbeats
 from tests.support.roles import role, run_as
 from tests.support.services import Services
-from tests.support.waiting import wait_until
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS, wait_until
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -64,7 +64,7 @@ def test_job_does_not_overlap_itself_in_one_process() -> None:
 
     def work() -> None:
         runs.append(1)
-        released.wait(2)
+        released.wait(WAIT_TIMEOUT_SECONDS)
 
     first = BackgroundCall(lambda: run(work))
     wait_until(lambda: bool(runs))

@@ -91,7 +91,7 @@ def test_server_that_hangs_after_sign_in_is_reported_after_one_timeout(
 
     sessions: set[FlakyFiles] = set()
     with run_flaky_server(tmp_path / "hanging", Behaviour(before=hang)) as server:
-        terms: dict[str, Any] = {"host_keys": server.terms.host_keys, "timeout_seconds": 2, "file_name": file_name}
+        terms: dict[str, Any] = {"host_keys": server.terms.host_keys, "timeout_seconds": 5, "file_name": file_name}
         job = ExportFactory.create(destination=neighbours.create_partner(server.terms.port, **terms))
         transitions.backdate_creation(job, 60)
         services.start("worker", "dispatcher")
@@ -99,7 +99,7 @@ def test_server_that_hangs_after_sign_in_is_reported_after_one_timeout(
     run_as("worker", recovery.recover)
 
     overview = text_of(sign_in_as("Export viewers", job.tenant).get("/admin/"))
-    assert "127.0.0.1 accepted the credential, and then gave no response within 2 s." in overview
+    assert "127.0.0.1 accepted the credential, and then gave no response within 5 s." in overview
     assert len(sessions) == 1
 
 

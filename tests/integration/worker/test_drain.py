@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-import time
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
+from unittest.mock import create_autospec
 
 import pytest
 
 from exports.models import ExportAttemptEvent
 from exports.states import FailureReason, Status
 from exports.transports.sftp import delivery_connection
+from exports.transports.sftp.delivery_connection import DeliveryConnection
 from reconciliation import recovery
 from tests.support import transitions
 from tests.support.factories import ExportFactory, Recipient
@@ -158,13 +159,15 @@ def test_worker_aborts_its_upload_when_the_drain_timeout_expires(
 ) -> None:
     del short_drain
     monkeypatch.setattr(delivery_connection, "SHUTDOWN_TIMEOUT_SECONDS", 0.1)
+    start = create_autospec(DeliveryConnection.start, side_effect=DeliveryConnection.start)
+    monkeypatch.setattr(DeliveryConnection, "start", start)
     job = ExportFactory.create(destination=recipient.destination)
     with paused_at("delivery.before_write") as uploading:
         running = local_worker.start(job)
         uploading.wait()
         local_worker.drain.begin()
-        wait_until(lambda: local_worker.drain.is_over)
-        time.sleep(1)
+        (connection,) = start.call_args.args
+        wait_until(lambda: connection.session.is_broken)
         uploading.resume()
         running.result()
 

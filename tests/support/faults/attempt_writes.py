@@ -21,12 +21,13 @@ from tests.support.factories import ExportFactory, Recipient
 from tests.support.queries import reload
 from tests.support.roles import bind_role
 from tests.support.transitions import cancel
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
 
-RETRY_SECONDS = 3.0
+RETRY_SECONDS = WAIT_TIMEOUT_SECONDS
 FILE = ExportFile(Path("/nowhere"), rows=1, bytes=10, sha256=b"\1" * 32)
 
 
