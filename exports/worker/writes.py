@@ -342,13 +342,16 @@ class AttemptWrites:
         A write may have been applied even if the database's response is lost. Before each retry, this method
         therefore calls `reread` to check whether the write was applied.
         """
+
+        def retry() -> Result:
+            stored = reread()  # If this raises, the write must not be repeated.
+            return write() if stored in indefinite else stored
+
         deadline = self._get_deadline()
         run = partial(write_or_reread, unknown=unknown, deadline=deadline)
         result = run(write, reread)
         while result in indefinite and time.monotonic() < deadline:
-            result = run(reread, reread)
-            if result in indefinite:
-                result = run(write, reread)
+            result = run(retry, reread)
         return result
 
     def _is_owned_in(self, status: Status) -> bool:

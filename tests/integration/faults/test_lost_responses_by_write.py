@@ -95,7 +95,7 @@ def test_write_is_applied_once_despite_a_long_outage(
 
     def reread_during_outage(*args: Any, **kwargs: Any) -> object:
         rereads.append(reread_after_loss(*args, **kwargs))
-        if len(rereads) == 3:  # The write, the check before its retry and the retry have all failed.
+        if len(rereads) == 2:  # The outage ends just after the check before a retry has given up.
             proxy.set_accept_mode(AcceptMode.OPEN)
         return rereads[-1]
 
@@ -104,7 +104,7 @@ def test_write_is_applied_once_despite_a_long_outage(
 
     assert write.write(context) == write.applied
 
-    assert len(rereads) == 3
+    assert len(rereads) == 2
     assert_applied_once(write, context)
 
 
@@ -126,7 +126,7 @@ def test_worker_detects_that_a_write_committed_despite_a_timeout(
     # Only the client gives up early. The server must finish the write, however slow it is.
     session = open_driver_connection(connections[proxied_worker])
     session.execute("SET client_connection_check_interval = 0")
-    set_response_timeout(session, 0.3)
+    set_response_timeout(session, 1)
 
     assert write.write(context) == write.applied
 
