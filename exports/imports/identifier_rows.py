@@ -17,9 +17,11 @@ from exports.contacts.normalization import DateOrder, normalize_country, normali
 from exports.contacts.phones import find_phones
 from exports.contacts.spreadsheets import ROUNDED_ID, is_rounded, may_be_wrapped, unwrap_cells
 from exports.contacts.values import describe_unreadable, is_readable
+from exports.imports.history import MAX_HISTORY, find_completed
 from exports.imports.importer import Importer
 from exports.imports.reading.aliases import KNOWN_HEADERS, count_known_headers, simplify
 from exports.imports.reading.headers import recognize_headers
+from exports.imports.reading.import_settings import ImportSettings
 from exports.imports.reading.phone_columns import (
     AREA_CODE,
     CALLING_CODE,
@@ -106,9 +108,10 @@ class IdentifierImporter(Importer):
     def _find_part_columns(self, table: Table, parts: Collection[str], only_part: str) -> dict[str, str]:
         """Return the part that each column holds: as the user chose, by its header, or else by its values."""
         columns = dict(self.settings.columns)
+        unrecognized = self._find_unrecognized_before(table)
         for part in parts:
             if part not in columns.values():
-                for name in _find_named(table, part, columns):
+                for name in _find_named(table, part, {*columns, *unrecognized}):
                     columns[name] = part
 
         # A surplus entry on a list does little harm, but a guessed column of objections could name strangers.
@@ -120,6 +123,20 @@ class IdentifierImporter(Importer):
         if len(table.header) == 1 and not columns and only_part:
             return {table.header[0]: only_part}
         return columns
+
+    def _find_unrecognized_before(self, table: Table) -> set[str]:
+        """Return the headers that were not recognized in the source's last such file, unless a user reviews this one.
+
+        A later release may recognize more. Its rows would then be new objections, or match other people.
+        """
+        if self.record.needs_review:
+            return set()
+        recent = find_completed(self.record).order_by("-created_at")[:MAX_HISTORY]
+        for settings, ignored in recent.values_list("settings", "ignored_columns"):
+            mapped = ImportSettings.model_validate(settings).columns
+            if {*mapped, *ignored} == set(table.header):
+                return {name for name in ignored if name not in mapped and simplify(name) not in KNOWN_HEADERS}
+        return set()
 
     def is_doubtful_id(self, header: str) -> bool:
         """Return whether a column may merely number the rows."""

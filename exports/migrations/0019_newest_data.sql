@@ -11,6 +11,15 @@ SET logged_since = (
       AND (i.status = 'Completed'
            OR (i.holds_exports AND i.file_version <> '' AND i.risks::text LIKE '%could undo later changes%')));
 
+-- A change that followed the last import came through the REST API, and counts from its own time.
+UPDATE contact_stores s
+SET logged_since = greatest(s.logged_since, changed.at)
+FROM (SELECT tenant_id, max(updated_at) AS at FROM contacts GROUP BY tenant_id) changed
+WHERE changed.tenant_id = s.tenant_id
+  AND NOT EXISTS (SELECT FROM contact_imports i
+                  WHERE i.tenant_id = s.tenant_id AND i.target = 'contacts' AND i.status = 'Completed'
+                    AND i.finished_at >= changed.at);
+
 UPDATE database_syncs s
 SET listed_at = (SELECT max(i.started_at) FROM contact_imports i WHERE i.sync_id = s.id AND i.file_version <> '')
 WHERE s.listed_at IS NULL;
@@ -22,10 +31,18 @@ WHERE i.status = 'Failed' AND i.holds_exports AND i.file_name = '' AND i.mode = 
               WHERE later.sync_id = i.sync_id AND later.created_at > i.created_at
                 AND (later.file_version <> '' OR later.status = 'Unchanged'));
 
+-- Over HTTPS, a version is only a digest. Earlier content that has come back since the last import is a new version.
+UPDATE contact_imports i SET file_version = i.file_version || ' ' || last.id
+FROM (SELECT DISTINCT ON (sync_id) id, sync_id, file_version, created_at FROM contact_imports
+      WHERE status = 'Completed' ORDER BY sync_id, created_at DESC) last
+WHERE i.sync_id = last.sync_id AND i.created_at > last.created_at
+  AND i.file_version = i.request_digest AND i.file_version NOT IN ('', last.file_version);
+
 -- Each version that a run has chosen. One that was only cancelled gets its row from the next listing.
 INSERT INTO sync_files (sync_id, name, version, digest, state, data_time, time_source, listed_at, is_listed, due_at)
 SELECT sync_id, nullif(file_name, '/'), file_version, max(request_digest),
        CASE WHEN bool_or(status = 'Completed') THEN 'imported'
+            WHEN bool_or(status = 'Unchanged') AND bool_or(is_dismissed AND status <> 'Unchanged') THEN 'skipped'
             WHEN bool_or(status = 'Unchanged') THEN 'superseded'
             WHEN bool_or(status = 'Waiting') THEN 'waiting'
             WHEN bool_or(finished_at IS NULL) THEN 'pending'

@@ -28,7 +28,7 @@ from exports.imports.sources import https
 from exports.imports.sources.retries import SourceUnavailableError
 from exports.imports.sync_files import Version
 from exports.imports.uploads import store_upload
-from exports.models import ContactImport, FileState, ImportStatus, Sync, SyncFile
+from exports.models import ContactImport, FileState, ImportMode, ImportStatus, Sync, SyncFile
 from exports.models.imports import HTTPS
 from exports.support.credentials import decrypt_as
 from exports.support.dates import format_utc
@@ -243,7 +243,10 @@ def _is_newly_overdue(record: ContactImport, sync: Sync) -> bool:
 
 
 def _end_stall(sync: Sync) -> None:
-    sync.imports.filter(status=ImportStatus.UNCHANGED).exclude(stalls_at=None).update(stalls_at=None)
+    deadlines = sync.imports.exclude(stalls_at=None)
+    if sync.mode == ImportMode.FULL:  # Full files can keep coming although their data no longer changes.
+        deadlines = deadlines.filter(status=ImportStatus.UNCHANGED)
+    deadlines.update(stalls_at=None)
 
 
 def finish_file(file: SyncFile, sync: Sync) -> None:

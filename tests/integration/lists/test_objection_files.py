@@ -132,3 +132,17 @@ def test_privacy_officer_confirms_a_preview_in_the_console(tenant: Tenant) -> No
     submit_form(officer, page, action="confirm")
     run_imports()
     assert PrivacyRequest.objects.filter(tenant=tenant).count() == 2
+
+
+@pytest.mark.exhaustive
+def test_running_file_records_nothing_twice_if_a_release_recognizes_more_of_its_columns(centre: CallCentre) -> None:
+    content = "Email,Contact First Name,Contact Last Name\nbob@example.org,Bob,Öst\n"
+    with pytest.MonkeyPatch.context() as release_1_2:
+        release_1_2.setattr("exports.imports.reading.headers._COMPOUNDS", ())
+        assert centre.run_import("objection-files/", content)["added"] == 1
+
+    for _ in range(2):
+        assert centre.run_import("objection-files/", content)["added"] == 0
+
+    other_kind = "Contact First Name,Contact Last Name,Street,Postcode\nBob,Öst,Ring 2,10115\n"
+    assert centre.run_import("objection-files/", other_kind)["ignored_columns"] == []

@@ -6,11 +6,13 @@ was set up on day 2, and last ran on day 3. The SFTP server then had the files o
 
 import json
 import os
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 from datetime import UTC, datetime
+from hashlib import sha256
 from pathlib import Path
 from typing import Any
+from uuid import uuid4
 
 import pytest
 from django.db import connection
@@ -19,7 +21,8 @@ from psycopg import sql
 
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
-from exports.models import ContactImport, Sync, Tenant
+from exports.models import Contact, ContactImport, Sync, Tenant
+from exports.queries.attention import STALLED_SOURCES
 from exports.support.credentials import Secret, encrypt
 from exports.support.network import LOOPBACK_NETWORKS
 from tests.support.audit import find_violations
@@ -37,6 +40,7 @@ from tests.support.servers.tls import make_certificate
 pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.exhaustive]
 
 BUCKET = "upgraded-sync"
+FIXTURE = Path(__file__).with_name("syncs_of_1_2_0.json")
 
 
 @pytest.fixture
@@ -80,15 +84,20 @@ def put_earlier_files(account: PartnerAccount) -> None:
     put(account, "changes-a.csv", at(3, 4))  # The file of day 2 had this name too.
 
 
+def insert_rows(table: str, rows: list[dict[str, Any]]) -> None:
+    insert = sql.SQL("INSERT INTO {0} ({1}) SELECT {1} FROM json_populate_recordset(NULL::{0}, %s)")
+    statement = insert.format(sql.Identifier(table), sql.SQL(", ").join(map(sql.Identifier, rows[0])))
+    with connection.cursor() as cursor:
+        cursor.execute(statement.as_string(), [json.dumps(rows, default=str)])
+
+
 def add_syncs_of_1_2_0(**placeholders: object) -> None:
-    text = Path(__file__).with_name("syncs_of_1_2_0.json").read_text(encoding="utf-8")
+    text = FIXTURE.read_text(encoding="utf-8")
     for name, value in placeholders.items():
         text = text.replace(f'"${name}"', json.dumps(value))
+    for table, (columns, *rows) in json.loads(text).items():
+        insert_rows(table, [dict(zip(columns, row, strict=True)) for row in rows])
     with connection.cursor() as cursor:
-        for table, (columns, *rows) in json.loads(text).items():
-            insert = sql.SQL("INSERT INTO {0} ({1}) SELECT {1} FROM json_populate_recordset(NULL::{0}, %s)")
-            statement = insert.format(sql.Identifier(table), sql.SQL(", ").join(map(sql.Identifier, columns)))
-            cursor.execute(statement.as_string(), [json.dumps([dict(zip(columns, row, strict=True)) for row in rows])])
         cursor.execute("SELECT setval(pg_get_serial_sequence('contacts', 'id'), max(id)) FROM contacts")
 
 
@@ -170,3 +179,60 @@ def test_upgrade_from_1_2_loses_no_file_and_imports_none_twice(
         assert run_night(clock, 6) == ["database"]
         assert list_holding_files() == lost
         assert find_violations() == []
+
+
+def add_run_of_1_2_0(day: int, content: str, **values: object) -> None:
+    """Add a scheduled run that has fetched `content`, as a changed copy of the HTTPS sync's first run."""
+    digest = sha256(content.encode()).hexdigest()
+    times = dict.fromkeys(["created_at", "queued_at", "started_at", "finished_at", "due_at"], at(day, 5))
+    changes = {"id": uuid4(), "request_digest": digest, "file_version": digest, "as_of": None, "needs_review": False}
+    columns, *rows = json.loads(FIXTURE.read_text(encoding="utf-8"))["contact_imports"]
+    runs = [dict(zip(columns, row, strict=True)) for row in rows]
+    [first] = [run for run in runs if (run["name"], run["status"]) == ("https", "Completed")]
+    scheduled = {"created_by": f"schedule:{first['sync_id']}", "confirmed_by": ""}
+    insert_rows("contact_imports", [first | scheduled | times | changes | values])
+
+
+@pytest.fixture
+def upgrade(stack: Stack, admin_url: str, settings: Any, site: FileServer) -> Iterator[Callable[[], object]]:
+    """Restore 1.2.0 with only the HTTPS sync on a schedule, and yield a function that upgrades it."""
+    keys = (dumps.CREDENTIAL_KEY,)
+    settings.EXPORTS = replace(settings.EXPORTS, credential_keys=keys, sync_allowed_networks=LOOPBACK_NETWORKS)
+    with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "1.2.0.sql") as database:
+        add_syncs_of_1_2_0(url=f"{site.url}/crm.csv", object_time=str(at(2)), crm_port=1)
+        Sync.objects.exclude(name="https").update(next_run_at=None)
+        yield lambda: manage(database, "setup", **dumps.SETTINGS)
+
+
+def test_skipped_file_stays_skipped_and_a_healthy_feed_is_not_reported(
+    clock: Clock, site: FileServer, upgrade: Callable[[], object]
+) -> None:
+    Sync.objects.filter(name="https").update(mode="merge")
+    ContactImport.objects.filter(name="https", status="Completed").update(mode="merge", stalls_at=at(8))
+    add_run_of_1_2_0(4, make_file(4), mode="merge", status="Canceled", is_dismissed=True)
+    add_run_of_1_2_0(5, make_file(4), mode="merge", status="Unchanged")
+    site.publish("/crm.csv", make_file(4))
+    upgrade()
+
+    assert run_night(clock, 6) == []
+    for day in (7, 8):
+        site.publish("/crm.csv", make_file(day))
+        assert run_night(clock, day) == ["https"]
+    assert not STALLED_SOURCES.find_due().filter(sync__name="https").exists()
+
+
+def test_data_that_could_undo_a_change_from_before_the_upgrade_is_questioned(
+    clock: Clock, site: FileServer, upgrade: Callable[[], object]
+) -> None:
+    add_run_of_1_2_0(4, make_file(4))
+    add_run_of_1_2_0(5, make_file(2), status="Waiting", finished_at=None)  # The first file has come back.
+    site.publish("/crm.csv", make_file(2))
+    for slug in ("https", "waiting"):  # Ann is changed, once by that import and once through the REST API.
+        ann = Contact.objects.filter(tenant__slug=slug, external_id="ann")
+        values = [*[None] * 6, "day 4"]
+        ann.update(originals=values, normalized=values, row_hash=None, updated_at=at(4, 5))
+    upgrade()
+
+    assert run_night(clock, 6) == []
+    assert "same content as an earlier one" in ContactImport.objects.get(name="https", holds_exports=True).detail
+    assert "we may have newer data" in ContactImport.objects.get(id=confirm("waiting").id).detail
