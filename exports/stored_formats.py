@@ -16,6 +16,7 @@ from pydantic import ValidationError
 from exports.errors import NewerDataError
 
 VERSION_KEY: Final = "schema_version"
+DATE_FORMATS_OF_1_2: Final = ("yyyy-mm-dd", "yyyymmdd", "dd.mm.yyyy", "dd/mm/yyyy", "mm/dd/yyyy")
 
 Document = dict[str, Any]
 
@@ -56,10 +57,19 @@ def _add_stated_name(document: Document) -> Document:
     return document
 
 
+def _add_not_contains(document: Document) -> Document:
+    """In version 3, a selection may use the comparison "does not contain"."""
+    return document
+
+
+def _add_needs_mode(document: Document) -> Document:
+    """In version 2, an upload may leave its mode open."""
+    return document
+
+
 def upgrade_date_format(column: object) -> object:
     """Return a column, which may be invalid, with a pattern in place of one of the date formats of release 1.2."""
-    formats = ("yyyy-mm-dd", "yyyymmdd", "dd.mm.yyyy", "dd/mm/yyyy", "mm/dd/yyyy")
-    if isinstance(column, Mapping) and column.get("format") in formats:
+    if isinstance(column, Mapping) and column.get("format") in DATE_FORMATS_OF_1_2:
         return {**column, "format": "date", "value": column["format"]}
     return column
 
@@ -74,10 +84,10 @@ def _use_date_patterns(terms: Document) -> Document:
 CONTRACT: Final = Format("contract", (_add_choices, _use_date_patterns))
 DRAFT: Final = Format("draft", (_add_choices, _use_date_patterns))
 """Some of a contract's terms, in the flat shape that forms use. The values may be invalid."""
-SELECTION: Final = Format("selection", (_add_choices, _add_choices))
+SELECTION: Final = Format("selection", (_add_choices, _add_not_contains))
 EVIDENCE: Final = Format("delivery evidence", (_add_choices, _add_stated_name))
 """Database functions also read some keys, through `exports_evidence()`. Those must keep their meaning."""
-IMPORT_SETTINGS: Final = Format("import", (_add_choices,))
+IMPORT_SETTINGS: Final = Format("import", (_add_needs_mode,))
 
 
 def has_unknown_option(error: ValidationError) -> bool:

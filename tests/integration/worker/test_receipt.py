@@ -7,6 +7,8 @@ import asyncssh
 import pytest
 
 from config.dev.partner import PartnerAccount
+from exports.choices import FieldType
+from exports.contacts.fields import add_field
 from exports.contacts.store import save_contacts
 from exports.models import AuditEntry, ExportAttemptEvent
 from exports.states import Status
@@ -92,6 +94,25 @@ def test_receipt_is_unaffected_by_later_contract_changes(
     outsider = sign_in_as("Export viewers", TenantFactory.create())
     assert ApiTestClientFactory.create(tenants=[TenantFactory.create()]).get(f"{job.id}/receipt/").status_code == 404
     assert {outsider.get(f"{EXPORTS}{job.id}/{page}/").status_code for page in ("receipt", "contacts")} == {404}
+
+
+@pytest.mark.exhaustive
+def test_receipt_shows_the_date_formats_of_release_1_2_unchanged(
+    recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount
+) -> None:
+    add_field(recipient.tenant.id, "joined", "Joined", FieldType.DATE)
+    columns = [
+        {"field": "joined", "header": "old", "format": "dd.mm.yyyy", "value": ""},
+        {"field": "joined", "header": "new", "format": "date", "value": "mm-dd-yyyy"},
+    ]
+    ContractFactory.create(destination=recipient.destination, account=partner, active=True, terms={"columns": columns})
+    job = ExportFactory.create(destination=recipient.destination)
+    local_worker.run(job)
+
+    receipt = ApiTestClientFactory.create(tenants=[recipient.tenant]).get(f"{job.id}/receipt/").json()
+
+    for shown, given in zip(receipt["contract"]["columns"], columns, strict=True):
+        assert shown.items() >= given.items()
 
 
 def test_export_page_shows_that_the_host_key_changed(
