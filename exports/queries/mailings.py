@@ -3,8 +3,10 @@
 The protocol never sends one export twice, but two exports can send the same people: they have the same partner and
 equal selections, or none. That is enough to ask before sending, because one mailing may have been given two names.
 
-They are the same mailing if their names and per-export values, such as a campaign code, are equal too. Only then does
-one make up for the other. Every export that this module returns has the annotation `is_same_mailing`.
+An export sends the same mailing if it also has its name and all its per-export values, such as a campaign code. It may
+have more values, because a contract can gain a column. Only such an export makes up for a failed one.
+
+Every export that this module returns has the annotation `is_same_mailing`.
 """
 
 import json

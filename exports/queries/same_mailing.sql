@@ -52,7 +52,7 @@ CROSS JOIN LATERAL (
     CROSS JOIN LATERAL (
         SELECT lower(mailing.rules ->> 'conditions')::jsonb AS ours,
                lower(request.rules ->> 'conditions')::jsonb AS theirs) conditions
-    -- People retype names, so case and spaces do not count.
+    -- People retype names, so case and spaces do not count. The other export may have values for further columns.
     CROSS JOIN LATERAL (
         SELECT lower(replace(coalesce(request.name, ''), ' ', '')) = lower(replace(mailing.name, ' ', ''))
                AND coalesce(request.column_values, jsonb_build_object()) @> mailing.column_values

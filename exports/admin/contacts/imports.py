@@ -88,6 +88,20 @@ class ImportSummary:
         has_file = record.size is not None  # unlike a field change, or the recipients of an export
         self.can_map = record.status in PAUSED_STATUSES and has_file
 
+    def describe_end_of_hold(self) -> str:
+        """Complete the sentence "New exports are held until …"."""
+        record = self.record
+        if not record.finished_at:
+            can_be_skipped = record.status == ImportStatus.WAITING and not record.needs_review
+            if can_be_skipped or not record.sync_id:
+                return "this import is completed or cancelled"
+            return "this import is completed"
+        if record.file is None or record.file.sync.repeats_earlier_files:
+            return "this import is dismissed or a later one makes up for it"
+        if record.file.is_listed:
+            return "this import is dismissed or its file is repaired"
+        return "this import is dismissed"
+
 
 def list_import_problems(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
     if not may(request, "view_contactimport"):

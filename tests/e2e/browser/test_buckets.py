@@ -11,7 +11,8 @@ from playwright.sync_api import Browser
 
 from config.embedded.directory import find_free_port
 from tests.support.browser.contract_editor import set_up_bucket_partner
-from tests.support.browser.installation import approve_own_contract, create_first_user, navigate, press
+from tests.support.browser.installation import approve_own_contract, create_first_user
+from tests.support.browser.steps import navigate, press
 from tests.support.browser.tab import BrowserTab
 from tests.support.installation import make_run, manage
 from tests.support.s3.partner import Server

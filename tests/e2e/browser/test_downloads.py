@@ -15,15 +15,8 @@ from playwright.sync_api import Browser, Page, expect
 
 from config.embedded.directory import find_free_port
 from tests.support.browser.contract_editor import finish_step, select_contacts
-from tests.support.browser.installation import (
-    ActionCounter,
-    approve_own_contract,
-    create_first_user,
-    import_contacts,
-    navigate,
-    press,
-)
-from tests.support.browser.steps import send_second_file
+from tests.support.browser.installation import ActionCounter, approve_own_contract, create_first_user, import_contacts
+from tests.support.browser.steps import navigate, press, send_second_file
 from tests.support.browser.tab import BrowserTab
 from tests.support.installation import make_run, manage
 from tests.support.totp import generate_totp_code

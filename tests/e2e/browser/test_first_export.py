@@ -12,14 +12,8 @@ from playwright.sync_api import Browser, Page
 
 from config.embedded.directory import find_free_port
 from tests.support.browser.contract_editor import set_up_partner
-from tests.support.browser.installation import (
-    approve_own_contract,
-    create_first_user,
-    import_contacts,
-    navigate,
-    press,
-    send_now,
-)
+from tests.support.browser.installation import approve_own_contract, create_first_user, import_contacts, send_now
+from tests.support.browser.steps import navigate, press
 from tests.support.installation import make_run, manage
 from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import run_openssh

@@ -11,7 +11,8 @@ import pytest
 from playwright.sync_api import Browser, Page
 
 from config.embedded.directory import find_free_port
-from tests.support.browser.installation import ActionCounter, approve_own_contract, create_first_user, press, send_now
+from tests.support.browser.installation import ActionCounter, approve_own_contract, create_first_user, send_now
+from tests.support.browser.steps import press
 from tests.support.browser.tab import BrowserTab
 from tests.support.installation import make_run, manage
 from tests.support.sftp.partner import TestPartner

@@ -17,7 +17,8 @@ from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
 from reconciliation.polling import poll_destination
 from tests.support.browser.contract_editor import set_up_partner
-from tests.support.browser.installation import ActionCounter, approve_own_contract, navigate, press
+from tests.support.browser.installation import ActionCounter, approve_own_contract
+from tests.support.browser.steps import navigate, press
 from tests.support.browser.tab import BrowserTab, run_in_thread
 from tests.support.constants import ALIASES
 from tests.support.contacts import run_imports

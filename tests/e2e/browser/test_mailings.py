@@ -23,11 +23,9 @@ from tests.support.browser.installation import (
     approve_own_contract,
     create_first_user,
     import_contacts,
-    navigate,
-    press,
     send_now,
 )
-from tests.support.browser.steps import run_again, send_second_file
+from tests.support.browser.steps import navigate, press, run_again, send_second_file
 from tests.support.browser.tab import BrowserTab
 from tests.support.installation import make_run, manage
 from tests.support.sftp.partner import TestPartner

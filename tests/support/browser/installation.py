@@ -5,6 +5,7 @@ from contextlib import contextmanager
 
 from playwright.sync_api import Page
 
+from tests.support.browser.steps import navigate, press
 from tests.support.constants import PASSWORD
 from tests.support.sftp.partner import TestPartner
 from tests.support.totp import generate_totp_code
@@ -30,15 +31,6 @@ class ActionCounter:
         self._page.evaluate("sessionStorage.actions = 0")
         yield
         self.counts[task] = self._page.evaluate("Number(sessionStorage.actions)")
-
-
-def press(page: Page, name: str) -> None:
-    page.get_by_role("button", name=name, exact=True).click()
-
-
-def navigate(page: Page, section: str, link: str) -> None:
-    page.get_by_role("navigation", name="Console").get_by_role("link", name=section, exact=True).click()
-    page.get_by_role("link", name=link).first.click()
 
 
 def create_first_user(page: Page) -> str:
