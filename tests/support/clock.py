@@ -1,6 +1,7 @@
-"""A clock that a test sets forward, for PostgreSQL and for child processes. It uses libfaketime."""
+"""A clock that a test sets forward, for PostgreSQL and for child processes."""
 
 import platform
+import subprocess
 import tempfile
 import time
 from collections.abc import Iterator, Mapping
@@ -13,7 +14,7 @@ from unittest.mock import patch
 from django.db import connections
 
 from config.dev.stack import Stack
-from tests.support.dependencies import skip_or_fail
+from tests.support.dependencies import require_program, skip_or_fail
 
 
 def get_faketime_variables() -> dict[str, str]:
@@ -28,8 +29,17 @@ def get_faketime_variables() -> dict[str, str]:
     }
 
 
+def _compile_postgres_clock(offset_file: Path) -> Path:
+    source = Path(__file__).with_name("postgres_clock.c")
+    library = offset_file.with_suffix(".so")
+    options = ["-shared", "-fPIC", f'-DOFFSET_FILE="{offset_file}"']
+    subprocess.run([require_program("cc"), *options, "-o", library, source], check=True, timeout=60)
+    library.chmod(0o755)
+    return library
+
+
 class Clock:
-    """It keeps running between two settings. A process follows it if it is started with `variables`."""
+    """It keeps running between two settings. A process follows it with `variables`, or `postgres_variables`."""
 
     def __init__(self, file: Path) -> None:
         self._file = file
@@ -38,6 +48,7 @@ class Clock:
             "FAKETIME_NO_CACHE": "1",
             "FAKETIME_DISABLE_SHM": "1",
         }
+        self.postgres_variables = {"LD_PRELOAD": str(_compile_postgres_clock(file))}
         self.set(datetime.now(UTC))
 
     def now(self) -> datetime:
@@ -64,7 +75,7 @@ def control_clock(stack: Stack) -> Iterator[Clock]:
         Path(directory).chmod(0o755)  # PostgreSQL may run as another user.
         clock = Clock(Path(directory, "clock"))
         try:
-            restart_database(stack, clock.variables)
+            restart_database(stack, clock.postgres_variables)
             yield clock
         finally:
             restart_database(stack, {})

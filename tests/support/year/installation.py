@@ -1,4 +1,4 @@
-"""The real processes and PostgreSQL, with default settings, under a clock that a test sets forward with libfaketime."""
+"""The real processes and PostgreSQL, with default settings, under a clock that a test sets forward."""
 
 import time
 from collections.abc import Iterator
@@ -49,7 +49,7 @@ class Installation:
         self._services = Services(self._stack.broker.url(), self._spool)
 
     def restart_database(self) -> None:
-        restart_database(self._stack, self._clock.variables)
+        restart_database(self._stack, self._clock.postgres_variables)
 
     def manage(self, role: str, *arguments: str) -> None:
         status, output = self._services.manage(role, *arguments, **self._variables)
