@@ -22,6 +22,7 @@ from exports.admin.conditions import ConditionFormSet, make_rule_inputs, read_ru
 from exports.admin.contract_text import describe_condition, describe_rule
 from exports.contacts.conditions import OneRowPer
 from exports.contacts.fields import get_fields
+from exports.contracts import name_patterns
 from exports.contracts.selection import COLUMN_VALUE, COLUMN_VALUE_RULE
 from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
@@ -94,9 +95,7 @@ class SelectionForm(ActionForm):
         unknown_ids: After validation, the listed IDs that match no contact, if the user may view contacts.
     """
 
-    name = forms.CharField(
-        label="Name", required=False, max_length=MAX_NAME_LENGTH, help_text="The partner may see it in the file name."
-    )
+    name = forms.CharField(label="Name", required=False, max_length=MAX_NAME_LENGTH)
     external_ids = forms.CharField(
         label="Contact IDs",
         required=False,
@@ -126,6 +125,9 @@ class SelectionForm(ActionForm):
         if self.partner:
             self.contract = read_contract(self.partner.active_contract_id)
             self.contact_fields = get_fields(self.partner.tenant_id)
+
+        if self.contract and "export" in name_patterns.list_parts(self.contract.file_name):
+            self.fields["name"].help_text = "The partner may see it in the file name."
 
         self.value_names: dict[str, str] = {}
         if self.contract:

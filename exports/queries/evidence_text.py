@@ -64,7 +64,7 @@ def describe_evidence(record: evidence.Evidence, sent: ExpectedFile | None = Non
         case evidence.HistoryLost():
             return "The database was rewound during this delivery. Later records may have been lost."
         case evidence.Interrupted(text=text):
-            return f"The delivery was interrupted and tried again{_quote(text)}."
+            return f"The delivery was interrupted{_quote(text)}."
         case evidence.LaterCheck(files=stats):
             return f"Checked the server: {_describe_check(stats)}."
         case evidence.FoundByReplacement():

@@ -46,6 +46,18 @@ def test_partner_page_shows_that_files_are_named_after_their_export(
 
 
 @pytest.mark.exhaustive
+@pytest.mark.parametrize(("file_name", "is_told"), [("{export}-{key}.csv", True), ("contacts-{key}.csv", False)])
+def test_operator_is_told_only_if_the_partner_sees_the_name(
+    operator: RoleClient, approved_destination: Destination, file_name: str, *, is_told: bool
+) -> None:
+    ContractFactory.create(destination=approved_destination, terms={"file_name": file_name}, active=True)
+
+    shown = text_of(submit_form(operator, START, destination=str(approved_destination.id)))
+
+    assert ("The partner may see it" in shown) is is_told
+
+
+@pytest.mark.exhaustive
 def test_confirming_twice_creates_one_export(operator: RoleClient, approved_destination: Destination) -> None:
     add_contacts(approved_destination, "zoe", "sean", "ingrid", "ali")
     destination = str(approved_destination.id)
