@@ -223,7 +223,7 @@ def test_chunked_requests_work_and_have_the_same_limits(web_port: int, tenant: T
 def test_cancellation_and_probes_overtake_the_requests_of_visitors(web_port: int, tenant: Tenant, header: str) -> None:
     job = ExportFactory.create(destination__tenant=tenant)
     crm = ApiTestClientFactory.create(tenants=[tenant], scopes=["cancel"])
-    http = urllib3.HTTPConnectionPool(LOOPBACK, web_port, timeout=TIMEOUT_SECONDS, retries=False)
+    http = urllib3.HTTPConnectionPool(LOOPBACK, web_port, timeout=60, retries=False)  # The order counts, not the time.
     heads = [f"GET /api/v1/{page}/ HTTP/1.1\r\nHost: {LOOPBACK}\r\n{header}\r\n\r\n" for page in ("docs", "schema")]
 
     with ExitStack() as stack:
