@@ -126,7 +126,7 @@ class SelectionForm(ActionForm):
             self.contract = read_contract(self.partner.active_contract_id)
             self.contact_fields = get_fields(self.partner.tenant_id)
 
-        if self.contract and "export" in name_patterns.list_parts(self.contract.file_name):
+        if self.contract and name_patterns.has_export_name(self.contract.file_name):
             self.fields["name"].help_text = "The partner may see it in the file name."
 
         self.value_names: dict[str, str] = {}

@@ -49,6 +49,10 @@ def is_numbered(pattern: str) -> bool:
     return "number" in list_parts(pattern)
 
 
+def has_export_name(pattern: str) -> bool:
+    return "export" in list_parts(pattern)
+
+
 def is_unique(pattern: str) -> bool:
     """Return whether the pattern produces a different file name for each delivery key."""
     return re.search(UNIQUE_PART, pattern) is not None

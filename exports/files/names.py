@@ -64,7 +64,7 @@ def find_file_time(job: ExportJob, contract: Contract) -> datetime:
 
 def find_export_name(job: ExportJob, contract: Contract) -> str:
     """Return the name under which an export was requested, if the contract's file names contain it."""
-    if "export" not in name_patterns.list_parts(contract.file_name):
+    if not name_patterns.has_export_name(contract.file_name):
         return ""
     return CreationRequest.objects.filter(job_id=job.id).values_list("name", flat=True).first() or ""
 
@@ -124,7 +124,7 @@ def _find_lost_name(job: ExportJob, contract: Contract) -> str | None:
     A repeated request or a restored schedule may name the export differently. Under a new name, the worker would
     overlook the file and send it again (invariant I8).
     """
-    if "export" not in name_patterns.list_parts(contract.file_name):
+    if not name_patterns.has_export_name(contract.file_name):
         return None
     for scan in RewindScan.objects.filter(destination_id=job.destination_id):
         name = scan.find_file(job.delivery_key)
