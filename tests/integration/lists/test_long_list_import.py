@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, da
 def test_list_import_can_read_for_longer_than_a_transaction_may_be_idle(
     tenant: Tenant, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    timeout = "SELECT set_config('idle_in_transaction_session_timeout', '2s', true)"
+    timeout = "SELECT set_config('idle_in_transaction_session_timeout', '6s', true)"
     monkeypatch.setattr(runner, "_CONFIGURE", timeout)
     monkeypatch.setattr(importer, "PING_SECONDS", 0)
     count = 16_000
@@ -26,7 +26,7 @@ def test_list_import_can_read_for_longer_than_a_transaction_may_be_idle(
 
     def read_slowly(rows_read: int, _percent: int) -> None:
         if 0 < rows_read < count:
-            time.sleep(0.4)
+            time.sleep(1.2)
 
     run = partial(
         runner.import_file,

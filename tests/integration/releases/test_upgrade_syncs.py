@@ -41,6 +41,12 @@ pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest
 
 BUCKET = "upgraded-sync"
 FIXTURE = Path(__file__).with_name("syncs_of_1_2_0.json")
+KEYS = (dumps.CREDENTIAL_KEY,)
+
+
+@pytest.fixture(autouse=True)
+def _use_settings_of_the_dump(settings: Any) -> None:
+    settings.EXPORTS = replace(settings.EXPORTS, credential_keys=KEYS, sync_allowed_networks=LOOPBACK_NETWORKS)
 
 
 @pytest.fixture
@@ -91,12 +97,20 @@ def insert_rows(table: str, rows: list[dict[str, Any]]) -> None:
         cursor.execute(statement.as_string(), [json.dumps(rows, default=str)])
 
 
-def add_syncs_of_1_2_0(**placeholders: object) -> None:
+def read_fixture(**placeholders: object) -> dict[str, list[dict[str, Any]]]:
+    """Return the rows of each table."""
     text = FIXTURE.read_text(encoding="utf-8")
     for name, value in placeholders.items():
         text = text.replace(f'"${name}"', json.dumps(value))
+    tables = {}
     for table, (columns, *rows) in json.loads(text).items():
-        insert_rows(table, [dict(zip(columns, row, strict=True)) for row in rows])
+        tables[table] = [dict(zip(columns, row, strict=True)) for row in rows]
+    return tables
+
+
+def add_syncs_of_1_2_0(**placeholders: object) -> None:
+    for table, rows in read_fixture(**placeholders).items():
+        insert_rows(table, rows)
     with connection.cursor() as cursor:
         cursor.execute("SELECT setval(pg_get_serial_sequence('contacts', 'id'), max(id)) FROM contacts")
 
@@ -121,10 +135,8 @@ def list_holding_files() -> set[tuple[str | None, str | None]]:
 
 
 def test_upgrade_from_1_2_loses_no_file_and_imports_none_twice(
-    *, stack: Stack, admin_url: str, settings: Any, clock: Clock, site: FileServer, moto: Server
+    *, stack: Stack, admin_url: str, clock: Clock, site: FileServer, moto: Server
 ) -> None:
-    keys = (dumps.CREDENTIAL_KEY,)
-    settings.EXPORTS = replace(settings.EXPORTS, credential_keys=keys, sync_allowed_networks=LOOPBACK_NETWORKS)
     account = dumps.add_account(stack)
     put_earlier_files(account)
     site.publish("/crm.csv", make_file(2), last_modified=http_date(at(2).timestamp()))
@@ -143,7 +155,7 @@ def test_upgrade_from_1_2_loses_no_file_and_imports_none_twice(
             object_time=str(stored["LastModified"]),
             url=f"{site.url}/crm.csv",
             crm_port=crm.port,
-            crm_password=rf"\x{encrypt(Secret(password=crm.password), keys).hex()}",
+            crm_password=rf"\x{encrypt(Secret(password=crm.password), KEYS).hex()}",
         )
         manage(database, "setup", **dumps.SETTINGS)
         for name in ("changes-a.csv", "changes-d.csv"):
@@ -186,18 +198,15 @@ def add_run_of_1_2_0(day: int, content: str, **values: object) -> None:
     digest = sha256(content.encode()).hexdigest()
     times = dict.fromkeys(["created_at", "queued_at", "started_at", "finished_at", "due_at"], at(day, 5))
     changes = {"id": uuid4(), "request_digest": digest, "file_version": digest, "as_of": None, "needs_review": False}
-    columns, *rows = json.loads(FIXTURE.read_text(encoding="utf-8"))["contact_imports"]
-    runs = [dict(zip(columns, row, strict=True)) for row in rows]
+    runs = read_fixture()["contact_imports"]
     [first] = [run for run in runs if (run["name"], run["status"]) == ("https", "Completed")]
     scheduled = {"created_by": f"schedule:{first['sync_id']}", "confirmed_by": ""}
     insert_rows("contact_imports", [first | scheduled | times | changes | values])
 
 
 @pytest.fixture
-def upgrade(stack: Stack, admin_url: str, settings: Any, site: FileServer) -> Iterator[Callable[[], object]]:
+def upgrade(stack: Stack, admin_url: str, site: FileServer) -> Iterator[Callable[[], object]]:
     """Restore 1.2.0 with only the HTTPS sync on a schedule, and yield a function that upgrades it."""
-    keys = (dumps.CREDENTIAL_KEY,)
-    settings.EXPORTS = replace(settings.EXPORTS, credential_keys=keys, sync_allowed_networks=LOOPBACK_NETWORKS)
     with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "1.2.0.sql") as database:
         add_syncs_of_1_2_0(url=f"{site.url}/crm.csv", object_time=str(at(2)), crm_port=1)
         Sync.objects.exclude(name="https").update(next_run_at=None)

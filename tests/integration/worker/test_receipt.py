@@ -8,7 +8,6 @@ import pytest
 
 from config.dev.partner import PartnerAccount
 from exports.choices import FieldType
-from exports.contacts.fields import add_field
 from exports.contacts.store import save_contacts
 from exports.models import AuditEntry, ExportAttemptEvent
 from exports.states import Status
@@ -17,6 +16,7 @@ from tests.support.console.pages import EXPORTS, sign_in_as, signed_in, text_of
 from tests.support.constants import UNUSED_HOST_KEY
 from tests.support.factories import (
     ApiTestClientFactory,
+    ContactFieldFactory,
     ContractDecisionFactory,
     ContractFactory,
     ExportFactory,
@@ -100,7 +100,7 @@ def test_receipt_is_unaffected_by_later_contract_changes(
 def test_receipt_shows_the_date_formats_of_release_1_2_unchanged(
     recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
-    add_field(recipient.tenant.id, "joined", "Joined", FieldType.DATE)
+    ContactFieldFactory.create(tenant=recipient.tenant, key="joined", type=FieldType.DATE)
     columns = [
         {"field": "joined", "header": "old", "format": "dd.mm.yyyy", "value": ""},
         {"field": "joined", "header": "new", "format": "date", "value": "mm-dd-yyyy"},
