@@ -21,5 +21,5 @@ DEFAULT = (
 The `build`, `people` and `delta` parts share one set of contacts, which the `imports` part deletes.
 """
 CONSOLE = "console"
-"""The name of the console benchmark. It runs only on request, because it takes longer than all others together."""
+"""The name of the console benchmark. It runs only on request, and builds data sets of its own."""
 ALL = (*DEFAULT, CONSOLE)
