@@ -28,7 +28,7 @@ class ContactFieldFactory(DjangoModelFactory[ContactField]):
         model = ContactField
 
     tenant = factory.SubFactory(TenantFactory)
-    key = factory.Sequence(lambda number: f"field_{number}")
+    key = factory.Sequence(lambda number: f"generated_field_{number}")
     label = factory.LazyAttribute(lambda row: row.key.replace("_", " ").capitalize())
     type = FieldType.TEXT
 
@@ -44,7 +44,7 @@ class ContactFactory(DjangoModelFactory[Contact]):
         model = Contact
 
     tenant = factory.SubFactory(TenantFactory)
-    external_id = factory.Sequence(lambda number: f"C-{number}")
+    external_id = factory.Sequence(lambda number: f"generated-{number:04}")
     email = factory.LazyAttribute(lambda row: f"{row.external_id.lower()}@example.org")
 
     @classmethod
@@ -75,7 +75,7 @@ class ListFactory(DjangoModelFactory[IdentifierList]):
         model = IdentifierList
 
     tenant = factory.SubFactory(TenantFactory)
-    name = factory.Sequence(lambda number: f"List {number}")
+    name = factory.Sequence(lambda number: f"Generated list {number}")
     kind = ListKind.PHONE
     max_age_days = None
     content = None
@@ -102,7 +102,7 @@ class SyncFactory(DjangoModelFactory[Sync]):
         model = Sync
 
     tenant = factory.SubFactory(TenantFactory)
-    name = factory.Sequence(lambda number: f"CRM {number}")
+    name = factory.Sequence(lambda number: f"Generated sync {number}")
     engine = "postgresql"
     host = "crm.example"
     port = 5432

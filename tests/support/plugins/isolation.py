@@ -1,7 +1,7 @@
-"""Gives each test that commits the same starting state, whatever ran before it in the process.
+"""Gives each test the same starting state, whatever ran before it in the process.
 
-Such a test starts with empty tables, an empty broker, no sign of a database rewind, no unfinished background work,
-and open sessions for the aliases in `REUSED_ALIASES`.
+The factories count from zero. A test that commits also starts with empty tables, an empty broker, no sign of a database
+rewind, no unfinished background work, and open sessions for the aliases in `REUSED_ALIASES`.
 """
 
 import threading
@@ -17,6 +17,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.backends.signals import connection_created
 from django.db.models import DateTimeField, Func
 from django.test import TransactionTestCase
+from factory.base import Factory
 from psycopg.pq import TransactionStatus
 
 from exports.background.tenant_threads import TenantThreads
@@ -24,6 +25,7 @@ from exports.compat.driver_connection import get_driver_connection, open_driver_
 from exports.models import DatabaseIdentity
 from exports.models.base import ClockTimestamp
 from exports.worker import stop_watcher
+from tests.support import factories
 from tests.support.database.cleanup import empty_tables
 from tests.support.servers.template import TEST_DATABASE
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS, other_sessions, wait_until
@@ -60,6 +62,13 @@ def django_db_setup(django_db_blocker: Any) -> Iterator[None]:
         DatabaseIdentity.objects.update(checked_at=ClockTimestamp())
     yield
     connections.close_all()
+
+
+@pytest.fixture(autouse=True)
+def _reset_sequences() -> None:
+    for member in vars(factories).values():
+        if isinstance(member, type) and issubclass(member, Factory):
+            member.reset_sequence(force=True)
 
 
 @pytest.fixture(autouse=True)
