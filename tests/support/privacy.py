@@ -1,13 +1,15 @@
 """Test helpers that record and process privacy requests, using the same database roles as production."""
 
+import csv
 import json
 from typing import Any
 from unittest.mock import patch
+from uuid import uuid4
 
 from django.db import connection
 
 from exports.delivery.evidence import NotPublishedReason
-from exports.models import ExportJob, PrivacyRequest, RequestKind, Tenant
+from exports.models import Contact, ExportJob, PrivacyRequest, RequestKind, Tenant
 from exports.models.base import ClockTimestamp
 from exports.operations.pruning import remove_expired
 from exports.privacy import processing
@@ -18,7 +20,7 @@ from exports.support import failpoints
 from exports.transports.remote.retries import DeliveryAbortedError
 from tests.support.factories import ExportFactory, Recipient
 from tests.support.queries import reload
-from tests.support.roles import role, run_as
+from tests.support.roles import RoleClient, role, run_as
 from tests.support.worker import LocalWorker
 
 ALIASES = ["default", "api", "worker", "reconciliation", "retention"]
@@ -66,6 +68,16 @@ def collect_notices(recipient: Recipient) -> list[dict[str, Any]]:
     for path in notices:
         path.unlink()
     return list(notices.values())
+
+
+def download_disclosures(officer: RoleClient, external_id: str) -> list[tuple[str, str, str]]:
+    """Download a contact's disclosures in the console, and return the recipient, delivery and data of each."""
+    contact = Contact.objects.get(external_id=external_id)
+    form = {"external_id": external_id, "contacts": contact.id, "request_id": uuid4()}
+    file = officer.post("/admin/privacy-requests/search/", form)
+    assert file["Content-Type"].startswith("text/csv")
+    rows = csv.DictReader(file.content.decode().splitlines())
+    return [(row["Recipient"], row["Delivery"], row["Data"]) for row in rows]
 
 
 def deliver_unknown(recipient: Recipient, local_worker: LocalWorker) -> ExportJob:

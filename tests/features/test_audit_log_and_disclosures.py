@@ -1,0 +1,31 @@
+"""The records show who started an export, and which partner got which of a person's data."""
+
+import pytest
+
+from config.dev.partner import PartnerAccount
+from tests.support.console.pages import text_of
+from tests.support.constants import ALIASES
+from tests.support.letter_shop import ANN_AND_BOB, LetterShop, send_from_console
+from tests.support.privacy import download_disclosures
+from tests.support.worker import LocalWorker
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+
+def test_auditor_sees_who_started_an_export(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    shop = LetterShop(partner, local_worker, ANN_AND_BOB)
+
+    send_from_console(shop.sign_in_as("Export operators", username="olga"), shop.destination, local_worker)
+
+    assert "olga Started export Letter shop" in text_of(shop.sign_in_as("Export auditors").get("/admin/audit-log/"))
+
+
+def test_privacy_officer_downloads_who_received_a_person(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    shop = LetterShop(partner, local_worker, ANN_AND_BOB, filters=[{"field": "external_id", "values": ["bob"]}])
+    officer = shop.sign_in_as("Privacy officers")
+
+    shop.export()
+
+    assert shop.read_files() == {"contacts-1.csv": b"external_id,email\nbob,bob@example.org\n"}
+    assert download_disclosures(officer, "bob") == [("Letter shop", "Delivered", "external_id, email")]
+    assert download_disclosures(officer, "ann") == []

@@ -1,0 +1,56 @@
+"""A contract says how the file is written and packed, and which control files come with it."""
+
+import gzip
+
+import pytest
+from pysequoia import Tsk, decrypt
+
+from config.dev.partner import PartnerAccount
+from tests.support.constants import ALIASES
+from tests.support.letter_shop import ANN_AND_BOB, LetterShop
+from tests.support.worker import LocalWorker
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+
+def test_file_has_the_agreed_columns_and_a_control_file(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    ann = {"family_name": "Öst", "phone": "(202) 555-0102", "country": "United States", "birthday": "1984-02-29"}
+    shop = LetterShop(
+        partner,
+        local_worker,
+        {"ann": ann},
+        columns=[
+            {"header": "NAME", "field": "family_name"},
+            {"header": "TEL", "field": "phone", "format": "e164"},
+            {"header": "BORN", "field": "birthday", "format": "dd.mm.yyyy"},
+            {"header": "SOURCE", "format": "constant", "value": "crm"},
+        ],
+        delimiter=";",
+        encoding="windows-1252",
+        line_end="crlf",
+        control_files=[{"suffix": ".cnt", "content": "row_count"}],
+    )
+
+    shop.export()
+
+    assert shop.read_files() == {
+        "contacts-1.csv": b"NAME;TEL;BORN;SOURCE\r\n\xd6st;+12025550102;29.02.1984;crm\r\n",
+        "contacts-1.csv.cnt": b"1\n",
+    }
+
+
+def test_partner_decrypts_and_decompresses_its_file(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    key = Tsk.generate("files@partner.example")
+    shop = LetterShop(
+        partner,
+        local_worker,
+        ANN_AND_BOB,
+        file_name="contacts-{n}.csv.gz.pgp",
+        compression="gzip",
+        pgp_keys=str(key.extract_certificate()),
+    )
+
+    shop.export()
+
+    decrypted = decrypt(shop.read_files()["contacts-1.csv.gz.pgp"], decryptor=key.decryptor()).bytes
+    assert gzip.decompress(decrypted or b"") == b"external_id,email\nann,ann@example.org\nbob,bob@example.org\n"
