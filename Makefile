@@ -7,8 +7,9 @@
 PYTHON := .venv/bin/python
 # Each pytest process starts its own servers. The slow tests often wait, so four processes suit even two cores.
 PROCESSES := 4
-PARALLEL = -n $(PROCESSES) --dist loadfile --no-loadscope-reorder
-MARKERS := not soak and not mutants and not image
+PARALLEL = -n $(PROCESSES)
+# Without this option, pytest collects only the folders of `make test`.
+ALL_FOLDERS := -o testpaths=tests
 export RUN_DIR ?= run-data
 export DEMO_DIR ?= demo-data
 # Without cached bytecode, every child process would compile its imports again.
@@ -20,8 +21,8 @@ help:
 	@echo "make restore       Restore the archive FROM=... into an empty RUN_DIR, frozen for review"
 	@echo "make demo          Run the demo with sample data (ONCE=1 exits after the sample exports)"
 	@echo "make dev           Run the demo with a console that reloads when you save a file"
-	@echo "make test          Test every feature against real servers (ARGS=... is passed to pytest)"
-	@echo "make test-all      Also run the exhaustive tests: further cases, drills and browser jobs"
+	@echo "make test          Test the protocol, and one path through each other feature (ARGS=... goes to pytest)"
+	@echo "make test-all      Run every test that CI runs: also further cases, drills and browser jobs"
 	@echo "make test-unit     Run the tests that need no servers"
 	@echo "make test-image    Build the image with Docker or Podman, and deliver one export with it"
 	@echo "make coverage      Run all tests and report branch coverage"
@@ -73,12 +74,14 @@ demo: .venv/.has-moto
 dev: .venv/.has-moto
 	@exec $(PYTHON) manage.py demo "$$DEMO_DIR" --reload
 
-test: PROCESSES := 3
+# tests/conftest.py derives the number of processes from the number of cores.
+test: PROCESSES := auto
 test: .venv/.has-test
 	@exec $(PYTHON) -m pytest $(or $(ARGS),$(PARALLEL))
 
+# SHUFFLE=1 runs the tests in a random order, and prints its seed.
 test-all: .venv/.has-test
-	@exec $(PYTHON) -m pytest -m "$(MARKERS)" $(or $(ARGS),$(PARALLEL))
+	@exec $(PYTHON) -m pytest $(ALL_FOLDERS) $(if $(SHUFFLE),-p pytest_randomly) $(or $(ARGS),$(PARALLEL))
 
 test-unit: .venv/.has-test
 	@exec $(PYTHON) -m pytest tests/unit $(ARGS)
@@ -87,13 +90,13 @@ test-image: .venv/.has-test
 	@exec $(PYTHON) -m pytest -m image --timeout=3600 tests/e2e/test_image.py $(ARGS)
 
 coverage: .venv/.has-test
-	@exec $(PYTHON) -m pytest -m "$(MARKERS)" -p pytest_cov.plugin --cov --cov-report=term --cov-report=html $(or $(ARGS),$(PARALLEL))
+	@exec $(PYTHON) -m pytest $(ALL_FOLDERS) -p pytest_cov.plugin --cov --cov-report=term --cov-report=html $(or $(ARGS),$(PARALLEL))
 
 # Each run has a new seed. SEED=... repeats a run, and SCALE=10 makes the long tests ten times as large.
 SEED := $(shell date +%s)
 SCALE := 1
 RANDOMIZED_PYTEST := env EXPORT_TEST_SEED=$(SEED) EXPORT_TEST_SCALE=$(SCALE) \
-	$(PYTHON) -m pytest --hypothesis-seed=$(SEED) --timeout=$$((1800 * $(SCALE)))
+	$(PYTHON) -m pytest $(ALL_FOLDERS) --hypothesis-seed=$(SEED) --timeout=$$((1800 * $(SCALE)))
 
 mutants: .venv/.has-test
 	@echo "To repeat this run: make $@ SEED=$(SEED) SCALE=$(SCALE)"
@@ -114,7 +117,7 @@ pictures: .venv/.has-test
 	@exec $(PYTHON) -m tests.support.browser.screenshots $(ARGS)
 
 release-data: .venv/.has-test
-	@EXPORT_TEST_RECORD_RELEASE=1 exec $(PYTHON) -m pytest -m exhaustive tests/integration/releases/test_upgrades.py
+	@EXPORT_TEST_RECORD_RELEASE=1 exec $(PYTHON) -m pytest tests/integration/releases/test_upgrades.py
 
 format: .venv/.has-test
 	@$(PYTHON) -m ruff check --select I --fix-only .

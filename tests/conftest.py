@@ -1,5 +1,6 @@
-"""Configuration for all tests: ordering, Hypothesis settings and database clean-up."""
+"""Configuration for all tests: processes, ordering, Hypothesis settings and database clean-up."""
 
+import os
 from collections.abc import Iterator
 from typing import Any
 
@@ -14,18 +15,28 @@ from tests.support.scale import HAS_CHOSEN_SEED
 pytest_plugins = [
     "tests.support.plugins.isolation",
     "tests.support.plugins.fixtures",
+    "tests.support.plugins.clients",
     "tests.support.plugins.midnight",
-    "tests.support.plugins.representatives",
+    "tests.support.plugins.tiers",
     "tests.support.interleavings.fixtures",
     "tests.support.browser.live_server",
     "tests.support.s3.fixtures",
 ]
+
+MAX_PROCESSES = 8
+"""Each pytest process starts its own servers, and the longest test file leaves more processes nothing to gain."""
 
 # Hypothesis's deadlines would fail tests merely because the machine is busy, and its random examples by chance.
 settings.register_profile(
     "shared machine", deadline=None, derandomize=not HAS_CHOSEN_SEED, suppress_health_check=[HealthCheck.too_slow]
 )
 settings.load_profile("shared machine")
+
+
+def pytest_xdist_auto_num_workers() -> int:
+    """Return one process for each usable core, and one more, because tests often wait for a server."""
+    cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+    return min(cores + 1, MAX_PROCESSES)
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:

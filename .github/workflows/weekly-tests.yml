@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [soak, mutants]
+        target: [soak, mutants, test-all SHUFFLE=1]
     container:
       image: python:3.11-bookworm
       # The tests create network namespaces, and need an init process to reap killed workers.

@@ -8,7 +8,7 @@ export (invariant I5).
 This module uses a custom request class, a feature of Celery's public API. The module also relies on
 undocumented behavior: in Celery's thread pool, `on_accepted` and the task run in the same thread.
 
-The tests in tests/integration/queue/test_broker.py check this behavior. The Celery version has an upper
+The tests in tests/protocol_drills/queue/test_broker.py check this behavior. The Celery version has an upper
 bound in requirements/base.in.
 """
 

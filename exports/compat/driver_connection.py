@@ -6,7 +6,7 @@ responses. Django does not wrap these features, so this module reads Django's un
 reconnect when it creates a cursor.
 
 The attribute could change, so Django is pinned to one feature release. The attribute is tested in
-tests/integration/database/test_driver_connection.py.
+tests/protocol/database/test_driver_connection.py.
 """
 
 from typing import cast

@@ -5,7 +5,7 @@ runs it; see `exports.database.notifier`.
 
 Private API: the connection's `execute_wrappers` list.
 
-Contract test: tests/integration/database/test_notifier.py. Django is pinned to one feature release.
+Contract test: tests/protocol/database/test_notifier.py. Django is pinned to one feature release.
 """
 
 from typing import Any, TypeVar

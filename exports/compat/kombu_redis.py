@@ -6,7 +6,7 @@ The application stores keys in Redis to detect lost database transactions and lo
 These keys must be on the same Redis server as the broker. A separate client would have to duplicate
 kombu's handling of Sentinel and TLS.
 
-tests/integration/queue/test_broker.py checks that kombu still behaves as expected.
+tests/protocol_drills/queue/test_broker.py checks that kombu still behaves as expected.
 requirements/base.in sets an upper bound on kombu's version.
 """
 

@@ -6,7 +6,7 @@ Reason: The SQL statements in `exports/sql` are expensive to plan. Small exports
 if these statements are not prepared. Django's `server_side_binding` option would affect every ORM query,
 and not all ORM queries can be prepared.
 
-Contract test: tests/integration/database/test_prepared_cursor.py. Django is pinned to one feature
+Contract test: tests/protocol/database/test_prepared_cursor.py. Django is pinned to one feature
 release.
 """
 

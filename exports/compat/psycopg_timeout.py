@@ -8,7 +8,7 @@ responsive. TCP keepalives do not help, because the kernel acknowledges them eve
 proxy is frozen. Without a client-side timeout, a query, a COMMIT or Django's health check could block
 forever.
 
-Contract test: tests/integration/database/test_response_timeout.py.
+Contract test: tests/protocol/database/test_response_timeout.py.
 """
 
 from typing import Any

@@ -6,7 +6,7 @@
 - paramiko discards the server's algorithm lists, which are needed to explain a failed negotiation.
 - paramiko's transport has fixed timeouts, which can be changed only through undocumented attributes.
 
-tests/integration/delivery/test_ssh_transport.py checks that the private APIs still behave as expected.
+tests/protocol_drills/delivery/test_ssh_transport.py checks that the private APIs still behave as expected.
 requirements/base.in sets an upper bound on paramiko's version.
 """
 

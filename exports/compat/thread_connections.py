@@ -6,7 +6,7 @@ session must really end (invariant I6). It also repeats `connection_created`, an
 
 Private API: the connection's `copy()` and `inc_thread_sharing()`, and assignment to `connections[alias]`.
 
-Contract test: tests/integration/database/test_pool.py. Django is pinned to one feature release.
+Contract test: tests/protocol/database/test_pool.py. Django is pinned to one feature release.
 """
 
 from collections.abc import Callable

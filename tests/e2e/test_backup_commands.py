@@ -31,7 +31,7 @@ from tests.support.gnupg import run_gnupg
 from tests.support.installation import TIMEOUT_SECONDS, manage, run_python
 from tests.support.worker import LocalWorker
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, databases=ALIASES)]
 
 TABLES = "SELECT tablename FROM pg_tables WHERE schemaname = 'public' AND tablename <> 'database_identity'"
 FUNCTIONS = """

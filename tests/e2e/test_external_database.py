@@ -155,7 +155,6 @@ def test_options_in_database_url_apply_to_every_session(installation: Installati
     assert sessions == [(True, "from-url")]
 
 
-@pytest.mark.exhaustive
 def test_untrusted_database_server_certificate_is_rejected(installation: Installation, tmp_path: Path) -> None:
     url = re.sub("(?<=sslrootcert=)[^&]+", str(make_certificate(tmp_path)), installation.environment["DATABASE_URL"])
     result = run_python(installation.environment | {"DATABASE_URL": url}, "manage.py", "audit_exports")
@@ -163,7 +162,6 @@ def test_untrusted_database_server_certificate_is_rejected(installation: Install
     assert "certificate verify failed" in result.stderr
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("name", "expected"),
     [
@@ -212,14 +210,12 @@ def test_pages_work_with_production_settings(installation: Installation) -> None
         assert installation.get(path, Host="exports.example.org").status == 200
 
 
-@pytest.mark.exhaustive
 def test_setup_is_idempotent(installation: Installation) -> None:
     output = manage(installation.environment, "setup", "--verbosity=2")
     assert output.startswith("Operations to perform"), "provisioning found no differences"
     assert "No migrations to apply" in output
 
 
-@pytest.mark.exhaustive
 def test_only_the_crashed_process_is_restarted(installation: Installation) -> None:
     before = installation.find_children()
 

@@ -93,7 +93,6 @@ def hash_stored_file(record: ContactImport) -> str:
     return hashlib.sha256(open_upload(record.id, record.size or 0).read()).hexdigest()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("entrance", ["web_port", "caddy_port"])
 def test_unfinished_requests_delay_neither_cancellations_nor_uploads(
     request: pytest.FixtureRequest, entrance: str, tenant: Tenant
@@ -133,7 +132,6 @@ def test_unfinished_requests_delay_neither_cancellations_nor_uploads(
     assert list(map(hash_stored_file, ContactImport.objects.all())) == [hashlib.sha256(CONTACTS).hexdigest()] * 2
 
 
-@pytest.mark.exhaustive
 def test_uploads_of_a_crafted_workbook_do_not_delay_a_cancellation(web_port: int, tenant: Tenant) -> None:
     job = ExportFactory.create(destination__tenant=tenant)
     crm = ApiTestClientFactory.create(tenants=[tenant], scopes=["cancel"])
@@ -157,7 +155,6 @@ def test_uploads_of_a_crafted_workbook_do_not_delay_a_cancellation(web_port: int
     assert ContactImport.objects.filter(status="Queued").count() == CLIENTS
 
 
-@pytest.mark.exhaustive
 def test_large_body_is_rejected_before_it_is_received_unless_the_sender_may_upload(
     web_port: int, tenant: Tenant
 ) -> None:
@@ -192,7 +189,6 @@ def list_answered(clients: list[socket.socket]) -> list[socket.socket]:
     return [client for client in clients if client.fileno() in ready]
 
 
-@pytest.mark.exhaustive
 def test_chunked_requests_work_and_have_the_same_limits(web_port: int, tenant: Tenant) -> None:
     job = ExportFactory.create(destination__tenant=tenant)
     crm = ApiTestClientFactory.create(tenants=[tenant], scopes=["cancel", "import"])
@@ -218,7 +214,6 @@ def test_chunked_requests_work_and_have_the_same_limits(web_port: int, tenant: T
     assert list(map(hash_stored_file, ContactImport.objects.all())) == [hashlib.sha256(contacts).hexdigest()] * 2
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("header", ["Authorization: Token forged", "Cookie: sessionid=forged123", "Accept: */*"])
 def test_cancellation_and_probes_overtake_the_requests_of_visitors(web_port: int, tenant: Tenant, header: str) -> None:
     job = ExportFactory.create(destination__tenant=tenant)
@@ -243,7 +238,6 @@ def leave_unfinished(port: int, session: str | None, megabytes: int) -> socket.s
     )
 
 
-@pytest.mark.exhaustive
 def test_unfinished_requests_have_a_budget_for_each_user_and_in_total(
     stack: Stack, spool: Path, settings: Any, tenant: Tenant
 ) -> None:

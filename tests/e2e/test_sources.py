@@ -32,7 +32,7 @@ from tests.support.servers.file_server import serve_files
 from tests.support.servers.tls import make_certificate
 from tests.support.worker import LocalWorker
 
-pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.exhaustive]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 ENGINES = ("postgresql", "sftp", "s3", "https")
 BUCKET = "consents"

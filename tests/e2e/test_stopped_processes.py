@@ -28,7 +28,6 @@ from tests.support.transitions import backdate_creation, expire_lease
 from tests.support.waiting import wait_until
 
 pytestmark = [
-    pytest.mark.exhaustive,
     pytest.mark.processes,
     pytest.mark.usefixtures("empty_broker"),
     pytest.mark.django_db(transaction=True, databases=ALIASES),

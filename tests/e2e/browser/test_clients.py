@@ -9,7 +9,7 @@ from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES
 from tests.support.factories import UserFactory
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 ADMINISTRATORS = "Export administrators"
 

@@ -21,7 +21,7 @@ from tests.support.console.pages import EXPORTS, run_bulk_actions, signed_in
 from tests.support.constants import ALIASES, SHA256
 from tests.support.factories import ExportFactory, UserFactory
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 SCREENSHOTS = PROJECT / "test-artifacts" / "screens"
 WIDTHS = (1280, 320)
@@ -88,7 +88,6 @@ def test_main_pages_pass_accessibility_checks_on_a_phone(
         assert (get_overflow(tab), find_scrolling_lists(tab)) == (0, []), name
 
 
-@pytest.mark.exhaustive
 def test_every_list_becomes_cards_on_a_phone(
     open_tab: Callable[..., BrowserTab], owner: User, urls: dict[str, str]
 ) -> None:

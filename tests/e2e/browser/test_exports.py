@@ -27,7 +27,6 @@ def get_url(job: ExportJob, action: str = "change") -> str:
     return f"{LIST}{job.id}/{action}/"
 
 
-@pytest.mark.exhaustive
 def test_cancellation_is_recorded_once_even_if_the_form_is_resubmitted(
     operator: BrowserTab, destination: Destination
 ) -> None:
@@ -46,7 +45,6 @@ def test_cancellation_is_recorded_once_even_if_the_form_is_resubmitted(
     assert CancellationRequest.objects.count() == 1
 
 
-@pytest.mark.exhaustive
 def test_export_can_be_canceled_with_keyboard_only(operator: BrowserTab, destination: Destination) -> None:
     page = operator.open(get_url(ExportFactory.create(destination=destination)))
 
@@ -62,7 +60,6 @@ def test_export_can_be_canceled_with_keyboard_only(operator: BrowserTab, destina
     page.get_by_text("Cancelled before it started. Nothing was sent.").wait_for()
 
 
-@pytest.mark.exhaustive
 def test_error_summary_receives_focus_if_the_form_is_invalid(operator: BrowserTab, destination: Destination) -> None:
     page = operator.open(get_url(ExportFactory.create(destination=destination), "cancel"))
     page.locator("#id_reason").evaluate("each => each.removeAttribute('maxlength')")
@@ -76,7 +73,6 @@ def test_error_summary_receives_focus_if_the_form_is_invalid(operator: BrowserTa
     assert page.evaluate("document.activeElement.id") == "id_reason"
 
 
-@pytest.mark.exhaustive
 def test_live_update_preserves_text_selection(operator: BrowserTab, destination: Destination) -> None:
     export = ExportFactory.create(destination=destination, running=True)
     page = operator.open(get_url(export))
@@ -92,7 +88,6 @@ def test_live_update_preserves_text_selection(operator: BrowserTab, destination:
     assert page.evaluate("document.getSelection().toString()") == selected_text
 
 
-@pytest.mark.exhaustive
 def test_export_list_is_not_refreshed_while_rows_are_selected(operator: BrowserTab, destination: Destination) -> None:
     selected = ExportFactory.create(destination=destination)
     page = operator.open(f"{LIST}?status=Queued")
@@ -112,7 +107,6 @@ def test_export_list_is_not_refreshed_while_rows_are_selected(operator: BrowserT
     assert box.count() == 0
 
 
-@pytest.mark.exhaustive
 def test_back_moves_no_tick_to_another_export(operator: BrowserTab, destination: Destination) -> None:
     own = ExportFactory.create(destination=destination)
     page = operator.open(LIST)
@@ -126,7 +120,6 @@ def test_back_moves_no_tick_to_another_export(operator: BrowserTab, destination:
     assert not page.get_by_label(f"Select {colleagues.id}").is_checked()
 
 
-@pytest.mark.exhaustive
 def test_overview_refreshes_rarely_until_an_export_is_in_progress(
     operator: BrowserTab, destination: Destination
 ) -> None:
@@ -146,7 +139,6 @@ def test_overview_refreshes_rarely_until_an_export_is_in_progress(
     assert page.evaluate("sent") == 2
 
 
-@pytest.mark.exhaustive
 def test_list_shows_fourteen_exports_without_scrolling(operator: BrowserTab, destination: Destination) -> None:
     for _ in range(14):
         ExportFactory.create(destination=destination)
@@ -157,7 +149,6 @@ def test_list_shows_fourteen_exports_without_scrolling(operator: BrowserTab, des
     assert last_row.evaluate("row => row.getBoundingClientRect().bottom") <= 800
 
 
-@pytest.mark.exhaustive
 def test_export_list_shows_a_message_when_the_session_expires(operator: BrowserTab, destination: Destination) -> None:
     ExportFactory.create(destination=destination)
     page = operator.open(LIST)
@@ -167,7 +158,6 @@ def test_export_list_shows_a_message_when_the_session_expires(operator: BrowserT
     page.get_by_text("Signed out: reload the page").wait_for()
 
 
-@pytest.mark.exhaustive
 def test_filtering_and_canceling_work_without_javascript(
     open_tab: Callable[..., BrowserTab], tenant: Tenant, destination: Destination
 ) -> None:
@@ -191,7 +181,6 @@ def test_filtering_and_canceling_work_without_javascript(
     assert "Cancelled before it started. Nothing was sent." in olga.text()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("has_scripts", [True, False])
 def test_user_can_start_an_export_and_run_it_again(
     open_tab: Callable[..., BrowserTab], tenant: Tenant, *, has_scripts: bool
@@ -225,7 +214,6 @@ def test_user_can_start_an_export_and_run_it_again(
     assert page.get_by_label("Value").input_value() == "Berlin"
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("has_scripts", [True, False])
 def test_new_schedule_shows_next_runs(
     open_tab: Callable[..., BrowserTab], destination: Destination, tenant: Tenant, *, has_scripts: bool
@@ -249,7 +237,6 @@ def test_new_schedule_shows_next_runs(
     ann.check_accessibility("schedule")
 
 
-@pytest.mark.exhaustive
 def test_new_export_asks_about_the_same_mailing_on_submission(
     operator: BrowserTab, approved_destination: Destination
 ) -> None:
@@ -273,7 +260,6 @@ def submit_cancellation(tab: BrowserTab, job: ExportJob) -> str:
     return tab.text()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("point", "outcome", "end", "status"),
     [

@@ -17,7 +17,7 @@ from tests.support.contacts import run_imports
 from tests.support.factories import ContactFactory, ContactFieldFactory, DestinationFactory, ExportFactory, UserFactory
 from tests.support.roles import run_as
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.mark.parametrize("has_scripts", [True, False])

@@ -26,7 +26,6 @@ from tests.support.factories import UserFactory
 from tests.support.roles import run_as
 
 pytestmark = [
-    pytest.mark.exhaustive,
     pytest.mark.django_db(transaction=True, databases=ALIASES),
     pytest.mark.usefixtures("spool"),
 ]

@@ -23,7 +23,7 @@ from tests.support.constants import ALIASES
 from tests.support.factories import ContactFactory, ContactFieldFactory, UserFactory
 from tests.support.roles import run_as
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 PARTNERS = "/admin/exports/destination/"
 ADMINISTRATORS = "Export administrators"

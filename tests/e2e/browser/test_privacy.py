@@ -12,7 +12,7 @@ from tests.support.constants import ALIASES
 from tests.support.factories import ContactFactory, ExportedContactsFactory, ExportFactory, TenantFactory, UserFactory
 from tests.support.privacy import process_requests
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 def test_privacy_objection_can_be_recorded_and_lifted(

@@ -12,7 +12,7 @@ from tests.support.constants import ALIASES, SHA256
 from tests.support.factories import ExportFactory, UserFactory
 from tests.support.queries import reload
 
-pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.exhaustive]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 def test_answer_is_compared_while_it_is_typed_and_withdraws_the_chosen_outcome(

@@ -53,7 +53,6 @@ def enter_code(tab: BrowserTab, code: str, button: str = "Sign In") -> None:
     press(tab, button)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("rita")
 def test_user_can_sign_in_with_an_authenticator_app(anonymous: BrowserTab, open_tab: Callable[..., BrowserTab]) -> None:
     page = anonymous.page
@@ -84,7 +83,6 @@ def test_user_can_sign_in_with_an_authenticator_app(anonymous: BrowserTab, open_
     again.page.wait_for_url(f"**{LIST}")
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("rita")
 def test_user_can_sign_in_with_a_passkey(anonymous: BrowserTab) -> None:
     page = anonymous.page
@@ -123,7 +121,6 @@ def provider(settings: Any) -> Iterator[None]:
         yield
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("provider")
 def test_sso_matches_users_by_email(anonymous: BrowserTab, rita: User) -> None:
     AuthenticatorFactory.create(user=rita)
@@ -156,7 +153,6 @@ def fill_in(tab: BrowserTab, path: str, action: str) -> None:
 DECISIONS = {"reconcile": (Status.OUTCOME_UNKNOWN, "Reconcile"), "correct": (Status.COMPLETED, "Mark as not delivered")}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("action", DECISIONS)
 def test_outcome_form_is_saved_after_the_user_reauthenticates(
     anonymous: BrowserTab, rita: User, destination: Destination, action: str
@@ -178,7 +174,6 @@ def test_outcome_form_is_saved_after_the_user_reauthenticates(
     assert reload(job).status == Status.FAILED
 
 
-@pytest.mark.exhaustive
 def test_user_can_sign_out_other_sessions(open_tab: Callable[..., BrowserTab], rita: User) -> None:
     AuthenticatorFactory.create(user=rita)
     windows = [open_tab(None), open_tab(None)]

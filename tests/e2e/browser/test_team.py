@@ -11,7 +11,7 @@ from exports.actions.team import make_setup_token
 from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES, PASSWORD
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 def create_account(page: Page) -> None:

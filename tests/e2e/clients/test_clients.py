@@ -35,7 +35,6 @@ from tests.support.scale import SCALE, SEED
 from tests.support.waiting import wait_until
 
 pytestmark = [
-    pytest.mark.exhaustive,
     pytest.mark.processes,
     pytest.mark.usefixtures("empty_broker"),
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher", "auditor"]),

@@ -17,7 +17,7 @@ from tests.support.dependencies import require_program
 from tests.support.factories import ApiTestClientFactory, ExportFactory
 from tests.support.queries import get_export
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 @pytest.fixture

@@ -27,8 +27,6 @@ from tests.support.clients.workload import take_snapshot
 from tests.support.factories import ApiTestClientFactory, RecipientFactory
 from tests.support.queries import get_export
 
-pytestmark = pytest.mark.exhaustive
-
 
 def respond_before_commit(patch: pytest.MonkeyPatch, _: Path) -> None:
     """Make every cancellation roll back but still return a successful response."""

@@ -156,7 +156,6 @@ def try_to_send(client: Client, service: Process, directory: Path, exports: list
     wait_for(service, lambda: all(is_refused(each) or client.call(f"{each}/")["attempt_count"] for each in exports))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.timeout(600)  # It starts dozens of processes, one after another.
 def test_neither_a_restore_nor_a_copied_directory_sends_anything_twice(
     stack: Stack, partner: PartnerAccount, root: Path
@@ -222,7 +221,6 @@ def test_neither_a_restore_nor_a_copied_directory_sends_anything_twice(
     assert count_publications(stack, partner) == {first: 1, second: 1, third: 1}
 
 
-@pytest.mark.exhaustive
 def test_documented_commands_move_an_installation_to_a_newer_postgres(partner: PartnerAccount, root: Path) -> None:
     if not (OLD_PROGRAMS / "postgres").exists():
         skip_or_fail("PostgreSQL 15 is not installed")
@@ -253,7 +251,6 @@ def test_documented_commands_move_an_installation_to_a_newer_postgres(partner: P
         assert re.match(r"[1-9]\d* credentials are encrypted", manage(settings, "reencrypt_credentials"))
 
 
-@pytest.mark.exhaustive
 def test_make_run_refuses_an_unfinished_restore(tmp_path: Path) -> None:
     (tmp_path / "restoring").touch()
     assert "Run `make restore` again" in run_python({}, "manage.py", "run", tmp_path).stderr
@@ -277,7 +274,6 @@ def find_printed_commands(output: str) -> str:
     return "\n".join(re.findall(r"^    (.+)$", output, re.MULTILINE))
 
 
-@pytest.mark.exhaustive
 def test_printed_commands_recover_lost_settings_and_passwords(stopped: Path, root: Path) -> None:
     (archive,) = stopped.glob("backups/*")
     for name in ("settings.env", "passwords-and-ports.json"):
@@ -291,7 +287,6 @@ def test_printed_commands_recover_lost_settings_and_passwords(stopped: Path, roo
     assert (root / "run data-damaged/backups" / archive.name).exists()
 
 
-@pytest.mark.exhaustive
 def test_plain_archives_are_named_and_expire_after_backups_are_moved_and_encrypted(stopped: Path, root: Path) -> None:
     (plain,) = stopped.glob("backups/*")
     with run_gnupg() as gnupg:

@@ -39,7 +39,6 @@ SAVES = 10
 CONTENT = b"a,b\n1,2\n"
 
 
-@pytest.mark.exhaustive
 def test_devstack_writes_usable_env_file_and_stops_on_sigint(directory: Path) -> None:
     run = RunningCommand("manage.py", "devstack", directory)
     run.read_until("ready")
@@ -53,7 +52,6 @@ def test_devstack_writes_usable_env_file_and_stops_on_sigint(directory: Path) ->
     assert find_processes(directory) == []
 
 
-@pytest.mark.exhaustive
 def test_management_commands_work_with_the_local_development_stack(directory: Path, tmp_path: Path) -> None:
     plan = {
         "contacts_per_tenant": 0,
@@ -82,7 +80,6 @@ def test_management_commands_work_with_the_local_development_stack(directory: Pa
             assert response.json()["results"] == []
 
 
-@pytest.mark.exhaustive
 def test_interrupting_a_devstack_migration_leaves_no_processes(directory: Path) -> None:
     run = RunningCommand("manage.py", "devstack", directory)
     run.read_until("creating roles and tables")
@@ -166,7 +163,6 @@ def test_console_listens_on_web_bind_and_shows_edits_even_after_a_syntax_error(d
     assert fetch("/admin/") == ""
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("host", "message"), [("127.0.0.1", "Cannot listen on"), ("192.0.2.1", "with one of")])
 def test_demo_refuses_an_unusable_web_bind_before_it_starts(tmp_path: Path, host: str, message: str) -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
@@ -177,7 +173,6 @@ def test_demo_refuses_an_unusable_web_bind_before_it_starts(tmp_path: Path, host
     assert not (tmp_path / "demo").exists()
 
 
-@pytest.mark.exhaustive
 def test_demo_refuses_to_move_a_partner_whose_port_is_taken(directory: Path) -> None:
     with contextlib.closing(StackDirectory(directory)) as opened:
         port = opened.choose_port("partner")

@@ -6,15 +6,12 @@ from pathlib import Path
 from uuid import uuid4
 
 import psycopg
-import pytest
 from redis import Redis
 
 from config.embedded.broker import Broker
 from config.embedded.directory import StackDirectory
 from config.embedded.postgres import Postgres
 from exports.database.rewinds import MARK_KEY, Mark
-
-pytestmark = pytest.mark.exhaustive
 
 
 def damage_and_restart(broker: Broker, stack: StackDirectory, pattern: str) -> None:

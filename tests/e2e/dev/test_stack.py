@@ -33,7 +33,6 @@ def read_row(directory: Path) -> object:
         return connection.execute("SELECT answer FROM kept").fetchone()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGHUP])
 def test_devstack_shuts_down_cleanly_on_a_stop_signal(directory: Path, number: signal.Signals) -> None:
     with run_stack(directory) as run:
@@ -46,7 +45,6 @@ def test_devstack_shuts_down_cleanly_on_a_stop_signal(directory: Path, number: s
     assert not any(is_listening(address.port) for address in listening)
 
 
-@pytest.mark.exhaustive
 def test_devstack_restarts_cleanly_after_sigkill(directory: Path) -> None:
     with run_stack(directory) as run:
         write_row(directory)
@@ -61,7 +59,6 @@ def test_devstack_restarts_cleanly_after_sigkill(directory: Path) -> None:
     assert find_processes(directory) == []
 
 
-@pytest.mark.exhaustive
 def test_devstack_data_survives_a_server_crash(directory: Path) -> None:
     with run_stack(directory) as run:
         write_row(directory)
@@ -91,7 +88,6 @@ def test_devstack_can_start_again_after_an_interrupted_startup(
     assert find_processes(directory) == []
 
 
-@pytest.mark.exhaustive
 def test_two_devstacks_cannot_share_a_directory(directory: Path) -> None:
     with run_stack(directory):
         second = RunningCommand(*SERVERS, directory)
@@ -100,7 +96,6 @@ def test_two_devstacks_cannot_share_a_directory(directory: Path) -> None:
         write_row(directory)
 
 
-@pytest.mark.exhaustive
 def test_root_can_start_a_devstack_created_by_an_ordinary_user(directory: Path, nobody: dict[str, Any]) -> None:
     directory.mkdir(mode=0o700)
     os.chown(directory, nobody["user"], nobody["group"])
@@ -111,7 +106,6 @@ def test_root_can_start_a_devstack_created_by_an_ordinary_user(directory: Path, 
         assert read_row(directory) == (42,)
 
 
-@pytest.mark.exhaustive
 def test_devstack_keeps_the_permissions_of_private_parent_directories(private_directory: Path) -> None:
     def get_modes() -> list[tuple[int, int, int]]:
         found = [path.stat() for path in private_directory.parents]
@@ -125,7 +119,6 @@ def test_devstack_keeps_the_permissions_of_private_parent_directories(private_di
     assert get_modes() == before
 
 
-@pytest.mark.exhaustive
 def test_devstack_reports_a_missing_database_directory(private_directory: Path, nobody: dict[str, Any]) -> None:
     assert nobody
     with run_stack(private_directory):
@@ -137,7 +130,6 @@ def test_devstack_reports_a_missing_database_directory(private_directory: Path, 
     assert "is gone" in run.output
 
 
-@pytest.mark.exhaustive
 def test_devstack_can_run_postgres_from_a_private_directory(
     private_directory: Path, directory: Path, nobody: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -22,7 +22,6 @@ def list_entries() -> list[Any]:
     return list(AuditEntry.objects.order_by("id").values_list("actor", "action", "target_name"))
 
 
-@pytest.mark.exhaustive
 def test_sign_in_and_changes_of_credentials_are_audited(owner: User) -> None:
     web_client = RoleClient()
     activate = "/admin/account/second-factor/totp/activate/"

@@ -36,7 +36,6 @@ def sign_in(password: str) -> Any:
     return RoleClient().post("/admin/account/login/", {"login": "ada", "password": password})
 
 
-@pytest.mark.exhaustive
 def test_password_reset_link_works_only_once(administrator: User, mail_server: MailServer, settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, public_url="https://exports.example.org")
     AuthenticatorFactory.create(user=administrator)
@@ -110,7 +109,6 @@ def test_recovery_ends_a_sign_in_that_waits_for_its_second_factor(administrator:
     assert thief.client.get("/admin/team/").status_code == 302
 
 
-@pytest.mark.exhaustive
 def test_user_can_request_a_new_link_after_a_recovery(
     administrator: User, owner: User, mail_server: MailServer
 ) -> None:
@@ -146,7 +144,6 @@ def test_owner_can_give_a_user_a_new_email_address(administrator: User, owner: U
     assert User.objects.get(email="new@example.com") == administrator
 
 
-@pytest.mark.exhaustive
 def test_sign_in_is_rate_limited_per_ipv6_network(administrator: User) -> None:
     def post(password: str, address: str) -> int:
         form = {"login": administrator.username, "password": password}

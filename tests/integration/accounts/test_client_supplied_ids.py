@@ -24,7 +24,6 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"
 SEARCH = "/admin/privacy-requests/search/"
 
 
-@pytest.mark.exhaustive
 def test_new_export_cannot_use_an_id_reserved_for_a_schedule(destination: Destination, owner: User) -> None:
     schedule = ScheduleFactory.create()
     assert schedule.next_run_at is not None
@@ -42,7 +41,6 @@ def test_new_export_cannot_use_an_id_reserved_for_a_schedule(destination: Destin
     assert ExportJob.objects.get(id=job_id).created_by == schedule.actor
 
 
-@pytest.mark.exhaustive
 def test_client_cannot_reuse_a_request_id_generated_by_a_bulk_action(destination: Destination, owner: User) -> None:
     job = ExportFactory.create(destination=destination)
     web_client = signed_in(owner)
@@ -77,7 +75,6 @@ def test_privacy_request_cannot_use_a_reserved_id(tenant: Tenant) -> None:
     assert not Contact.objects.exists()
 
 
-@pytest.mark.exhaustive
 def test_privacy_request_form_rejects_ids_from_another_tenant(tenant: Tenant) -> None:
     contact = ContactFactory.create(external_id="C-1")
     objection = suppress(contact.tenant, external_id="C-1")
@@ -93,7 +90,6 @@ def test_privacy_request_form_rejects_ids_from_another_tenant(tenant: Tenant) ->
     assert Contact.objects.get() == contact
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     "path", ["/admin/contacts/", "/admin/fields/new/", "/admin/imports/new/", "/admin/imports/syncs/new/", SEARCH]
 )

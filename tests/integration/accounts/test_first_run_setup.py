@@ -39,7 +39,6 @@ def setup_link() -> str:
     return output.getvalue().strip()
 
 
-@pytest.mark.exhaustive
 def test_setup_creates_the_first_user_and_tenant(web_client: RoleClient) -> None:
     link = setup_link()
     assert web_client.get(link).status_code == 200
@@ -62,7 +61,6 @@ def test_setup_redirects_to_the_second_factor_page_if_one_is_required(web_client
     assert response.redirect_chain[-1][0] == "/admin/account/second-factor/"
 
 
-@pytest.mark.exhaustive
 def test_new_owner_can_add_a_second_factor_without_reauthenticating(
     web_client: RoleClient,
 ) -> None:

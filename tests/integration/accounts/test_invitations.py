@@ -30,7 +30,6 @@ def accept(link: str, username: str = "vera", **fields: Any) -> Any:
     return RoleClient().post(link, {"username": username, "password1": PASSWORD, "password2": PASSWORD, **fields})
 
 
-@pytest.mark.exhaustive
 def test_emailed_invitation_creates_exactly_one_account(
     administrator: User, tenant: Tenant, mail_server: MailServer
 ) -> None:
@@ -62,7 +61,6 @@ def test_invitation_link_can_be_copied_when_mail_fails(administrator: User, tena
     assert accept(page.context["link"]).status_code == 302
 
 
-@pytest.mark.exhaustive
 def test_inviter_cannot_grant_more_than_their_own_access(administrator: User, tenant: Tenant) -> None:
     assert invite(administrator, tenant, "Export replacement approvers").status_code == 400
     assert invite(administrator, TenantFactory.create()).status_code == 400
@@ -78,13 +76,11 @@ def test_owner_can_invite_an_owner(owner: User, tenant: Tenant) -> None:
     assert User.objects.get(username="vera").is_superuser
 
 
-@pytest.mark.exhaustive
 def test_email_addresses_and_usernames_are_unique_ignoring_case(administrator: User, tenant: Tenant) -> None:
     assert "already has an account" in text_of(invite(administrator, tenant, email="ADA@example.com"))
     assert accept(invite(administrator, tenant).context["link"], "ADA").status_code == 400
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("cause", ["expired", "revoked", "replaced", "deactivated", "demoted", "removed", "taken"])
 def test_invalidated_invitation_link_returns_404(administrator: User, tenant: Tenant, cause: str) -> None:
     page = invite(administrator, tenant)
@@ -103,7 +99,6 @@ def test_invalidated_invitation_link_returns_404(administrator: User, tenant: Te
     assert accept(page.context["link"]).status_code == 404
 
 
-@pytest.mark.exhaustive
 def test_only_the_inviter_sees_the_invitation_link(owner: User, administrator: User, tenant: Tenant) -> None:
     path = invite(owner, tenant, is_owner="on").wsgi_request.path
     outsider = sign_in_as("Export administrators", TenantFactory.create())
@@ -117,7 +112,6 @@ def test_only_the_inviter_sees_the_invitation_link(owner: User, administrator: U
     assert "vera@" not in text_of(outsider.get("/admin/team/"))
 
 
-@pytest.mark.exhaustive
 def test_account_has_no_email_address_if_its_invitation_link_was_copied(
     administrator: User, tenant: Tenant, mail_server: MailServer
 ) -> None:
@@ -134,7 +128,6 @@ def test_account_has_no_email_address_if_its_invitation_link_was_copied(
     assert User.objects.get(email="vera@example.com").memberships.get().tenant == other
 
 
-@pytest.mark.exhaustive
 def test_invitation_is_kept_when_the_invitee_joins_another_tenant(
     owner: User, administrator: User, tenant: Tenant
 ) -> None:
@@ -145,7 +138,6 @@ def test_invitation_is_kept_when_the_invitee_joins_another_tenant(
     assert "This address now has an account" in text_of(page.client.get(page.wsgi_request.path))
 
 
-@pytest.mark.exhaustive
 def test_unconfirmed_user_cannot_have_more_access_than_the_inviter(
     owner: User, administrator: User, tenant: Tenant
 ) -> None:
@@ -170,7 +162,6 @@ def test_unconfirmed_user_cannot_have_more_access_than_the_inviter(
     assert User.objects.get(email="vera@example.com").memberships.get().tenant == other
 
 
-@pytest.mark.exhaustive
 def test_unconfirmed_user_can_be_deactivated_after_the_inviter_loses_access(
     owner: User, administrator: User, tenant: Tenant
 ) -> None:
@@ -198,7 +189,6 @@ def approve_as(username: str, version: Any) -> Any:
     )
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("administrator")
 @pytest.mark.django_db(transaction=True, databases="__all__")
 @pytest.mark.parametrize(("author", "approver"), [("ada", "bea"), ("bea", "ada"), ("bea", "cleo"), ("ada", "dora")])
@@ -218,7 +208,6 @@ def test_accounts_that_one_person_may_control_cannot_approve_for_each_other(
     assert ContractDecision.objects.get().is_self_approved
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("administrator")
 @pytest.mark.django_db(transaction=True, databases="__all__")
 def test_confirmed_account_can_approve_for_its_inviter(owner: User, tenant: Tenant, destination: Destination) -> None:

@@ -32,19 +32,16 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 deactivate = USER_CHANGES["active"]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("change", USER_CHANGES)
 def test_console_request_is_refused_if_its_user_loses_access(change: str) -> None:
     assert console_refuses_cancellation(USER_CHANGES[change])
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("change", CLIENT_CHANGES)
 def test_api_request_is_refused_if_its_client_loses_access(change: str) -> None:
     assert api_refuses_cancellation(CLIENT_CHANGES[change])
 
 
-@pytest.mark.exhaustive
 def test_request_is_served_if_its_actor_gains_access() -> None:
     assert not console_refuses_cancellation(lambda user: user.groups.set(Group.objects.all()))
     assert not api_refuses_cancellation(lambda client: client.tenants.set(Tenant.objects.all()))
@@ -52,7 +49,6 @@ def test_request_is_served_if_its_actor_gains_access() -> None:
     assert [job.status for job in ExportJob.objects.all()] == [Status.CANCELED] * 2
 
 
-@pytest.mark.exhaustive
 def test_reconciliation_on_its_own_connection_is_refused_too() -> None:
     job = ExportFactory.create(unknown=True)
     rita = UserFactory.create(tenants=[job.tenant], role="Reconciliation staff")
@@ -76,7 +72,6 @@ def test_replacement_is_refused_if_the_approver_of_its_token_loses_access() -> N
     assert (response.status_code, ExportJob.objects.count()) == (403, 1)
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     ("path", "form"),
     [
@@ -106,7 +101,6 @@ def test_owner_who_is_deactivated_while_waiting_for_the_lock_changes_nothing(
     assert not AuditEntry.objects.exists()
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     "action",
     [
@@ -127,7 +121,6 @@ def test_team_action_does_not_trust_the_user_that_it_is_given(
         run_as("api", action, owner, administrator, tenant)
 
 
-@pytest.mark.exhaustive
 def test_user_can_give_up_their_own_access(administrator: User, tenant: Tenant) -> None:
     form = {"roles": [Group.objects.get(name="Export viewers").id], "tenants": [tenant.id], "is_active": "on"}
 

@@ -41,7 +41,6 @@ def condition(field: str, value: str) -> dict[str, str]:
     return {"filters-TOTAL_FORMS": "1", "filters-0-field": field, "filters-0-operator": "is", "filters-0-value": value}
 
 
-@pytest.mark.exhaustive
 def test_editor_counts_no_unapproved_condition(web_client: RoleClient, editor_url: str) -> None:
     for field, value in (("email", ANNA["email"]), ("city", "Berlin")):
         for columns in ({}, {"columns-TOTAL_FORMS": "0"}):
@@ -53,7 +52,6 @@ def test_editor_counts_no_unapproved_condition(web_client: RoleClient, editor_ur
             assert page.context["live"]["count"] is None
 
 
-@pytest.mark.exhaustive
 def test_editor_does_not_count_the_effect_of_an_unapproved_rule(
     web_client: RoleClient, editor_url: str, tenant: Tenant
 ) -> None:
@@ -66,7 +64,6 @@ def test_editor_does_not_count_the_effect_of_an_unapproved_rule(
     assert preview.count == 3
 
 
-@pytest.mark.exhaustive
 def test_proposal_is_counted_only_for_users_who_may_view_contacts(
     web_client: RoleClient, editor_url: str, administrator: User
 ) -> None:
@@ -81,7 +78,6 @@ def test_proposal_is_counted_only_for_users_who_may_view_contacts(
     assert "2 → 1 contact" in text_of(web_client.get(proposal))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("editor_url")
 def test_new_export_page_does_not_tell_one_contact_from_none_without_the_permission(
     web_client: RoleClient, administrator: User
@@ -120,7 +116,6 @@ def test_new_export_rounds_the_count_and_audits_its_fields(
     ]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("editor_url")
 def test_schedule_form_does_not_reveal_which_ids_exist(web_client: RoleClient) -> None:
     for external_id in ("C-1", "C-9"):

@@ -57,7 +57,6 @@ def test_sso_login_keeps_the_existing_password_valid(administrator: User) -> Non
     assert administrator.check_password(PASSWORD)
 
 
-@pytest.mark.exhaustive
 def test_user_cannot_link_two_sso_identities_at_once(administrator: User, owner: User) -> None:
     sign_in("first")
 
@@ -71,7 +70,6 @@ def test_user_cannot_link_two_sso_identities_at_once(administrator: User, owner:
     assert SocialAccount.objects.get().uid == "second"
 
 
-@pytest.mark.representative
 @pytest.mark.usefixtures("administrator")
 @pytest.mark.parametrize("subject", ["unverified", "stranger"])
 def test_sso_rejects_an_unverified_or_unknown_email_address(subject: str) -> None:
@@ -79,7 +77,6 @@ def test_sso_rejects_an_unverified_or_unknown_email_address(subject: str) -> Non
     assert (User.objects.count(), SocialAccount.objects.count()) == (1, 0)
 
 
-@pytest.mark.exhaustive
 def test_sso_rejects_a_user_whose_invitation_was_not_emailed(administrator: User) -> None:
     web_client = signed_in(administrator)
     role = Group.objects.get(name="Export viewers")
@@ -91,7 +88,6 @@ def test_sso_rejects_a_user_whose_invitation_was_not_emailed(administrator: User
     assert not SocialAccount.objects.exists()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("administrator")
 @pytest.mark.parametrize(
     ("subject", "domains", "status"),
@@ -111,7 +107,6 @@ def test_trusted_domain_stands_in_only_for_a_missing_claim(
     assert SocialAccount.objects.exists() == (status == 302)
 
 
-@pytest.mark.exhaustive
 def test_required_provider_ends_password_sign_in_except_for_owners(
     settings: Any, administrator: User, owner: User
 ) -> None:

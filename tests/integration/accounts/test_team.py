@@ -24,7 +24,6 @@ def save(user: User, member: User, role: str, *tenants: Tenant, **fields: Any) -
     return signed_in(user).post(f"/admin/team/{member.id}/", form | fields).status_code
 
 
-@pytest.mark.exhaustive
 def test_changed_permissions_take_effect_on_the_next_request(
     owner: User, tenant: Tenant, destination: Destination
 ) -> None:
@@ -45,7 +44,6 @@ def test_changed_permissions_take_effect_on_the_next_request(
     assert web_client.get(page).status_code == 302
 
 
-@pytest.mark.exhaustive
 def test_administrator_cannot_grant_more_access_than_they_have(administrator: User, tenant: Tenant) -> None:
     for member in (administrator, UserFactory.create(tenants=[tenant], role=VIEWERS)):
         assert save(administrator, member, OPERATORS, tenant) == 400
@@ -54,7 +52,6 @@ def test_administrator_cannot_grant_more_access_than_they_have(administrator: Us
     assert not User.objects.filter(is_superuser=True).exists()
 
 
-@pytest.mark.exhaustive
 def test_administrator_cannot_edit_a_more_privileged_user(administrator: User, owner: User, tenant: Tenant) -> None:
     privileged = UserFactory.create(tenants=[tenant])
     privileged.user_permissions.add(Permission.objects.get(codename="correct_exportjob"))
@@ -105,7 +102,6 @@ def test_team_pages_hide_other_tenants(administrator: User, tenant: Tenant) -> N
         assert [web_client.get(path).status_code, web_client.post(path).status_code] == [404, 404]
 
 
-@pytest.mark.representative("Export administrators")
 @pytest.mark.parametrize("role", GROUPS)
 def test_team_pages_reject_unauthorized_roles(role: str, tenant: Tenant) -> None:
     web_client = sign_in_as(role, tenant)
@@ -143,7 +139,6 @@ def test_administrator_cannot_remove_an_owner(administrator: User, owner: User, 
     assert owner.memberships.get().tenant == tenant
 
 
-@pytest.mark.exhaustive
 def test_access_changes_require_reauthentication(owner: User, tenant: Tenant, settings: Any) -> None:
     settings.ACCOUNT_REAUTHENTICATION_TIMEOUT = 0
     web_client = signed_in(owner)

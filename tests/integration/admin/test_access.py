@@ -138,7 +138,6 @@ def test_all_export_and_hold_urls_have_an_access_test() -> None:
     assert list_custom_urls("hold") == HOLD_PAGES
 
 
-@pytest.mark.representative(OPERATORS)
 @pytest.mark.parametrize("group", GROUPS)
 def test_model_pages_enforce_role_and_tenant(group: str) -> None:
     mine = create_tenant_pages()
@@ -159,7 +158,6 @@ def test_model_pages_enforce_role_and_tenant(group: str) -> None:
         assert len({response.content for response in responses}) == 1, name
 
 
-@pytest.mark.representative(OPERATORS)
 @pytest.mark.parametrize("group", GROUPS)
 def test_export_actions_enforce_role_and_tenant(group: str) -> None:
     own = create_tenant_pages()
@@ -182,7 +180,6 @@ def test_export_actions_enforce_role_and_tenant(group: str) -> None:
     assert count_rows() == before
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("group", GROUPS)
 def test_bulk_action_is_accessible_only_to_its_creator(group: str) -> None:
     own = create_tenant_pages()
@@ -207,7 +204,6 @@ def test_bulk_action_is_accessible_only_to_its_creator(group: str) -> None:
     assert count_rows() == before
 
 
-@pytest.mark.representative(OPERATORS)
 @pytest.mark.parametrize("group", GROUPS)
 def test_hold_actions_enforce_role_and_tenant(group: str) -> None:
     own = create_tenant_pages()
@@ -233,7 +229,6 @@ def test_hold_actions_enforce_role_and_tenant(group: str) -> None:
     assert count_rows() == before
 
 
-@pytest.mark.representative(OPERATORS, ADMINISTRATORS)
 @pytest.mark.parametrize("group", GROUPS)
 def test_freezing_all_exports_requires_administrator_role(group: str) -> None:
     web_client = sign_in_as(group, TenantFactory.create(), TenantFactory.create())
@@ -255,7 +250,6 @@ def list_urls(records: TenantPages) -> list[str]:
     return [*map(records.action_url, ACTION_ROLES), *map(reverse, plain), *named]
 
 
-@pytest.mark.exhaustive
 def test_anonymous_requests_redirect_to_sign_in(web_client: RoleClient) -> None:
     records = create_tenant_pages()
     before = count_rows()
@@ -268,7 +262,6 @@ def test_anonymous_requests_redirect_to_sign_in(web_client: RoleClient) -> None:
     assert count_rows() == before
 
 
-@pytest.mark.exhaustive
 def test_user_without_a_role_sees_only_the_overview() -> None:
     records = create_tenant_pages()
     web_client = signed_in(UserFactory.create(tenants=[records.tenant]))
@@ -302,7 +295,6 @@ def test_forms_require_csrf_token() -> None:
     assert count_rows() == before
 
 
-@pytest.mark.exhaustive
 def test_builtin_admin_forms_cannot_modify_records() -> None:
     keys = create_tenant_pages().records()
     web_client = signed_in(UserFactory.create(is_superuser=True))

@@ -76,7 +76,6 @@ def mail_server(settings: Any) -> Any:
         yield server
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("check_invariants")
 def test_archiving_stops_everything_of_that_partner_and_keeps_its_records(
     recipient: Recipient, partner: PartnerAccount, local_worker: LocalWorker
@@ -148,7 +147,6 @@ def test_export_that_is_authorized_during_archiving_keeps_its_credential(
     assert not destination.secrets.exists()
 
 
-@pytest.mark.exhaustive
 def test_unknown_outcome_can_be_reconciled_but_not_replaced(recipient: Recipient, local_worker: LocalWorker) -> None:
     job = deliver_unknown(recipient, local_worker)
     web_client = sign_in_with_all_roles(recipient.tenant)
@@ -161,7 +159,6 @@ def test_unknown_outcome_can_be_reconciled_but_not_replaced(recipient: Recipient
     assert "Run again" not in text_of(web_client.get(f"{EXPORTS}{job.id}/change/"))
 
 
-@pytest.mark.exhaustive
 def test_archived_partner_can_be_renamed_and_nothing_else(recipient: Recipient) -> None:
     destination = recipient.destination
     schedule = ScheduleFactory.create(destination=destination)
@@ -190,7 +187,6 @@ def test_archived_partner_can_be_renamed_and_nothing_else(recipient: Recipient) 
             Destination.objects.update(archived_at=None)
 
 
-@pytest.mark.exhaustive
 def test_archived_partner_releases_its_lists_and_file_names(destination: Destination) -> None:
     register = ListFactory.create(tenant=destination.tenant, name="Register")
     contract = make_contract(file_name="c_{nnn}.csv", acknowledgment_name="/done/{name}", filters=[not_on("Register")])
@@ -207,7 +203,6 @@ def test_archived_partner_releases_its_lists_and_file_names(destination: Destina
     assert find_contracts([register]) == {register.id: []}
 
 
-@pytest.mark.exhaustive
 def test_archived_partner_gets_the_deletion_request_and_later_notices_by_email(
     partner: PartnerAccount, local_worker: LocalWorker, mail_server: MailServer
 ) -> None:
@@ -228,7 +223,6 @@ def test_archived_partner_gets_the_deletion_request_and_later_notices_by_email(
     assert "Sent deletion request" in text_of(web_client.get(get_url(recipient.destination, "change")))
 
 
-@pytest.mark.exhaustive
 def test_notice_that_needed_the_credential_becomes_a_task(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"notices_to": "/privacy"})
     deliver(recipient, local_worker)
@@ -240,7 +234,6 @@ def test_notice_that_needed_the_credential_becomes_a_task(partner: PartnerAccoun
     assert "archived, so the notice cannot be uploaded. Contact the partner." in request.notices.get().problem
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_downloaded", [True, False])
 def test_deletion_request_needs_a_download(local_worker: LocalWorker, *, is_downloaded: bool) -> None:
     shop = PrintShop.create()
@@ -264,7 +257,6 @@ def test_rewind_review_asks_for_no_number_of_an_archived_partner(destination: De
     assert not any(destination.id.hex in name.replace("-", "") for name in fields_of(page, "finish-form"))
 
 
-@pytest.mark.exhaustive
 def test_pages_of_an_archived_partner_survive_the_deletion_of_its_list(destination: Destination) -> None:
     register = ListFactory.create(tenant=destination.tenant, name="Register")
     version = propose(destination, contract=make_contract(filters=[not_on("Register")]))

@@ -40,7 +40,6 @@ def list_actions(web_client: RoleClient, **query: Any) -> list[str]:
     return [line.what for line in web_client.get(LOG, query).context["page"].rows]
 
 
-@pytest.mark.exhaustive
 def test_audit_log_lists_the_newest_actions_first(approved_destination: Destination, operator: RoleClient) -> None:
     admin = sign_in_as("Export administrators", approved_destination.tenant, username="ada")
     approve(propose(DestinationFactory.create(tenant=approved_destination.tenant)))
@@ -113,7 +112,6 @@ def test_starting_an_export_early_through_the_api_is_audited(approved_destinatio
     assert f"Started export early {approved_destination.name}" in text_of(admin.get(LOG))
 
 
-@pytest.mark.exhaustive
 def test_each_entry_is_in_one_category(tenant: Tenant, web_client: RoleClient) -> None:
     admin = sign_in_with_all_roles(tenant)
     UserFactory.create(tenants=[tenant], role="Export viewers", username="vera", password=PASSWORD)
@@ -154,7 +152,6 @@ def test_download_has_every_matching_entry_or_none(tenant: Tenant, monkeypatch: 
     assert auditor.get(f"{LOG}download/", {"end": "x"})["Location"] == f"{LOG}?end=x"
 
 
-@pytest.mark.exhaustive
 def test_auditor_sees_who_has_access_but_changes_nothing(tenant: Tenant) -> None:
     auditor = sign_in_as("Export auditors", tenant)
     member = UserFactory.create(tenants=[tenant], role="Export viewers")

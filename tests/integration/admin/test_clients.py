@@ -69,7 +69,6 @@ def test_api_client_form_rejects_invalid_names_and_tenants(ada: RoleClient, tena
     assert Client.objects.count() == 1
 
 
-@pytest.mark.exhaustive
 def test_revoking_one_token_keeps_the_others_valid(ada: RoleClient, tenant: Tenant) -> None:
     first = ApiTestClientFactory.create(tenants=[tenant])
     second = replace(first, token=read_token(submit_form(ada, get_url(first, "tokens/issue"), days="7")))
@@ -197,7 +196,6 @@ def test_client_page_shows_token_usage_and_expiry(ada: RoleClient, tenant: Tenan
     assert text_of(ada.get(get_url(api_client))).count("Never") == 1
 
 
-@pytest.mark.representative("read_contacts")
 @pytest.mark.parametrize(
     "scope", sorted(set(ClientScope.values) - {"create", "view", "cancel", "terms", "replace", "partners"})
 )
@@ -211,7 +209,6 @@ def test_user_without_contact_access_cannot_grant_it_to_api_clients(
     assert ada.get(get_url(privileged, "tokens/issue")).status_code == 403
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("tenant_count", "scopes"), [(2, ["view"]), (1, ["view", "create"])])
 def test_granting_an_api_client_more_access_revokes_its_tokens(
     tenant: Tenant, tenant_count: int, scopes: list[str]

@@ -64,7 +64,6 @@ def test_empty_values_are_not_counted_without_access_to_contacts(user: RoleClien
         assert "Include them" not in text_of(submit_form(user, url, preview="yes", **harmless))
 
 
-@pytest.mark.exhaustive
 def test_previewing_a_schedule_does_not_save_it(user: RoleClient, approved_destination: Destination) -> None:
     response = submit_form(user, "/admin/exports/schedule/add/", preview="yes", **condition())
 
@@ -81,7 +80,6 @@ def test_fields_are_offered_in_alphabetical_order(user: RoleClient, tenant: Tena
     assert options[:4] == ["Choose a field", "ärzte", "Birthday", "BlockMail"]
 
 
-@pytest.mark.exhaustive
 def test_contacts_are_filtered_page_by_page(user: RoleClient, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("exports.admin.contacts.contacts.PAGE_SIZE", 3)
 
@@ -103,7 +101,6 @@ def test_invalid_filter_lists_no_contacts(user: RoleClient) -> None:
     assert user.post(CONTACTS, condition() | {"start": "-1"}).status_code == 400
 
 
-@pytest.mark.exhaustive
 def test_suggested_mailing_honors_postal_opt_outs_only(user: RoleClient, tenant: Tenant) -> None:
     for label in ("DoNotEmail", "Email opt-out", "Do not mail", "Deceased", "Postal consent", "Email consent"):
         ContactFieldFactory.create(tenant=tenant, key=re.sub(r"\W", "_", label.lower()), label=label, type="boolean")

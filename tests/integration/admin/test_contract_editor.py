@@ -131,7 +131,6 @@ def test_new_partner_cannot_reuse_the_id_of_an_existing_partner(ann: RoleClient,
     assert (Destination.objects.count(), ContractDraft.objects.count()) == (2, 0)
 
 
-@pytest.mark.exhaustive
 def test_user_can_paste_a_host_key_if_the_server_is_unreachable(ann: RoleClient) -> None:
     submit_form(ann, ADD, name="Post", host="away.example")
     destination = Destination.objects.get()
@@ -173,7 +172,6 @@ def test_editor_validates_filters_and_columns_against_field_types(ann: RoleClien
     assert ann.post(url(destination, "selection"), {"goto": "change"}).status_code == 400
 
 
-@pytest.mark.exhaustive
 def test_contract_editor_preserves_unedited_terms(ann: RoleClient, destination: Destination) -> None:
     ContactFieldFactory.create(tenant=destination.tenant, key="consent", type="boolean")
     contract = activate(
@@ -216,7 +214,6 @@ def test_contract_editor_preserves_unedited_terms(ann: RoleClient, destination: 
     assert (version.created_by, version.connection_tests.count(), ContractDraft.objects.count()) == ("user:ann", 1, 0)
 
 
-@pytest.mark.exhaustive
 def test_contract_editor_can_move_add_and_remove_columns(ann: RoleClient, destination: Destination) -> None:
     activate(destination, columns=("email", "city", "phone"))
     page = ann.get(url(destination, "selection"))
@@ -236,7 +233,6 @@ def test_preview_counts_contacts_excluded_for_invalid_values(ann: RoleClient, de
     assert "1 contact is left out because" in text_of(ann.get(url(destination, "selection")))
 
 
-@pytest.mark.exhaustive
 def test_preview_shows_which_contacts_are_excluded_because_of_invalid_values(
     ann: RoleClient, destination: Destination
 ) -> None:
@@ -251,7 +247,6 @@ def test_preview_shows_which_contacts_are_excluded_because_of_invalid_values(
     assert "misspelled" not in ann.get(url(destination, "selection")).content.decode()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("encoding", "expected"), [("latin-1", ["euro", "turkish"]), ("windows-1252", ["turkish"]), ("utf-8", [])]
 )
@@ -281,7 +276,6 @@ def test_preview_lists_contacts_with_unencodable_values(
     assert "turkish" not in restricted.content.decode()
 
 
-@pytest.mark.exhaustive
 def test_contract_editor_prefills_columns_from_a_header_row_or_preset(
     ann: RoleClient, destination: Destination
 ) -> None:
@@ -297,7 +291,6 @@ def test_contract_editor_prefills_columns_from_a_header_row_or_preset(
     assert (contract.columns[0].format, contract.delimiter, len(contract.filters)) == ("sha256_gmail", ",", 1)
 
 
-@pytest.mark.exhaustive
 def test_pasted_header_row_of_a_mailing_needs_no_further_input(destination: Destination) -> None:
     activate(destination)
     ContactFactory.create(
@@ -312,7 +305,6 @@ def test_pasted_header_row_of_a_mailing_needs_no_further_input(destination: Dest
     assert fields_of(page)["columns-4-field"] == ":per_export"
 
 
-@pytest.mark.exhaustive
 def test_sending_only_changes_adds_a_change_marker_unless_removals_are_omitted(
     ann: RoleClient, destination: Destination
 ) -> None:
@@ -327,7 +319,6 @@ def test_sending_only_changes_adds_a_change_marker_unless_removals_are_omitted(
     assert "The partner is not told about removals" in ann.get(url(destination, "review")).context["effect"]
 
 
-@pytest.mark.exhaustive
 def test_previewing_real_contacts_requires_permission(destination: Destination) -> None:
     user = UserFactory.create(tenants=[destination.tenant], role="Export viewers")
     user.user_permissions.add(Permission.objects.get(codename="add_destinationcontract"))
@@ -348,7 +339,6 @@ def test_previewing_real_contacts_requires_permission(destination: Destination) 
     assert not ContractDraft.objects.exists()
 
 
-@pytest.mark.exhaustive
 def test_empty_preview_explains_how_filters_treat_empty_values(ann: RoleClient, destination: Destination) -> None:
     allow_counting("ann")
     ContactFactory.create(tenant=destination.tenant, country="")
@@ -362,7 +352,6 @@ def test_empty_preview_explains_how_filters_treat_empty_values(ann: RoleClient, 
     assert "Empty values" not in preview(include_empty="on")
 
 
-@pytest.mark.exhaustive
 def test_contract_draft_is_private_and_can_be_discarded(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
@@ -378,7 +367,6 @@ def test_contract_draft_is_private_and_can_be_discarded(
     assert "filters-0-field" in fields_of(ann.get(url(destination, "selection")))
 
 
-@pytest.mark.exhaustive
 def test_draft_needs_another_review_after_another_user_proposes_a_version(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
@@ -399,7 +387,6 @@ def test_draft_needs_another_review_after_another_user_proposes_a_version(
     assert bob.post(version_url(version), {"do": "approve", "reason": "x"}).status_code == 409
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     "change", [{"host": "evil.example"}, {"port": "2222"}, {"user": "root"}, {"pasted_host_keys": OTHER_KEY}], ids=str
 )
@@ -423,7 +410,6 @@ def test_stored_credential_is_not_sent_to_an_unapproved_server(
     assert get_active_version_id(destination) == open_tests.get().contract_id == second.id
 
 
-@pytest.mark.exhaustive
 def test_new_credential_is_sent_only_to_its_intended_server(
     ann: RoleClient, bob: RoleClient, destination: Destination
 ) -> None:
@@ -437,7 +423,6 @@ def test_new_credential_is_sent_only_to_its_intended_server(
     assert not submit(bob, destination).connection_tests.exists()
 
 
-@pytest.mark.exhaustive
 def test_generated_ssh_key_becomes_active_only_after_approval(ann: RoleClient, destination: Destination) -> None:
     contract = activate(destination)
     assert "This is a public key" in text_of(submit_form(ann, url(destination), private_key=OTHER_KEY))
@@ -455,7 +440,6 @@ def test_generated_ssh_key_becomes_active_only_after_approval(ann: RoleClient, d
     assert public_key in text_of(ann.get(partner_page))
 
 
-@pytest.mark.exhaustive
 def test_putty_key_is_rejected_with_conversion_instructions(ann: RoleClient, destination: Destination) -> None:
     response = submit_form(
         ann, url(destination), private_key="PuTTY-User-Key-File-3: ssh-ed25519\r\nEncryption: none\r\n"
@@ -465,7 +449,6 @@ def test_putty_key_is_rejected_with_conversion_instructions(ann: RoleClient, des
     assert not DestinationSecret.objects.exists()
 
 
-@pytest.mark.exhaustive
 def test_ssh_com_key_is_rejected_with_conversion_instructions(ann: RoleClient, destination: Destination) -> None:
     response = submit_form(ann, url(destination), private_key="---- BEGIN SSH2 ENCRYPTED PRIVATE KEY ----\r\nP2/56w")
 
@@ -483,7 +466,6 @@ def test_host_key_can_be_pasted_in_the_rfc_4716_format(ann: RoleClient, destinat
     assert OTHER_KEY in fields_of(ann.get(url(destination)))["host_keys"]
 
 
-@pytest.mark.exhaustive
 def test_file_name_follows_compression_and_encryption(ann: RoleClient, destination: Destination) -> None:
     activate(destination)
     key = str(Tsk.generate("files@partner.example").extract_certificate())
@@ -500,7 +482,6 @@ def test_file_name_follows_compression_and_encryption(ann: RoleClient, destinati
         assert fields_of(ann.get(step))["file_name"] == expected
 
 
-@pytest.mark.exhaustive
 def test_option_is_hidden_and_reset_when_it_does_not_apply(ann: RoleClient, destination: Destination) -> None:
     activate(destination, acknowledgment_name="{name}.ok", acknowledgment_completes=True, acknowledgment_hours=48)
     step = url(destination, "file")
@@ -525,7 +506,6 @@ def test_download_partner_is_not_offered_changes_or_schedules(ann: RoleClient, t
     assert form.inapplicable >= {"only_changes", "key_column", "cancellation_seconds"}
 
 
-@pytest.mark.exhaustive
 def test_only_a_first_contract_takes_the_time_zone_of_its_author(ann: RoleClient, destination: Destination) -> None:
     ann.cookies["timezone"] = "Europe/London"
     assert fields_of(ann.get(url(destination, "file")))["time_zone"] == "Europe/London"
@@ -537,7 +517,6 @@ def test_only_a_first_contract_takes_the_time_zone_of_its_author(ann: RoleClient
     assert fields_of(ann.get(url(destination, "file")))["time_zone"] == "UTC"
 
 
-@pytest.mark.exhaustive
 def test_revoked_pgp_key_is_rejected_with_the_reason(ann: RoleClient, destination: Destination) -> None:
     activate(destination)
     with run_gnupg() as gnupg:
@@ -551,7 +530,6 @@ def test_revoked_pgp_key_is_rejected_with_the_reason(ann: RoleClient, destinatio
     assert "has been revoked. Ask the partner for its current encryption key." in text_of(response)
 
 
-@pytest.mark.exhaustive
 def test_expired_pgp_key_is_rejected_with_the_reason(ann: RoleClient, destination: Destination) -> None:
     activate(destination)
     with run_gnupg() as gnupg:
@@ -563,7 +541,6 @@ def test_expired_pgp_key_is_rejected_with_the_reason(ann: RoleClient, destinatio
     assert "The PGP key has expired. Ask the partner for its current encryption key." in text_of(response)
 
 
-@pytest.mark.exhaustive
 def test_ssh_key_is_rejected_if_decryption_takes_too_long(ann: RoleClient, destination: Destination) -> None:
     encryption = serialization.BestAvailableEncryption(b"secret")
     key = (
@@ -586,7 +563,6 @@ def test_ssh_key_is_rejected_if_decryption_takes_too_long(ann: RoleClient, desti
     assert DestinationSecret.objects.get().public_key.startswith("ssh-ed25519 ")
 
 
-@pytest.mark.exhaustive
 def test_privacy_notice_url_cannot_contain_a_password(ann: RoleClient, destination: Destination) -> None:
     activate(destination)
 
@@ -609,7 +585,6 @@ def test_approval_page_summarizes_contact_and_column_changes(bob: RoleClient, de
     assert "Conditions Country is DE None: all contacts are sent" in text
 
 
-@pytest.mark.exhaustive
 def test_approval_page_opens_even_if_contacts_cannot_be_counted(bob: RoleClient, destination: Destination) -> None:
     allow_counting("bob")
     version = propose(destination)
@@ -618,7 +593,6 @@ def test_approval_page_opens_even_if_contacts_cannot_be_counted(bob: RoleClient,
         assert "could not be counted in time. Sends ID, Email" in text_of(bob.get(version_url(version)))
 
 
-@pytest.mark.exhaustive
 def test_contract_editor_shows_an_error_if_filters_use_a_renamed_field(
     ann: RoleClient, destination: Destination
 ) -> None:
@@ -638,7 +612,6 @@ def test_editor_prefills_a_declined_first_contract_only_for_its_author(
     assert [fields_of(web_client.get(url(destination)))["folder"] for web_client in (ann, bob)] == ["/typo", ""]
 
 
-@pytest.mark.exhaustive
 def test_editor_explains_that_a_reusable_name_forbids_selections(ann: RoleClient, destination: Destination) -> None:
     activate(destination)
 

@@ -44,7 +44,6 @@ def test_last_action_of_recovery_outlasts_its_idle_runs(viewer: RoleClient, appr
     assert "Took over interrupted exports: 2 queued again." in text
 
 
-@pytest.mark.exhaustive
 def test_sweep_is_shown_in_health_and_in_the_timeline(
     viewer: RoleClient, approved_destination: Destination, settings: Settings
 ) -> None:

@@ -46,7 +46,6 @@ def get_url(job: ExportJob) -> str:
     return f"/admin/exports/exportjob/{job.id}/change/"
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("kind", ["destination", "tenant"])
 def test_paused_exports_wait_until_they_are_resumed(
     administrator: RoleClient, destination: Destination, tenant: Tenant, kind: str
@@ -88,7 +87,6 @@ def test_submitting_the_pause_form_twice_creates_one_hold(administrator: RoleCli
     assert Hold.objects.get(ended_at=None).reason == "It moves again."
 
 
-@pytest.mark.exhaustive
 def test_freezing_all_exports_affects_every_tenant(
     administrator: RoleClient, viewer: RoleClient, destination: Destination
 ) -> None:
@@ -127,7 +125,6 @@ def test_freezing_all_exports_requires_membership_of_every_active_tenant(adminis
     )
 
 
-@pytest.mark.exhaustive
 def test_timeline_shows_the_release_of_a_safety_hold(operator: RoleClient, tenant: Tenant) -> None:
     job = ExportFactory.create(destination=DestinationFactory.create(approved=True, tenant=tenant))
     run_as("worker", hold_for_review, job, [Finding(check=Check.NO_CONTACTS)], "worker-1")

@@ -13,7 +13,7 @@ from tests.support.constants import ALIASES
 from tests.support.factories import UserFactory
 from tests.support.roles import RoleClient
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 LINK = re.compile(r'<a\b[^>]*?\bhref="([^"#][^"]*)"')
 IDS = re.compile(r"[0-9a-f]{8}-[0-9a-f-]{27}|\d+")

@@ -15,7 +15,6 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 SWITCH = "/admin/tenant/"
 
 
-@pytest.mark.exhaustive
 def test_tenant_switcher_acts_as_a_list_filter(destination: Destination) -> None:
     other = DestinationFactory.create()
     first = ExportFactory.create(destination=destination)

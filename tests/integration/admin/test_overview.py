@@ -40,7 +40,6 @@ def overview(web_client: RoleClient) -> str:
     return text_of(web_client.get("/admin/")).partition("Times in UTC")[2]
 
 
-@pytest.mark.exhaustive
 def test_overview_reports_failed_exports_but_not_healthy_ones(
     viewer: RoleClient, approved_destination: Destination
 ) -> None:
@@ -55,7 +54,6 @@ def test_overview_reports_failed_exports_but_not_healthy_ones(
     assert f"Failed {approved_destination.name} The file could not be built." in overview(viewer)
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     ("held", "message"),
     [
@@ -92,7 +90,6 @@ def test_overview_warns_about_exports_that_have_no_approved_contract(
     assert f'href="/admin/exports/destination/{without.id}/change/"' in page.content.decode()
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     ("missing", "message"),
     [
@@ -112,7 +109,6 @@ def test_component_outage_is_shown_with_its_impact(missing: list[str], message: 
     assert message in text_of(viewer.get("/admin/health/"))
 
 
-@pytest.mark.exhaustive
 def test_overview_links_to_the_items_that_outages_push_off_it(viewer: RoleClient, tenant: Tenant) -> None:
     ProcessHeartbeat.objects.filter(process_id__in=["worker", "dispatcher"]).delete()
     ExportFactory.create_batch(5, destination=DestinationFactory.create(approved=True, tenant=tenant), failed=True)
@@ -122,7 +118,6 @@ def test_overview_links_to_the_items_that_outages_push_off_it(viewer: RoleClient
     assert f"Show all {outages + 5}" in overview(viewer)
 
 
-@pytest.mark.exhaustive
 def test_overview_counts_match_the_lists_they_link_to(viewer: RoleClient, approved_destination: Destination) -> None:
     for destination in (approved_destination, DestinationFactory.create()):
         ExportFactory.create(destination=destination)
@@ -140,7 +135,6 @@ def test_overview_counts_match_the_lists_they_link_to(viewer: RoleClient, approv
     assert 'aria-label="Waiting: 2, Cancelled: 1, Delivered: 1, Preparing: 1"' in page
 
 
-@pytest.mark.exhaustive
 def test_overview_shows_the_setup_checklist_until_the_first_delivery(viewer: RoleClient, tenant: Tenant) -> None:
     assert overview(viewer).count("To do") == 4
     ContactFactory.create(tenant=tenant)
@@ -153,7 +147,6 @@ def test_overview_shows_the_setup_checklist_until_the_first_delivery(viewer: Rol
     assert "Get started" not in overview(viewer)
 
 
-@pytest.mark.exhaustive
 def test_proposed_contract_is_listed_until_it_is_approved(viewer: RoleClient, destination: Destination) -> None:
     version = propose(destination)
     backdate_creation(ExportFactory.create(destination=destination), seconds=60)
@@ -164,7 +157,6 @@ def test_proposed_contract_is_listed_until_it_is_approved(viewer: RoleClient, de
     assert "needs approval" not in overview(viewer)
 
 
-@pytest.mark.exhaustive
 def test_overview_flags_an_upload_that_makes_no_progress(viewer: RoleClient, approved_destination: Destination) -> None:
     attempt = ExportFactory.create(destination=approved_destination, delivering=True)
     ExportJob.objects.update(delivery_authorized_at=timezone.now() - timedelta(minutes=10))
@@ -176,7 +168,6 @@ def test_overview_flags_an_upload_that_makes_no_progress(viewer: RoleClient, app
     assert "64% of 100 bytes" in text_of(viewer.get("/admin/exports/exportjob/"))
 
 
-@pytest.mark.exhaustive
 def test_overview_shows_a_warning_30_days_before_a_pgp_key_expires(
     viewer: RoleClient, approved_destination: Destination
 ) -> None:
@@ -187,7 +178,6 @@ def test_overview_shows_a_warning_30_days_before_a_pgp_key_expires(
         assert ("Ask the partner for a new key. Open partner" in overview(viewer)) is is_announced
 
 
-@pytest.mark.exhaustive
 def test_viewer_sees_a_banner_while_exports_are_frozen(viewer: RoleClient) -> None:
     HoldFactory.create(frozen=True, reason="an incident", created_by="user:otto")
 
@@ -201,7 +191,6 @@ def test_overview_explains_that_the_user_has_no_role(destination: Destination) -
     assert "You have no role yet." in text
 
 
-@pytest.mark.exhaustive
 def test_overview_uses_constant_number_of_queries(viewer: RoleClient, approved_destination: Destination) -> None:
     counts = []
     ExportFactory.create(destination=approved_destination, failed=True)
@@ -219,7 +208,6 @@ def test_overview_uses_constant_number_of_queries(viewer: RoleClient, approved_d
     assert counts[0] == counts[1]
 
 
-@pytest.mark.exhaustive
 def test_held_export_needs_attention_however_many_are_held_for_other_tenants(
     viewer: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -69,7 +69,6 @@ def test_site_with_a_plain_view_fails_at_start_up(monkeypatch: pytest.MonkeyPatc
         admin.site.get_urls()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.django_db(transaction=True, databases=ALIASES)
 def test_no_console_url_accepts_the_ids_of_another_tenant() -> None:
     theirs = PageData()

@@ -61,7 +61,6 @@ def test_every_console_url_has_a_query_count_test() -> None:
     assert set(list_url_names()) - {resolve(path.partition("?")[0]).url_name for path in paths} == ENDS_THE_SESSION
 
 
-@pytest.mark.exhaustive
 def test_console_pages_make_no_inefficient_queries() -> None:
     data = PageData()
     data.grow(ROWS)
@@ -76,7 +75,6 @@ def test_console_pages_make_no_inefficient_queries() -> None:
     assert find_full_scans([query for page_queries in queries.values() for query in page_queries]) == set()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("query", "is_found"),
     [

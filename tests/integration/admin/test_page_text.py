@@ -21,7 +21,6 @@ EXEMPT = {
 }
 
 
-@pytest.mark.exhaustive
 @pytest.mark.django_db(transaction=True, databases=ALIASES)
 def test_every_page_follows_the_rules_for_text() -> None:
     data = PageData()
@@ -45,7 +44,6 @@ def test_every_page_follows_the_rules_for_text() -> None:
     assert not violations, "\n".join(violations)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.django_db(transaction=True, databases=ALIASES)
 def test_console_with_several_organizations_never_says_tenant() -> None:
     data = PageData()

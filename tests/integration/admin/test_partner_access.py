@@ -71,7 +71,6 @@ def count_rows() -> tuple[int, ...]:
     return tuple(table.objects.count() for table in tables)
 
 
-@pytest.mark.exhaustive
 def test_every_partner_url_is_covered_by_an_access_test() -> None:
     covered = {*create_records(TenantFactory.create()), *((table, "new") for table in NEW)} - {("client", "issue")}
     covered.add(("destination", "resend"))  # for operators; test_sequential_partners.py checks its permissions
@@ -82,7 +81,6 @@ def test_every_partner_url_is_covered_by_an_access_test() -> None:
     assert covered == {(table, name) for table in tables for name in list_custom_urls(table)}
 
 
-@pytest.mark.representative("Export operators")
 @pytest.mark.parametrize("group", GROUPS)
 def test_partner_and_client_pages_are_restricted_to_administrators(group: str) -> None:
     mine = TenantFactory.create()
@@ -106,7 +104,6 @@ def test_partner_and_client_pages_are_restricted_to_administrators(group: str) -
     assert count_rows() == before
 
 
-@pytest.mark.exhaustive
 def test_partner_pages_return_404_for_records_of_another_tenant() -> None:
     mine = TenantFactory.create()
     inaccessible = create_records(TenantFactory.create())

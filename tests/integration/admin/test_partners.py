@@ -62,7 +62,6 @@ def test_contract_approval_requires_connection_test_and_second_user(
     assert "bob approved this version. as in their letter" in text_of(ann.get(version_url(version)))
 
 
-@pytest.mark.exhaustive
 def test_declining_a_contract_requires_a_reason(bob: RoleClient, destination: Destination) -> None:
     version = propose(destination)
 
@@ -71,7 +70,6 @@ def test_declining_a_contract_requires_a_reason(bob: RoleClient, destination: De
     assert get_active_version_id(destination) is None
 
 
-@pytest.mark.exhaustive
 def test_failed_connection_test_prevents_approval(ann: RoleClient, bob: RoleClient, destination: Destination) -> None:
     version = propose(destination, is_tested=False)
     problem = "The server shows another key."
@@ -86,7 +84,6 @@ def test_failed_connection_test_prevents_approval(ann: RoleClient, bob: RoleClie
     assert ConnectionTest.objects.filter(finished_at=None).count() == 1
 
 
-@pytest.mark.exhaustive
 def test_console_shows_the_error_once_if_a_connection_test_fails(ann: RoleClient, destination: Destination) -> None:
     version = propose(destination, is_tested=False)
     steps = [
@@ -99,7 +96,6 @@ def test_console_shows_the_error_once_if_a_connection_test_fails(ann: RoleClient
     assert "OK Authenticated. No file could be written. Check the folder." in text_of(ann.get(version_url(version)))
 
 
-@pytest.mark.exhaustive
 def test_applying_suggested_settings_creates_a_new_contract_version(ann: RoleClient, destination: Destination) -> None:
     version = propose(destination, is_tested=False)
     found = {"publishing": "rename", "existence_check": "list", "may_remove": True}
@@ -114,7 +110,6 @@ def test_applying_suggested_settings_creates_a_new_contract_version(ann: RoleCli
     assert (contract.flat_terms["existence_check"], contract.flat_terms["may_read"]) == ("list", False)
 
 
-@pytest.mark.exhaustive
 def test_suggestion_for_the_contract_in_force_becomes_a_proposal(ann: RoleClient, destination: Destination) -> None:
     version = propose(destination)
     approve(version)
@@ -193,7 +188,6 @@ def test_partner_pages_say_who_gets_what_and_when(tenant: Tenant) -> None:
 # Permissions
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("group", ["Export viewers", "Export operators", "Reconciliation staff"])
 def test_contracts_are_read_only_for_non_administrators(tenant: Tenant, destination: Destination, group: str) -> None:
     version = propose(destination)

@@ -14,7 +14,6 @@ from tests.support.roles import RoleClient
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
-@pytest.mark.exhaustive
 def test_only_the_decision_asks_for_the_password_and_its_form_is_kept(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
@@ -31,7 +30,6 @@ def test_only_the_decision_asks_for_the_password_and_its_form_is_kept(
     assert reload(job).status == Status.COMPLETED
 
 
-@pytest.mark.exhaustive
 def test_invitation_can_be_read_but_its_link_needs_the_password(tenant: Tenant) -> None:
     administrator = sign_in_as("Export administrators", tenant)
     role = Group.objects.get(name="Export viewers")

@@ -57,7 +57,6 @@ def build_with_preset(owner: RoleClient, destination: Destination, preset: str) 
     return read(build_file(destination.tenant, **terms))
 
 
-@pytest.mark.exhaustive
 def test_new_download_contract_suits_a_spreadsheet(owner: RoleClient, download: Destination) -> None:
     ContactFactory.create(tenant=download.tenant, external_id="1", given_name="Zoë", family_name="=1+1")
 
@@ -67,7 +66,6 @@ def test_new_download_contract_suits_a_spreadsheet(owner: RoleClient, download: 
     assert row.startswith('"1","Zoë","\'=1+1",'.encode())
 
 
-@pytest.mark.exhaustive
 def test_suggested_mailing_has_the_presets_columns_that_contacts_fill(owner: RoleClient, download: Destination) -> None:
     rows = ["1,Ann,Lee,1 Maple Ave,45402,Dayton", "2,Cy,Ivy,,45402,Dayton"]
     import_text(download.tenant, "\n".join(["ID,FirstName,LastName,Street,Zip,City", *rows]))
@@ -100,7 +98,6 @@ def test_google_preset_fits_a_us_customer_file(owner: RoleClient, download: Dest
     ]
 
 
-@pytest.mark.exhaustive
 def test_editor_warns_about_mostly_empty_columns(owner: RoleClient, download: Destination) -> None:
     import_text(download.tenant, US_CUSTOMERS)  # Without a default country, the phone numbers are invalid too.
 
@@ -140,13 +137,11 @@ def test_pgp_key_with_damaged_armor_is_loaded(pasted: str) -> None:
     assert check_keys(pasted) == check_keys(KEY)
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("name", ["calls.xlsx", "CALLS_{nnn}.XLS", "calls.json.gz.pgp"])
 def test_file_name_cannot_promise_another_format(owner: RoleClient, download: Destination, name: str) -> None:
     assert "The file is CSV text" in text_of(submit_form(owner, url(download, "file"), file_name=name))
 
 
-@pytest.mark.exhaustive
 def test_editor_counts_the_rows_that_would_be_empty(owner: RoleClient, download: Destination) -> None:
     rows = ["1,a@example.org", "2,b@example.org", "3,c@example.org", "4,", "5,n/a@"]
     import_text(download.tenant, "\n".join(["id,email", *rows]))

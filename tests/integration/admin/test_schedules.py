@@ -39,7 +39,6 @@ def test_schedule_shows_next_five_runs_in_its_time_zone(ann: RoleClient, destina
     assert "At 06:30 on Monday (Europe/Berlin)" in text_of(ann.get(LIST))
 
 
-@pytest.mark.exhaustive
 def test_overdue_run_is_kept_after_an_unrelated_edit(ann: RoleClient, destination: Destination) -> None:
     submit_form(ann, f"{LIST}add/", destination=str(destination.id), **WEEKLY)
     schedule = Schedule.objects.get()
@@ -66,7 +65,6 @@ def test_overdue_run_is_kept_after_an_unrelated_edit(ann: RoleClient, destinatio
     assert "the schedule is disabled." in text_of(ann.get(get_url(schedule)))
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     ("filled", "sentence"),
     [
@@ -101,7 +99,6 @@ def test_scheduled_runs_are_listed_with_their_exports(operator: RoleClient, dest
     assert "Created by a schedule" in text_of(operator.get(f"/admin/exports/exportjob/{job.id}/change/"))
 
 
-@pytest.mark.exhaustive
 def test_editing_a_schedule_requires_a_tenant_administrator(
     ann: RoleClient, operator: RoleClient, destination: Destination
 ) -> None:

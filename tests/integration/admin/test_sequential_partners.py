@@ -40,7 +40,6 @@ def propose_change(series: ExportSeries, **changes: Any) -> str:
     return version_url(propose(series.recipient.destination, contract=contract))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("choice", "marker"), [(BaselineChoice.SAME_LIST, ",changed"), (BaselineChoice.NEW_LIST, ",new")]
 )
@@ -69,7 +68,6 @@ def test_changing_the_key_column_requires_a_new_delta_baseline(series: ExportSer
     assert series.path(series.deliver()).read_text() == ""
 
 
-@pytest.mark.exhaustive
 def test_approval_page_warns_if_delivery_order_is_not_guaranteed(series: ExportSeries) -> None:
     approver = sign_in_as("Export administrators", series.recipient.tenant)
     warning = "order of files is not guaranteed"
@@ -95,7 +93,6 @@ def test_operator_can_resend_all_contacts_instead_of_a_delta(series: ExportSerie
     assert AuditEntry.objects.filter(detail=data["reason"]).exists()
 
 
-@pytest.mark.exhaustive
 def test_sequential_exports_can_be_rerun_but_not_replaced(series: ExportSeries) -> None:
     user = sign_in_as("Export operators", series.recipient.tenant, is_superuser=True)
     job = series.run_and_lose_file()
@@ -109,7 +106,6 @@ def test_sequential_exports_can_be_rerun_but_not_replaced(series: ExportSeries) 
     assert "cannot be replaced" in text_of(user.get(f"{EXPORTS}{job.id}/replace/"))
 
 
-@pytest.mark.exhaustive
 def test_export_page_shows_that_the_previous_file_awaits_pickup(series: ExportSeries) -> None:
     series.change_contract(file_name="people.csv")
     series.deliver()

@@ -42,7 +42,6 @@ def test_correct_password_redirects_to_requested_page() -> None:
     assert sign_in("olga").headers["Location"] == LIST
 
 
-@pytest.mark.exhaustive
 def test_lockout_applies_per_username_and_ip_address() -> None:
     UserFactory.create(username="olga")
     UserFactory.create(username="otto")
@@ -60,7 +59,6 @@ def test_failed_sign_in_is_logged_with_the_client_address(caplog: pytest.LogCapt
     assert [vars(record)["address"] for record in caplog.records if record.message == "sign_in_failed"] == [OTHER_IP]
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("host", ["testserver:1", "TestServer", "testserver."])
 def test_lockout_cannot_be_evaded_with_the_host_header(host: str) -> None:
     UserFactory.create(username="olga")
@@ -68,7 +66,6 @@ def test_lockout_cannot_be_evaded_with_the_host_header(host: str) -> None:
     assert "Too many failed login attempts" in text_of(sign_in("olga", headers={"host": host}))
 
 
-@pytest.mark.exhaustive
 def test_lockout_uses_ip_address_from_trusted_proxy(settings: Any) -> None:
     settings.ALLAUTH_TRUSTED_PROXY_COUNT = 1
     UserFactory.create(username="olga")
@@ -77,7 +74,6 @@ def test_lockout_uses_ip_address_from_trusted_proxy(settings: Any) -> None:
     assert sign_in("olga", headers={"x-forwarded-for": "192.0.2.1"}).status_code == 302
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("username", ["ol\0ga", "x" * 5_000, "\ud800".encode("utf-8", "surrogatepass"), ""])
 def test_login_rejects_a_malformed_username_without_a_server_error(username: Any) -> None:
     assert sign_in(username).status_code == 200
@@ -116,7 +112,6 @@ def _second_factor_required(settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, second_factor=True)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("_second_factor_required")
 def test_user_is_redirected_to_set_up_two_factor_authentication(tenant: Tenant) -> None:
     web_client = RoleClient()
@@ -128,7 +123,6 @@ def test_user_is_redirected_to_set_up_two_factor_authentication(tenant: Tenant) 
         assert "requires two-factor authentication" in text_of(response)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("_second_factor_required")
 def test_sign_in_requires_valid_unused_totp_code(tenant: Tenant) -> None:
     AuthenticatorFactory.create(user=UserFactory.create(tenants=[tenant], role="Export viewers", username="vera"))
@@ -159,7 +153,6 @@ def expires_at() -> Any:
     return Session.objects.get().expire_date
 
 
-@pytest.mark.exhaustive
 def test_background_refresh_does_not_extend_the_session(operator: RoleClient) -> None:
     operator.get(LIST)
     assert timedelta(minutes=29) < expires_at() - timezone.now() <= timedelta(minutes=30)
@@ -187,7 +180,6 @@ def sign_in_again(web_client: RoleClient, sign_in_page: Any) -> Any:
     return web_client.post(LOGIN, form, follow=True)
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("limit", ["idle time", "lifetime"])
 def test_cancellation_after_the_session_has_ended_says_that_nothing_was_cancelled(
     operator: RoleClient, destination: Destination, limit: str
@@ -210,7 +202,6 @@ def test_cancellation_after_the_session_has_ended_says_that_nothing_was_cancelle
     assert not CancellationRequest.objects.exists()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("url", "referrer", "expected"),
     [
@@ -231,7 +222,6 @@ def test_form_of_an_ended_session_leads_back_to_its_page_after_the_second_factor
     assert "Nothing was done, because your session had ended. Try again now." in text_of(page)
 
 
-@pytest.mark.exhaustive
 def test_ended_session_causes_no_warning_if_nothing_was_lost(operator: RoleClient) -> None:
     Session.objects.all().delete()
 

@@ -39,7 +39,6 @@ def test_events_can_be_searched_by_export_id(viewer: RoleClient, destination: De
     assert set(list_export_ids(viewer, f"{EVENTS}?q={job.id}")) == {str(job.id)}
 
 
-@pytest.mark.exhaustive
 def test_cancellation_list_shows_outcome_user_and_reason(viewer: RoleClient, destination: Destination) -> None:
     first = ExportFactory.create(destination=destination)
     second = ExportFactory.create(destination=destination, running=True)
@@ -52,7 +51,6 @@ def test_cancellation_list_shows_outcome_user_and_reason(viewer: RoleClient, des
     assert "Cancelled while waiting ann wrong list" in text
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("path", [REQUESTS, DELIVERIES])
 def test_pagination_lists_each_accessible_record_once(path: str, viewer: RoleClient, destination: Destination) -> None:
     jobs = [ExportFactory.create(destination=destination) for _ in range(51)]

@@ -42,7 +42,6 @@ def test_destination_list_is_limited_to_accessible_tenants(tenant: Tenant) -> No
     assert list_destinations(ApiTestClientFactory.create(tenants=[tenant], scopes=["cancel"])).status_code == 403
 
 
-@pytest.mark.exhaustive
 def test_export_response_includes_the_summary_fields(api_client: ApiTestClient, destination: Destination) -> None:
     done = ExportFactory.create(destination=destination, completed=True)
     canceled = ExportFactory.create(destination=destination)

@@ -42,7 +42,6 @@ def send(web_client: RoleClient, api_client: ApiTestClient, body: Any, content_t
     return web_client.generic("POST", EXPORTS_URL, body, content_type=content_type, headers=api_client.headers)
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     "body",
     [
@@ -60,7 +59,6 @@ def test_invalid_json_is_reported_as_malformed(web_client: RoleClient, api_clien
     assert_error(send(web_client, api_client, body), 400, "Malformed")
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("depth", [800, 20_000])  # The depth that the JSON parser accepts varies by Python version.
 @pytest.mark.parametrize("field", ["id", "destination_id", "selection", "not_before"])
 def test_deeply_nested_value_is_rejected(
@@ -77,7 +75,6 @@ def test_error_lists_the_required_fields_if_the_body_is_empty(
     assert list(assert_error(send(web_client, api_client, b""), 400, "Invalid")["fields"]) == ["destination_id"]
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("charset", ["utf-8", "utf-16", "hex", "nonsense"])
 def test_request_body_is_always_parsed_as_utf8(
     web_client: RoleClient, api_client: ApiTestClient, destination: Destination, charset: str
@@ -92,7 +89,6 @@ def test_request_body_is_always_parsed_as_utf8(
 UNKNOWN_ID = "0b0d1e5c-0000-4000-8000-000000000000"
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     ("body", "field"),
     [
@@ -129,7 +125,6 @@ def test_unsupported_media_type_returns_415(
     assert_error(send(web_client, api_client, b"{}", content_type), 415, "UnsupportedMediaType")
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     "header",
     [
@@ -170,7 +165,6 @@ def test_inactive_client_returns_401(api_client: ApiTestClient) -> None:
     assert_error(api_client.get(), 401, "NotAuthenticated")
 
 
-@pytest.mark.exhaustive
 def test_api_returns_the_same_404_for_every_kind_of_bad_id(api_client: ApiTestClient, destination: Destination) -> None:
     inaccessible = ExportFactory.create(destination=destination)
     stranger = ApiTestClientFactory.create()

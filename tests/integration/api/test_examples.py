@@ -49,7 +49,6 @@ def get_example(web_client: RoleClient, path: str) -> dict[str, Any]:
     return value
 
 
-@pytest.mark.exhaustive
 def test_openapi_example_creates_an_export(
     web_client: RoleClient, api_client: ApiTestClient, destination: Destination
 ) -> None:
@@ -59,7 +58,6 @@ def test_openapi_example_creates_an_export(
     assert response["Location"].endswith(f"/api/v1/exports/{EXPORT_ID}/")
 
 
-@pytest.mark.exhaustive
 def test_cancellation_example_in_the_openapi_schema_works(
     web_client: RoleClient, api_client: ApiTestClient, destination: Destination
 ) -> None:
@@ -72,7 +70,6 @@ def test_cancellation_example_in_the_openapi_schema_works(
     assert (response.status_code, response.json()["outcome"]) == (201, "CanceledWhileQueued")
 
 
-@pytest.mark.exhaustive
 def test_openapi_example_moves_an_export_to_another_destination(
     web_client: RoleClient, api_client: ApiTestClient, destination: Destination, tenant: Tenant
 ) -> None:
@@ -86,7 +83,6 @@ def test_openapi_example_moves_an_export_to_another_destination(
     assert response.json()["destination_id"] == example["destination_id"]
 
 
-@pytest.mark.exhaustive
 def test_openapi_example_replaces_an_export(
     web_client: RoleClient, api_client: ApiTestClient, destination: Destination
 ) -> None:

@@ -117,7 +117,6 @@ def known_ids(destination: Destination, tenant: Tenant) -> dict[str, list[str]]:
     }
 
 
-@pytest.mark.exhaustive
 @both_modes
 def test_responses_match_schema(
     document: OpenApiSchema, client: ApiTestClient, known_ids: dict[str, list[str]], mode: GenerationMode
@@ -228,7 +227,6 @@ def _make_body_valid(case: Any, known_ids: dict[str, list[str]], data: st.DataOb
             case.body["answers"][name]["source"] = "ticket 7"
 
 
-@pytest.mark.exhaustive
 def test_invalid_token_returns_documented_401(document: OpenApiSchema) -> None:
     with requests.Session() as session:
         for (path, method), token in product(OPERATIONS, INVALID_TOKENS):

@@ -22,7 +22,6 @@ def test_openapi_schema_is_served_without_authentication(web_client: RoleClient)
     assert b"/api/v1/exports/{job_id}/events/" in response.content
 
 
-@pytest.mark.exhaustive
 def test_schema_is_valid_openapi(tmp_path: Path) -> None:
     written = tmp_path / "schema.yaml"
 

@@ -45,7 +45,6 @@ def object_schemas(node: Any, components: dict[str, Any]) -> Iterator[dict[str, 
             yield from object_schemas(child, components)
 
 
-@pytest.mark.exhaustive
 def test_unknown_query_parameter_is_rejected_by_every_operation(document: Any, tenant: Tenant) -> None:
     headers = ApiTestClientFactory.create(tenants=[tenant], scopes=ClientScope.values).headers
     for path, operations in document["paths"].items():
@@ -102,13 +101,11 @@ def test_export_list_rejects_filters_in_the_request_body(api_client: ApiTestClie
     assert response.status_code == 400
 
 
-@pytest.mark.exhaustive
 def test_schema_endpoint_rejects_unknown_query_parameters(web_client: RoleClient) -> None:
     assert web_client.get("/api/v1/schema/?format=json").status_code == 200
     assert web_client.get("/api/v1/schema/?colour=red").status_code == 400
 
 
-@pytest.mark.exhaustive
 def test_unknown_body_field_is_rejected_by_every_operation(document: Any, destination: Destination) -> None:
     tenant = destination.tenant
     headers = ApiTestClientFactory.create(tenants=[tenant], scopes=ClientScope.values).headers

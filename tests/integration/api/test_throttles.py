@@ -44,7 +44,6 @@ def test_throttled_request_returns_429_and_changes_nothing(api_client: ApiTestCl
     assert ExportJob.objects.count() == 2
 
 
-@pytest.mark.exhaustive
 def test_cancellations_have_separate_rate_limit(api_client: ApiTestClient, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination)
     for _ in range(5):
@@ -55,7 +54,6 @@ def test_cancellations_have_separate_rate_limit(api_client: ApiTestClient, desti
     assert [cancel(api_client, job).status_code for _ in range(3)] == [201, 201, 429]
 
 
-@pytest.mark.exhaustive
 def test_rate_limit_applies_per_client_across_tokens(api_client: ApiTestClient, tenant: Tenant) -> None:
     stranger = replace(api_client, token="f" * 64)
     assert {stranger.get().status_code for _ in range(5)} == {401}

@@ -54,7 +54,6 @@ def explain_prepared_statements() -> list[str]:
     return plans
 
 
-@pytest.mark.exhaustive
 def test_consecutive_exports_share_one_sftp_connection(deliver: Callable[[], None]) -> None:
     before = count_sftp_connections()
     for _ in range(3):
@@ -62,7 +61,6 @@ def test_consecutive_exports_share_one_sftp_connection(deliver: Callable[[], Non
     assert count_sftp_connections() - before == 1
 
 
-@pytest.mark.exhaustive
 def test_export_makes_one_database_round_trip_per_sql_statement(deliver: Callable[[], None]) -> None:
     """The COPY statement that reads the contacts is not counted, because it uses libpq directly."""
     deliver()
@@ -76,7 +74,6 @@ def test_export_makes_one_database_round_trip_per_sql_statement(deliver: Callabl
     assert roles.count(Role.API) == 2  # The creation, and its notification.
 
 
-@pytest.mark.exhaustive
 def test_worker_prepares_each_write_statement_once_per_session(deliver: Callable[[], None]) -> None:
     deliver()
     deliver()

@@ -83,7 +83,6 @@ def test_no_role_compiles_queries() -> None:
         assert run_as(alias, execute, "SELECT setting, source FROM pg_settings WHERE name = 'jit'") == [("off", "user")]
 
 
-@pytest.mark.exhaustive
 def test_contact_page_loads_only_the_latest_exports_of_each_partner(tenant: Tenant) -> None:
     contact = ContactFactory.create(tenant=tenant)
     former, daily = DestinationFactory.create_batch(2, tenant=tenant, approved=True)
@@ -101,7 +100,6 @@ def test_contact_page_loads_only_the_latest_exports_of_each_partner(tenant: Tena
     assert count_rows_by_index([query for query in queries if "exported_contacts" in query.text]) < 6 * FILES
 
 
-@pytest.mark.exhaustive
 def test_disclosures_are_found_without_reading_the_files_of_other_tenants(approved_destination: Destination) -> None:
     contact = ContactFactory.create(tenant=approved_destination.tenant)
     add_files(approved_destination, [contact.id])
@@ -113,7 +111,6 @@ def test_disclosures_are_found_without_reading_the_files_of_other_tenants(approv
     assert count_rows_by_index(queries) < FILES
 
 
-@pytest.mark.exhaustive
 def test_later_pass_over_an_objection_loads_only_the_exports_without_a_notice(
     approved_destination: Destination,
 ) -> None:
@@ -131,7 +128,6 @@ def test_later_pass_over_an_objection_loads_only_the_exports_without_a_notice(
     assert sorted(len(notice.export_ids) for notice in request.notices.all()) == [1, FILES]
 
 
-@pytest.mark.exhaustive
 def test_retention_keeps_exactly_the_former_identifiers_that_a_file_contains() -> None:
     generator = random.Random(SEED)  # noqa: S311 - test data
     long_ago = timezone.now() - timedelta(days=3)
@@ -175,7 +171,6 @@ def import_people(tenant: Tenant, count: int) -> str:
     return content
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("kind", [ListKind.ID, ListKind.EMAIL, ListKind.POSTAL, ListKind.NAME_POSTAL])
 def test_list_is_compared_in_linear_time_with_contacts_that_the_statistics_lack(tenant: Tenant, kind: ListKind) -> None:
     earlier = TenantFactory.create()

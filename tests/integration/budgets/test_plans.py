@@ -42,7 +42,6 @@ def superuser(stack: Stack, transactional_db: None) -> Iterator[psycopg.Connecti
         yield session
 
 
-@pytest.mark.exhaustive
 def test_queries_use_the_id_index_despite_stale_statistics(
     superuser: psycopg.Connection,
 ) -> None:
@@ -77,7 +76,6 @@ def _explain(superuser: psycopg.Connection, statement: str) -> str:
     return "\n".join(line for (line,) in plan)
 
 
-@pytest.mark.exhaustive
 def test_previous_file_is_found_without_sorting_the_export_history(superuser: psycopg.Connection) -> None:
     """The query must avoid sorting even if PostgreSQL cached its plan when there were few exports."""
     superuser.execute("""
@@ -94,7 +92,6 @@ def test_previous_file_is_found_without_sorting_the_export_history(superuser: ps
     assert "Sort" in _explain(superuser, without_hint), "the planner no longer needs the hint"
 
 
-@pytest.mark.exhaustive
 def test_sweeper_query_uses_an_index_range_scan() -> None:
     params = make_parameters("sweep", sweep_after_seconds=get_settings().sweep_after_seconds, batch=100)
     with connections["worker"].cursor() as cursor:
@@ -115,7 +112,6 @@ def test_expired_lease_query_uses_an_index() -> None:
     assert "Seq Scan on export_jobs" not in plan
 
 
-@pytest.mark.exhaustive
 def test_waterfall_does_not_search_an_array_of_all_objectors_for_each_contact(superuser: psycopg.Connection) -> None:
     """With 100,000 objectors among a million contacts, such a plan made a build 25 times as slow."""
     query = ContactQuery.load(ContactFactory.create().tenant_id, make_contract())

@@ -15,7 +15,6 @@ from tests.support.queries import reload
 from tests.support.roles import run_as
 
 pytestmark = [
-    pytest.mark.exhaustive,
     pytest.mark.processes,
     pytest.mark.django_db(transaction=True, databases=["default", "api", "worker", "dispatcher"]),
 ]

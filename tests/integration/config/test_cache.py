@@ -68,7 +68,6 @@ def test_pickle_in_redis_is_not_executed(servers: Stack, tmp_path: Path) -> None
     assert not (tmp_path / "executed").exists()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("fault", ["CONFIG SET maxmemory 1", "REPLICAOF 127.0.0.1 1", "down"])
 def test_redis_failure_does_not_break_rate_limiting_or_cancellation(
     servers: Stack, fault: str, monkeypatch: pytest.MonkeyPatch
@@ -92,7 +91,6 @@ def test_redis_failure_does_not_break_rate_limiting_or_cancellation(
     assert reload(job).status == Status.CANCELED
 
 
-@pytest.mark.exhaustive
 def test_login_lockout_is_shared_through_redis_sentinel(servers: Stack, settings: Any, tmp_path: Path) -> None:
     assert not any(is_locked_out() for _ in range(ALLOWED_FAILURES))
 

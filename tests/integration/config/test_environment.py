@@ -31,7 +31,6 @@ def _empty_environment() -> Iterator[None]:
         yield
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("case", ["trusted", "unknown issuer", "wrong host name"])
 def test_redis_password_is_sent_only_to_verified_server(stack: Stack, tmp_path: Path, settings: Any, case: str) -> None:
     certificate = make_certificate(tmp_path)
@@ -64,12 +63,10 @@ def test_sending_mail_over_tls_requires_a_trusted_certificate(tmp_path: Path, se
         assert len(server.mails) == 1
 
 
-@pytest.mark.exhaustive
 def test_command_help_works_without_a_configured_installation(tmp_path: Path) -> None:
     assert "--tenant" in manage({"RUN_DIR": str(tmp_path)}, "import_contacts", "--help")
 
 
-@pytest.mark.exhaustive
 def test_clean_command_refuses_to_delete_a_real_installation(tmp_path: Path) -> None:
     (tmp_path / "passwords-and-ports.json").write_text("{}")
     (tmp_path / "settings.env").touch()
@@ -77,7 +74,6 @@ def test_clean_command_refuses_to_delete_a_real_installation(tmp_path: Path) -> 
     assert (tmp_path / "settings.env").exists()
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("arguments", [[], ["DEMO_DIR=run-data"]])
 def test_make_clean_preserves_the_data_of_a_local_installation(tmp_path: Path, arguments: list[str]) -> None:
     for name in ("config", "exports", "reconciliation", "tests", "site", "run-data"):
@@ -95,7 +91,6 @@ def test_make_clean_preserves_the_data_of_a_local_installation(tmp_path: Path, a
     assert b"real installation" in result.stderr if arguments else not (tmp_path / "site").exists()
 
 
-@pytest.mark.exhaustive
 def test_make_clean_deletes_demo_data_without_a_virtual_environment(tmp_path: Path) -> None:
     for name in ("config", "exports", "reconciliation", "tests", "requirements", "demo-data"):
         (tmp_path / name).mkdir()

@@ -65,7 +65,6 @@ COMMANDS = {
 }
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("role", "mode"),
     [("worker", "transaction"), ("dispatcher", "statement"), ("api", "transaction"), ("migration", "transaction")],
@@ -82,7 +81,6 @@ def test_startup_fails_if_pgbouncer_is_not_in_session_mode(
     assert "Traceback" not in result.stderr
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "name",
     [
@@ -103,7 +101,6 @@ def test_every_process_with_a_database_role_refuses_to_start_with_transaction_po
     assert "behind a pooler that shares sessions" in result.stderr
 
 
-@pytest.mark.exhaustive
 def test_provisioning_and_migration_work_with_session_pooling(
     stack: Stack, admin_url: str, pooler_directory: Path
 ) -> None:
@@ -117,7 +114,6 @@ def test_provisioning_and_migration_work_with_session_pooling(
             manage(scratch, command, **pooled)
 
 
-@pytest.mark.exhaustive
 def test_export_is_delivered_with_session_pooling_and_another_default_isolation_level(
     stack: Stack, spool: Path, recipient: Recipient, pooler_directory: Path, admin_url: str
 ) -> None:

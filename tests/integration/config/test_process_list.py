@@ -30,7 +30,6 @@ pytestmark = [
 ]
 
 
-@pytest.mark.exhaustive
 def test_bulk_worker_runs_a_confirmed_bulk_action(stack: Stack, spool: Path, recipient: Recipient) -> None:
     jobs = [ExportFactory.create(destination=recipient.destination) for _ in range(3)]
     omar = UserFactory.create(username="omar", tenants=[recipient.tenant], role="Export operators")
@@ -48,7 +47,6 @@ def test_bulk_worker_runs_a_confirmed_bulk_action(stack: Stack, spool: Path, rec
     assert {reload(job).status for job in jobs} == {Status.CANCELED}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.skipif(sys.platform != "linux", reason="requires /proc")
 def test_service_hides_its_memory_and_environment_from_other_processes(stack: Stack, spool: Path) -> None:
     # Without capabilities, root is subject to the same checks as any other account.
@@ -73,7 +71,6 @@ def test_service_hides_its_memory_and_environment_from_other_processes(stack: St
             assert not can_open(f"/proc/{pid}/mem")
 
 
-@pytest.mark.exhaustive
 def test_separate_process_imports_an_uploaded_file(stack: Stack, spool: Path, tenant: Tenant) -> None:
     headers = ApiTestClientFactory.create(tenants=[tenant], scopes=["import"]).headers
     url = RoleClient().post("/api/v1/imports/", "id,city\n1,Bonn\n", "text/csv", headers=headers)["Location"]
@@ -86,7 +83,6 @@ def test_separate_process_imports_an_uploaded_file(stack: Stack, spool: Path, te
     assert read_values(tenant, "city") == {"1": "Bonn"}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("scheme", ["rediss", "sentinel"])
 def test_export_is_delivered_with_a_tls_or_sentinel_broker(
     stack: Stack, spool: Path, recipient: Recipient, tmp_path: Path, scheme: str
@@ -126,7 +122,6 @@ app.start(["beat"])
 """
 
 
-@pytest.mark.exhaustive
 def test_celery_beat_exits_on_sigterm_even_if_its_cleanup_fails(stack: Stack, spool: Path) -> None:
     command = [sys.executable, "-c", INTERRUPTED_BEAT]
     with run_service(command, worker_environment(stack.broker.url(), spool), spool.parent / "log") as beat:

@@ -34,12 +34,10 @@ def response() -> dict[str, Any]:
     return found
 
 
-@pytest.mark.exhaustive
 def test_http_redirects_to_https(response: dict[str, Any]) -> None:
     assert response["plain"] == [301, "https://testserver/admin/account/login/"]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("header", "expected"),
     [

@@ -55,11 +55,7 @@ COMMANDS = [
 ]
 
 
-@pytest.mark.exhaustive
-@pytest.mark.parametrize(
-    "command",
-    [each if each == "serve worker" else pytest.param(each, marks=pytest.mark.exhaustive) for each in COMMANDS],
-)
+@pytest.mark.parametrize("command", COMMANDS)
 def test_process_refuses_a_newer_schema(environment: dict[str, str], command: str) -> None:
     with migrations(added="exports.9000_future"):
         result = run_python(environment, "manage.py", *command.split())
@@ -69,17 +65,12 @@ def test_process_refuses_a_newer_schema(environment: dict[str, str], command: st
     assert "Traceback" not in result.stderr
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("changes", "advice"),
     [
         ({"removed": f"exports.{LATEST}"}, OLDER),
-        pytest.param({"removed": "sessions.0001_initial"}, OLDER, marks=pytest.mark.exhaustive),
-        pytest.param(
-            {"added": "exports.0002_draft", "removed": f"exports.{LATEST}"},
-            "comes from an unreleased version",
-            marks=pytest.mark.exhaustive,
-        ),
+        ({"removed": "sessions.0001_initial"}, OLDER),
+        ({"added": "exports.0002_draft", "removed": f"exports.{LATEST}"}, "comes from an unreleased version"),
     ],
 )
 def test_process_refuses_an_older_schema(environment: dict[str, str], changes: dict[str, str], advice: str) -> None:
@@ -90,7 +81,6 @@ def test_process_refuses_an_older_schema(environment: dict[str, str], changes: d
     assert advice in result.stderr
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("command", ["provision_roles", "migrate", "reencrypt_credentials"])
 def test_owner_does_not_touch_a_newer_schema(environment: dict[str, str], command: str) -> None:
     with migrations(added="exports.9000_future"):

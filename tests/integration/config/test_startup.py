@@ -31,7 +31,6 @@ def assert_refused(command: str, message: str, **variables: str) -> None:
     assert "Traceback" not in result.stderr
 
 
-@pytest.mark.exhaustive
 def test_all_invalid_settings_are_reported_together() -> None:
     result = run_python({"EXPORT_LEASE_SECONDS": "soon", "MAIL_URL": "imap://mail"}, "manage.py", "setup")
     assert result.returncode == EXIT_MISCONFIGURED
@@ -39,7 +38,6 @@ def test_all_invalid_settings_are_reported_together() -> None:
     assert "MAIL_URL" in result.stderr
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "command", [*(f"serve {name}" for name, process in PROCESSES.items() if process.roles), "audit_exports"]
 )
@@ -48,7 +46,6 @@ def test_process_refuses_to_run_as_the_table_owner(command: str) -> None:
     assert_refused(command, "not as exports_owner", **as_owner)
 
 
-@pytest.mark.exhaustive
 def test_celery_worker_refuses_to_run_under_the_owner_role() -> None:
     result = run_python(os.environ | PRODUCTION | {"EXPORT_ROLE": "owner"}, "-m", "celery", "-A", "config", "worker")
 
@@ -56,7 +53,6 @@ def test_celery_worker_refuses_to_run_under_the_owner_role() -> None:
     assert "Only migrations may log in as exports_owner" in result.stderr
 
 
-@pytest.mark.exhaustive
 @pytest.mark.django_db
 @pytest.mark.parametrize("command", ["-m celery -A config worker", "manage.py serve beat"])
 def test_password_is_not_sent_to_an_unverified_broker(stack: Stack, tmp_path: Path, command: str) -> None:
@@ -69,12 +65,10 @@ def test_password_is_not_sent_to_an_unverified_broker(stack: Stack, tmp_path: Pa
     assert "hunter2" not in process.read_output()
 
 
-@pytest.mark.exhaustive
 def test_command_refuses_to_run_as_the_database_superuser() -> None:
     assert_refused("sweep --once", "not as postgres", WORKER_DATABASE_URL=os.environ["ADMIN_DATABASE_URL"])
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("command", ["serve beat", "serve dispatcher worker"])
 def test_serve_command_exits_if_the_broker_url_is_not_set(command: str) -> None:
     assert_refused(command, "BROKER_URL is not set", BROKER_URL="")
@@ -87,7 +81,6 @@ def admin(admin_url: str) -> Iterator[psycopg.Connection[Any]]:
         connection.execute("ALTER ROLE exports_dispatcher LOGIN NOSUPERUSER")
 
 
-@pytest.mark.exhaustive
 def test_startup_checks_are_deferred_until_the_database_is_reachable(
     admin: psycopg.Connection[Any], tmp_path: Path
 ) -> None:
@@ -123,13 +116,11 @@ def test_unsafe_setting_is_refused_on_public_host(
     assert message in capfd.readouterr().err
 
 
-@pytest.mark.exhaustive
 def test_demo_settings_are_refused_on_public_host() -> None:
     variables = {"DJANGO_SETTINGS_MODULE": "config.settings.demo", "PUBLIC_URL": "https://exports.example.org"}
     assert_refused("serve worker", "kill processes on purpose", **variables)
 
 
-@pytest.mark.exhaustive
 def test_second_factor_is_required_by_default_only_in_production(settings: Any) -> None:
     assert read_environment()[1].second_factor
     assert not settings.EXPORTS.second_factor

@@ -28,7 +28,6 @@ def centre(partner: PartnerAccount, local_worker: LocalWorker) -> CallCentre:
     return CallCentre(partner, local_worker)
 
 
-@pytest.mark.exhaustive
 def test_exclusion_finds_a_tag_in_any_notation_and_source(centre: CallCentre) -> None:
     cells = {
         "mailchimp": '"Donor","Do not mail"',
@@ -55,7 +54,6 @@ def test_exclusion_finds_a_tag_in_any_notation_and_source(centre: CallCentre) ->
         assert centre.receive(centre.create()) == ["ann", "bob", "cy", "donor", "none"]
 
 
-@pytest.mark.exhaustive
 def test_wrappers_and_escapes_are_removed_but_apostrophes_stay(tenant: Tenant) -> None:
     content = 'id,zip,email,city\n\'81,\'02134,p@example.org_x000D_,\'s-Hertogenbosch\n="082",="01067",,\n8.1E+12,,,x\n'
 
@@ -75,7 +73,6 @@ def test_contact_that_is_stored_with_its_wrapper_keeps_its_id(tenant: Tenant) ->
     assert read_values(tenant, "city") == {"'81": "Rome", "82": "Oslo"}
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     "columns",
     [
@@ -95,7 +92,6 @@ def test_phone_number_in_several_columns_is_joined(tenant: Tenant, columns: str)
     assert "were joined with the codes in" in output
 
 
-@pytest.mark.exhaustive
 def test_put_joins_a_phone_number_with_its_calling_code(centre: CallCentre) -> None:
     ContactFieldFactory.create(tenant=centre.tenant, key="dial_code")
     values = {"phone": "2079460101", "dial_code": "+44"}
@@ -105,7 +101,6 @@ def test_put_joins_a_phone_number_with_its_calling_code(centre: CallCentre) -> N
     assert saved["normalized"]["phone"] == "+442079460101"
 
 
-@pytest.mark.exhaustive
 def test_change_of_only_the_calling_code_is_imported(tenant: Tenant) -> None:
     for code in ("+1", "+44"):
         import_text(tenant, f"id,Dial code,Phone,Exported\n1,{code},2079460101,today\n")
@@ -113,7 +108,6 @@ def test_change_of_only_the_calling_code_is_imported(tenant: Tenant) -> None:
     assert read_values(tenant, "phone") == {"1": "+44 2079460101"}
 
 
-@pytest.mark.exhaustive
 def test_ambiguous_amounts_are_invalid_until_their_format_is_known(tenant: Tenant) -> None:
     ContactFieldFactory.create(tenant=tenant, key="gift", type="number")
     import_text(tenant, "id;gift\n3;39.5\n")
@@ -126,7 +120,6 @@ def test_ambiguous_amounts_are_invalid_until_their_format_is_known(tenant: Tenan
     assert read_values(tenant, "gift", normalized=True) == {"1": "1000", "2": "2500", "3": "40", "4": "12.5"}
 
 
-@pytest.mark.exhaustive
 def test_mapping_page_asks_for_an_ambiguous_number_format(manager: RoleClient, tenant: Tenant) -> None:
     submit_form(manager, "/admin/imports/new/", file=SimpleUploadedFile("gifts.csv", AMOUNTS.encode()))
     url = f"/admin/imports/{ContactImport.objects.get().id}/"
@@ -138,7 +131,6 @@ def test_mapping_page_asks_for_an_ambiguous_number_format(manager: RoleClient, t
     assert read_values(tenant, "gift", normalized=True) == {"1": "1000", "2": "2500", "3": "40"}
 
 
-@pytest.mark.exhaustive
 def test_put_reads_a_json_number_but_asks_for_the_format_of_an_amount(centre: CallCentre) -> None:
     ContactFieldFactory.create(tenant=centre.tenant, key="gift", type="number")
     ContactField.objects.filter(key="gift").update(currency="EUR")
@@ -149,7 +141,6 @@ def test_put_reads_a_json_number_but_asks_for_the_format_of_an_amount(centre: Ca
     assert [put(1.234), put("1.000 €"), put("1.000 €", "?decimal_separator=,")] == ["1.234", None, "1000"]
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     ("last", "ids"), [("My report,", {"7"}), ("Donors,", {"7"}), ("8,", {"7", "8"}), ("K8,", {"7", "K8"})]
 )
@@ -159,7 +150,6 @@ def test_name_of_a_report_below_the_rows_is_no_contact(tenant: Tenant, last: str
     assert read_values(tenant, "city").keys() == ids
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(("encoding", "max_length"), [("utf-8", 4), ("latin-1", None)])
 def test_combining_accent_survives_a_cut_and_a_one_byte_encoding(
     centre: CallCentre, encoding: str, max_length: int | None

@@ -42,7 +42,6 @@ def use_in_contract(tenant: Tenant, key: str) -> None:
     ContractFactory.create(destination__tenant=tenant, terms=make_contract(columns=[key]).model_dump(mode="json"))
 
 
-@pytest.mark.exhaustive
 def test_import_suggests_a_date_format_for_unambiguous_dates(manager: RoleClient) -> None:
     def suggest(first: str, second: str) -> str:
         url = upload(manager, f"id,birthday\n1,{first}\n2,{second}\n")
@@ -54,21 +53,18 @@ def test_import_suggests_a_date_format_for_unambiguous_dates(manager: RoleClient
     assert suggest("17/05/1980", "05/17/1990") == "ymd"
 
 
-@pytest.mark.exhaustive
 def test_column_mapping_recognizes_abbreviated_german_headers(manager: RoleClient) -> None:
     url = upload(manager, "Kundennr.;Notiz\nK-1;Stammkunde\n")
     suggested = fields_of(manager.get(f"{url}mapping/"))
     assert (suggested["id_column"], suggested["column_1"]) == ("Kundennr.", "notes")
 
 
-@pytest.mark.exhaustive
 def test_column_mapping_recognizes_british_headers(manager: RoleClient) -> None:
     url = upload(manager, "id,Address 1,Home Tel,Hotel\n1,4 Elm Row,01904 620000,Room 12\n")
     suggested = fields_of(manager.get(f"{url}mapping/"))
     assert [suggested[f"column_{n}"] for n in (1, 2, 3)] == ["street", "new:phone", "new:text"]
 
 
-@pytest.mark.exhaustive
 def test_column_that_is_chosen_as_the_id_does_not_also_become_a_field(manager: RoleClient, tenant: Tenant) -> None:
     before = get_fields(tenant.id).keys()
 
@@ -78,7 +74,6 @@ def test_column_that_is_chosen_as_the_id_does_not_also_become_a_field(manager: R
     assert read_values(tenant, "pet") == {"007": "Rex"}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("text", "country", "problem"),
     [
@@ -130,7 +125,6 @@ def test_uploaded_file_is_imported_only_after_confirmation(manager: RoleClient, 
     assert "crm.csv Completed Upload 0 1 1 0 0" in text_of(manager.get("/admin/imports/"))
 
 
-@pytest.mark.exhaustive
 def test_cannot_confirm_an_import_with_an_outdated_preview(manager: RoleClient) -> None:
     url = upload(manager, "id,x\n1,a\n")
     submit_form(manager, f"{url}mapping/", column_1="notes")
@@ -151,7 +145,6 @@ def test_cannot_confirm_an_import_with_an_outdated_preview(manager: RoleClient) 
     assert manager.get(f"{url}mapping/")["Location"] == url
 
 
-@pytest.mark.exhaustive
 def test_overview_shows_a_failed_import_until_it_is_dismissed(manager: RoleClient, tenant: Tenant) -> None:
     set_heartbeats(*ALL_COMPONENTS)
     record = queue(tenant, "id,notes\n1,a\n1,b\n")
@@ -163,7 +156,6 @@ def test_overview_shows_a_failed_import_until_it_is_dismissed(manager: RoleClien
     assert "Line 3" not in text_of(manager.get("/admin/"))
 
 
-@pytest.mark.exhaustive
 def test_overview_shows_repeated_ids_until_the_import_is_cancelled(manager: RoleClient) -> None:
     set_heartbeats(*ALL_COMPONENTS)
     url = upload(manager, "id,notes\n1,a\n1,b\n")
@@ -176,7 +168,6 @@ def test_overview_shows_repeated_ids_until_the_import_is_cancelled(manager: Role
     assert "Line 3" not in text_of(manager.get("/admin/"))
 
 
-@pytest.mark.exhaustive
 def test_field_can_be_redefined_until_a_contract_uses_it(manager: RoleClient, tenant: Tenant) -> None:
     for key, status in [("joined", 302), ("joined", 400), ("external_id", 400), ("No Key", 400)]:
         assert submit_form(manager, "/admin/fields/new/", label="Joined", key=key).status_code == status
@@ -202,7 +193,6 @@ def test_field_can_be_redefined_until_a_contract_uses_it(manager: RoleClient, te
     assert "is used by contracts" in ContactImport.objects.latest("created_at").detail
 
 
-@pytest.mark.exhaustive
 def test_deleting_a_field_removes_its_values_permanently(manager: RoleClient, tenant: Tenant) -> None:
     content = "id,city,nickname\n1,Bonn,bunny\n2,Ulm,\n"
     import_text(tenant, content, "--full", "--add-fields")
@@ -219,7 +209,6 @@ def test_deleting_a_field_removes_its_values_permanently(manager: RoleClient, te
     assert "Ignored columns: nickname" in import_text(tenant, content, "--full", "--add-fields")
 
 
-@pytest.mark.exhaustive
 def test_cannot_delete_a_field_that_is_in_use(manager: RoleClient, tenant: Tenant) -> None:
     import_text(tenant, "id,city\n1,Bonn\n")
     url = f"/admin/fields/{get_fields(tenant.id)['city'].id}/delete/"
@@ -245,7 +234,6 @@ def test_upload_is_rejected_if_the_file_has_no_header_row(manager: RoleClient) -
     assert not ContactImport.objects.exists()
 
 
-@pytest.mark.exhaustive
 def test_contact_search_finds_matches_only_within_the_tenant(manager: RoleClient, tenant: Tenant) -> None:
     def search(text: str) -> list[int]:
         return [contact.id for contact, *_ in manager.post("/admin/contacts/", {"q": text}).context["rows"]]
@@ -296,7 +284,6 @@ def test_viewing_contacts_is_audited_without_their_values(
     assert "zoe" not in str([vars(each) for each in caplog.records])
 
 
-@pytest.mark.exhaustive
 def test_contacts_are_titled_by_name_and_counted(manager: RoleClient, tenant: Tenant) -> None:
     named = ContactFactory.create(tenant=tenant, external_id="C-1", given_name="Ada", family_name="Marsh")
     assert "Contacts 1 in total" in text_of(manager.get("/admin/contacts/"))
@@ -310,7 +297,6 @@ def test_contacts_are_titled_by_name_and_counted(manager: RoleClient, tenant: Te
         assert f"<h1>{title}</h1>" in manager.get(f"/admin/contacts/{contact.id}/").content.decode()
 
 
-@pytest.mark.exhaustive
 def test_contact_pages_reject_unauthorized_users(manager: RoleClient) -> None:
     other = TenantFactory.create()
     administrator = sign_in_as("Export administrators", other)
@@ -342,7 +328,6 @@ def test_contact_pages_reject_unauthorized_users(manager: RoleClient) -> None:
     assert "zoe@" not in text_of(administrator.get(f"/admin/imports/{record.id}/"))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("first_mode", "mode"), [("full", "full"), ("merge", "full"), ("merge", "merge")])
 def test_preview_warns_if_a_previously_imported_column_is_missing(
     manager: RoleClient, tenant: Tenant, first_mode: str, mode: str
@@ -366,7 +351,6 @@ def test_preview_warns_if_a_previously_imported_column_is_missing(
     assert read_values(tenant, "city") == {"1": "Ulm"}, "the warning does not prevent the import"
 
 
-@pytest.mark.exhaustive
 def test_uploaded_workbook_is_mapped_previewed_and_imported(manager: RoleClient, tenant: Tenant) -> None:
     content = samples.xlsx_file([["ID", "Birthday", "Score"], [1, date(2007, 6, 5), 1.5]])
     response = manager.post("/admin/imports/new/", {"file": SimpleUploadedFile("crm.xlsx", content), "mode": "merge"})
@@ -377,7 +361,6 @@ def test_uploaded_workbook_is_mapped_previewed_and_imported(manager: RoleClient,
     assert [read_values(tenant, key, normalized=True)["1"] for key in ("birthday", "score")] == ["2007-06-05", "1.5"]
 
 
-@pytest.mark.exhaustive
 def test_preview_offers_its_problem_rows_their_fix_and_the_contacts_to_delete(
     manager: RoleClient, tenant: Tenant
 ) -> None:
@@ -407,7 +390,6 @@ def test_preview_offers_its_problem_rows_their_fix_and_the_contacts_to_delete(
     assert "its file has been deleted" in text_of(manager.get(f"{url}problem-rows/"))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("content", "suggested"),
     [
@@ -420,7 +402,6 @@ def test_id_column_is_suggested_from_unique_values(manager: RoleClient, content:
     assert fields_of(manager.get(f"{upload(manager, content)}mapping/"))["id_column"] == suggested
 
 
-@pytest.mark.exhaustive
 def test_repeated_ids_are_counted_and_lead_back_to_the_mapping(manager: RoleClient, tenant: Tenant) -> None:
     url = upload(manager, "id,email\n" + "".join(f"{n // 3},p{n}@example.org\n" for n in range(6)))
     submit_form(manager, f"{url}mapping/")

@@ -63,7 +63,6 @@ def test_import_is_idempotent(api_client: ApiTestClient, tenant: Tenant) -> None
     assert call(api_client, "GET imports/").json()["results"] == [result]
 
 
-@pytest.mark.exhaustive
 def test_full_json_import_clears_omitted_fields(api_client: ApiTestClient, tenant: Tenant) -> None:
     first = '{"id": 1, "consent": true}\n{"id": 2, "consent": true}\nnot json\n{"id": 3, "consent": []}\n'
     second = '{"id": 1}\n{"id": 2, "consent": null}\n'
@@ -76,7 +75,6 @@ def test_full_json_import_clears_omitted_fields(api_client: ApiTestClient, tenan
     assert read_values(tenant, "consent") == {"1": None, "2": None}
 
 
-@pytest.mark.exhaustive
 def test_import_rejects_unknown_columns_by_default(api_client: ApiTestClient, tenant: Tenant) -> None:
     assert import_body(api_client, "id,a,b\n1,x,y\n")["detail"].startswith("Unknown columns: a, b.")
 
@@ -84,7 +82,6 @@ def test_import_rejects_unknown_columns_by_default(api_client: ApiTestClient, te
     assert read_values(tenant, "city") == {"1": "x"}
 
 
-@pytest.mark.exhaustive
 def test_pending_import_can_be_confirmed_or_canceled(api_client: ApiTestClient) -> None:
     import_body(api_client, "id\n1\n2\n")
     canceled, confirmed = (import_body(api_client, body, "mode=full") for body in ("id\n1\n", "id\n2\n"))
@@ -127,7 +124,6 @@ def test_contact_endpoint_supports_put_get_and_delete(api_client: ApiTestClient)
     assert [call(api_client, f"{method} contacts/a/1/").status_code for method in ("DELETE", "GET")] == [204, 404]
 
 
-@pytest.mark.exhaustive
 def test_contacts_can_be_edited_while_an_import_scans_its_file(api_client: ApiTestClient, tenant: Tenant) -> None:
     import_body(api_client, "id,city\n1,Bonn\n2,Bonn\n3,Bonn\n")
     statuses: list[int] = []
@@ -145,7 +141,6 @@ def test_contacts_can_be_edited_while_an_import_scans_its_file(api_client: ApiTe
     assert read_values(tenant, "city") == {"1": "Ulm", "3": "Kiel", "4": "Ulm"}
 
 
-@pytest.mark.exhaustive
 def test_updating_a_contact_returns_503_while_contacts_are_locked(api_client: ApiTestClient, tenant: Tenant) -> None:
     with changing_contacts(tenant.id):
         response = call(api_client, "PUT contacts/1/", {"values": {}})
@@ -153,7 +148,6 @@ def test_updating_a_contact_returns_503_while_contacts_are_locked(api_client: Ap
     assert (response.status_code, response.json()["code"], response["Retry-After"]) == (503, "Busy", "5")
 
 
-@pytest.mark.exhaustive
 def test_contact_endpoints_enforce_scope_and_tenant(api_client: ApiTestClient, tenant: Tenant) -> None:
     other = TenantFactory.create()
     ContactFactory.create(tenant=other, external_id="1")
@@ -183,7 +177,6 @@ def test_contact_endpoints_enforce_scope_and_tenant(api_client: ApiTestClient, t
     )
 
 
-@pytest.mark.exhaustive
 def test_contacts_guide_has_working_shell_examples(
     api_client: ApiTestClient, live_server_url: str, tmp_path: Path
 ) -> None:

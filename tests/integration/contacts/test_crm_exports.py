@@ -62,7 +62,6 @@ def upload(manager: RoleClient, content: str) -> str:
     return manager.post("/admin/imports/new/", {"file": file, "mode": "merge"})["Location"].removesuffix("mapping/")
 
 
-@pytest.mark.exhaustive
 def test_postal_objector_from_dynamics_is_left_out(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     centre = CallCentre(partner, local_worker)
     manager = sign_in_as("Contact managers", centre.tenant)
@@ -77,7 +76,6 @@ def test_postal_objector_from_dynamics_is_left_out(partner: PartnerAccount, loca
     assert centre.receive(centre.create()) == ["ann", "bob", "cy"]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("columns", [368, pytest.param(MAX_COLUMNS, marks=pytest.mark.soak)])
 def test_suggested_mapping_of_a_wide_file_works(manager: RoleClient, tenant: Tenant, columns: int) -> None:
     url = upload(manager, make_salesforce_file(columns))
@@ -94,7 +92,6 @@ def test_suggested_mapping_of_a_wide_file_works(manager: RoleClient, tenant: Ten
     assert submit_form(manager, f"{again}mapping/").status_code == 302
 
 
-@pytest.mark.exhaustive
 def test_command_adds_the_fields_that_fit_and_names_the_others(tenant: Tenant) -> None:
     output = import_text(tenant, make_salesforce_file(368), "--add-fields")
 

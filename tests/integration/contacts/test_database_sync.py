@@ -69,7 +69,6 @@ def run_now(manager: RoleClient) -> ContactImport:
     return ContactImport.objects.latest("created_at")
 
 
-@pytest.mark.exhaustive
 def test_scheduled_database_sync_reuses_the_saved_column_mapping(
     manager: RoleClient, tenant: Tenant, crm: CrmDatabase
 ) -> None:
@@ -90,7 +89,6 @@ def test_scheduled_database_sync_reuses_the_saved_column_mapping(
     assert "are missing: consent" in run_now(manager).detail
 
 
-@pytest.mark.exhaustive
 def test_synced_values_do_not_depend_on_the_servers_settings(
     manager: RoleClient, tenant: Tenant, crm: CrmDatabase
 ) -> None:
@@ -121,7 +119,6 @@ def test_synced_values_do_not_depend_on_the_servers_settings(
         assert read_values(tenant, "sports", normalized=True)["1"] == "golf\nski, alpine"
 
 
-@pytest.mark.exhaustive
 def test_failed_sync_gives_the_cause_and_a_remedy(manager: RoleClient, crm: CrmDatabase) -> None:
     expected = {"(SELECT id FROM people)": "add LIMIT 1"}
     if crm.engine == "postgresql":
@@ -139,7 +136,6 @@ def test_failed_sync_gives_the_cause_and_a_remedy(manager: RoleClient, crm: CrmD
     assert "usually because of a join" in ContactImport.objects.latest("created_at").detail
 
 
-@pytest.mark.exhaustive
 def test_interrupted_database_sync_deletes_no_contacts(manager: RoleClient, crm: CrmDatabase) -> None:
     class CutNearTheEnd(TrafficHandler):
         """A proxy handler that drops the database connection shortly before the end of a query result.
@@ -167,7 +163,6 @@ def test_interrupted_database_sync_deletes_no_contacts(manager: RoleClient, crm:
         assert "Could not read" not in text_of(manager.get("/admin/attention/"))
 
 
-@pytest.mark.exhaustive
 def test_database_sync_rejects_huge_rows_instead_of_exhausting_memory(manager: RoleClient, crm: CrmDatabase) -> None:
     set_up(
         manager,
@@ -181,7 +176,6 @@ def test_database_sync_rejects_huge_rows_instead_of_exhausting_memory(manager: R
     assert "Could not read from 127.0.0.1" in record.detail
 
 
-@pytest.mark.exhaustive
 def test_user_can_cancel_a_sync_if_the_crm_database_hangs(manager: RoleClient, crm: CrmDatabase) -> None:
     is_waiting = Event()
 
@@ -208,7 +202,6 @@ def test_user_can_cancel_a_sync_if_the_crm_database_hangs(manager: RoleClient, c
     assert ContactImport.objects.get().status == ImportStatus.CANCELED
 
 
-@pytest.mark.exhaustive
 def test_database_sync_cannot_write_to_the_source_database(manager: RoleClient, crm: CrmDatabase) -> None:
     body = {
         "postgresql": "LANGUAGE sql AS 'DELETE FROM people; SELECT 1'",
@@ -223,7 +216,6 @@ def test_database_sync_cannot_write_to_the_source_database(manager: RoleClient, 
     assert Contact.objects.count() == 5
 
 
-@pytest.mark.exhaustive
 def test_database_sync_errors_do_not_reveal_contact_data(manager: RoleClient, crm: CrmDatabase, settings: Any) -> None:
     def fail(**changes: str) -> str:
         set_up(manager, crm, **changes)
@@ -241,7 +233,6 @@ def test_database_sync_errors_do_not_reveal_contact_data(manager: RoleClient, cr
     assert "EXPORT_SYNC_ALLOWED_NETWORKS" in fail()
 
 
-@pytest.mark.exhaustive
 def test_contact_sync_fails_if_tls_is_stripped_from_the_connection(manager: RoleClient, crm: CrmDatabase) -> None:
     class StripTls(TrafficHandler):
         def from_server(self, data: bytes) -> None:
@@ -259,7 +250,6 @@ def test_contact_sync_fails_if_tls_is_stripped_from_the_connection(manager: Role
     assert "SSL was required" in detail or "SSL is required" in detail
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("server", [run_mariadb], ids=["mariadb"], indirect=True)
 def test_malicious_mysql_server_cannot_read_local_files(manager: RoleClient, crm: CrmDatabase, tmp_path: Path) -> None:
     (secret := tmp_path / "secret").write_text("top secret")
@@ -282,7 +272,6 @@ def test_malicious_mysql_server_cannot_read_local_files(manager: RoleClient, crm
     assert ContactImport.objects.get().status == "Failed"
 
 
-@pytest.mark.exhaustive
 def test_password_is_required_to_change_sync_connection_settings(manager: RoleClient, tenant: Tenant) -> None:
     url = f"/admin/imports/syncs/{SyncFactory.create(tenant=tenant).id}/"
 
@@ -297,7 +286,6 @@ def test_password_is_required_to_change_sync_connection_settings(manager: RoleCl
     assert (Sync.objects.count(), ContactImport.objects.get().status) == (0, "Canceled")
 
 
-@pytest.mark.exhaustive
 def test_reauthentication_keeps_the_crm_password_out_of_the_session(
     manager: RoleClient, tenant: Tenant, settings: Any
 ) -> None:
@@ -320,7 +308,6 @@ def run_on_schedule() -> ContactImport:
     return ContactImport.objects.latest("created_at")
 
 
-@pytest.mark.exhaustive
 def test_exports_are_held_until_a_changed_sync_has_caught_up(manager: RoleClient, crm: CrmDatabase) -> None:
     holding = ContactImport.objects.filter(holds_exports=True)
     crm.execute("UPDATE people SET consent = true")
@@ -345,7 +332,6 @@ def test_exports_are_held_until_a_changed_sync_has_caught_up(manager: RoleClient
     assert (run_on_schedule().status, holding.count()) == ("Completed", 0)
 
 
-@pytest.mark.exhaustive
 def test_scheduled_database_sync_does_not_apply_unconfirmed_changes(
     manager: RoleClient, tenant: Tenant, crm: CrmDatabase
 ) -> None:
@@ -362,7 +348,6 @@ def test_scheduled_database_sync_does_not_apply_unconfirmed_changes(
     assert read_values(tenant, "notes") == before
 
 
-@pytest.mark.exhaustive
 def test_dismissing_an_outage_makes_up_for_its_run(manager: RoleClient, tenant: Tenant, crm: CrmDatabase) -> None:
     preview_and_confirm(manager, set_up(manager, crm, cron_line="0 5 1 1 *"))
     crm.execute("UPDATE people SET consent = false WHERE id = 1")

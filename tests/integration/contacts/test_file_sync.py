@@ -100,7 +100,6 @@ def holds_exports() -> bool:
     return ContactImport.objects.filter(holds_exports=True).exists()
 
 
-@pytest.mark.exhaustive
 def test_full_sync_imports_the_newest_file_once_and_reports_a_missing_one(
     manager: RoleClient, tenant: Tenant, partner: PartnerAccount
 ) -> None:
@@ -126,7 +125,6 @@ def test_full_sync_imports_the_newest_file_once_and_reports_a_missing_one(
     assert STALLED not in read_attention(manager)
 
 
-@pytest.mark.exhaustive
 def test_merge_sync_imports_every_file_in_order_and_passes_a_broken_one(
     manager: RoleClient, tenant: Tenant, partner: PartnerAccount
 ) -> None:
@@ -152,7 +150,6 @@ def test_merge_sync_imports_every_file_in_order_and_passes_a_broken_one(
     assert not holds_exports()
 
 
-@pytest.mark.exhaustive
 def test_later_merge_does_not_make_up_for_a_failed_file(manager: RoleClient, partner: PartnerAccount) -> None:
     put(partner, "crm-1.csv", notes(a="1"), hours_ago=9)
     preview_and_confirm(manager, set_up(manager, "sftp", mode="merge", **describe_folder(partner)))
@@ -165,7 +162,6 @@ def test_later_merge_does_not_make_up_for_a_failed_file(manager: RoleClient, par
     assert (run_on_schedule().status, holds_exports()) == ("Completed", True)
 
 
-@pytest.mark.exhaustive
 def test_file_that_is_being_written_is_not_imported_until_it_is_complete(
     manager: RoleClient, tenant: Tenant, partner: PartnerAccount, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -189,7 +185,6 @@ def test_file_that_is_being_written_is_not_imported_until_it_is_complete(
     assert read_values(tenant, "notes") == {"a": "2", "b": "2"}
 
 
-@pytest.mark.exhaustive
 def test_import_checks_apply_and_a_cancelled_file_is_skipped(
     manager: RoleClient, tenant: Tenant, partner: PartnerAccount
 ) -> None:
@@ -219,7 +214,6 @@ def test_host_key_is_verified_before_the_credential_is_asked_for(manager: RoleCl
     assert not Sync.objects.exists()
 
 
-@pytest.mark.exhaustive
 def test_unreachable_server_holds_exports_until_it_answers(manager: RoleClient, partner: PartnerAccount) -> None:
     put(partner, "crm-1.csv", notes(a="1"), hours_ago=9)
     preview_and_confirm(manager, set_up(manager, "sftp", **describe_folder(partner)))
@@ -233,7 +227,6 @@ def test_unreachable_server_holds_exports_until_it_answers(manager: RoleClient, 
     assert (run_on_schedule().status, holds_exports()) == ("Unchanged", False)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("hours_ago", "is_held"), [(None, False), (5, True)])
 def test_broken_download_is_made_up_for_only_by_the_same_file(
     *,
@@ -258,7 +251,6 @@ def test_broken_download_is_made_up_for_only_by_the_same_file(
     assert (run_on_schedule().status, holds_exports()) == ("Completed", is_held)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("operation", ["list", "get"])
 def test_stalled_server_does_not_keep_the_import_thread(
     operation: str, manager: RoleClient, moto: Server, monkeypatch: pytest.MonkeyPatch
@@ -281,7 +273,6 @@ def test_stalled_server_does_not_keep_the_import_thread(
     assert ContactImport.objects.get().status == "Failed"
 
 
-@pytest.mark.exhaustive
 def test_query_of_an_address_is_stored_like_a_credential(manager: RoleClient, site: FileServer) -> None:
     site.publish("/all.csv?key=s3cret", notes(a="1"))
     preview_and_confirm(manager, set_up(manager, "https", url=f"{site.url}/all.csv?key=s3cret"))
@@ -335,7 +326,6 @@ def test_credential_is_not_stored_while_the_user_confirms_their_identity(
     assert f'action="{NEW}sftp"' in resumed.content.decode()
 
 
-@pytest.mark.exhaustive
 def test_only_a_privacy_officer_sets_up_or_changes_a_sync_of_objections(
     manager: RoleClient, owner: RoleClient, tenant: Tenant, partner: PartnerAccount
 ) -> None:
@@ -388,7 +378,6 @@ def test_register_is_fetched_over_https_with_the_confirmed_mapping(
     assert "filled by the sync" in text_of(submit_form(manager, f"/admin/lists/{register.id}/delete/"))
 
 
-@pytest.mark.exhaustive
 def test_web_server_that_returns_an_older_file_undoes_nothing(
     manager: RoleClient, tenant: Tenant, site: FileServer
 ) -> None:
@@ -402,7 +391,6 @@ def test_web_server_that_returns_an_older_file_undoes_nothing(
     assert (run_on_schedule().status, holds_exports()) == ("Completed", False)
 
 
-@pytest.mark.exhaustive
 def test_https_failures_name_their_cause_and_change_nothing(
     manager: RoleClient, tenant: Tenant, site: FileServer, settings: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -434,7 +422,6 @@ def test_https_failures_name_their_cause_and_change_nothing(
     assert read_values(tenant, "notes") == {"a": "1"}
 
 
-@pytest.mark.representative("https")
 @pytest.mark.parametrize("engine", ["https", "sftp", "s3"])
 def test_sync_cannot_read_from_a_network_that_was_opened_for_partners(
     engine: str, manager: RoleClient, site: FileServer, partner: PartnerAccount, settings: Any
@@ -455,7 +442,6 @@ def test_sync_cannot_read_from_a_network_that_was_opened_for_partners(
     assert not site.received
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("header", ["Kunde,Draht", "id,phone"])
 def test_new_sync_starts_from_the_settings_of_an_upload(
     header: str, manager: RoleClient, tenant: Tenant, partner: PartnerAccount
@@ -470,7 +456,6 @@ def test_new_sync_starts_from_the_settings_of_an_upload(
     assert read_values(tenant, "phone", normalized=True) == {"a": "+49307654321"}
 
 
-@pytest.mark.exhaustive
 def test_symbolic_link_is_followed_or_named_as_the_cause(manager: RoleClient, tenant: Tenant, tmp_path: Path) -> None:
     target = tmp_path / "monday.csv"
     target.write_text(notes(a="1"))
@@ -488,7 +473,6 @@ def test_symbolic_link_is_followed_or_named_as_the_cause(manager: RoleClient, te
     assert holds_exports()
 
 
-@pytest.mark.exhaustive
 def test_encrypted_file_is_refused_as_such(manager: RoleClient, partner: PartnerAccount) -> None:
     with run_gnupg() as gnupg:
         gnupg.make_key("crm")

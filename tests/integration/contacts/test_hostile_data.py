@@ -44,7 +44,6 @@ def memory_below(limit: int) -> Iterator[None]:
     assert peak < limit
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("rows", "message"),
     [
@@ -63,7 +62,6 @@ def test_crafted_workbook_fails_in_a_child_of_the_worker(manager: RoleClient, ro
     assert message in text_of(manager.get(url))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("content", [make_workbook(HEADER), gzip.compress(b"id\n1\n")], ids=["workbook", "archive"])
 def test_upload_request_does_not_open_a_workbook_or_an_archive(
     manager: RoleClient, content: bytes, monkeypatch: pytest.MonkeyPatch
@@ -78,7 +76,6 @@ def test_upload_request_does_not_open_a_workbook_or_an_archive(
     assert ContactImport.objects.get().status == "Completed"
 
 
-@pytest.mark.exhaustive
 def test_no_parser_subprocess_remains_while_a_workbook_waits_for_its_mapping(manager: RoleClient) -> None:
     upload(manager, make_workbook(HEADER + "<row><c><v>1</v></c></row>" * 20_000))
     run_imports()
@@ -92,7 +89,6 @@ def test_no_parser_subprocess_remains_while_a_workbook_waits_for_its_mapping(man
     assert not any("exports.support.isolation" in arguments for arguments in children)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "text", ["\u0301" * 250_000 + "\u0316" * 250_000, "a." * 500_000], ids=["marks", "punctuation"]
 )
@@ -109,7 +105,6 @@ def test_very_long_contact_value_is_processed_quickly(manager: RoleClient, tenan
     assert manager.post("/admin/contacts/", {"q": text}).status_code == 200
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("row", "count", "message"),
     [
@@ -129,7 +124,6 @@ def test_huge_csv_is_rejected_without_exhausting_memory(
     assert message in text_of(response)
 
 
-@pytest.mark.exhaustive
 def test_importing_json_lines_uses_bounded_memory(tenant: Tenant) -> None:
     api_client = ApiTestClientFactory.create(tenants=[tenant], scopes=[ClientScope.IMPORT])
     body = "".join(json.dumps({f"key_{number}": [[]] * 50_000}) + "\n" for number in range(30))
@@ -143,7 +137,6 @@ def test_importing_json_lines_uses_bounded_memory(tenant: Tenant) -> None:
     assert "No ID column" in ContactImport.objects.get().detail
 
 
-@pytest.mark.exhaustive
 def test_large_uploads_require_permission_to_import_contacts(manager: RoleClient, tenant: Tenant) -> None:
     content = b"id,notes\n" + (b"1," + b"x" * 100_000 + b"\n") * 400
     anonymous = RoleClient().post("/admin/", {"file": SimpleUploadedFile("crm", content)})
@@ -154,7 +147,6 @@ def test_large_uploads_require_permission_to_import_contacts(manager: RoleClient
     assert upload(manager, content).status_code == 302
 
 
-@pytest.mark.exhaustive
 def test_workbook_that_repeats_a_long_string_is_refused(manager: RoleClient) -> None:
     header = text_row("id", "note")
     rows = "".join(f'<row><c><v>{number}</v></c><c t="s"><v>0</v></c></row>' for number in range(50_000))

@@ -183,7 +183,6 @@ WRONG_FILES: dict[str, tuple[Callable[[list[Person]], list[Person]], str]] = {
 }
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("size", [10, pytest.param(200, marks=pytest.mark.soak)])
 def test_wrong_files_wait_for_confirmation(recipient: Recipient, size: int) -> None:
     people = Crm(size).people
@@ -196,7 +195,6 @@ def test_wrong_files_wait_for_confirmation(recipient: Recipient, size: int) -> N
     assert f"0 added, 0 changed, {size} unchanged" in import_text(recipient.tenant, to_csv(people), "--full")
 
 
-@pytest.mark.exhaustive
 def test_wrong_merge_waits_although_it_is_small_beside_the_tenant(recipient: Recipient) -> None:
     people = Crm(500).people
     import_text(recipient.tenant, to_csv(people))
@@ -209,7 +207,6 @@ def test_wrong_merge_waits_although_it_is_small_beside_the_tenant(recipient: Rec
     assert "6 changed" in import_text(recipient.tenant, "id,Opt out\n" + "1,\n2,\n3,\n11,\n12,\n13,\n", "--confirm")
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     ("moved", "step", "reason"),
     [
@@ -242,7 +239,6 @@ def test_renamed_tag_that_only_a_schedule_tests_is_noticed(destination: Destinat
     assert f"A schedule for {destination.name} depends on this field" in import_waiting(tenant, write("no mail"))
 
 
-@pytest.mark.exhaustive
 def test_id_that_lost_its_zeros_is_noticed(tenant: Tenant) -> None:
     import_text(tenant, "id,city\n00123,Bonn\n7,Rome\n007,Oslo\n")
 
@@ -258,7 +254,6 @@ def test_reshuffled_ids_of_nameless_contacts_are_noticed(tenant: Tenant) -> None
     assert "“Email” would change for 10 of the 40 contacts" in import_waiting(tenant, reshuffled, "--full")
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("size", "days", "is_full"),
     [
@@ -281,7 +276,6 @@ def test_plausible_daily_files_need_no_confirmation(
     assert ContactImport.objects.filter(changed__gt=0).count() > days * 0.9
 
 
-@pytest.mark.exhaustive
 def test_preferred_address_does_not_depend_on_the_order_of_columns(tenant: Tenant) -> None:
     import_text(tenant, "id,email_work,email_home\n1,work@example.org,private@example.org\n")
 
@@ -292,7 +286,6 @@ def test_preferred_address_does_not_depend_on_the_order_of_columns(tenant: Tenan
     assert read_values(tenant, "email") == {"1": "work@example.org", "2": "work2@example.org"}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("content", "reason"),
     [
@@ -312,7 +305,6 @@ def test_unattended_import_does_not_change_the_mapping(tenant: Tenant, content: 
     assert "Imported" in import_text(tenant, content)
 
 
-@pytest.mark.exhaustive
 def test_confirming_an_old_preview_does_not_undo_a_withdrawal(recipient: Recipient, local_worker: LocalWorker) -> None:
     tenant = recipient.tenant
     people = Crm(10).people
@@ -332,7 +324,6 @@ def test_confirming_an_old_preview_does_not_undo_a_withdrawal(recipient: Recipie
     assert (findings, recipient.file_path(job).read_text().split()[1:]) == ([], ["10", "5", "6"])
 
 
-@pytest.mark.exhaustive
 def test_exports_are_held_until_a_waiting_import_is_settled(recipient: Recipient, local_worker: LocalWorker) -> None:
     people = Crm(10).people
     import_text(recipient.tenant, to_csv(people))
@@ -358,7 +349,6 @@ def test_exports_are_held_until_a_waiting_import_is_settled(recipient: Recipient
     assert export(recipient, local_worker)[1] == []
 
 
-@pytest.mark.exhaustive
 def test_failed_import_holds_only_its_tenants_exports_until_it_is_made_up_for(
     recipient: Recipient, local_worker: LocalWorker, tenant: Tenant
 ) -> None:
@@ -378,7 +368,6 @@ def test_failed_import_holds_only_its_tenants_exports_until_it_is_made_up_for(
     assert export(recipient, local_worker)[1] == []
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_command", [False, True])
 def test_failed_merge_holds_exports_until_the_same_one_is_repeated(
     recipient: Recipient, local_worker: LocalWorker, *, is_command: bool
@@ -405,7 +394,6 @@ def test_failed_merge_holds_exports_until_the_same_one_is_repeated(
     assert (findings, recipient.file_path(job).read_text().split()[1:]) == ([], ["10", "6"])
 
 
-@pytest.mark.exhaustive
 def test_waiting_merge_is_superseded_only_by_its_repetition(tenant: Tenant) -> None:
     import_text(tenant, "id,city\n1,Bonn\n2,Ulm\n3,Kiel\n")
     emptying = "id,city\n1,\n2,\n3,\n"
@@ -440,7 +428,6 @@ def test_check_gives_the_result_that_the_import_would_have(tenant: Tenant) -> No
     assert ContactImport.objects.count() == 1
 
 
-@pytest.mark.exhaustive
 def test_preview_has_a_line_per_column_and_examples_only_for_contact_viewers(recipient: Recipient) -> None:
     tenant = recipient.tenant
     rows = "".join(f"{n};Yes;4 Elm Row;+49301234567;Bonn;x\n" for n in range(200))

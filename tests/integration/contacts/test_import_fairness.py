@@ -61,7 +61,6 @@ def count_waits() -> float:
     return metrics.REGISTRY.get_sample_value("exports_import_wait_seconds_count") or 0
 
 
-@pytest.mark.exhaustive
 def test_short_import_is_not_stuck_behind_long_ones(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(background, "MAX_SHORT_SECONDS", 1.5)
     *slow, small = TenantFactory.create_batch(4, contacts=1)

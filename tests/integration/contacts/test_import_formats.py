@@ -43,7 +43,6 @@ LAYOUTS: dict[str, tuple[str | bytes, list[int]]] = {
 }
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("layout", LAYOUTS)
 def test_import_detects_the_file_layout_and_reports_skipped_lines(tenant: Tenant, layout: str) -> None:
     content, skipped_lines = LAYOUTS[layout]
@@ -56,7 +55,6 @@ def test_import_detects_the_file_layout_and_reports_skipped_lines(tenant: Tenant
     assert (record.skipped, record.unreadable) == (len(skipped_lines), 0)
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("content", ["id,name\nC 1,\n", "id\nC 1\n", "last name,id\nTotal,C 1\n"])
 def test_import_does_not_mistake_a_sparse_last_row_for_a_footer(tenant: Tenant, content: str) -> None:
     import_text(tenant, content)
@@ -64,7 +62,6 @@ def test_import_does_not_mistake_a_sparse_last_row_for_a_footer(tenant: Tenant, 
     assert Contact.objects.get().external_id == "C 1"
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("delimiter", [",", ";", "\t", "|"])
 def test_special_characters_are_stored_verbatim(tenant: Tenant, delimiter: str) -> None:
     rows = [*samples.edge_case_rows(200), ("long", *[""] * 6, "x" * 200_000)]
@@ -75,7 +72,6 @@ def test_special_characters_are_stored_verbatim(tenant: Tenant, delimiter: str) 
         assert read_values(tenant, key) == {row[0]: row[index] if row[index].strip() else None for row in rows}
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     ("text", "encoding", "arguments"),
     [
@@ -124,7 +120,6 @@ LETTERS = {
 }
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("program", EXPORTS)
 def test_import_recognizes_column_headers_from_common_applications(tenant: Tenant, program: str) -> None:
     cells = dict(cell.split("=") for cell in EXPORTS[program].split(","))
@@ -141,7 +136,6 @@ def test_import_recognizes_column_headers_from_common_applications(tenant: Tenan
     assert contact.external_id == ("1" if has_id else address.lower())
 
 
-@pytest.mark.exhaustive
 def test_xlsx_dates_booleans_and_numbers_are_parsed(tenant: Tenant) -> None:
     workbook = openpyxl.Workbook()
     sheet = workbook.worksheets[0]
@@ -166,7 +160,6 @@ def test_zip_bomb_is_rejected_before_extraction(tenant: Tenant) -> None:
         import_text(tenant, content)
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     ("row", "message"),
     [
@@ -203,7 +196,6 @@ REJECTED: dict[str, str | bytes] = {
 }
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("message", REJECTED)
 def test_importing_a_malformed_file_fails_and_changes_nothing(tenant: Tenant, message: str) -> None:
     with pytest.raises(CommandError, match=message):
@@ -231,7 +223,6 @@ REPORT_FOOTER = [
 ]
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("layout", ["csv", "padded csv", "xlsx"])
 def test_import_skips_a_footer_with_a_title_and_company_name(tenant: Tenant, layout: str) -> None:
     rows = [["id", "email"], ["1", "a@b.example"], ["2", ""], [], *([text] for text in REPORT_FOOTER)]
@@ -250,7 +241,6 @@ def test_import_skips_a_footer_with_a_title_and_company_name(tenant: Tenant, lay
     assert record.unreadable == 0
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     "rows", ["1,x\n2,\nTotal: 2,\n", '1,"x\ny"\n2,\nTotal: 2,\n', "1,x\n\n2,\n,\n", "1,x\n,call him back\n2,\n"]
 )

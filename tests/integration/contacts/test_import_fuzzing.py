@@ -113,7 +113,6 @@ ENTRY_POINTS = [
 ]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("depth", DEPTHS)
 @pytest.mark.parametrize(("files", "examples"), [(PLAIN_FILES, 12), (PACKED_FILES, 2)], ids=["plain", "packed"])
 def test_any_file_is_imported_or_refused_clearly(files: st.SearchStrategy[bytes], examples: int, depth: int) -> None:

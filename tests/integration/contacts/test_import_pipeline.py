@@ -91,7 +91,6 @@ def test_merge_preserves_data_that_is_not_in_the_file(tenant: Tenant) -> None:
     assert ContactStore.objects.get(tenant=tenant).imported_at is not None
 
 
-@pytest.mark.exhaustive
 def test_statement_of_an_import_may_take_longer_than_one_of_a_request(
     tenant: Tenant, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -137,7 +136,6 @@ def test_same_row_under_another_header_is_not_taken_for_unchanged(tenant: Tenant
     assert read_values(tenant, "city") == {"1": "Ulm"}
 
 
-@pytest.mark.exhaustive
 def test_small_merge_loads_only_the_hashes_of_its_own_contacts(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12345"))
 
@@ -148,7 +146,6 @@ def test_small_merge_loads_only_the_hashes_of_its_own_contacts(tenant: Tenant) -
     assert (len(stored.numbers), stored.total) == (1, 5)
 
 
-@pytest.mark.exhaustive
 def test_import_reuses_the_previous_settings(tenant: Tenant) -> None:
     content = "Nr,Born\n1,05.06.2007\n"
     assert "Born -> birthday: 1 invalid (line 2)" in import_text(
@@ -174,7 +171,6 @@ def test_phone_number_is_parsed_again_when_the_country_changes(tenant: Tenant) -
     assert read_values(tenant, "phone", normalized=True) == expected
 
 
-@pytest.mark.exhaustive
 def test_invalid_values_are_counted_on_every_import(tenant: Tenant) -> None:
     content = "id,email\n" + "".join(f"{number},n/a\n" for number in range(2_100))
     for _ in range(2):
@@ -183,7 +179,6 @@ def test_invalid_values_are_counted_on_every_import(tenant: Tenant) -> None:
         assert (get_latest().invalid, column["invalid"], column["invalid_lines"]) == (2_100, 2_100, [*range(2, 102)])
 
 
-@pytest.mark.exhaustive
 def test_deleted_contact_keeps_its_internal_id_when_it_is_imported_again(tenant: Tenant, settings: Any) -> None:
     other = ContactFactory.create()
     import_text(tenant, make_csv("12345"))
@@ -203,7 +198,6 @@ def test_deleted_contact_keeps_its_internal_id_when_it_is_imported_again(tenant:
     assert Contact.objects.filter(id=other.id).exists()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("before", "content", "reason", "after"),
     [
@@ -228,7 +222,6 @@ def test_import_with_risky_deletions_requires_confirmation(
     assert (get_latest().sample, ContactImportChunk.objects.count()) == ([], 0)
 
 
-@pytest.mark.exhaustive
 def test_new_import_supersedes_an_unconfirmed_import(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     with pytest.raises(CommandError):
@@ -240,7 +233,6 @@ def test_new_import_supersedes_an_unconfirmed_import(tenant: Tenant) -> None:
     assert not ContactImport.objects.filter(finished_at=None).exists()
 
 
-@pytest.mark.exhaustive
 def test_import_detects_a_stale_preview_even_if_the_counts_are_unchanged(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     queue(tenant, make_csv("1"), mode="full")
@@ -257,7 +249,6 @@ def test_import_detects_a_stale_preview_even_if_the_counts_are_unchanged(tenant:
     assert get_ids(tenant) == "1"
 
 
-@pytest.mark.exhaustive
 def test_import_fails_if_a_mapped_column_is_missing(tenant: Tenant) -> None:
     import_text(tenant, "id,Opt Out\n1,no\n", "--full", "--map=Opt Out=opt_out:boolean")
 
@@ -280,7 +271,6 @@ def test_import_command_saves_nothing_in_check_mode(tenant: Tenant) -> None:
     assert "consent" not in get_fields(tenant.id)
 
 
-@pytest.mark.exhaustive
 def test_running_import_can_be_canceled_before_it_commits(tenant: Tenant) -> None:
     visible = []
 
@@ -317,7 +307,6 @@ def test_second_import_keeps_waiting_after_a_lock_timeout(tenant: Tenant) -> Non
     assert (second.result().added, second.result().changed) == (0, 1)
 
 
-@pytest.mark.exhaustive
 def test_erasing_a_contact_makes_a_running_import_fail(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12"))
     is_saving = threading.Event()
@@ -339,7 +328,6 @@ def test_erasing_a_contact_makes_a_running_import_fail(tenant: Tenant) -> None:
     assert get_ids(tenant) == "2"
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("rows", [("old", "new"), ("new", "old")])
 def test_unchanged_row_does_not_hide_a_duplicate_id(tenant: Tenant, rows: tuple[str, str]) -> None:
     import_text(tenant, "id,notes\n1,old\n")
@@ -351,7 +339,6 @@ def test_unchanged_row_does_not_hide_a_duplicate_id(tenant: Tenant, rows: tuple[
     assert read_values(tenant, "notes") == {"1": "old"}
 
 
-@pytest.mark.exhaustive
 def test_repeated_id_is_judged_by_the_file_even_if_its_contact_changes_after_the_scan(tenant: Tenant) -> None:
     import_text(tenant, "id,notes\n1,old\n")
     scan = Pipeline.scan
@@ -385,7 +372,6 @@ background.run_queued_imports()
 """
 
 
-@pytest.mark.exhaustive
 def test_interrupted_import_is_retried_before_later_imports(tenant: Tenant) -> None:
     import_text(tenant, make_csv("12345"))
     queue(tenant, make_csv("12346"), mode="full")
@@ -411,7 +397,6 @@ def test_stalled_imports_are_marked_as_failed(tenant: Tenant) -> None:
     assert (get_ids(tenant), ContactImportChunk.objects.count()) == ("", 0)
 
 
-@pytest.mark.exhaustive
 def test_import_fails_if_a_chunk_of_its_stored_file_is_missing(tenant: Tenant) -> None:
     content = "id,notes\n" + "".join(f"{number},{'é' * 200_000}\n" for number in range(6))
     damaged = queue(tenant, content)
@@ -450,7 +435,6 @@ def test_phone_number_is_parsed_again_even_if_the_new_country_is_the_default(
 NATIONAL_PHONES = "id,phone,country\n" + "".join(f"{number},0171 234567{number},Germany\n" for number in range(8))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("country", "invalid"), [("Austria", 0), ("France", 8)])
 def test_import_waits_if_new_countries_change_many_phone_numbers(tenant: Tenant, country: str, invalid: int) -> None:
     import_text(tenant, NATIONAL_PHONES)
@@ -481,7 +465,6 @@ def test_first_invalid_lines_include_changed_rows(tenant: Tenant) -> None:
     assert get_latest().columns[0]["invalid_lines"] == [*range(2, 102)]
 
 
-@pytest.mark.exhaustive
 def test_deletion_gets_a_new_preview_if_its_contact_has_changed(tenant: Tenant) -> None:
     import_text(tenant, "id,notes\n1,a\n2,b\n")
     queue(tenant, "id,notes\n1,a\n", mode="full")

@@ -80,7 +80,6 @@ def test_messy_contacts_are_filtered_and_normalized_on_export(
     assert ["Suppressed" in page for page in (sent, suppressed)] == [False, True]
 
 
-@pytest.mark.exhaustive
 def test_deletion_by_full_import_appears_in_the_delta_file(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     columns = ["external_id", {"header": "change", "format": "change", "value": "new/changed/gone"}]
     recipient = RecipientFactory.create(
@@ -96,7 +95,6 @@ def test_deletion_by_full_import_appears_in_the_delta_file(partner: PartnerAccou
     assert export(recipient, local_worker) == ["4,gone"]
 
 
-@pytest.mark.exhaustive
 def test_erasure_deletes_uploaded_files_and_blocks_reimport(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0, terms={"columns": ["external_id"]})
     content = "id,email\n1,erased@example.org\n2,b@example.org\n"
@@ -114,7 +112,6 @@ def test_erasure_deletes_uploaded_files_and_blocks_reimport(partner: PartnerAcco
     assert export(recipient, local_worker) == ["2", "3"]
 
 
-@pytest.mark.exhaustive
 def test_disclosure_record_omits_fields_added_after_the_export(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -133,7 +130,6 @@ def test_disclosure_record_omits_fields_added_after_the_export(
     assert [recipient.file_path(job).read_text().splitlines()[1] for job in (first, second)] == ["1", "1,100"]
 
 
-@pytest.mark.exhaustive
 def test_export_never_contains_a_partially_applied_import(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     recipient = RecipientFactory.create(account=partner, contacts=0, terms={"columns": ["external_id", "city"]})
     import_text(recipient.tenant, "id,city\n1,Bonn\n2,Bonn\n3,Bonn\n")
@@ -162,7 +158,6 @@ def test_export_never_contains_a_partially_applied_import(partner: PartnerAccoun
     assert export(recipient, local_worker) == ["1,Ulm", "2,Bonn", "4,Ulm"]
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("action", ["object", "erase", "opt_out", "delete"])
 def test_contact_id_is_case_insensitive_if_it_is_an_email_address(
     partner: PartnerAccount, local_worker: LocalWorker, action: str

@@ -139,10 +139,7 @@ def draw_write(chance: random.Random, people: list[str], contacts: Rows) -> Writ
 
 @pytest.mark.parametrize(
     "number",
-    [
-        pytest.param(number, marks=pytest.mark.exhaustive if number < 4 else pytest.mark.soak)
-        for number in range(24 * SCALE)
-    ],
+    [number if number < 4 else pytest.param(number, marks=pytest.mark.soak) for number in range(24 * SCALE)],
 )
 def test_delayed_and_repeated_writes_give_the_result_of_their_order_in_time(
     number: int, partner: PartnerAccount, local_worker: LocalWorker
@@ -190,7 +187,6 @@ def test_newer_row_counts_even_if_it_changed_nothing(crm: Crm) -> None:
     assert (crm.post_file(second)["kept_newer"], crm.read()) == (1, notes(a="no"))
 
 
-@pytest.mark.representative("PUT")
 @pytest.mark.parametrize("newer", ["PUT", "CSV", "JSON Lines", "unchanged JSON Lines"])
 def test_newer_write_does_not_hide_an_opt_out_in_a_field_that_it_lacks(newer: str, crm: Crm) -> None:
     rows = {"a": {"city": "Ulm"}}
@@ -206,7 +202,6 @@ def test_newer_write_does_not_hide_an_opt_out_in_a_field_that_it_lacks(newer: st
     assert crm.read()["a"] == {"notes": "no", "city": "Ulm"}
 
 
-@pytest.mark.exhaustive
 def test_older_row_does_not_add_whom_a_newer_full_import_lacked(crm: Crm) -> None:
     crm.send(Write("full", notes(a="yes", b="yes")))
     late = Write("merge", notes(b="yes", c="yes"))
@@ -216,14 +211,12 @@ def test_older_row_does_not_add_whom_a_newer_full_import_lacked(crm: Crm) -> Non
     assert crm.read() == notes(a="yes")
 
 
-@pytest.mark.exhaustive
 def test_deletion_counts_before_its_contact_has_arrived(crm: Crm) -> None:
     late = Write("full", notes(a="yes", b="yes"))
     crm.send(Write("delete", {"b": {}}), late)
     assert crm.read() == notes(a="yes")
 
 
-@pytest.mark.exhaustive
 def test_unreadable_row_covers_only_existence(crm: Crm) -> None:
     crm.send(Write("full", notes(a="yes", b="yes")))
     opt_out = Write("full", notes(a="yes", b="no"))
@@ -252,14 +245,12 @@ def test_older_deletion_beats_an_update_but_not_an_addition(crm: Crm) -> None:
     assert crm.read() == notes(a="yes", c="yes"), "b must not return without its opt-out."
 
 
-@pytest.mark.exhaustive
 def test_later_arrival_wins_between_equal_times(crm: Crm) -> None:
     first = Write("merge", notes(a="yes"))
     crm.send(first, Write("merge", notes(a="no"), time=first.time))
     assert crm.read() == notes(a="no")
 
 
-@pytest.mark.exhaustive
 def test_data_from_before_a_pruned_write_waits(crm: Crm, tenant: Tenant) -> None:
     crm.send(Write("put", notes(a="no")))
     age = timedelta(days=31)
@@ -276,7 +267,6 @@ def test_data_from_before_a_pruned_write_waits(crm: Crm, tenant: Tenant) -> None
     assert crm.read() == notes(a="no", b="no", c="yes")
 
 
-@pytest.mark.exhaustive
 def test_older_list_waits_only_if_something_is_or_was_deleted(tenant: Tenant) -> None:
     path = f"/api/v1/lists/{ListFactory.create(tenant=tenant, kind='id').id}/imports/"
     client = Crm(tenant).client
@@ -290,7 +280,6 @@ def test_older_list_waits_only_if_something_is_or_was_deleted(tenant: Tenant) ->
     assert statuses == ["Completed", "Completed", "Waiting", "Completed", "Waiting"]
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(("actions", "expected"), [(["overwrite", "confirm"], "good"), (["confirm"], "bad")])
 def test_upload_of_yesterdays_file_keeps_newer_values_unless_the_user_overwrites_them(
     actions: list[str], expected: str, crm: Crm, manager: RoleClient
@@ -312,7 +301,6 @@ def test_upload_of_yesterdays_file_keeps_newer_values_unless_the_user_overwrites
     assert (ContactImport.objects.latest("created_at").status, crm.read()) == ("Completed", notes(ann=expected))
 
 
-@pytest.mark.exhaustive
 def test_confirmation_is_asked_again_if_the_import_would_now_do_more(crm: Crm, manager: RoleClient) -> None:
     crm.send(Write("full", notes(a="yes", b="yes")))
     late = Write("merge", notes(c="yes"))

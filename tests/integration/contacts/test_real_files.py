@@ -50,7 +50,6 @@ def test_phone_numbers_are_real_or_invalid(tenant: Tenant) -> None:
     assert ContactImport.objects.get().invalid == 1
 
 
-@pytest.mark.exhaustive
 def test_hidden_sheets_and_rows_are_not_imported_but_reported(tenant: Tenant) -> None:
     workbook = openpyxl.Workbook()
     for name, ids in {"Old": ["a"], "Current": ["b", "c", "d"]}.items():
@@ -72,7 +71,6 @@ def test_hidden_sheets_and_rows_are_not_imported_but_reported(tenant: Tenant) ->
         import_text(tenant, save(workbook), "--sheet=New")
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("cell", "properties"),
     [
@@ -100,7 +98,6 @@ def test_workbook_text_is_decoded_despite_faulty_styles(tenant: Tenant) -> None:
     assert read_values(tenant, "notes") == {"1": "a\r\n_x0041_"}
 
 
-@pytest.mark.exhaustive
 def test_workbook_numbers_are_read_as_displayed(tenant: Tenant) -> None:
     cases = [
         ("2134.0", "00000", "02134"),
@@ -123,7 +120,6 @@ def test_workbook_numbers_are_read_as_displayed(tenant: Tenant) -> None:
     assert read_values(tenant, "postal_code") == {str(n): shown for n, (_, _, shown) in enumerate(cases)}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("text", "encoding"),
     [("Łódź", "windows-1250"), ("Москва", "windows-1251"), ("東京都", "cp932"), ("Köln São Tomé", "windows-1252")],
@@ -137,7 +133,6 @@ def test_guessed_encoding_is_shown(manager: RoleClient, tenant: Tenant, text: st
     assert f"The encoding was guessed: {encoding}" in text_of(manager.get(url))
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     ("names", "amount", "encoding"),
     [
@@ -162,7 +157,6 @@ def test_amounts_do_not_mislead_the_guess_of_the_encoding(
     assert "set the encoding in the format options" in output
 
 
-@pytest.mark.exhaustive
 def test_encoding_can_be_declared_by_any_of_its_names(tenant: Tenant) -> None:
     import_text(tenant, "id,city\n1,Łódź\n".encode("cp852"), "--encoding=IBM852")
     assert post(tenant, "id,city\n2,Śląsk\n".encode("latin2"), "text/csv; charset=latin2").status_code == 201
@@ -172,7 +166,6 @@ def test_encoding_can_be_declared_by_any_of_its_names(tenant: Tenant) -> None:
     assert post(tenant, PLAIN, "text/csv; charset=klingon").status_code == 400
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     ("rows", "cities", "report"),
     [
@@ -219,7 +212,6 @@ def test_row_with_an_address_is_never_the_header(tenant: Tenant) -> None:
         import_text(tenant, rows)
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     "content",
     [
@@ -235,7 +227,6 @@ def test_archives_are_unpacked(tenant: Tenant, content: bytes) -> None:
     assert read_values(tenant, "city") == {"1": "Bonn"}
 
 
-@pytest.mark.exhaustive
 def test_request_body_can_be_compressed_with_gzip(tenant: Tenant) -> None:
     assert post(tenant, PLAIN, "text/csv", **{"Content-Encoding": "br"}).status_code == 415
     post(tenant, gzip.compress(PLAIN), "text/csv", **{"Content-Encoding": "gzip"})
@@ -256,7 +247,6 @@ OTHER_FORMATS = {
 }
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("message", OTHER_FORMATS)
 def test_error_names_the_real_format(tenant: Tenant, message: str) -> None:
     with pytest.raises(CommandError, match=message):
@@ -265,7 +255,6 @@ def test_error_names_the_real_format(tenant: Tenant, message: str) -> None:
     assert not Contact.objects.exists()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("marker", ["NULL", "\\N"])
 def test_null_marker_is_offered_as_empty_and_remembered(manager: RoleClient, tenant: Tenant, marker: str) -> None:
     content = f"id,last name,street\n1,Null,{marker}\n"
@@ -280,7 +269,6 @@ def test_null_marker_is_offered_as_empty_and_remembered(manager: RoleClient, ten
     assert read_values(tenant, "family_name") == {"1": "Null", "2": "Null"}
 
 
-@pytest.mark.exhaustive
 def test_null_marker_below_the_sample_is_reported_in_the_preview(manager: RoleClient) -> None:
     rows = "".join(f"{number},NULLARBOR\n" for number in range(150))
     urls = [upload(manager, f"id,city\n{rows}{last}".encode()) for last in ("", "150,NULL\n")]
@@ -316,7 +304,6 @@ def test_columns_are_matched_by_role_and_type_and_new_fields_get_vacant_roles(te
     assert get_roles(get_fields(tenant.id))[FieldRole.POSTAL_CODE].key == "plz"
 
 
-@pytest.mark.exhaustive
 def test_spreadsheet_error_is_invalid_in_any_field(tenant: Tenant) -> None:
     error = '<c t="e"><f>VLOOKUP(A1,B:C,2)</f><v>#N/A</v></c>'
 

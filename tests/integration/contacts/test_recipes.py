@@ -30,7 +30,7 @@ from tests.support.roles import RoleClient
 from tests.support.servers.crm_databases import CrmDatabase, run_mariadb, run_postgresql
 from tests.support.worker import LocalWorker
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 GUIDE = "guides/connect-your-crm.md"
 NAMES = ["Adler", "Berg", "Conrad", "Dietz", "Engel", "Fuchs", "Graf", "Huber"]

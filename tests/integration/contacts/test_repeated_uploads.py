@@ -42,7 +42,7 @@ def first_week(manager: RoleClient) -> None:
     preview_and_confirm(manager, url, id_column="Member", column_1="birthday", column_2="", date_order="dmy")
 
 
-@pytest.mark.parametrize("name", ["members-0104.csv", pytest.param("January.xlsx", marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("name", ["members-0104.csv", "January.xlsx"])
 def test_repeated_upload_goes_to_a_calm_preview_with_the_same_choices(
     manager: RoleClient, tenant: Tenant, name: str
 ) -> None:
@@ -57,7 +57,6 @@ def test_repeated_upload_goes_to_a_calm_preview_with_the_same_choices(
     assert read_values(tenant, "birthday", normalized=True) == {f"M{number}": "1980-06-05" for number in range(1, 31)}
 
 
-@pytest.mark.exhaustive
 def test_each_kind_of_file_keeps_its_own_mode(manager: RoleClient, tenant: Tenant) -> None:
     confirm(manager, upload(manager, "joined.csv", [30], mode="merge"))
     confirm(manager, upload(manager, "members-0104.csv", range(1, 31)))
@@ -66,7 +65,6 @@ def test_each_kind_of_file_keeps_its_own_mode(manager: RoleClient, tenant: Tenan
     assert list_members(tenant) == list(range(1, 32))
 
 
-@pytest.mark.exhaustive
 def test_new_column_must_be_mapped_but_the_upload_stays_full(manager: RoleClient, tenant: Tenant) -> None:
     url = upload(manager, "members-0104.csv", range(1, 30), CELLS | {"Do not mail": "yes"})
 
@@ -75,7 +73,6 @@ def test_new_column_must_be_mapped_but_the_upload_stays_full(manager: RoleClient
     assert list_members(tenant) == list(range(1, 30))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("cells", [CELLS, {"Town": "York"}], ids=["both modes were used", "other columns"])
 def test_mode_is_asked_for_if_earlier_uploads_leave_it_open(
     manager: RoleClient, tenant: Tenant, cells: dict[str, str]
@@ -89,7 +86,6 @@ def test_mode_is_asked_for_if_earlier_uploads_leave_it_open(
     assert list_members(tenant) == list(range(1, 31))
 
 
-@pytest.mark.exhaustive
 def test_repeated_upload_that_is_cut_short_is_questioned(manager: RoleClient) -> None:
     text = text_of(manager.get(upload(manager, "members-0104.csv", range(3))))
 

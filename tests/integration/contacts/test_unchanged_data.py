@@ -182,7 +182,6 @@ def assert_index_agrees_with_contacts() -> None:
 FURTHER_HISTORIES = [pytest.param(SEED + number, 3, marks=pytest.mark.soak) for number in range(1, 1 + 4 * SCALE)]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("seed", "rounds"), [(SEED, 1), *FURTHER_HISTORIES])
 def test_any_history_stores_the_same_as_parsing_every_cell_again(tenant: Tenant, seed: int, rounds: int) -> None:
     # The twin has the same hashing key, and forgets before each step what it could reuse.

@@ -310,7 +310,6 @@ def test_contract_version_must_be_newer_and_approved_to_become_active(destinatio
     assert get_active_version_id(destination) == fourth.id
 
 
-@pytest.mark.exhaustive
 def test_only_the_author_approves_without_a_reason(destination: Destination) -> None:
     Tenant.objects.update(allows_self_approval=True)
     author = sign_in_as("Export administrators", destination.tenant, username="ada")

@@ -44,7 +44,6 @@ def propose_terms(destination: Destination, terms: dict[str, Any]) -> Destinatio
     return propose(destination, contract=make_contract(**{"folder": f"/{destination.id}"} | terms))
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(("terms", "is_same_tenant"), [(SHARED_RESPONSES, True), (ONE_PATH, False)])
 def test_overlapping_contract_is_refused_and_names_only_partners_of_its_own_tenant(
     destination: Destination, terms: dict[str, Any], *, is_same_tenant: bool
@@ -141,7 +140,6 @@ def redirect_credential(terms: dict[str, Any], password: str = "guessed") -> Des
     return version
 
 
-@pytest.mark.exhaustive
 def test_tenant_without_access_to_an_account_neither_blocks_nor_detects_its_contracts(destination: Destination) -> None:
     intruder = redirect_credential(ONE_PATH)
     finish_test(intruder, "The password was rejected.")
@@ -156,7 +154,6 @@ def test_untested_version_blocks_other_tenants_once_its_test_has_passed(destinat
     assert approve(propose_terms(destination, ONE_PATH)) is ApprovalResult.OVERLAPS
 
 
-@pytest.mark.exhaustive
 def test_untested_version_does_not_overwrite_another_tenants_file(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -172,7 +169,6 @@ def test_untested_version_does_not_overwrite_another_tenants_file(
     series.deliver()
 
 
-@pytest.mark.exhaustive
 def test_tenant_without_access_to_an_account_takes_none_of_its_sequence_numbers(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:

@@ -117,7 +117,6 @@ def test_file_only_proposes_and_the_issuer_of_the_token_cannot_approve(api: Api)
     assert "credential_id" not in exported
 
 
-@pytest.mark.exhaustive
 def test_check_and_repetition_change_nothing(api: Api) -> None:
     empty = count_rows()
     checked = api.apply(NARROWED, credential=PASSWORD, check=True)
@@ -144,7 +143,6 @@ def test_concurrent_requests_propose_one_version(api: Api) -> None:
     assert get_latest().version == 1
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("old", "new", "message"),
     [
@@ -171,7 +169,6 @@ def test_file_with_a_mistake_leaves_nothing_behind(api: Api, old: str, new: str,
     assert message in " ".join(response.json()["fields"]["file"])
 
 
-@pytest.mark.exhaustive
 def test_approval_changes_adds_and_disables_schedules_but_leaves_those_with_listed_contacts(api: Api) -> None:
     api.apply(FILE, credential=PASSWORD)
     partner = approve_latest()
@@ -206,7 +203,6 @@ def test_approval_changes_adds_and_disables_schedules_but_leaves_those_with_list
     assert api.apply(changed).status_code == 200
 
 
-@pytest.mark.exhaustive
 def test_erasure_reaches_the_conditions_of_a_proposed_schedule(api: Api, tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, email="zoe@example.org")
     api.apply(NARROWED, credential=PASSWORD)
@@ -219,7 +215,6 @@ def test_erasure_reaches_the_conditions_of_a_proposed_schedule(api: Api, tenant:
     assert "zoe@" not in api.read(approve_latest()).json()["file"]
 
 
-@pytest.mark.exhaustive
 def test_schedule_that_an_erasure_changed_is_not_added_a_second_time(api: Api, tenant: Tenant) -> None:
     ContactFactory.create(tenant=tenant, email="zoe@example.org")
     api.apply(NARROWED, credential=PASSWORD)
@@ -263,7 +258,6 @@ def test_other_tenants_scopes_kinds_and_archived_partners_are_refused(api: Api, 
     assert sign_in_as("Export operators", tenant).get(APPLY).status_code == 403
 
 
-@pytest.mark.exhaustive
 def test_console_shows_the_changes_and_the_schedules_survive_entering_the_password(ann: User) -> None:
     web_client = signed_in(ann)
 
@@ -302,7 +296,6 @@ def original(request: pytest.FixtureRequest) -> Destination:
     return COUNTERPARTS[request.param](request, terms).destination
 
 
-@pytest.mark.representative
 def test_copy_has_every_term_except_the_credential(original: Destination) -> None:
     web_client = sign_in_as("Export administrators", original.tenant)
     url = f"{PARTNERS}{original.id}/copy/"

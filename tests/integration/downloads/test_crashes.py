@@ -30,7 +30,6 @@ def kill(action: str, work: Callable[..., None], *arguments: object) -> None:
 
 
 @pytest.mark.usefixtures("spool")
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("point", ["build.after", "authorize.before", *UNCOMMITTED, "finished.after"])
 def test_killed_worker_leaves_the_whole_file_or_nothing(shop: PrintShop, local_worker: LocalWorker, point: str) -> None:
     job = shop.start()
@@ -62,7 +61,6 @@ KILLS = {
 """Maps each moment to the number of records, and of bytes that have left."""
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("action", KILLS)
 def test_killed_web_process_has_sent_no_byte_without_its_record(
     shop: PrintShop, local_worker: LocalWorker, tmp_path: Path, action: str
@@ -88,7 +86,6 @@ def lose_response_at(point: str, alias: str) -> None:
     failpoints.arm(point, lose)
 
 
-@pytest.mark.representative("finished.after")
 @pytest.mark.parametrize("point", [*STORE_POINTS, "finished.after"])
 def test_file_is_stored_once_despite_a_lost_connection(shop: PrintShop, local_worker: LocalWorker, point: str) -> None:
     lose_response_at(point, "worker")
@@ -96,7 +93,6 @@ def test_file_is_stored_once_despite_a_lost_connection(shop: PrintShop, local_wo
     assert shop.download(shop.store(local_worker)) == CONTENT
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(("point", "records"), [("download.before", 0), ("download.after", 1)])
 def test_lost_response_releases_the_file_only_if_it_was_recorded(
     shop: PrintShop, local_worker: LocalWorker, point: str, records: int

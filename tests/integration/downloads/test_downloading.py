@@ -177,7 +177,6 @@ OBSTACLES: dict[str, tuple[Callable[[ExportJob], object], str]] = {
 }
 
 
-@pytest.mark.representative("objection", "freeze")
 @pytest.mark.parametrize("name", OBSTACLES)
 def test_refused_download_says_why_and_records_nothing(shop: PrintShop, local_worker: LocalWorker, name: str) -> None:
     job = shop.store(local_worker)
@@ -202,7 +201,6 @@ def test_file_with_an_objector_is_not_shown_as_ready(shop: PrintShop, local_work
     assert "Ready to download" not in page
 
 
-@pytest.mark.exhaustive
 def test_download_resumes_when_its_obstacles_are_gone(shop: PrintShop, local_worker: LocalWorker) -> None:
     job = shop.store(local_worker)
     ContactFactory.create(tenant=job.tenant, external_id="later")
@@ -216,7 +214,6 @@ def test_download_resumes_when_its_obstacles_are_gone(shop: PrintShop, local_wor
     assert shop.download(job) == CONTENT
 
 
-@pytest.mark.exhaustive
 def test_privacy_job_deletes_a_file_when_it_expires(shop: PrintShop, local_worker: LocalWorker) -> None:
     expired, current = shop.store(local_worker), shop.store(local_worker)
     assert (
@@ -244,7 +241,6 @@ def test_erasure_deletes_the_stored_files(shop: PrintShop, local_worker: LocalWo
     assert "Deleted by an erasure, never downloaded" in shop.read_page(job)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("check_invariants")
 @pytest.mark.parametrize("address", ["privacy@shop.example", ""])
 def test_notice_covers_only_downloaded_files(local_worker: LocalWorker, address: str) -> None:
@@ -263,7 +259,6 @@ def test_notice_covers_only_downloaded_files(local_worker: LocalWorker, address:
     assert "Not downloaded" in text_of(contact)
 
 
-@pytest.mark.exhaustive
 def test_retention_keeps_download_records_but_no_deleted_values(shop: PrintShop, local_worker: LocalWorker) -> None:
     first, never, last = (shop.store(local_worker) for _ in range(3))
     shop.download(first)
@@ -278,7 +273,6 @@ def test_retention_keeps_download_records_but_no_deleted_values(shop: PrintShop,
     assert set(ExportedContacts.objects.values_list("attempt_id", flat=True)) == {first.attempt_id, last.attempt_id}
 
 
-@pytest.mark.exhaustive
 def test_rewind_deletes_all_files_and_counts_recent_ones_as_downloaded(
     shop: PrintShop, local_worker: LocalWorker
 ) -> None:
@@ -309,7 +303,6 @@ def test_storing_that_a_rewind_interrupted_may_have_been_downloaded(shop: PrintS
     assert reload(job).status == Status.OUTCOME_UNKNOWN
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_downloaded", [False, True])
 def test_archiving_ends_downloads(shop: PrintShop, local_worker: LocalWorker, *, is_downloaded: bool) -> None:
     job = shop.store(local_worker)
@@ -347,7 +340,6 @@ def test_file_over_the_limit_fails_with_advice(
     assert "Compress it" in shop.read_page(job)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("check_invariants")
 def test_spool_file_that_changed_is_not_stored(shop: PrintShop, local_worker: LocalWorker, spool: Any) -> None:
     job = shop.start()

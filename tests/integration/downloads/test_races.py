@@ -98,7 +98,6 @@ def guarded_or(mutation: Mutation) -> pytest.MarkDecorator:
     return pytest.mark.parametrize(("mutation", "leaks"), cases)
 
 
-@pytest.mark.exhaustive
 @both_kinds
 @guarded_or(without_lock)
 def test_request_waits_for_a_download_that_has_passed_its_checks(
@@ -121,7 +120,6 @@ def test_request_waits_for_a_download_that_has_passed_its_checks(
     assert leaks or find_violations() == []
 
 
-@pytest.mark.representative("guarded")
 @guarded_or(lambda: patch("exports.imports.objections.lock_links"))
 def test_file_of_objections_waits_for_a_download_that_has_passed_its_checks(
     local_worker: LocalWorker, mutation: Mutation, *, leaks: bool
@@ -141,7 +139,6 @@ def test_file_of_objections_waits_for_a_download_that_has_passed_its_checks(
     assert was_file_first == leaks
 
 
-@pytest.mark.exhaustive
 @both_kinds
 @guarded_or(lambda: without_checks("f.deleted_at", "public.exports_is_objected_to"))
 def test_download_waits_for_a_request_that_is_being_recorded(
@@ -175,7 +172,6 @@ CHANGES: dict[str, tuple[Callable[[ExportJob], object], Mutation]] = {
 }
 
 
-@pytest.mark.representative("guarded-expiry")
 @pytest.mark.parametrize("name", CHANGES)
 @pytest.mark.parametrize("leaks", [False, True], ids=["guarded", "control"])
 def test_download_sees_what_happened_while_it_waited(
@@ -194,7 +190,6 @@ def test_download_sees_what_happened_while_it_waited(
     assert (received, Download.objects.count()) == ((CONTENT, 1) if leaks else (None, 0))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("check_invariants")
 @pytest.mark.parametrize("cause", ["erasure", "expiry"])
 def test_deletion_cuts_off_a_download_that_still_counts(shop: PrintShop, local_worker: LocalWorker, cause: str) -> None:
@@ -214,7 +209,6 @@ def test_deletion_cuts_off_a_download_that_still_counts(shop: PrintShop, local_w
     assert PrivacyNotice.objects.get().export_ids == [job.id]
 
 
-@pytest.mark.exhaustive
 @guarded_or(lambda: patch.object(transport, "share_links", lambda _: None))
 def test_erasure_waits_for_a_file_that_is_being_stored(
     shop: PrintShop, local_worker: LocalWorker, mutation: Mutation, *, leaks: bool
@@ -233,7 +227,6 @@ def test_erasure_waits_for_a_file_that_is_being_stored(
     assert any("stored_file_kept" in str(each) for each in find_violations()) == leaks
 
 
-@pytest.mark.representative("guarded-Objection")
 @both_kinds
 @guarded_or(lambda: patch_function("exports_is_objected_to", "f.attempt_id = attempt", "false"))
 def test_request_after_authorization_keeps_the_file_from_being_stored(

@@ -16,7 +16,6 @@ from tests.support.factories import ContactFactory, TenantFactory
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "worker", "api"])
 
 
-@pytest.mark.exhaustive
 def test_special_characters_are_written_exactly_and_reproducibly(tenant: Tenant) -> None:
     rows = list(samples.edge_case_rows(10_000))
     samples.load(tenant, rows)
@@ -30,7 +29,6 @@ def test_special_characters_are_written_exactly_and_reproducibly(tenant: Tenant)
     assert build_file(tenant).sha256 == file.sha256
 
 
-@pytest.mark.exhaustive
 def test_crlf_option_preserves_line_breaks_inside_cells(tenant: Tenant) -> None:
     rows = list(samples.edge_case_rows(5_000))
     samples.load(tenant, rows)
@@ -72,7 +70,6 @@ def test_single_byte_encodings_match_python_codecs(tenant: Tenant, encoding: str
     assert read(build_file(tenant, encoding=encoding)) == samples.csv_file(rows).encode(python_name)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("header", [True, False])
 def test_unencodable_character_is_reported_with_its_row_number(tenant: Tenant, *, header: bool) -> None:
     rows = [(f"{index:05}", "e", "", "", "", "", "", 'two\n"lines"\n') for index in range(5_000)]
@@ -95,7 +92,6 @@ def test_empty_export_contains_only_the_optional_header_row(tenant: Tenant) -> N
     assert (without.rows, read(without), without.bytes) == (0, b"", 0)
 
 
-@pytest.mark.exhaustive
 def test_file_lists_contacts_from_one_tenant_in_order(tenant: Tenant) -> None:
     for key in ("b", "c", "a"):
         ContactFactory.create(tenant=tenant, external_id=key, country="DE")

@@ -86,7 +86,6 @@ def test_unreachable_database_interrupts_the_build(tenant: Tenant, spool: Path) 
     assert list(spool.glob("*")) == []
 
 
-@pytest.mark.exhaustive
 def test_build_is_interrupted_if_its_database_session_is_terminated(
     tenant: Tenant, spool: Path, admin_url: str
 ) -> None:
@@ -123,7 +122,6 @@ def test_repeated_build_does_not_overwrite_the_existing_export_file(tenant: Tena
     assert first.path.exists()
 
 
-@pytest.mark.exhaustive
 def test_build_fails_and_leaves_no_file_if_disk_is_full(tenant: Tenant, small_disk: Path) -> None:
     samples.load(tenant, samples.edge_case_rows(20_000))
 
@@ -140,7 +138,6 @@ def has_ended(superuser_connection: psycopg.Connection[Any], pid: int) -> bool:
     return not superuser_connection.execute("SELECT 1 FROM pg_stat_activity WHERE pid = %s", [pid]).fetchall()
 
 
-@pytest.mark.exhaustive
 def test_stopping_a_build_also_ends_its_database_session(tenant: Tenant, spool: Path, admin_url: str) -> None:
     load_large_contacts(tenant)
     running = RunningBuild(tenant)

@@ -50,7 +50,6 @@ def characters_of(encoding: Encoding) -> st.SearchStrategy[str]:
     return st.text(st.sampled_from(",;\t|\"\r\n\\.'= ü") | any_character, max_size=12)
 
 
-@pytest.mark.exhaustive
 @given(
     data=st.data(), delimiter=st.sampled_from(Delimiter), encoding=st.sampled_from(VERBATIM), has_phone=st.booleans()
 )
@@ -181,7 +180,6 @@ def test_dates_and_phone_numbers_are_written_in_the_partners_notation(tenant: Te
     ]
 
 
-@pytest.mark.exhaustive
 def test_national_numbers_of_every_country_agree_with_libphonenumber() -> None:
     wrong = {}
     for country in phonenumbers.SUPPORTED_REGIONS:
@@ -215,7 +213,6 @@ def test_ascii_is_spelled_before_values_are_cut_escaped_and_quoted(tenant: Tenan
     assert (preview.text, preview.has_unencodable) == (text, False)
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(("key", "value"), [("email", "é@example.org"), ("external_id", "é"), ("family_name", "李")])
 def test_ascii_does_not_make_up_an_identifier_or_a_name(tenant: Tenant, key: str, value: str) -> None:
     ContactFactory.create(tenant=tenant, **{key: value})

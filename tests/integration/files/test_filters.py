@@ -51,7 +51,6 @@ def select(tenant: Tenant, *filters: Condition, **narrowing: Any) -> str:
     return "".join(build_text(tenant, columns=["external_id"], header=False, filters=filters, **narrowing).split())
 
 
-@pytest.mark.exhaustive
 def test_each_filter_operator_selects_the_expected_contacts(tenant: Tenant) -> None:
     expected = {
         where("country", "is", "DE"): "a",
@@ -84,12 +83,10 @@ def test_each_filter_operator_selects_the_expected_contacts(tenant: Tenant) -> N
     assert {condition: select(tenant, condition) for condition in expected} == expected
 
 
-@pytest.mark.exhaustive
 def test_contact_must_match_all_filter_conditions(tenant: Tenant) -> None:
     assert select(tenant, where("country", "is", "DE", include_empty=True), where("score", "empty")) == "e"
 
 
-@pytest.mark.exhaustive
 def test_opt_out_filter_recognizes_common_spellings_of_true(tenant: Tenant) -> None:
     for spelling in ("true", "True", "1", "yes", "Y", "t", "ja", "x", "on"):
         ContactFactory.create(tenant=tenant, opt_out=spelling)
@@ -97,7 +94,6 @@ def test_opt_out_filter_recognizes_common_spellings_of_true(tenant: Tenant) -> N
     assert select(tenant, where("opt_out", "is_not", "TRUE")) == "a"
 
 
-@pytest.mark.exhaustive
 def test_relative_date_filter_includes_both_bounds(tenant: Tenant) -> None:
     today = datetime.now(UTC).date()
     for key, days_ago in {"p": 31, "q": 30, "r": 0, "s": -1}.items():
@@ -106,7 +102,6 @@ def test_relative_date_filter_includes_both_bounds(tenant: Tenant) -> None:
     assert select(tenant, where("birthday", "within_days", "30")) == "qr"
 
 
-@pytest.mark.exhaustive
 def test_cached_date_filter_uses_the_current_date(tenant: Tenant) -> None:
     now = datetime.now(UTC)
     for key, days_ago in {"q": 30, "r": 0, "s": -1}.items():
@@ -142,7 +137,6 @@ def test_selection_fails_if_a_filter_is_invalid_for_its_field(tenant: Tenant) ->
             select(tenant, condition)
 
 
-@pytest.mark.exhaustive
 def test_selection_cannot_add_contacts_that_the_contract_excludes(tenant: Tenant) -> None:
     german = where("country", "is", "DE")
     everyone = list(tenant.contacts.values_list("id", flat=True))
@@ -172,7 +166,6 @@ def test_count_of_invalid_values_omits_contacts_excluded_by_another_filter(tenan
     assert (counts.selected, counts.unmatched_invalid, counts.invalid) == (1, 1, {})
 
 
-@pytest.mark.exhaustive
 def test_suppressed_count_excludes_contacts_that_are_filtered_out(tenant: Tenant) -> None:
     for key in "abi":
         suppress(tenant, external_id=key)
@@ -182,7 +175,6 @@ def test_suppressed_count_excludes_contacts_that_are_filtered_out(tenant: Tenant
     assert (counts.selected, counts.exclusions[-1].count, counts.unmatched_invalid) == (1, 1, 0)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("today", "condition", "expected"),
     [

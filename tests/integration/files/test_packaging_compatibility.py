@@ -55,7 +55,6 @@ def make_sha1_key(gnupg: GnuPG, *options: str) -> str:
     return export_key(gnupg)
 
 
-@pytest.mark.exhaustive
 def test_zip_file_can_be_read_as_a_stream(tmp_path: Path) -> None:
     archive = make_file(compression="zip")
     assert subprocess.check_output([require_program("funzip")], input=archive, timeout=60) == CONTENT
@@ -71,7 +70,6 @@ def test_build_error_recommends_gzip_if_a_zip_file_is_too_large(monkeypatch: pyt
         make_file(compression="zip")
 
 
-@pytest.mark.exhaustive
 def test_sha1_pgp_key_works_for_signing_and_encryption(gnupg: GnuPG, settings: Any) -> None:
     signing_key = Tsk.generate("exports@acme.example")
     settings.EXPORTS = replace(settings.EXPORTS, signing_key=str(signing_key))
@@ -83,7 +81,6 @@ def test_sha1_pgp_key_works_for_signing_and_encryption(gnupg: GnuPG, settings: A
     assert b"GOODSIG" in gnupg.run("--status-fd", "1", "--decrypt", stdin=encrypted)
 
 
-@pytest.mark.exhaustive
 def test_can_encrypt_to_a_pgp_key_without_usage_flags(gnupg: GnuPG) -> None:
     if not all(path.exists() for path in BOUNCY_CASTLE):
         skip_or_fail("BouncyCastle is not installed")
@@ -104,7 +101,6 @@ def test_can_encrypt_to_a_brainpool_key(gnupg: GnuPG) -> None:
     assert gnupg.decrypt(make_file(pgp_keys=stored)) == CONTENT
 
 
-@pytest.mark.exhaustive
 def test_expired_sha1_pgp_key_is_not_used(gnupg: GnuPG) -> None:
     assert find_usable_keys(make_sha1_key(gnupg, "--faked-system-time", "20200101T000000")) == []
 

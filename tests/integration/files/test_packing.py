@@ -70,7 +70,6 @@ DECOMPRESSORS: dict[Compression, Callable[[bytes], bytes]] = {
 }
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_encrypted", [True, False])
 @pytest.mark.parametrize("compression", Compression)
 def test_compression_and_encryption_preserve_the_content(
@@ -92,7 +91,6 @@ def test_compression_and_encryption_preserve_the_content(
     )
 
 
-@pytest.mark.exhaustive
 def test_encrypted_build_writes_no_plaintext_to_disk(tenant: Tenant, spool: Path, key: str) -> None:
     samples.load(tenant, samples.edge_case_rows(20_000))
     seen: list[bytes] = []
@@ -112,7 +110,6 @@ def test_new_pgp_key_decrypts_files_during_key_rotation(tenant: Tenant, key: str
         assert colleague.decrypt(read(file)).startswith(b"external_id")
 
 
-@pytest.mark.exhaustive
 def test_encrypted_build_uses_constant_memory(tenant: Tenant, key: str) -> None:
     load_large_contacts(tenant, 1_300)
     before = psutil.Process().memory_info().rss
@@ -127,7 +124,6 @@ def test_encrypted_build_uses_constant_memory(tenant: Tenant, key: str) -> None:
     assert max(sizes) - before < 15_000_000
 
 
-@pytest.mark.exhaustive
 def test_full_disk_fails_the_build_and_stops_the_encryption_process(tenant: Tenant, small_disk: Path, key: str) -> None:
     samples.load(tenant, samples.edge_case_rows(20_000))
 
@@ -138,7 +134,6 @@ def test_full_disk_fails_the_build_and_stops_the_encryption_process(tenant: Tena
     assert find_encryption_pids() == []
 
 
-@pytest.mark.exhaustive
 def test_stopping_a_build_ends_the_encryption_process(tenant: Tenant, spool: Path, key: str) -> None:
     load_large_contacts(tenant)
     running = RunningBuild(tenant, pgp_keys=key, compression="gzip")
@@ -150,7 +145,6 @@ def test_stopping_a_build_ends_the_encryption_process(tenant: Tenant, spool: Pat
     assert (find_encryption_pids(), list(spool.iterdir())) == ([], [])
 
 
-@pytest.mark.exhaustive
 def test_killed_encryption_process_is_a_retryable_error(tenant: Tenant, spool: Path, key: str) -> None:
     samples.load(tenant, samples.edge_case_rows(20_000))
 
@@ -188,7 +182,6 @@ def test_pgp_key_description_shows_owner_fingerprint_and_expiry(key: str, old_ke
     assert find_expiry("") is None
 
 
-@pytest.mark.exhaustive
 def test_pgp_key_expires_when_all_its_encryption_subkeys_have_expired(partner: GnuPG) -> None:
     fingerprint = next(describe_keys(partner.make_key("sub@partner.example", "never"))).split()[0]
     partner.run("--quick-set-expire", fingerprint, "20d", "*")
@@ -204,7 +197,6 @@ def test_pgp_key_expires_when_all_its_encryption_subkeys_have_expired(partner: G
     assert find_expiry(partner.run("--armor", "--export", fingerprint).decode()) is None
 
 
-@pytest.mark.exhaustive
 def test_file_is_signed_after_a_signing_key_is_configured(
     tenant: Tenant, partner: GnuPG, key: str, settings: Any
 ) -> None:

@@ -35,7 +35,6 @@ def numbers(count: int) -> str:
     return "".join(f"+49305550{number:03}\n" for number in range(count))
 
 
-@pytest.mark.exhaustive
 def test_replacement_that_lacks_over_a_tenth_waits_and_every_change_is_audited(centre: CallCentre) -> None:
     path = centre.add_list("Register", "phone", numbers(100))
     assert centre.run_import(f"{path}imports/?mode=full", numbers(90))["status"] == "Completed"
@@ -77,7 +76,6 @@ def test_command_reports_unusable_rows_and_never_guesses_a_country_without_evide
     assert target.size == 2
 
 
-@pytest.mark.exhaustive
 def test_file_without_a_header_keeps_its_first_line_after_confirmation(centre: CallCentre) -> None:
     path = centre.add_list("Staff", "id", "external_id\nann\n")
     waiting = centre.run_import(f"{path}imports/?mode=full", "bob\nzed\n")
@@ -89,13 +87,11 @@ def test_file_without_a_header_keeps_its_first_line_after_confirmation(centre: C
     assert "bob" not in str(list(ContactImport.objects.values()))
 
 
-@pytest.mark.exhaustive
 def test_every_column_of_phone_numbers_is_listed(centre: CallCentre) -> None:
     centre.add_list("Register", "phone", "Phone,Cell\n+49 30 1111111,+49 30 2222222\n")
     assert centre.receive_where(not_on("Register")) == ["cy"]
 
 
-@pytest.mark.exhaustive
 def test_workbook_with_many_hidden_entries_waits(centre: CallCentre) -> None:
     centre.add_list("Register", "phone")
     hidden = text_row("+49 30 1111111").replace("<row>", '<row hidden="1">')
@@ -110,7 +106,6 @@ def test_workbook_with_many_hidden_entries_waits(centre: CallCentre) -> None:
     )
 
 
-@pytest.mark.exhaustive
 def test_preview_of_a_role_change_says_who_would_leave_a_list(centre: CallCentre) -> None:
     centre.add_list("Gone away", "name_postal", "name,street,postal_code\nBob Öst,Ring 2,10115\n")
     record = request_role(get_fields(centre.tenant.id)["street"], None, "user:mia")
@@ -121,7 +116,6 @@ def test_preview_of_a_role_change_says_who_would_leave_a_list(centre: CallCentre
     assert "Contacts that would no longer be on the list “Gone away”: 1." in page
 
 
-@pytest.mark.exhaustive
 def test_contact_that_would_join_a_list_does_not_hide_one_that_would_leave(centre: CallCentre) -> None:
     import_text(centre.tenant, "id,office\nann,Pier 9\nbob,Ring 2\ncy,Weg 8\n", "--confirm", "--add-fields")
     centre.add_list("Gone away", "postal", "street,postal_code\nKai 3,20457\nPier 9,10115\n")
@@ -133,7 +127,6 @@ def test_contact_that_would_join_a_list_does_not_hide_one_that_would_leave(centr
     assert "Contacts that would no longer be on the list “Gone away”: 1." in page
 
 
-@pytest.mark.exhaustive
 def test_list_warns_of_unusable_rows_until_it_is_replaced(centre: CallCentre) -> None:
     path = centre.add_list("Register", "phone", numbers(100) + "\nunknown\n")
     manager = sign_in_as("Contact managers", centre.tenant)
@@ -143,7 +136,6 @@ def test_list_warns_of_unusable_rows_until_it_is_replaced(centre: CallCentre) ->
         assert ("could not be used: 1." in text_of(manager.get(f"/admin/{path}"))) == is_warned
 
 
-@pytest.mark.exhaustive
 def test_suggested_mailing_names_the_postal_lists_that_it_does_not_use(centre: CallCentre) -> None:
     centre.add_list("Gone away", "name_postal")
     centre.add_list("Register", "phone")
@@ -151,7 +143,6 @@ def test_suggested_mailing_names_the_postal_lists_that_it_does_not_use(centre: C
     assert describe_suggestion(get_fields(centre.tenant.id)).endswith("postal lists: Gone away.")
 
 
-@pytest.mark.exhaustive
 def test_list_in_use_cannot_be_deleted(centre: CallCentre) -> None:
     paths = {name: centre.add_list(name, "phone", numbers(3)) for name in ("Active", "Proposed", "Weekly", "Once")}
     centre.change_contract(filters=[not_on("Active")])

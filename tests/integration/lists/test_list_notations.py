@@ -21,7 +21,6 @@ CALLED = {
 US, GB = CALLED
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_list", [True, False])
 @pytest.mark.parametrize(
     ("kind", "content", "meant"),
@@ -55,7 +54,6 @@ def test_entry_leaves_out_the_contact_that_its_author_means(
     assert set(sent) == {"ann", "bob", "cy", *CALLED} - {meant}
 
 
-@pytest.mark.exhaustive
 def test_id_is_respelled_only_if_no_contact_has_it(centre: CallCentre) -> None:
     save_contacts(centre.tenant.id, {key: {"country": "DE"} for key in ("7", "007", "08", "008", "'9")})
 
@@ -72,7 +70,6 @@ def test_objection_whose_id_lost_its_zeros_confirms_nobody(centre: CallCentre) -
     assert list(PrivacyLink.objects.values_list("contact__external_id", "state")) == [("00123", "Possible")]
 
 
-@pytest.mark.exhaustive
 def test_guessed_column_does_not_hide_the_failure_of_the_named_one(centre: CallCentre) -> None:
     path = centre.add_list("Register", "phone")
 
@@ -81,7 +78,6 @@ def test_guessed_column_does_not_hide_the_failure_of_the_named_one(centre: CallC
     assert (result["status"], result["problems"][0]["line"]) == ("Waiting", 2)
 
 
-@pytest.mark.exhaustive
 def test_change_list_deletes_entries_once_its_column_is_confirmed(centre: CallCentre) -> None:
     others = "".join(f"+49305550{number:03}\n" for number in range(20))
     path = centre.add_list("Register", "phone", f"+49301111111\n{others}")
@@ -98,7 +94,6 @@ def test_change_list_deletes_entries_once_its_column_is_confirmed(centre: CallCe
     assert centre.call("get", path).json()["size"] == 21
 
 
-@pytest.mark.exhaustive
 def test_change_list_deletes_an_id_in_the_notation_that_added_it(centre: CallCentre) -> None:
     save_contacts(centre.tenant.id, CALLED)
     others = "".join(f"other-{number}\n" for number in range(20))
@@ -110,7 +105,6 @@ def test_change_list_deletes_an_id_in_the_notation_that_added_it(centre: CallCen
     assert centre.receive_where(on("Members", "id")) == ["ann"]
 
 
-@pytest.mark.exhaustive
 def test_deletions_of_a_change_list_are_measured_against_the_whole_list(centre: CallCentre) -> None:
     path = centre.add_list("Members", "id")
     ids = [f"member-{number}" for number in range(1_000)]
@@ -122,7 +116,6 @@ def test_deletions_of_a_change_list_are_measured_against_the_whole_list(centre: 
     assert (result["status"], result["deleted"]) == ("Completed", 12)
 
 
-@pytest.mark.exhaustive
 def test_deletion_row_records_no_objection(centre: CallCentre) -> None:
     content = "email,action\nann@example.org,add\nbob@example.org,delete\n"
 
@@ -132,7 +125,6 @@ def test_deletion_row_records_no_objection(centre: CallCentre) -> None:
     assert (result["added"], result["skipped"], PrivacyRequest.objects.count()) == (1, 1, 1)
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     ("kind", "rows"),
     [
@@ -149,7 +141,6 @@ def test_entries_that_are_not_literal_are_reported(centre: CallCentre, kind: str
     assert (result["status"], result["added"], result["unreadable"]) == ("Waiting", 1, len(rows) - 1)
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(("header", "algorithm"), [("", "md5"), ("email\n", "sha256")])
 def test_list_of_hashes_says_what_to_do(centre: CallCentre, header: str, algorithm: str) -> None:
     hashes = "".join(hashlib.new(algorithm, each).hexdigest() + "\n" for each in (b"a@example.org", b"b@example.org"))
@@ -160,7 +151,6 @@ def test_list_of_hashes_says_what_to_do(centre: CallCentre, header: str, algorit
     assert "Ask its sender for the plain values" in result["detail"]
 
 
-@pytest.mark.exhaustive
 def test_replacement_of_equal_size_is_a_new_version(centre: CallCentre) -> None:
     others = "".join(f"+49305550{number:03}\n" for number in range(20))
     path = centre.add_list("Register", "phone", f"+49301111111\n{others}")
@@ -171,7 +161,6 @@ def test_replacement_of_equal_size_is_a_new_version(centre: CallCentre) -> None:
     assert (shown["size"], shown["version"]) == (21, 2)
 
 
-@pytest.mark.exhaustive
 def test_console_asks_what_the_columns_of_a_list_hold(centre: CallCentre) -> None:
     manager, officer = (sign_in_as(role, centre.tenant) for role in ("Contact managers", "Privacy officers"))
     file = SimpleUploadedFile("returns.csv", b"Moved,Ring 2,10115\nUnknown,6 Mill Road,YO1 7HH\n")
@@ -191,7 +180,6 @@ def test_console_asks_what_the_columns_of_a_list_hold(centre: CallCentre) -> Non
     assert centre.receive_where(not_on("returns", "postal")) == ["cy"]
 
 
-@pytest.mark.exhaustive
 def test_list_that_matches_nobody_says_so_and_its_columns_can_be_changed(centre: CallCentre) -> None:
     manager = sign_in_as("Contact managers", centre.tenant)
     content = b"id,Member\n57,ann\n"

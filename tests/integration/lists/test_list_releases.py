@@ -66,7 +66,6 @@ def test_released_widow_stays_released_until_the_list_names_her(centre: CallCent
     assert register.send() == set()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("his", "hers"), [("Daniel Ash", "Danielle M Ash"), ("Mr D Ash", "Mrs D Ash")])
 def test_release_ends_with_a_new_entry_that_has_the_same_keys(centre: CallCentre, his: str, hers: str) -> None:
     register = Register(centre, "name_postal", "wife,Danielle,Ash,1 High St")
@@ -88,7 +87,6 @@ def test_release_ends_with_a_new_entry_that_has_the_same_keys(centre: CallCentre
     assert "Line 2 of april.csv" in shown
 
 
-@pytest.mark.exhaustive
 def test_release_ends_when_it_is_withdrawn_or_the_contact_becomes_someone_else(centre: CallCentre) -> None:
     register = Register(centre, "name_postal", *SMITHS)
     register.upload("J Smith,1 High St")
@@ -106,7 +104,6 @@ def test_release_ends_when_it_is_withdrawn_or_the_contact_becomes_someone_else(c
     assert not ListRelease.objects.exists()
 
 
-@pytest.mark.exhaustive
 def test_only_a_contact_manager_releases_and_only_a_near_match(centre: CallCentre) -> None:
     register = Register(centre, "name_postal", "paul,Paul A.,Webb,1 High St", "paula,Paula,Webb,1 High St")
     register.upload("Paul A Webb,1 High St")
@@ -119,7 +116,6 @@ def test_only_a_contact_manager_releases_and_only_a_near_match(centre: CallCentr
     assert register.send() == {"paula"}
 
 
-@pytest.mark.exhaustive
 def test_entry_without_a_flat_is_reported_instead_of_removing_a_large_building(centre: CallCentre) -> None:
     flats = [f"{floor}A,Tam,Tower,500 S Sample Avenue Apt {floor}A" for floor in range(1, 7)]
     register = Register(centre, "postal", *flats, "north,Nia,North,500 N Sample Avenue")
@@ -133,7 +129,6 @@ def test_entry_without_a_flat_is_reported_instead_of_removing_a_large_building(c
     assert register.send() == {"north"}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("kind", ["postal", "name_postal"])
 def test_list_of_recipients_has_no_near_matches(centre: CallCentre, kind: str) -> None:
     register = Register(centre, kind, "sent,J,Smith,1 High St")
@@ -147,7 +142,6 @@ def test_list_of_recipients_has_no_near_matches(centre: CallCentre, kind: str) -
     assert "Near matches" not in text_of(register.sign_in().get(register.page))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("kind", ["postal", "name_postal"])
 def test_third_address_line_matches_even_if_only_the_list_has_it(centre: CallCentre, kind: str) -> None:
     register = Register(
@@ -160,7 +154,6 @@ def test_third_address_line_matches_even_if_only_the_list_has_it(centre: CallCen
     assert register.send() == {"other"}
 
 
-@pytest.mark.exhaustive
 def test_couple_in_a_named_house_gets_one_letter(centre: CallCentre) -> None:
     home = {"street": "Rose Cottage", "city": "Little Snoring"}
     save_contacts(centre.tenant.id, {"ann": home, "bob": home})

@@ -29,7 +29,6 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 GERMAN = {"field": "country", "values": ["DE"]}
 
 
-@pytest.mark.exhaustive
 def test_each_kind_of_list_matches_other_spellings_and_only_its_own_tenant(centre: CallCentre) -> None:
     cases = [
         ("phone", "030 / 111 11 11\n(030) 9999999\n", "ann"),
@@ -50,7 +49,6 @@ def test_each_kind_of_list_matches_other_spellings_and_only_its_own_tenant(centr
         assert centre.receive_where(not_on(name, kind)) == sorted({"ann", "bob", "cy"} - set(listed.split()))
 
 
-@pytest.mark.exhaustive
 def test_any_number_lists_a_contact_and_invalid_values_fail_closed(centre: CallCentre) -> None:
     centre.add_list("Register", "phone", "+49 171 2345678\n+49 171 7654321\n")
     centre.add_list("Returned", "postal", "street,postal_code\nTal 6,80331\n")
@@ -91,7 +89,6 @@ def test_list_cannot_widen_a_contract(filters: list[object]) -> None:
         make_contract(filters=filters)
 
 
-@pytest.mark.exhaustive
 def test_selection_must_name_a_list_of_its_tenant_and_kind(centre: CallCentre) -> None:
     centre.add_list("Register", "phone", "+49303333333\n")
     ListFactory.create(name="Foreign")
@@ -103,7 +100,6 @@ def test_selection_must_name_a_list_of_its_tenant_and_kind(centre: CallCentre) -
     ) == ["bob", "cy"]
 
 
-@pytest.mark.exhaustive
 def test_file_is_rebuilt_if_its_list_changes_before_authorization(centre: CallCentre) -> None:
     centre.add_list("Register", "phone", "+49301111111\n")
     centre.change_contract(filters=[GERMAN, not_on("Register")])
@@ -123,7 +119,6 @@ def test_file_is_rebuilt_if_its_list_changes_before_authorization(centre: CallCe
     assert AuthorizedFile.objects.get().counts["lists"][0]["version"] == 2
 
 
-@pytest.mark.exhaustive
 def test_delta_removes_a_listed_contact_and_adds_it_again_without_notices(centre: CallCentre) -> None:
     path = centre.add_list("Register", "phone", "+49309999999\n")
     terms: dict[str, Any] = {
@@ -146,7 +141,6 @@ def test_delta_removes_a_listed_contact_and_adds_it_again_without_notices(centre
     assert centre.call("post", f"{path}recipients/", {"export": str(delta.id)}).json()["code"] == "NoRecipients"
 
 
-@pytest.mark.exhaustive
 def test_unfilled_outdated_or_failed_list_holds_only_the_exports_that_use_it(centre: CallCentre) -> None:
     def find_reasons() -> list[str]:
         job = centre.create(selection={"conditions": [not_on("Register")]})
@@ -173,7 +167,6 @@ def test_unfilled_outdated_or_failed_list_holds_only_the_exports_that_use_it(cen
     assert centre.call("get", path).json()["version"] == 1
 
 
-@pytest.mark.exhaustive
 def test_recipients_of_an_export_stay_listed_under_a_new_id(centre: CallCentre) -> None:
     earlier = centre.create(selection={"external_ids": ["ann", "cy"]})
     path = centre.add_list("Called", "phone")
@@ -189,7 +182,6 @@ def test_recipients_of_an_export_stay_listed_under_a_new_id(centre: CallCentre) 
     assert centre.receive_where(not_on("Called")) == ["bob"]
 
 
-@pytest.mark.exhaustive
 def test_empty_first_replacement_fills_a_list_only_if_it_is_confirmed(centre: CallCentre) -> None:
     path = centre.add_list("Register", "phone")
 
@@ -203,7 +195,6 @@ def test_empty_first_replacement_fills_a_list_only_if_it_is_confirmed(centre: Ca
     assert centre.receive_where(not_on("Register")) == ["ann", "bob", "cy"]
 
 
-@pytest.mark.exhaustive
 def test_waiting_upload_does_not_end_the_hold_of_a_waiting_api_import(centre: CallCentre) -> None:
     path = centre.add_list("Register", "phone", "+49309999999\n")
     centre.run_import(f"{path}imports/?mode=full", "+49301111111\n")
@@ -220,7 +211,6 @@ def test_waiting_upload_does_not_end_the_hold_of_a_waiting_api_import(centre: Ca
     assert centre.receive_where(not_on("Register")) == ["ann", "cy"]
 
 
-@pytest.mark.exhaustive
 def test_waterfall_shows_a_changed_label_in_the_next_export(centre: CallCentre) -> None:
     def read_label() -> str:
         counts = centre.call("get", f"exports/{centre.deliver().id}/receipt/").json()["file"]["counts"]

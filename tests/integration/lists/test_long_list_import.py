@@ -12,7 +12,7 @@ from tests.support.constants import ALIASES
 from tests.support.factories import ListFactory
 from tests.support.roles import run_as
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 def test_list_import_can_read_for_longer_than_a_transaction_may_be_idle(

@@ -26,7 +26,6 @@ ann,,030 3333333,,,,
 """
 
 
-@pytest.mark.exhaustive
 def test_each_row_records_a_request_once_and_partners_are_notified(centre: CallCentre) -> None:
     centre.change_contract(notices_to="/privacy", check_size_change=False)
     centre.deliver()
@@ -47,7 +46,6 @@ def test_each_row_records_a_request_once_and_partners_are_notified(centre: CallC
     assert centre.receive(centre.create()) == ["ann"]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "content",
     [
@@ -66,7 +64,6 @@ def test_file_leaves_out_the_person_that_its_author_means(centre: CallCentre, co
     assert centre.receive(centre.create()) == ["ann", "cy"]
 
 
-@pytest.mark.exhaustive
 def test_shared_value_does_not_void_a_row_that_identifies_the_person(centre: CallCentre) -> None:
     staff = {f"p{number}": {"email": "none@example.org", "country": "DE"} for number in range(10)}
     save_contacts(centre.tenant.id, staff)
@@ -77,7 +74,6 @@ def test_shared_value_does_not_void_a_row_that_identifies_the_person(centre: Cal
     assert set(centre.receive(centre.create())) == {"ann", "bob", "cy", *staff} - {"p0"}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_list", [False, True])
 def test_failed_addition_holds_exports_until_the_same_file_is_repeated(centre: CallCentre, *, is_list: bool) -> None:
     path = "objection-files/"
@@ -97,7 +93,6 @@ def test_failed_addition_holds_exports_until_the_same_file_is_repeated(centre: C
     assert centre.receive(centre.create()) == ["bob", "cy"]
 
 
-@pytest.mark.exhaustive
 def test_file_of_objections_needs_the_privacy_scope(centre: CallCentre) -> None:
     waiting = centre.run_import("objection-files/", "email,name\nann@example.org,\n,Bob\n")
     assert (waiting["status"], waiting["unreadable"], PrivacyRequest.objects.count()) == ("Waiting", 1, 0)
@@ -119,7 +114,6 @@ def test_command_waits_if_the_file_would_exclude_many_contacts() -> None:
     assert "30 added" in import_text(tenant, everyone, "--confirm", command="import_objections")
 
 
-@pytest.mark.exhaustive
 def test_privacy_officer_confirms_a_preview_in_the_console(tenant: Tenant) -> None:
     officer, manager = (sign_in_as(role, tenant) for role in ("Privacy officers", "Contact managers"))
     file = SimpleUploadedFile("letters.csv", b"ann@example.org\nbob@example.org\n")
@@ -134,7 +128,6 @@ def test_privacy_officer_confirms_a_preview_in_the_console(tenant: Tenant) -> No
     assert PrivacyRequest.objects.filter(tenant=tenant).count() == 2
 
 
-@pytest.mark.exhaustive
 def test_running_file_records_nothing_twice_if_a_release_recognizes_more_of_its_columns(centre: CallCentre) -> None:
     content = "Email,Contact First Name,Contact Last Name\nbob@example.org,Bob,Öst\n"
     with pytest.MonkeyPatch.context() as release_1_2:

@@ -35,7 +35,6 @@ def small_pages(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(list_matches, "PAGE_SIZE", 2)
 
 
-@pytest.mark.representative("Apt")
 @pytest.mark.parametrize(
     ("kind", "content", "same", "near"),
     [
@@ -65,7 +64,6 @@ def test_list_selects_the_same_address_and_leaves_out_near_ones_too(
     assert centre.call("get", path).json()["size"] == content.count("\n")
 
 
-@pytest.mark.exhaustive
 def test_replacement_removes_the_near_matches_of_a_removed_entry(centre: CallCentre) -> None:
     centre.change_contract(check_size_change=False)
     kept = "".join(f"Kept Person,{number} Far Way,99999\n" for number in range(1, 20))
@@ -78,7 +76,6 @@ def test_replacement_removes_the_near_matches_of_a_removed_entry(centre: CallCen
     assert centre.receive_where(not_on("Returns", "name_postal")) == ["ann", "bob", "cy"]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("check_invariants")
 @pytest.mark.parametrize("kind", ["postal", "name_postal"])
 def test_list_follows_contacts_that_change_after_its_import(centre: CallCentre, kind: str) -> None:
@@ -96,7 +93,6 @@ def test_list_follows_contacts_that_change_after_its_import(centre: CallCentre, 
     assert not ListMatch.objects.exists()
 
 
-@pytest.mark.exhaustive
 def test_contact_that_moves_while_the_list_is_imported_is_left_out(centre: CallCentre) -> None:
     centre.change_contract(check_size_change=False)
     centre.add_list("Returns", "postal")

@@ -14,7 +14,6 @@ from tests.support.mutants.sql_mutants import make_mutants
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
-@pytest.mark.exhaustive
 def test_every_guard_check_passes_on_unmodified_sql() -> None:
     checks = {*STATEMENT_GUARDS.values(), *(check for *_, check in FUNCTION_GUARDS)}
     assert [check.__name__ for check in checks if not check()] == []

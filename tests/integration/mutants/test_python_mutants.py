@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from config.embedded.processes import PROJECT
 from tests.support.mutants.python_mutants import assert_detected
 
 RULES = {
@@ -16,24 +17,24 @@ RULES = {
 }
 """Modules in which every condition is mutated, each with the unit tests that must notice."""
 
-_CORRECTIONS = "reconciliation/test_corrections.py"
-_APPROVAL = "contracts/test_approval_risks.py"
-_RECEIVERS = "resilience/test_slow_receivers.py"
-_ISOLATION = "database/test_isolation_level.py"
-_LOST_ACCESS = "accounts/test_lost_access.py"
-_RECOVERY = "accounts/test_account_recovery.py"
-_STALLS = "operations/test_stalls.py"
-_JOBS = "resilience/test_jobs.py"
-_POLLING = "reconciliation/test_polling.py"
-_SLOW = "resilience/test_neighbours.py::test_partner_with_its_share_of_slow_exports_waits_for_one_to_end"
-_DOWNLOADS = "downloads/test_downloading.py"
-_DOWNLOAD_RACES = "downloads/test_races.py"
-_DOWNLOAD_REJECTIONS = "downloads/test_rejections.py"
-_BUCKETS = "s3/test_faults.py::test_"
+_CORRECTIONS = "protocol/reconciliation/test_corrections.py"
+_APPROVAL = "integration/contracts/test_approval_risks.py"
+_RECEIVERS = "integration/resilience/test_slow_receivers.py"
+_ISOLATION = "protocol/database/test_isolation_level.py"
+_LOST_ACCESS = "integration/accounts/test_lost_access.py"
+_RECOVERY = "integration/accounts/test_account_recovery.py"
+_STALLS = "integration/operations/test_stalls.py"
+_JOBS = "integration/resilience/test_jobs.py"
+_POLLING = "protocol/reconciliation/test_polling.py"
+_SLOW = "integration/resilience/test_neighbours.py::test_partner_with_its_share_of_slow_exports_waits_for_one_to_end"
+_DOWNLOADS = "integration/downloads/test_downloading.py"
+_DOWNLOAD_RACES = "integration/downloads/test_races.py"
+_DOWNLOAD_REJECTIONS = "protocol/admin/test_download_rejections.py"
+_BUCKETS = "integration/s3/test_faults.py::test_"
 _FAULTY_RESPONSES = f"{_BUCKETS}no_faulty_response_causes_a_duplicate_or_a_false_outcome"
-_UNCHANGED_DATA = "contacts/test_unchanged_data.py"
-_POSTAL_LISTS = "lists/test_postal_lists.py"
-_NEWEST = "contacts/test_newest_data.py::test_"
+_UNCHANGED_DATA = "integration/contacts/test_unchanged_data.py"
+_POSTAL_LISTS = "integration/lists/test_postal_lists.py"
+_NEWEST = "integration/contacts/test_newest_data.py::test_"
 _OTHER_FIELD = f"{_NEWEST}newer_write_does_not_hide_an_opt_out_in_a_field_that_it_lacks"
 _OLDER_DELETION = f"{_NEWEST}older_deletion_beats_an_update_but_not_an_addition"
 GUARDS = [
@@ -59,7 +60,7 @@ GUARDS = [
         "imports.contacts",
         "sync and sync.is_running_list",
         "",
-        "unattended/test_source_rules.py::test_repeated_row_of_a_running_list_does_not_hide_an_older_opt_out",
+        "integration/unattended/test_source_rules.py::test_repeated_row_of_a_running_list_does_not_hide_an_older_opt_out",
     ),
     (
         "contacts.list_matches",
@@ -103,13 +104,13 @@ GUARDS = [
         "transports.s3.terms",
         "{Proof.CONTENT, ",
         "{Proof.CONTENT, Proof.SIZE, ",
-        "s3/test_features.py::test_foreign_object_of_the_same_size_is_neither_overwritten_nor_proof",
+        "integration/s3/test_features.py::test_foreign_object_of_the_same_size_is_neither_overwritten_nor_proof",
     ),
     (
         "transports.s3.bucket",
         " and self._key.access_key_id and self._key.secret_access_key",
         "",
-        "s3/test_access.py::test_own_credentials_never_replace_a_missing_key",
+        "integration/s3/test_access.py::test_own_credentials_never_replace_a_missing_key",
     ),
     ("actions.team", "check_actors_finally()", "pass", _LOST_ACCESS),
     ("actions.team", "not user.has_perm(permission)", "False", _LOST_ACCESS),
@@ -119,7 +120,7 @@ GUARDS = [
         "actions.bulk_action",
         "scope.covers(item.job.tenant_id)",
         "True",
-        "admin/test_bulk.py::test_bulk_action_stops_when_its_user_is_deactivated",
+        "protocol/admin/test_bulk.py::test_bulk_action_stops_when_its_user_is_deactivated",
     ),
     ("actions.team", "Credential.PASSWORD in credentials", "False", _RECOVERY),
     ("actions.team", ", password=user.password", "", _RECOVERY),
@@ -127,7 +128,7 @@ GUARDS = [
         "access",
         "while name in inviters",
         "if name in inviters",
-        "accounts/test_invitations.py::test_accounts_that_one_person_may_control_cannot_approve_for_each_other",
+        "integration/accounts/test_invitations.py::test_accounts_that_one_person_may_control_cannot_approve_for_each_other",
     ),
     (
         "operations.health",
@@ -148,7 +149,7 @@ GUARDS = [
         "transports.sftp.final_names",
         "self._was_taken(file.expected.name) and",
         "",
-        "delivery/test_real_deliveries.py::test_file_that_appears_just_before_the_rename_is_not_overwritten",
+        "protocol_drills/delivery/test_real_deliveries.py::test_file_that_appears_just_before_the_rename_is_not_overwritten",
     ),
     ("actions.change_contract", "pg_advisory_xact_lock", "", _APPROVAL),
     ("actions.change_contract", "if _overlaps(", "if False and _overlaps(", _APPROVAL),
@@ -178,17 +179,17 @@ GUARDS = [
         "queue.holds",
         "[:MAX_HOLDS_PER_RUN]",
         "",
-        "resilience/test_neighbours.py::test_exports_with_one_start_time_are_woken_in_bounded_batches",
+        "integration/resilience/test_neighbours.py::test_exports_with_one_start_time_are_woken_in_bounded_batches",
     ),
     ("worker.runner", "if has_room:", "if True:", _SLOW),
     ("worker.threads", "share(on_wait=slot_freed.set)", "share()", _SLOW),
-    ("database.pool", " or borrowed.in_atomic_block", "", "database/test_pool.py"),
+    ("database.pool", " or borrowed.in_atomic_block", "", "protocol/database/test_pool.py"),
     ("reconciliation.polling", "if is_locked:", "if True:", _POLLING),
     ("transports.remote.polling", "is_delivering or ", "", _POLLING),
     ("reconciliation.polling", "responds, _may_await(within=RESPONSE_POLL_INTERVAL)", "responds", _POLLING),
     ("transports.download.transport", "share_links(attempt.job.tenant_id)", "pass", _DOWNLOAD_RACES),
     ("transports.download.transport", "sends_contacts=True", "sends_contacts=False", _DOWNLOAD_RACES),
-    ("transports.download.transport", "@transaction.atomic(durable=True)", "", "downloads/test_crashes.py"),
+    ("transports.download.transport", "@transaction.atomic(durable=True)", "", "integration/downloads/test_crashes.py"),
     ("transports.download.transport", "self._file.bytes > MAX_FILE_BYTES", "False", _DOWNLOADS),
     ("transports.download.storage", "digest.digest() != file.sha256", "False", _DOWNLOADS),
     (
@@ -198,7 +199,12 @@ GUARDS = [
         _DOWNLOADS,
     ),
     ("transports.download.downloading", "name_links_lock(job.tenant_id)", "'another'", _DOWNLOAD_RACES),
-    ("transports.download.downloading", ".filter(id=download_id).exists()", "", "downloads/test_crashes.py"),
+    (
+        "transports.download.downloading",
+        ".filter(id=download_id).exists()",
+        "",
+        "integration/downloads/test_crashes.py",
+    ),
     (
         "admin.transports.download.page",
         "require_reauthentication(self.request, keep_form=False)",
@@ -214,26 +220,26 @@ GUARDS = [
         "actions.repeats",
         "pg_advisory_xact_lock",
         "",
-        "admin/test_same_mailing.py::test_simultaneous_submissions_create_one_export",
+        "protocol_drills/admin/test_same_mailing.py::test_simultaneous_submissions_create_one_export",
     ),
     (
         "admin.exports.situations",
         "later.is_same_mailing",
         "True",
-        "admin/test_obedient_users.py::test_obedient_users_send_each_campaign_for_one_audience_exactly_once",
+        "protocol_drills/admin/test_obedient_users.py::test_obedient_users_send_each_campaign_for_one_audience_exactly_once",
     ),
     (
         "actions.create_replacement",
         "not self.request.is_approver",
         "False",
-        "admin/test_next_steps.py::test_operator_cannot_overwrite",
+        "protocol_drills/admin/test_next_steps.py::test_operator_cannot_overwrite",
     ),
     ("admin.exports.start", "not self.may_download", "False", _DOWNLOAD_REJECTIONS),
     ("queue.policy", "not _has_recipient(job)", "False", _DOWNLOAD_REJECTIONS),
 ]
-"""Single guards: the module, the guard, its faulty replacement, and the integration tests that notice.
+"""Single guards: the module, the guard, its faulty replacement, and the tests that notice.
 
-The prefix `exports.` of a module is omitted.
+The prefixes `exports.` of a module and `tests/` of a file are omitted.
 """
 
 
@@ -277,14 +283,16 @@ def test_removing_a_guard_fails_the_integration_tests(
     source = read_source(module)
     assert guard in source
 
-    assert_detected(module, source.replace(guard, mutation), tmp_path, f"tests/integration/{tests}")
+    assert_detected(module, source.replace(guard, mutation), tmp_path, f"tests/{tests}")
 
 
 def test_every_quoted_guard_occurs_in_its_module() -> None:
-    """The mutants rarely run, so this everyday test notices a guard that was reworded or moved."""
+    """The mutants rarely run, so this test notices a guard that was reworded or moved, and a file of tests too."""
     missing = []
-    for module, guard, _mutation, _tests in GUARDS:
+    for module, guard, _mutation, tests in GUARDS:
         if guard not in read_source(get_full_name(module)):
             missing.append(f"{module}: {guard}")
+        if not (PROJECT / "tests" / tests.partition("::")[0]).exists():
+            missing.append(tests)
 
     assert not missing, "Update these quotations in GUARDS."

@@ -59,7 +59,6 @@ def find_scenarios(statement: str) -> Iterator[Interleaving]:
     yield from (pair for pair in all_pairs() if any(statement in action.statements for action in pair.actions))
 
 
-@pytest.mark.representative("claim without", "authorize_delivery without")
 @pytest.mark.parametrize("mutant", SAMPLE, ids=str)
 def test_sampled_sql_mutants_are_all_detected(harness: Harness, mutant: Mutant) -> None:
     assert is_detected(harness, mutant)

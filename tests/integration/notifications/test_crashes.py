@@ -47,7 +47,7 @@ if TYPE_CHECKING:
     Role = Callable[..., None]
 
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 TERMINAL_KINDS = [FeedKind(f"export.{status}") for status in TERMINAL]
 ERROR_RATE = 0.02
 """The fraction of webhook requests that the receiver rejects."""

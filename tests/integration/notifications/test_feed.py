@@ -53,7 +53,6 @@ def kinds_of(job: ExportJob) -> list[str]:
     return list(FeedEvent.objects.filter(job_id=job.id).order_by("id").values_list("kind", flat=True))
 
 
-@pytest.mark.representative("stopped")
 @pytest.mark.parametrize("history", valid_histories.HISTORIES, ids=lambda each: each.__name__)
 def test_each_terminal_transition_emits_one_event(history: Any) -> None:
     job = history(DestinationFactory.create(approved=True))
@@ -139,7 +138,6 @@ def test_event_numbers_keep_increasing_after_a_database_restore(destination: Des
     assert FeedEvent.objects.filter(number__gt=seen).exists()
 
 
-@pytest.mark.exhaustive
 def test_event_feed_uses_the_standard_webhooks_format(tenant: Tenant, destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, failed=True)
     cancel(ExportFactory.create(destination=DestinationFactory.create()))
@@ -170,7 +168,6 @@ def test_invalid_cursor_returns_400(tenant: Tenant, after: str) -> None:
     assert list(response.json()["fields"]) == ["after"]
 
 
-@pytest.mark.exhaustive
 def test_overdue_export_is_reported_once(tenant: Tenant, destination: Destination) -> None:
     late, fresh, held, guarded = [
         ExportFactory.create(destination=target)

@@ -92,7 +92,6 @@ def test_email_explains_the_event_and_links_to_the_export(
     assert CONSOLE + reverse("admin:exports_exportjob_change", args=[job.id]) in text
 
 
-@pytest.mark.exhaustive
 def test_multiple_events_are_grouped_into_one_email(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
@@ -134,7 +133,6 @@ class RejectingHandler(socketserver.StreamRequestHandler):
         self.wfile.write(b"554 no service\r\n")
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("handler", [EndlessGreetingHandler, RejectingHandler, None])
 def test_email_is_retried_after_server_failure(
     handler: Any,
@@ -158,7 +156,6 @@ def test_email_is_retried_after_server_failure(
         assert len(good.mails) == 1, "email is retried indefinitely"
 
 
-@pytest.mark.exhaustive
 def test_users_receive_no_email_after_losing_access(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
@@ -199,7 +196,6 @@ def test_unsubscribe_link_requires_post(
     assert web_client.post(f"{path[:-2]}{'1' if path[-2] == '0' else '0'}/").status_code == 404
 
 
-@pytest.mark.exhaustive
 def test_reactivated_subscription_does_not_receive_missed_events(
     server: MailServer, tenant: Tenant, destination: Destination
 ) -> None:
@@ -213,7 +209,6 @@ def test_reactivated_subscription_does_not_receive_missed_events(
     assert "1 export to" in server.mails[0].get_content()
 
 
-@pytest.mark.exhaustive
 def test_default_subscription_reports_imports_that_need_attention(server: MailServer, tenant: Tenant) -> None:
     viewer = sign_in_as("Export viewers", tenant, email="vera@example.org")
     kinds = viewer.get("/admin/exports/subscription/add/").context["form"]["kinds"].value()
@@ -237,7 +232,6 @@ def configured_server(server: MailServer, settings: Any) -> MailServer:
     return server
 
 
-@pytest.mark.exhaustive
 def test_owners_and_administrators_are_told_of_problems_until_they_unsubscribe(
     configured_server: MailServer, destination: Destination, web_client: RoleClient
 ) -> None:
@@ -263,7 +257,6 @@ def test_owners_and_administrators_are_told_of_problems_until_they_unsubscribe(
     assert [mail["To"] for mail in mails[2:]] == ["admin@example.org"]
 
 
-@pytest.mark.exhaustive
 def test_overview_warns_if_nobody_can_be_reached(tenant: Tenant, settings: Any) -> None:
     administrator = sign_in_as("Export administrators", tenant, email="admin@example.org")
 
@@ -281,7 +274,6 @@ def test_overview_warns_if_nobody_can_be_reached(tenant: Tenant, settings: Any) 
     assert not is_warned()
 
 
-@pytest.mark.exhaustive
 def test_rewind_expiring_key_and_unsent_notice_are_each_mailed_once(
     configured_server: MailServer, partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -318,7 +310,6 @@ def test_overdue_backup_is_mailed_once(configured_server: MailServer, settings: 
     assert mail["Subject"].startswith("Backup overdue")
 
 
-@pytest.mark.exhaustive
 def test_preview_that_a_user_is_watching_sends_no_email(server: MailServer, tenant: Tenant) -> None:
     import_text(tenant, "id\n1\n2\n3\n4\n")
     SubscriptionFactory.create(tenant=tenant, by_email=True, kinds=list(FeedKind))
@@ -335,7 +326,6 @@ def test_preview_that_a_user_is_watching_sends_no_email(server: MailServer, tena
     assert server.mails == []
 
 
-@pytest.mark.exhaustive
 def test_routine_email_does_not_delay_the_first_alarm(server: MailServer, destination: Destination) -> None:
     kinds = [FeedKind.CANCELED, FeedKind.UNREACHABLE]
     SubscriptionFactory.create(tenant=destination.tenant, by_email=True, kinds=kinds)

@@ -64,7 +64,6 @@ def test_viewer_creates_and_edits_email_subscription(
     assert f"{destination.name}: Cancelled before it started Enabled" in text_of(viewer.get(PAGES))
 
 
-@pytest.mark.exhaustive
 def test_administrator_creates_webhook_and_redelivers_event(
     administrator: RoleClient, tenant: Tenant, destination: Destination
 ) -> None:
@@ -98,7 +97,6 @@ def test_cannot_redeliver_an_unsent_event(administrator: RoleClient, tenant: Ten
     assert not webhook.refused.exists(), "sending event 2 first would move the cursor past event 1"
 
 
-@pytest.mark.exhaustive
 def test_invalid_subscription_shows_error_message(administrator: RoleClient, tenant: Tenant, settings: Any) -> None:
     inaccessible = DestinationFactory.create()
     settings.EXPORTS = type(settings.EXPORTS)(second_factor=False)
@@ -116,14 +114,12 @@ def test_invalid_subscription_shows_error_message(administrator: RoleClient, ten
     assert not Subscription.objects.exists()
 
 
-@pytest.mark.exhaustive
 def test_email_subscription_requires_email_address(tenant: Tenant) -> None:
     web_client = sign_in_as("Export viewers", tenant)
     response = send(web_client, f"{PAGES}add/", tenant=str(tenant.id), kinds=[FeedKind.FAILED])
     assert "Your account has no email address." in text_of(response)
 
 
-@pytest.mark.exhaustive
 def test_inaccessible_subscriptions_return_404(viewer: RoleClient, administrator: RoleClient, tenant: Tenant) -> None:
     other_tenant = TenantFactory.create()
     FeedEventFactory.create(tenant=tenant, kind=FeedKind.FAILED, number=1)
@@ -143,7 +139,6 @@ def test_inaccessible_subscriptions_return_404(viewer: RoleClient, administrator
     assert administrator.get(f"{PAGES}{webhook.pk}/again/2/").status_code == 404, "another tenant's event"
 
 
-@pytest.mark.exhaustive
 def test_password_in_a_webhook_url_is_not_exposed(administrator: RoleClient, destination: Destination) -> None:
     class Handler(BaseHTTPRequestHandler):
         def do_POST(self) -> None:

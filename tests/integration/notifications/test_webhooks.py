@@ -62,7 +62,6 @@ def get_export_ids(receiver: WebhookReceiver) -> list[str]:
     return [event["data"]["job_id"] for event in receiver.events]
 
 
-@pytest.mark.exhaustive
 def test_webhook_events_are_delivered_in_order_with_valid_signatures(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination
 ) -> None:
@@ -78,7 +77,6 @@ def test_webhook_events_are_delivered_in_order_with_valid_signatures(
     assert [each["problem"] for each in refresh(webhook).recent_attempts] == [None] * 3
 
 
-@pytest.mark.exhaustive
 def test_subscription_filters_events_by_kind_and_destination(
     receiver: WebhookReceiver, tenant: Tenant, destination: Destination
 ) -> None:
@@ -95,7 +93,6 @@ def test_subscription_filters_events_by_kind_and_destination(
     assert get_export_ids(receiver) == [str(wanted.id)]
 
 
-@pytest.mark.exhaustive
 def test_previous_webhook_secret_is_valid_until_the_rotation_period_ends(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination
 ) -> None:
@@ -150,7 +147,6 @@ class EndlessHeaderHandler(RedirectHandler):
                 time.sleep(0.02)
 
 
-@pytest.mark.representative("redirect-False")
 @pytest.mark.parametrize("is_secure", [False, True])
 @pytest.mark.parametrize(
     ("handler", "message"),
@@ -189,7 +185,6 @@ def test_webhook_is_retried_after_any_unsuccessful_request(  # noqa: PLR0917 - p
     assert after.due_at >= after.failing_since + timedelta(seconds=1)
 
 
-@pytest.mark.exhaustive
 def test_https_webhook_requires_a_trusted_certificate(
     receiver: WebhookReceiver, tenant: Tenant, destination: Destination, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
@@ -207,7 +202,6 @@ def test_https_webhook_requires_a_trusted_certificate(
     assert get_export_ids(receiver) == [str(job)]
 
 
-@pytest.mark.exhaustive
 def test_certificate_store_is_loaded_once_and_again_after_it_changes(
     receiver: WebhookReceiver, tenant: Tenant, destination: Destination, monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
@@ -228,7 +222,6 @@ def test_certificate_store_is_loaded_once_and_again_after_it_changes(
     assert len(receiver.events) == 2
 
 
-@pytest.mark.exhaustive
 def test_stalled_tls_handshake_times_out(
     tenant: Tenant, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -255,7 +248,6 @@ class SelectiveHandler(BaseHTTPRequestHandler):
         self.end_headers()
 
 
-@pytest.mark.exhaustive
 def test_webhook_sends_later_events_after_one_is_refused(tenant: Tenant, destination: Destination) -> None:
     first, poison, last = (ExportFactory.create(destination=destination) for _ in range(3))
     SelectiveHandler.refused = {str(poison.id)}
@@ -293,7 +285,6 @@ def test_webhook_sends_later_events_after_one_is_refused(tenant: Tenant, destina
         assert receiver.events[-1] == (str(poison.id), False)
 
 
-@pytest.mark.exhaustive
 def test_webhook_events_are_not_lost_when_the_retry_queue_is_full(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -315,7 +306,6 @@ def test_webhook_events_are_not_lost_when_the_retry_queue_is_full(
     assert not refresh(webhook).refused.exists()
 
 
-@pytest.mark.exhaustive
 def test_slow_receiver_does_not_delay_other_receivers(
     tenant: Tenant, destination: Destination, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -343,7 +333,6 @@ def test_slow_receiver_does_not_delay_other_receivers(
     assert before <= refresh(slow).due_at - timedelta(seconds=14) <= timezone.now()
 
 
-@pytest.mark.exhaustive
 def test_pending_webhook_events_are_delivered_in_order_after_an_outage(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination
 ) -> None:
@@ -384,7 +373,6 @@ def test_failing_webhook_backs_off_and_is_disabled_after_two_days(tenant: Tenant
     assert send_all() == 0
 
 
-@pytest.mark.exhaustive
 def test_webhook_is_blocked_if_its_address_is_private(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination, settings: Any
 ) -> None:
@@ -397,7 +385,6 @@ def test_webhook_is_blocked_if_its_address_is_private(
     assert receiver.events == []
 
 
-@pytest.mark.exhaustive
 def test_webhook_redelivery_resends_only_the_requested_event(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination
 ) -> None:
@@ -416,7 +403,6 @@ def test_webhook_redelivery_resends_only_the_requested_event(
 SENDER = "from exports.notifications.sending import run; run()"
 
 
-@pytest.mark.exhaustive
 def test_webhook_is_resent_if_the_sender_crashes_before_recording_success(
     webhook: Subscription, receiver: WebhookReceiver, destination: Destination, stack: Stack, tmp_path: Path
 ) -> None:
@@ -462,7 +448,6 @@ def test_webhook_attempt_is_not_recorded_after_lease_loss(
     assert len(refresh(webhook).recent_attempts) == 1
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(("value", "minutes"), [("1800", 30), ("Fri, 31 Dec 2100 23:59:59 GMT", 360), ("soon", 0)])
 def test_chat_message_waits_as_long_as_the_receiver_asks(destination: Destination, value: str, minutes: int) -> None:
     class RateLimitedHandler(BaseHTTPRequestHandler):

@@ -41,40 +41,34 @@ def scrape() -> Scrape:
     return scrape_metrics
 
 
-@pytest.mark.exhaustive
 def test_healthy_system_fires_no_alert(scrape: Scrape, tmp_path: Path) -> None:
     check_firing(tmp_path, [(scrape(), 90)], set())
 
 
-@pytest.mark.exhaustive
 def test_database_outage_fires_only_the_database_alert(scrape: Scrape, tmp_path: Path) -> None:
     with database_unavailable():
         text = scrape()
     check_firing(tmp_path, [(text, 5)], {"ExportsDatabaseDown"})
 
 
-@pytest.mark.exhaustive
 def test_broker_outage_suppresses_dependent_alerts(scrape: Scrape, tmp_path: Path, settings: Any) -> None:
     settings.CELERY_BROKER_URL = "redis://127.0.0.1:1/0"
     set_heartbeats(BEAT, *QUEUES, seconds_ago=200)
     check_firing(tmp_path, [(scrape(), 5)], {"ExportsBrokerDown"})
 
 
-@pytest.mark.exhaustive
 def test_alert_fires_if_prometheus_cannot_scrape_the_metrics(scrape: Scrape, tmp_path: Path) -> None:
     check_firing(tmp_path, [(scrape(), 5), ("", 15)], {"ExportsNotScraped"})
     down = '# TYPE up gauge\nup{job="contact-exports",instance="127.0.0.1:9103"} 0\n'
     check_firing(tmp_path, [(down + scrape(), 10)], {"ExportsNotScraped"})
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("row", ALL_COMPONENTS)
 def test_alert_fires_if_a_heartbeat_is_stale(row: str, scrape: Scrape, tmp_path: Path) -> None:
     set_heartbeats(row, seconds_ago=100_000)
     check_firing(tmp_path, [(scrape(), 5)], {"ExportsComponentDown"})
 
 
-@pytest.mark.exhaustive
 def test_idle_worker_alert_is_suppressed_while_celery_beat_is_down(scrape: Scrape, tmp_path: Path) -> None:
     idle = "# TYPE exports_last_task_timestamp_seconds gauge\n"
     idle += 'exports_last_task_timestamp_seconds{queue="exports",instance="127.0.0.1:9101"} 0\n'
@@ -83,7 +77,6 @@ def test_idle_worker_alert_is_suppressed_while_celery_beat_is_down(scrape: Scrap
     check_firing(tmp_path, [(idle + scrape(), 70)], {"ExportsComponentDown"})
 
 
-@pytest.mark.exhaustive
 def test_alert_fires_if_a_partner_is_intermittently_unreachable(scrape: Scrape, tmp_path: Path) -> None:
     without = scrape()
     held = scrape() + '# TYPE exports_holds gauge\nexports_holds{cause="Unreachable"} 1\n'
@@ -93,7 +86,6 @@ def test_alert_fires_if_a_partner_is_intermittently_unreachable(scrape: Scrape, 
     check_firing(tmp_path, [(held, 5), (without, 40)], set())
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("counter", "increase", "alerts"),
     [
@@ -152,7 +144,6 @@ def test_partner_error_gauge_includes_the_server_message(scrape: Scrape) -> None
     assert 'error="No space left on device"} 1' in scrape()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("create_problem", "alert"),
     [

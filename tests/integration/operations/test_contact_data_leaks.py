@@ -64,7 +64,6 @@ def find_leaks(outputs: dict[str, str]) -> list[str]:
     return [f"{value!r} in {source}" for source, text in outputs.items() for value in VALUES if value in text]
 
 
-@pytest.mark.exhaustive
 def test_delivery_leaks_no_contact_data(
     partner: PartnerAccount, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -91,7 +90,6 @@ def test_encoding_error_leaks_no_contact_data(
     assert find_leaks(collect_traces(job, caplog)) == []
 
 
-@pytest.mark.exhaustive
 def test_canceling_a_held_export_leaks_no_contact_data(
     partner: PartnerAccount, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -106,7 +104,6 @@ def test_canceling_a_held_export_leaks_no_contact_data(
     assert find_leaks(collect_traces(job, caplog)) == []
 
 
-@pytest.mark.exhaustive
 def test_leak_check_detects_a_planted_value(partner: PartnerAccount, caplog: pytest.LogCaptureFixture) -> None:
     job = ExportFactory.create(destination=create_marked_recipient(partner).destination)
     HoldFactory.create(tenant=job.tenant, reason=f"{VALUES[0]} complained")

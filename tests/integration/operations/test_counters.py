@@ -26,7 +26,6 @@ def counters() -> CounterSnapshot:
     return CounterSnapshot()
 
 
-@pytest.mark.exhaustive
 def test_worker_updates_metrics_at_every_step_of_a_delivery(
     recipient: Recipient, local_worker: LocalWorker, counters: CounterSnapshot
 ) -> None:

@@ -44,7 +44,6 @@ def test_full_broker_is_not_blamed_on_beat(approved_destination: Destination, em
     assert "scheduler is not running" not in overview
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("problem", "cause"), [("", "unknown"), ("OperationalError", "failed")])
 def test_downtime_does_not_count_against_a_job(problem: str, cause: str) -> None:
     BackgroundJobFactory.create(name="exports.sweep", seconds_ago=3_600, problem=problem)

@@ -32,7 +32,6 @@ def test_readiness_reports_heartbeat_ages(web_client: RoleClient) -> None:
     assert all(7 <= ages[name]["age_seconds"] <= ages[name]["max_age_seconds"] for name in MAX_AGE_SECONDS)
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(("component", "row"), list(zip([*MAX_AGE_SECONDS, "retention"], ALL_COMPONENTS, strict=True)))
 def test_stale_heartbeat_fails_readiness(web_client: RoleClient, component: str, row: str) -> None:
     set_heartbeats(*ALL_COMPONENTS)

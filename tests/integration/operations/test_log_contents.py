@@ -24,7 +24,6 @@ def format_records(caplog: pytest.LogCaptureFixture, *, as_json: bool) -> list[s
     return list(map(options.pop("()")(**options).format, caplog.records))
 
 
-@pytest.mark.representative
 def test_traceback_omits_local_variables(
     tenant: Tenant, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch, *, as_json: bool
 ) -> None:
@@ -38,7 +37,6 @@ def test_traceback_omits_local_variables(
     assert SECRET not in text
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     ("method", "url", "route"),
     [

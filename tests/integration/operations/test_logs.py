@@ -49,7 +49,6 @@ def logged_export(stack: Stack, spool: Path, recipient: Recipient) -> tuple[Expo
     return reload(job), "".join(log.read_text() for log in logs)
 
 
-@pytest.mark.exhaustive
 def test_worker_writes_one_json_log_record_for_each_export_step(
     logged_export: tuple[ExportJob, str],
 ) -> None:
@@ -65,7 +64,6 @@ def test_worker_writes_one_json_log_record_for_each_export_step(
     assert {(line["attempt_id"], line["tenant_id"], line["request_id"]) for line in export_records} == {ids}
 
 
-@pytest.mark.exhaustive
 def test_logs_contain_no_contact_data_or_secrets(
     logged_export: tuple[ExportJob, str], partner: PartnerAccount, stack: Stack
 ) -> None:

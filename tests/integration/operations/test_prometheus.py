@@ -46,7 +46,6 @@ def test_metrics_require_token(web_client: RoleClient, settings: Any, token: str
         assert web_client.get("/metrics", headers={"Authorization": authorization}).status_code == status
 
 
-@pytest.mark.exhaustive
 def test_prometheus_gauges_report_the_current_system_state(web_client: RoleClient) -> None:
     started_at = timezone.now()
     for status in (Status.QUEUED, Status.QUEUED, Status.RUNNING, Status.OUTCOME_UNKNOWN, Status.COMPLETED):
@@ -92,7 +91,6 @@ def scrape(port: int) -> str:
     return ""
 
 
-@pytest.mark.exhaustive
 @pytest.mark.processes
 @pytest.mark.usefixtures("empty_broker")
 def test_worker_serves_metrics_and_dispatcher_runs_even_if_its_metrics_port_is_in_use(

@@ -53,7 +53,6 @@ def get_retained(job: ExportJob) -> tuple[bool, set[bool]]:
     return has_list, {detail is not None for detail in events.values_list("detail", flat=True)}
 
 
-@pytest.mark.exhaustive
 def test_records_are_kept_for_the_retention_period_in_the_contract() -> None:
     short = DestinationFactory.create(approved=True, terms={"keep_days": 30})
     long = DestinationFactory.create(approved=True)
@@ -75,7 +74,6 @@ def test_records_are_kept_for_the_retention_period_in_the_contract() -> None:
     assert set(map(describe_evidence, records)) == {"Deleted after the retention period."}
 
 
-@pytest.mark.exhaustive
 def test_audit_accepts_the_evidence_that_retention_keeps() -> None:
     job = ExportFactory.create(destination__terms={"keep_days": 30}, completed=True)
     append_evidence(job, CleanedUp(), Acknowledged(binding=Binding.KEY, accepted=False))
@@ -90,7 +88,6 @@ def test_audit_accepts_the_evidence_that_retention_keeps() -> None:
     assert "retention_overdue" not in str(find_violations())
 
 
-@pytest.mark.exhaustive
 def test_audit_passes_after_expired_evidence_is_deleted() -> None:
     destination = DestinationFactory.create(approved=True, terms={"keep_days": 30})
     jobs = [history(destination) for history in valid_histories.HISTORIES]
@@ -112,7 +109,6 @@ def test_retention_role_cannot_access_tables_directly(statement: str) -> None:
         cursor.execute(statement)
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     "restore",
     [

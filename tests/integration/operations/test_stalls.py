@@ -80,7 +80,6 @@ def read_tracebacks(caplog: pytest.LogCaptureFixture) -> str:
     return caplog.text
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("work", CREATE_WORK)
 def test_work_is_reported_after_two_minutes_and_only_to_its_tenant(
     work: str, approved_destination: Destination
@@ -95,7 +94,6 @@ def test_work_is_reported_after_two_minutes_and_only_to_its_tenant(
     assert is_all_clear(TenantFactory.create())
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("process", STOPPED_PROCESSES)
 def test_stopped_process_is_named_as_the_cause(process: str, approved_destination: Destination, tmp_path: Path) -> None:
     component, work, reason = STOPPED_PROCESSES[process]
@@ -107,7 +105,6 @@ def test_stopped_process_is_named_as_the_cause(process: str, approved_destinatio
     check_firing(tmp_path, [(scrape_metrics(), 1)], {"ExportsComponentDown", "ExportsWorkStalled"})
 
 
-@pytest.mark.exhaustive
 def test_broker_outage_is_not_blamed_on_the_processes(approved_destination: Destination, settings: Any) -> None:
     settings.CELERY_BROKER_URL = "redis://127.0.0.1:1/0"
     set_heartbeats("beat", "exports", "maintenance", "acknowledgments", "bulk", "imports", seconds_ago=125)
@@ -119,7 +116,6 @@ def test_broker_outage_is_not_blamed_on_the_processes(approved_destination: Dest
     assert "broker is unreachable" in text_of(sign_in_with_all_roles(job.tenant).get(f"{EXPORTS}{job.id}/change/"))
 
 
-@pytest.mark.exhaustive
 def test_export_whose_start_time_has_passed_is_reported_though_its_hold_is_open() -> None:
     ExportFactory.create(window_seconds=600)
     assert read_stalls() == set()
@@ -130,7 +126,6 @@ def test_export_whose_start_time_has_passed_is_reported_though_its_hold_is_open(
     assert read_stalls() == {("maintenance", "exports")}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("hold", "cause", "alerts"),
     [
@@ -149,7 +144,6 @@ def test_held_export_pages_nobody(
     check_firing(tmp_path, [(scrape_metrics(), 1)], alerts)
 
 
-@pytest.mark.exhaustive
 def test_missed_run_is_reported_until_the_partners_next_export(
     approved_destination: Destination, tmp_path: Path
 ) -> None:
@@ -164,7 +158,6 @@ def test_missed_run_is_reported_until_the_partners_next_export(
     assert read_stalls() == set()
 
 
-@pytest.mark.exhaustive
 def test_failed_sync_is_reported_once_until_it_is_dismissed(tenant: Tenant, tmp_path: Path) -> None:
     sync = SyncFactory.create(tenant=tenant)
     failure = {"source": "sync", "status": "Failed", "detail": "No route to host.", "created_at": ago(125)}
@@ -177,7 +170,6 @@ def test_failed_sync_is_reported_once_until_it_is_dismissed(tenant: Tenant, tmp_
     assert read_stalls() == set()
 
 
-@pytest.mark.exhaustive
 def test_exception_of_a_notice_is_recorded_on_it_without_its_message(
     partner: Any, local_worker: LocalWorker, caplog: pytest.LogCaptureFixture, tmp_path: Path
 ) -> None:
@@ -201,7 +193,6 @@ def test_exception_of_a_notice_is_recorded_on_it_without_its_message(
     check_firing(tmp_path, [(scrape_metrics(), 1)], {"ExportsWorkDelayed"})
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     ("work", "role", "module", "function"),
     [
@@ -230,7 +221,6 @@ def test_exception_is_recorded_on_its_item_and_logged(
     assert module.__file__ in read_tracebacks(caplog)
 
 
-@pytest.mark.exhaustive
 def test_job_that_keeps_raising_is_reported_until_it_succeeds(tenant: Tenant) -> None:
     with patch("exports.queue.sweeper.run", side_effect=ValueError):
         run_job("exports.sweep")
@@ -251,7 +241,6 @@ def test_job_that_no_longer_finishes_is_reported() -> None:
     assert read_stalls() == {("unknown", "jobs")}
 
 
-@pytest.mark.exhaustive
 def test_exception_of_a_poll_is_reported_only_to_the_partners_tenant(approved_destination: Destination) -> None:
     with patch.object(polling, "run_scans", side_effect=KeyError), pytest.raises(KeyError):
         run_as("acknowledger", polling.poll_destination, approved_destination.id)
@@ -260,7 +249,6 @@ def test_exception_of_a_poll_is_reported_only_to_the_partners_tenant(approved_de
     assert is_all_clear(TenantFactory.create())
 
 
-@pytest.mark.exhaustive
 def test_exception_of_a_sync_is_recorded_on_it_and_stops_no_other(caplog: pytest.LogCaptureFixture) -> None:
     broken = SyncFactory.create(next_run_at=ago(2), cron_line="0 * * * *", time_zone="Removed/Zone")
     other = SyncFactory.create(next_run_at=ago(1))
@@ -276,7 +264,6 @@ def test_exception_of_a_sync_is_recorded_on_it_and_stops_no_other(caplog: pytest
     assert read_stalls() == set()
 
 
-@pytest.mark.exhaustive
 def test_exception_of_a_takeover_is_recorded_on_it_and_stops_no_other(caplog: pytest.LogCaptureFixture) -> None:
     broken, other = ExportFactory.create(delivering=True), ExportFactory.create(running=True)
     expire_lease(broken, seconds=130)
@@ -291,7 +278,6 @@ def test_exception_of_a_takeover_is_recorded_on_it_and_stops_no_other(caplog: py
     assert "takeover_failed" in read_tracebacks(caplog)
 
 
-@pytest.mark.exhaustive
 def test_exception_before_the_claim_is_recorded_on_its_export(
     local_worker: LocalWorker, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -306,7 +292,6 @@ def test_exception_before_the_claim_is_recorded_on_its_export(
     assert "wake_up_failed" in read_tracebacks(caplog)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("daily_backups", "hours", "is_overdue"), [(7, 28, True), (7, 26, False), (0, 1_000, False), (7, None, False)]
 )
@@ -326,7 +311,6 @@ def test_backup_is_overdue_only_if_daily_backups_are_on(
     assert float(age) / 3600 == pytest.approx(hours or math.inf, abs=0.1)
 
 
-@pytest.mark.exhaustive
 def test_overdue_backup_fires_only_its_alert(settings: Any, tmp_path: Path) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, daily_backups=7)
     BackgroundJobFactory.create(name="backup", seconds_ago=30 * 3600)

@@ -15,7 +15,6 @@ MIN_STEPS_FOR_COVERAGE = 5_000
 REPORTED = ("objections", "erasures", "objectors sent", "strangers left out", "strangers matched by a notice")
 
 
-@pytest.mark.exhaustive
 def test_invariants_hold_in_a_short_random_run(servers: Servers) -> None:
     counts = run_oracle(servers, steps=200, first_seed=1)
     assert counts["rows"]

@@ -39,7 +39,6 @@ def get(api_client: ApiTestClient, path: str = "") -> Any:
     return RoleClient().get(URL + path, headers=api_client.headers)
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("kind", ["Objection", "Erasure"])
 def test_privacy_request_suppresses_the_contact_and_lists_past_disclosures(
     recipient: Recipient, local_worker: LocalWorker, crm: ApiTestClient, kind: str
@@ -61,7 +60,6 @@ def test_privacy_request_suppresses_the_contact_and_lists_past_disclosures(
     assert [each["id"] for each in get(crm).json()["results"]] == [body["id"]]
 
 
-@pytest.mark.exhaustive
 def test_erasure_needs_confirmation_if_several_contacts_share_an_email_address(
     recipient: Recipient, crm: ApiTestClient
 ) -> None:
@@ -97,7 +95,6 @@ def test_invalid_privacy_requests_are_not_recorded(crm: ApiTestClient) -> None:
     assert not PrivacyRequest.objects.exists()
 
 
-@pytest.mark.exhaustive
 def test_privacy_endpoints_deny_access_to_unauthorized_clients(recipient: Recipient) -> None:
     request = suppress(recipient.tenant, external_id=ID)
     unscoped = ApiTestClientFactory.create(tenants=[recipient.tenant])

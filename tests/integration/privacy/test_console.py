@@ -42,7 +42,6 @@ def officer(recipient: Recipient) -> RoleClient:
     return signed_in(UserFactory.create(tenants=[recipient.tenant], role="Privacy officers"))
 
 
-@pytest.mark.exhaustive
 def test_privacy_search_page_shows_disclosures_and_offers_a_download(
     recipient: Recipient, local_worker: LocalWorker, officer: RoleClient
 ) -> None:
@@ -76,7 +75,6 @@ def test_name_with_a_title_or_an_initial_finds_the_person(recipient: Recipient, 
     assert not any(text in exact for text in ("Peter", "whole name"))
 
 
-@pytest.mark.exhaustive
 def test_match_is_compared_with_a_contact_that_a_merge_deleted(recipient: Recipient, officer: RoleClient) -> None:
     tenant = recipient.tenant
     ada = {"given_name": "Ada", "family_name": "Marsh", "email": "ada@example.org", "phone": "+44 20 7946 0958"}
@@ -117,7 +115,6 @@ def test_erasure_removes_the_selected_contacts_and_no_others(recipient: Recipien
     assert [str(each) for each in Contact.objects.filter(external_id__in=(ID, "spouse", "duplicate"))] == ["spouse"]
 
 
-@pytest.mark.exhaustive
 def test_privacy_objection_can_be_converted_to_an_erasure_request(
     recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount, officer: RoleClient
 ) -> None:
@@ -149,7 +146,6 @@ def test_privacy_objection_can_be_converted_to_an_erasure_request(
     assert text_of(officer.get(LIST)).count("Completed") == 2
 
 
-@pytest.mark.exhaustive
 def test_lifting_suppression_requires_a_reason(
     recipient: Recipient, local_worker: LocalWorker, officer: RoleClient
 ) -> None:

@@ -110,7 +110,6 @@ def read_ids(content: str) -> set[str]:
     return {row["external_id"] for row in csv.DictReader(io.StringIO(content))}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("count", [30, pytest.param(100 * SCALE, marks=pytest.mark.soak)])
 def test_disclosure_records_match_the_delivered_files(
     recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount, count: int
@@ -132,7 +131,6 @@ def test_disclosure_records_match_the_delivered_files(
         assert received == {job_id for job_id, ids in files.items() if contact.external_id in ids}
 
 
-@pytest.mark.exhaustive
 def test_disclosure_record_is_kept_while_the_partner_has_the_data(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -152,7 +150,6 @@ def test_disclosure_record_is_kept_while_the_partner_has_the_data(
     assert not FormerIdentifiers.objects.exists()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("began_with_a_full_file", [False, True])
 def test_deleted_contact_is_forgotten_although_its_partner_gets_only_narrowed_exports(
     partner: PartnerAccount, local_worker: LocalWorker, *, began_with_a_full_file: bool
@@ -180,7 +177,6 @@ def test_deleted_contact_is_forgotten_although_its_partner_gets_only_narrowed_ex
     assert "Contact the partner" in PrivacyNotice.objects.get(closed_at=None).problem
 
 
-@pytest.mark.exhaustive
 def test_disclosure_record_is_kept_even_if_exports_finish_out_of_order(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:

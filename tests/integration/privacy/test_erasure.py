@@ -103,7 +103,6 @@ def find_in_dump(stack: Stack) -> set[str]:
     return {value for value in VALUES if value.lower() in dump or value.encode().hex() in dump}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("check_invariants")
 def test_database_dump_contains_no_personal_data_after_erasure(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
@@ -158,7 +157,6 @@ def test_database_dump_contains_no_personal_data_after_erasure(
     assert PrivacyRequest.objects.get().status == "Completed"
 
 
-@pytest.mark.exhaustive
 def test_erasure_forgets_the_persons_key_even_if_a_stranger_gets_their_id(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -180,7 +178,6 @@ def test_erasure_forgets_the_persons_key_even_if_a_stranger_gets_their_id(
     assert recipient.file_path(deliver(recipient, local_worker)).read_text() == "email,op\n"
 
 
-@pytest.mark.exhaustive
 def test_erasure_completes_once_the_pending_removal_is_dismissed(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -199,7 +196,6 @@ def test_erasure_completes_once_the_pending_removal_is_dismissed(
     assert find_in_dump(stack) == set()
 
 
-@pytest.mark.exhaustive
 def test_erasure_removes_personal_values_from_contract_drafts(recipient: Recipient, partner: PartnerAccount) -> None:
     import_person(recipient)
     phones = {"field": "phone", "operator": "one_of", "values": [PERSON["phone"], "+49 30 1234567"]}
@@ -236,7 +232,6 @@ def test_erasure_waits_for_a_running_build(stack: Stack, partner: PartnerAccount
     assert find_in_dump(stack) == set()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("alias", ["api", "worker"])
 def test_database_refuses_to_erase_a_merely_suppressed_contact(recipient: Recipient, alias: str) -> None:
     objection = suppress(recipient.tenant, external_id=ID)
@@ -245,7 +240,6 @@ def test_database_refuses_to_erase_a_merely_suppressed_contact(recipient: Recipi
         cursor.execute("SELECT exports_erase(%s)", [objection.id])
 
 
-@pytest.mark.exhaustive
 def test_delta_export_built_during_an_erasure_retains_no_erased_data(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -35,7 +35,6 @@ def crm(partner: PartnerAccount, local_worker: LocalWorker) -> Crm:
     return Crm.create(partner, local_worker)
 
 
-@pytest.mark.exhaustive
 def test_objection_matches_any_spelling_and_a_second_address(crm: Crm) -> None:
     crm.upload(
         "A,Pat,Lee,p@example.org\u200b",
@@ -54,7 +53,6 @@ def test_objection_matches_any_spelling_and_a_second_address(crm: Crm) -> None:
     assert crm.send() == {"H"}
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(
     ("merge", "is_sent"),
     [
@@ -72,7 +70,6 @@ def test_second_address_survives_a_merge_that_says_nothing_about_it(crm: Crm, me
     assert crm.send() == ({"A"} if is_sent else set())
 
 
-@pytest.mark.exhaustive
 def test_second_address_survives_an_update_of_other_fields(crm: Crm) -> None:
     crm.upload("D,Di,Day,d@example.org,d@work.example")
     save_contacts(crm.recipient.tenant.id, {"D": {"city": "Bonn"}})
@@ -80,7 +77,6 @@ def test_second_address_survives_an_update_of_other_fields(crm: Crm) -> None:
     assert crm.send() == set()
 
 
-@pytest.mark.exhaustive
 def test_objection_follows_a_merge_and_then_a_new_address(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     crm.object(external_id="A")
@@ -91,7 +87,6 @@ def test_objection_follows_a_merge_and_then_a_new_address(crm: Crm) -> None:
     assert crm.send() == {"N"}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("kept", ["+49301234567,2 Low Rd,999", ",1 High St,12345"])
 def test_objection_follows_a_name_with_a_phone_number_or_postal_address(crm: Crm, kept: str) -> None:
     crm.upload("A,Pat,Lee,,,+49301234567,1 High St,12345")
@@ -100,7 +95,6 @@ def test_objection_follows_a_name_with_a_phone_number_or_postal_address(crm: Crm
     assert crm.send() == {"S"}
 
 
-@pytest.mark.exhaustive
 def test_erasing_an_objector_after_a_merge_asks_again_and_erases_the_new_contact(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     objection = crm.object(external_id="A")
@@ -120,7 +114,6 @@ def test_erasing_an_objector_after_a_merge_asks_again_and_erases_the_new_contact
     )
 
 
-@pytest.mark.exhaustive
 def test_erasure_after_a_merge_notifies_the_partner_of_the_deleted_contact(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     crm.send()
@@ -133,7 +126,6 @@ def test_erasure_after_a_merge_notifies_the_partner_of_the_deleted_contact(crm: 
     assert crm.named() == [{"external_id": "A", "email": "p@example.org"}]
 
 
-@pytest.mark.exhaustive
 def test_import_skips_a_person_who_was_erased_after_the_crm_deleted_them(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     crm.upload()
@@ -144,7 +136,6 @@ def test_import_skips_a_person_who_was_erased_after_the_crm_deleted_them(crm: Cr
     assert crm.send() == list_stored() == {"N"}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("name", ["Person,{}", ","])
 def test_placeholder_address_links_and_names_no_one(crm: Crm, name: str) -> None:
     ids = {f"P{number}" for number in range(40)}
@@ -160,7 +151,6 @@ def test_placeholder_address_links_and_names_no_one(crm: Crm, name: str) -> None
     assert crm.send() == set()
 
 
-@pytest.mark.exhaustive
 def test_objector_with_a_placeholder_address_is_the_only_removal_row(crm: Crm, partner: PartnerAccount) -> None:
     columns = ["external_id", {"format": "change", "header": "op", "value": "a/c/r"}]
     terms = TERMS | {"only_changes": True, "key_column": "external_id", "columns": columns}
@@ -171,7 +161,6 @@ def test_objector_with_a_placeholder_address_is_the_only_removal_row(crm: Crm, p
     assert crm.recipient.file_path(deliver(crm.recipient, crm.worker)).read_text() == "external_id,op\nP0,r\n"
 
 
-@pytest.mark.exhaustive
 def test_possible_matches_are_released_while_their_address_is_shared(crm: Crm) -> None:
     rows = [f"P{number},Person,{number},office@example.org" for number in range(10)]
     crm.upload(*rows[:9])
@@ -183,7 +172,6 @@ def test_possible_matches_are_released_while_their_address_is_shared(crm: Crm) -
     assert crm.send() == set()
 
 
-@pytest.mark.exhaustive
 def test_erasure_does_not_skip_a_file_full_of_its_placeholder(crm: Crm) -> None:
     crm.upload("A,,,none@example.org")
     crm.post(kind="Erasure", external_id="A")
@@ -191,7 +179,6 @@ def test_erasure_does_not_skip_a_file_full_of_its_placeholder(crm: Crm) -> None:
     assert len(crm.send()) == 10
 
 
-@pytest.mark.exhaustive
 def test_postal_notice_does_not_depend_on_field_keys(crm: Crm, partner: PartnerAccount) -> None:
     crm.upload("A,Pat,Lee,,,,1 High St,12345")
     run_as("api", rename_field, get_fields(crm.recipient.tenant.id)["family_name"], "surname")
@@ -204,7 +191,6 @@ def test_postal_notice_does_not_depend_on_field_keys(crm: Crm, partner: PartnerA
     assert crm.named() == [{"surname": "Lee", "street": "1 High St"}]
 
 
-@pytest.mark.exhaustive
 def test_reused_id_leaves_the_stranger_out_until_a_decision_and_never_names_them(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     crm.send()
@@ -221,7 +207,6 @@ def test_reused_id_leaves_the_stranger_out_until_a_decision_and_never_names_them
     assert crm.named() == [{"external_id": "A", "email": "sam@example.org"}]
 
 
-@pytest.mark.exhaustive
 def test_contact_that_once_had_the_address_is_listed_but_neither_left_out_nor_erased(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     crm.upload("A,Pat,Lee,new@example.org")
@@ -232,14 +217,12 @@ def test_contact_that_once_had_the_address_is_listed_but_neither_left_out_nor_er
     assert crm.send() == set()
 
 
-@pytest.mark.exhaustive
 def test_only_match_is_not_erased_if_it_has_another_name_than_was_entered(crm: Crm) -> None:
     crm.upload("S,Sam,Lee,p@example.org")
     crm.post(status=409, kind="Erasure", name="Pat Lee", email="p@example.org")
     assert crm.send() == {"S"}
 
 
-@pytest.mark.exhaustive
 def test_erasure_waits_for_decisions_and_acts_on_them(crm: Crm) -> None:
     crm.upload(f"A,{PAT}", f"D,{PAT}", "S,Sam,Lee,p@example.org")
     crm.send()
@@ -263,7 +246,6 @@ def test_erasure_waits_for_decisions_and_acts_on_them(crm: Crm) -> None:
     assert crm.decide(request, "S", is_same_person=True, status=409)["code"] == "AlreadyDecided"
 
 
-@pytest.mark.exhaustive
 def test_rejection_drops_what_was_linked_only_through_the_contact(crm: Crm) -> None:
     crm.upload(f"A,{PAT}", "S,Sam,Lee,p@example.org,,+49301234567", "T,Sam,Lee,,,+49301234567", f"U,{PAT}")
     request = crm.object(email="p@example.org")
@@ -275,7 +257,6 @@ def test_rejection_drops_what_was_linked_only_through_the_contact(crm: Crm) -> N
     assert crm.send() == {"S", "T"}
 
 
-@pytest.mark.exhaustive
 def test_rejected_namesake_stays_released(crm: Crm) -> None:
     crm.upload(f"A,{PAT}", f"N,{PAT}")
     crm.decide(crm.object(external_id="A"), "N", is_same_person=False)
@@ -283,7 +264,6 @@ def test_rejected_namesake_stays_released(crm: Crm) -> None:
     assert crm.send() == {"N"}
 
 
-@pytest.mark.exhaustive
 def test_objector_is_left_out_when_their_id_returns_from_a_rejected_stranger(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     request = crm.object(external_id="A")
@@ -298,7 +278,6 @@ def test_objector_is_left_out_when_their_id_returns_from_a_rejected_stranger(crm
     assert crm.named() == []
 
 
-@pytest.mark.exhaustive
 def test_objector_is_left_out_when_merged_into_a_rejected_contact(crm: Crm) -> None:
     crm.upload(f"A,{PAT}", "S,Sam,Lee,p@example.org")
     crm.decide(crm.object(external_id="A"), "S", is_same_person=False)
@@ -306,7 +285,6 @@ def test_objector_is_left_out_when_merged_into_a_rejected_contact(crm: Crm) -> N
     assert crm.send() == set()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("was_deleted", [False, True])
 def test_rejected_contact_that_gains_the_objectors_email_address_is_left_out(crm: Crm, *, was_deleted: bool) -> None:
     pat = f"A,{PAT},pat@example.org"
@@ -329,7 +307,6 @@ def test_rejected_contact_that_gains_the_objectors_email_address_is_left_out(crm
     assert crm.send() == {"S"}
 
 
-@pytest.mark.exhaustive
 def test_placeholder_does_not_make_the_earlier_holder_of_an_id_the_same_person(crm: Crm) -> None:
     others = [f"P{number},Person,{number},noemail@example.com" for number in range(10)]
     crm.upload("A,Sam,Roe,noemail@example.com,sam@example.org", *others)
@@ -341,14 +318,12 @@ def test_placeholder_does_not_make_the_earlier_holder_of_an_id_the_same_person(c
     assert crm.named() == []
 
 
-@pytest.mark.exhaustive
 def test_only_match_is_not_erased_if_it_has_another_id_than_was_entered(crm: Crm) -> None:
     crm.upload("S,Sam,Lee,p@example.org")
     crm.post(status=409, kind="Erasure", external_id="A", email="p@example.org")
     assert crm.send() == {"S"}
 
 
-@pytest.mark.exhaustive
 def test_spreadsheet_error_is_not_another_name(crm: Crm) -> None:
     crm.upload("A,Pat,Lee")
     crm.object(external_id="A")
@@ -356,7 +331,6 @@ def test_spreadsheet_error_is_not_another_name(crm: Crm) -> None:
     assert crm.send() == set()
 
 
-@pytest.mark.exhaustive
 def test_chain_of_referrals_ends_after_twenty_links(crm: Crm) -> None:
     crm.upload(*(f"P{number},,,{number}@example.org,{number + 1}@example.org" for number in range(30)))
     request = crm.object(external_id="P0")
@@ -365,7 +339,6 @@ def test_chain_of_referrals_ends_after_twenty_links(crm: Crm) -> None:
     assert "no more contacts are linked" in text_of(crm.sign_in().get(f"{PAGES}{request['id']}/"))
 
 
-@pytest.mark.exhaustive
 def test_possible_match_ends_when_its_deleted_id_returns_with_other_values(crm: Crm) -> None:
     crm.upload(f"A,{PAT}", "S,Sam,Lee,p@example.org", "D,Di,Day")
     crm.object(external_id="A")
@@ -376,7 +349,6 @@ def test_possible_match_ends_when_its_deleted_id_returns_with_other_values(crm: 
     assert crm.send() == {"S", "D"}
 
 
-@pytest.mark.exhaustive
 def test_objection_that_races_an_import_neither_waits_nor_misses_a_contact(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     tenant_id = crm.recipient.tenant.id
@@ -389,7 +361,6 @@ def test_objection_that_races_an_import_neither_waits_nor_misses_a_contact(crm: 
     assert crm.send() == set()
 
 
-@pytest.mark.exhaustive
 def test_objection_does_not_wait_for_a_file_of_objections(crm: Crm) -> None:
     crm.upload(f"A,{PAT}", "C,Cy,Cox", "D,Di,Day")
     tenant = crm.recipient.tenant
@@ -401,7 +372,6 @@ def test_objection_does_not_wait_for_a_file_of_objections(crm: Crm) -> None:
     assert crm.send() == {"D"}
 
 
-@pytest.mark.exhaustive
 def test_batch_of_objections_records_the_valid_ones_once(crm: Crm) -> None:
     crm.upload(f"A,{PAT}", "C,Cy,Cox,,,+49301234567", "D,Di,Day")
     crm.send()
@@ -416,7 +386,6 @@ def test_batch_of_objections_records_the_valid_ones_once(crm: Crm) -> None:
     assert sorted(each["external_id"] for each in crm.named()) == ["A", "C"]
 
 
-@pytest.mark.exhaustive
 def test_search_by_name_tells_namesakes_apart(crm: Crm) -> None:
     crm.upload("A,Pat,Lee,,,,1 High St,SW1A 1AA", "N,Pat,Lee,n@example.org,,,2 Low Rd,12345")
     officer = crm.sign_in()
@@ -431,7 +400,6 @@ def test_search_by_name_tells_namesakes_apart(crm: Crm) -> None:
     assert "Enter a name, postal code" in search(street="1 High St")
 
 
-@pytest.mark.exhaustive
 def test_entered_id_with_another_name_is_left_out_but_not_named(crm: Crm) -> None:
     crm.upload("A,Sam,Roe,sam@example.org")
     crm.send()

@@ -36,7 +36,6 @@ def get_number(external_id: str) -> int:
     return Contact.objects.get(external_id=external_id).id
 
 
-@pytest.mark.exhaustive
 def test_file_of_objections_leaves_out_other_spellings_and_lists_its_doubts(crm: Crm) -> None:
     people = {
         # The contact, and how its objection is written.
@@ -67,7 +66,6 @@ def test_file_of_objections_leaves_out_other_spellings_and_lists_its_doubts(crm:
     assert "possible match to decide under Privacy requests: 10." in output
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "content",
     [
@@ -87,7 +85,6 @@ def test_letter_finds_a_contact_whose_name_and_address_are_in_other_columns(crm:
     assert crm.send() == {"N"}
 
 
-@pytest.mark.exhaustive
 def test_duplicate_in_another_spelling_is_left_out_but_not_named_or_learned_from(crm: Crm) -> None:
     crm.upload(f"A,{ANN}", "D,Annie,Adler,annie@example.org,,,12 Mill Rd,06457", "E,Eve,Eck,annie@example.org")
     crm.send()
@@ -98,7 +95,6 @@ def test_duplicate_in_another_spelling_is_left_out_but_not_named_or_learned_from
     assert (crm.send(), crm.named()) == ({"E"}, [{"external_id": "A"}])
 
 
-@pytest.mark.exhaustive
 def test_son_is_not_erased_for_his_father_who_is_stored_under_a_nickname(crm: Crm) -> None:
     home = "1 High St,12345"
     crm.upload(
@@ -116,14 +112,12 @@ def test_son_is_not_erased_for_his_father_who_is_stored_under_a_nickname(crm: Cr
     assert list_stored() == {"F", "W"}
 
 
-@pytest.mark.exhaustive
 def test_similar_contact_does_not_keep_an_objection_from_being_confirmed(crm: Crm) -> None:
     crm.upload(f"A,{ANN}", "N,Anna,Adler,,,,14 Mill Road,06457")
 
     assert list_states(crm.object(**LETTER)) == {"A": "Confirmed", "N": "Possible"}
 
 
-@pytest.mark.exhaustive
 def test_disclosure_list_is_not_empty_merely_because_nobody_is_confirmed(crm: Crm) -> None:
     crm.upload(f"A,{ANN}")
     crm.send()
@@ -138,7 +132,6 @@ def test_disclosure_list_is_not_empty_merely_because_nobody_is_confirmed(crm: Cr
     assert crm.recipient.destination.name in officer.post(page, {"download": "yes"}).content.decode()
 
 
-@pytest.mark.exhaustive
 def test_duplicate_of_an_erased_father_is_not_compared_with_his_son(crm: Crm) -> None:
     home = "1 High St,12345"
     crm.upload(f"F,Robert,Stone,,,,{home}", f"S,Robert,Stone,jr@example.org,,,{home}", f"D,Bob,Stone,,,,{home}")
@@ -164,7 +157,6 @@ def test_erased_id_that_returns_with_only_a_namesakes_address_needs_a_new_decisi
     assert list_stored() == {"D"}
 
 
-@pytest.mark.exhaustive
 def test_later_contact_with_a_near_name_and_the_same_phone_is_left_out(crm: Crm) -> None:
     crm.upload("A,Robert,Stone,,,+5511987654321")
     crm.object(external_id="A")
@@ -174,7 +166,6 @@ def test_later_contact_with_a_near_name_and_the_same_phone_is_left_out(crm: Crm)
     assert crm.send() == {"S"}
 
 
-@pytest.mark.exhaustive
 def test_switchboard_makes_no_near_match_and_does_not_void_a_mobile_number(crm: Crm) -> None:
     staff = {f"P{number}": f"John,Miller{number},,,+49301234567" for number in range(10)}
     crm.upload("A,John,Quill,,,+49301234567", "M,Mo,Bile,,,+491712345678", *map(",".join, staff.items()))
@@ -185,7 +176,6 @@ def test_switchboard_makes_no_near_match_and_does_not_void_a_mobile_number(crm: 
     assert crm.send() == set(staff)
 
 
-@pytest.mark.exhaustive
 def test_objector_who_keeps_only_her_id_stays_left_out(crm: Crm) -> None:
     crm.upload(f"A,{ANN}")
     request = crm.object(external_id="A")
@@ -195,7 +185,6 @@ def test_objector_who_keeps_only_her_id_stays_left_out(crm: Crm) -> None:
     assert (crm.send(), crm.read(request)["status"]) == (set(), "NeedsAttention")
 
 
-@pytest.mark.exhaustive
 def test_erasure_neither_erases_nor_skips_a_relative_in_another_script(crm: Crm) -> None:
     relative = "R,रमा,शर्मा,,,,12 गांधी मार्ग,110001"
     crm.upload(relative)
@@ -207,7 +196,6 @@ def test_erasure_neither_erases_nor_skips_a_relative_in_another_script(crm: Crm)
     assert list_stored() == {"S"}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("email", ["p@example.org", "unknown@example.org"])
 def test_id_of_another_system_names_no_stranger(crm: Crm, email: str) -> None:
     crm.upload("17,Sam,Roe,sam@example.org", "A,Pat,Lee,p@example.org", "D,Sam,Roe,sam@example.org")
@@ -225,7 +213,6 @@ def test_id_without_its_zeros_is_a_possible_match(crm: Crm) -> None:
     assert list_states(crm.object(external_id="17")) == {"00017": "Possible"}
 
 
-@pytest.mark.exhaustive
 def test_father_is_not_preselected_and_his_new_record_is_imported(crm: Crm) -> None:
     father, son = "John,Smith,,,,1 High St,12345", "John,Smith,jr@example.org,,,1 High St,12345"
     crm.upload(f"F,{father}", f"S,{son}")
@@ -244,7 +231,6 @@ def test_father_is_not_preselected_and_his_new_record_is_imported(crm: Crm) -> N
     assert list_stored() == {"F2"}
 
 
-@pytest.mark.exhaustive
 def test_notice_names_the_person_beside_a_shared_landline(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     crm = Crm.create(partner, local_worker, columns=["given_name", "family_name", "phone", "city"])
     crm.upload("A,Ann,Adler,,,+49301234567", "M,Mark,Adler,,,+49301234567")
@@ -255,7 +241,6 @@ def test_notice_names_the_person_beside_a_shared_landline(partner: PartnerAccoun
     assert crm.named() == [{"given_name": "Ann", "family_name": "Adler", "phone": "+49301234567"}]
 
 
-@pytest.mark.exhaustive
 def test_request_without_a_match_says_so_and_offers_a_namesake(crm: Crm) -> None:
     crm.upload("A,Ann,Adler,,,,40 Sea View,99501", "S,Sam,Roe")
     request = crm.object(**LETTER)
@@ -293,7 +278,6 @@ def test_matches_of_many_requests_are_decided_on_one_page(crm: Crm) -> None:
     assert (crm.send(), crm.named()) == ({"2", "3"}, [{"external_id": "1"}])
 
 
-@pytest.mark.exhaustive
 def test_unfinished_request_needs_attention_a_month_after_it_was_received(crm: Crm) -> None:
     crm.upload(f"A,{ANN}")
     today = timezone.localdate()
@@ -309,7 +293,6 @@ def test_unfinished_request_needs_attention_a_month_after_it_was_received(crm: C
     assert PrivacyRequest(received_on=date(2027, 12, 5)).due_on == date(2028, 1, 5)
 
 
-@pytest.mark.exhaustive
 def test_erasure_is_recorded_in_each_of_the_officers_tenants_that_holds_the_person() -> None:
     brand, vehicles, foreign = TenantFactory.create_batch(3)
     ann = {"given_name": "Ann", "family_name": "Adler", "email": "ann@example.org"}
@@ -331,7 +314,6 @@ def test_erasure_is_recorded_in_each_of_the_officers_tenants_that_holds_the_pers
     assert sorted(PrivacyRequest.objects.values_list("tenant", flat=True)) == sorted([brand.id, vehicles.id])
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("stored", "writer"), [("Thúy,Nguyễn", "Thùy Nguyễn"), ("Britt,Lundin", "Maj Britt Lundin")])
 def test_relative_whose_name_differs_by_a_tone_or_a_title_is_not_erased(crm: Crm, stored: str, writer: str) -> None:
     crm.upload(f"S,{stored},,,,1 High St,12345")
@@ -343,7 +325,6 @@ def test_relative_whose_name_differs_by_a_tone_or_a_title_is_not_erased(crm: Crm
     assert list(PrivacyRequest.objects.values_list("links__state", flat=True)) == ["Possible"]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "letter",
     [
@@ -364,7 +345,6 @@ def test_relative_whom_a_detail_tells_apart_is_neither_erased_nor_named(crm: Crm
     assert (list_stored(), crm.send(), crm.named()) == ({"R"}, set(), [])
 
 
-@pytest.mark.exhaustive
 def test_import_does_not_skip_paula_for_the_erased_paul_a(crm: Crm) -> None:
     letter: dict[str, Any] = LETTER | {"name": "Paul A. Webb"}
     crm.post(kind="Erasure", **letter)
@@ -374,7 +354,6 @@ def test_import_does_not_skip_paula_for_the_erased_paul_a(crm: Crm) -> None:
     assert list_stored() == {"R"}
 
 
-@pytest.mark.exhaustive
 def test_unknown_id_beside_the_exact_name_and_email_address_needs_no_decision(crm: Crm) -> None:
     crm.upload("A,Pat,Lee,p@example.org")
     crm.send()
@@ -398,7 +377,6 @@ def test_someone_else_is_not_asked_again_for_the_same_persons_next_request(crm: 
     assert crm.send() == set()
 
 
-@pytest.mark.exhaustive
 def test_mistaken_someone_else_is_mended_as_the_page_advises(crm: Crm) -> None:
     crm.upload(f"A,{ANN}", "M,A,Adler,,,,12 Mill Road,06457")
     request = crm.object(**LETTER)
@@ -410,7 +388,6 @@ def test_mistaken_someone_else_is_mended_as_the_page_advises(crm: Crm) -> None:
     assert crm.send() == set()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("name", "state"), [("Anna Adler", "Rejected"), ("A Adler", "Possible"), ("Ms Adler", "Possible")]
 )
@@ -425,7 +402,6 @@ def test_repeated_letter_keeps_its_decision_unless_another_could_have_signed_it(
     assert list_states(crm.object(**LETTER)) == {"A": "Confirmed"}
 
 
-@pytest.mark.exhaustive
 def test_possible_match_says_what_to_compare_it_with(crm: Crm) -> None:
     crm.upload(f"A,{ANN}")
     request = crm.object(**LETTER | {"name": "A Adler"}, reference="T-1")
@@ -437,7 +413,6 @@ def test_possible_match_says_what_to_compare_it_with(crm: Crm) -> None:
     assert "Compare with line 3 of optouts.csv, imported on" in text_of(officer.get(f"{PAGES}matches/"))
 
 
-@pytest.mark.exhaustive
 def test_confirmed_request_is_not_overdue_because_of_a_relative(crm: Crm) -> None:
     crm.upload(f"A,{ANN}", "R,Anna,Adler,,,,12 Mill Road,06457")
     crm.send()
@@ -451,7 +426,6 @@ def test_confirmed_request_is_not_overdue_because_of_a_relative(crm: Crm) -> Non
     assert "Overdue" not in text_of(officer.get(PAGES))
 
 
-@pytest.mark.exhaustive
 def test_request_that_finds_only_a_namesake_needs_attention_until_it_is_decided(crm: Crm) -> None:
     crm.upload("N,Ann,Adler,,,,40 Sea View,99501")
     request = crm.object(**LETTER, reference="T-1")
@@ -463,7 +437,6 @@ def test_request_that_finds_only_a_namesake_needs_attention_until_it_is_decided(
     assert (crm.named(), crm.read(request)["status"]) == ([], "Completed")
 
 
-@pytest.mark.exhaustive
 def test_contact_that_a_notice_cannot_name_needs_attention(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     crm = Crm.create(partner, local_worker, columns=["email", "given_name"])
     crm.upload("A,Ann,Adler,ann@example.org,,,12 Mill Road,06457", f"D,{ANN}")
@@ -477,7 +450,6 @@ def test_contact_that_a_notice_cannot_name_needs_attention(partner: PartnerAccou
     assert "Contact the partner. This concerns Ann Adler, ID D" in page
 
 
-@pytest.mark.exhaustive
 def test_rejected_relative_who_objects_with_their_own_email_address_is_left_out(crm: Crm) -> None:
     crm.upload("F,John,Smith,,,,12 Mill Road,06457", "S,Johnny,Smith,son@example.org,,,12 Mill Road,06457")
     letter = LETTER | {"name": "John Smith"}
@@ -490,7 +462,6 @@ def test_rejected_relative_who_objects_with_their_own_email_address_is_left_out(
     assert crm.send() == set()
 
 
-@pytest.mark.exhaustive
 def test_rejected_relative_who_objects_with_an_unknown_email_address_is_left_out(crm: Crm) -> None:
     crm.upload("F,John,Smith,father@example.org,,,12 Mill Road,06457", "S,Johnny,Smith,,,,12 Mill Road,06457")
     crm.decide(crm.object(external_id="F"), "S", is_same_person=False)
@@ -501,7 +472,6 @@ def test_rejected_relative_who_objects_with_an_unknown_email_address_is_left_out
     assert crm.send() == set()
 
 
-@pytest.mark.exhaustive
 def test_objector_who_was_merged_into_a_rejected_contact_can_object_again(crm: Crm) -> None:
     crm.upload("A,Ann,Adler,ann@example.org,,,12 Mill Road,06457", "R,A,Adler,,,,12 Mill Road,06457")
     crm.decide(crm.object(external_id="A"), "R", is_same_person=False)
@@ -512,7 +482,6 @@ def test_objector_who_was_merged_into_a_rejected_contact_can_object_again(crm: C
     assert crm.send() == set()
 
 
-@pytest.mark.exhaustive
 def test_objections_that_differ_only_in_the_third_address_line_are_both_recorded(crm: Crm) -> None:
     crm.upload(f"A,{ANN}")
     rows = [f"J Smith,12 Mill Road,Rose Court,Flat {flat},06457\n" for flat in (2, 3)]

@@ -57,7 +57,6 @@ def read_encrypted(message: bytes) -> Any:
     return json.loads(decrypt(message, decryptor=KEY.decryptor()).bytes or b"")["data"]
 
 
-@pytest.mark.exhaustive
 def test_privacy_notice_lists_identifiers_exactly_as_they_were_exported(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -78,7 +77,6 @@ def test_privacy_notice_lists_identifiers_exactly_as_they_were_exported(
     assert collect_notices(recipient) == []
 
 
-@pytest.mark.exhaustive
 def test_postal_privacy_notice_requires_a_name_and_street(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     postal = {"family_name": "Weiß", "street": "Hof 1", "city": "Ulm"}
     recipient = RecipientFactory.create(
@@ -92,7 +90,6 @@ def test_postal_privacy_notice_requires_a_name_and_street(partner: PartnerAccoun
     assert "Contact the partner" in vague.notices.get().problem
 
 
-@pytest.mark.exhaustive
 def test_privacy_notice_is_sent_after_an_export_is_corrected_to_delivered(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -108,7 +105,6 @@ def test_privacy_notice_is_sent_after_an_export_is_corrected_to_delivered(
     assert erasure.status == "NeedsAttention"
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("pgp_keys", ["", PUBLIC_KEY], ids=["plain", "encrypted"])
 def test_privacy_notice_email_is_encrypted_only_if_a_pgp_key_exists(
     partner: PartnerAccount, local_worker: LocalWorker, settings: Any, pgp_keys: str
@@ -131,7 +127,6 @@ def test_privacy_notice_email_is_encrypted_only_if_a_pgp_key_exists(
         assert read_encrypted(attachment.get_content())["identifiers"] == [{"email": ADDRESS}]
 
 
-@pytest.mark.exhaustive
 def test_webhook_receives_a_signed_and_encrypted_privacy_notice(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -150,7 +145,6 @@ def test_webhook_receives_a_signed_and_encrypted_privacy_notice(
     assert read_encrypted(base64.b64decode(event["data"]["pgp_message"]))["identifiers"] == [{"email": ADDRESS}]
 
 
-@pytest.mark.exhaustive
 def test_expired_pgp_key_blocks_a_privacy_notice(
     partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -170,7 +164,6 @@ class Unavailable(BaseHTTPRequestHandler):
         self.send_error(503)
 
 
-@pytest.mark.exhaustive
 def test_privacy_job_calls_a_failing_webhook_only_once_per_run(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -189,7 +182,6 @@ def test_privacy_job_calls_a_failing_webhook_only_once_per_run(
 SIGNED_TERMS = {"columns": ["email"], "notices_to": "/privacy", "pgp_keys": PUBLIC_KEY, "signed": True}
 
 
-@pytest.mark.exhaustive
 def test_privacy_notice_is_withheld_if_the_signing_key_is_missing(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -205,7 +197,6 @@ def test_privacy_notice_is_withheld_if_the_signing_key_is_missing(
     assert "PGP_SIGNING_KEY is not set" in request.notices.get().problem
 
 
-@pytest.mark.exhaustive
 @pytest.mark.processes
 @pytest.mark.usefixtures("empty_broker")
 def test_privacy_notices_are_signed_by_the_maintenance_process(
@@ -229,7 +220,6 @@ def test_privacy_notices_are_signed_by_the_maintenance_process(
     assert len(message.valid_sigs) == 1
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_dismissed", [False, True])
 def test_privacy_notice_is_sent_again_after_an_outcome_is_corrected(
     partner: PartnerAccount, local_worker: LocalWorker, *, is_dismissed: bool
@@ -251,7 +241,6 @@ def test_privacy_notice_is_sent_again_after_an_outcome_is_corrected(
     assert [each["identifiers"] for each in collect_notices(recipient)] == [[{"email": "new@example.org"}]]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("cause", ["lifted", "address passed on"])
 def test_delta_export_resends_an_email_address_that_is_no_longer_suppressed(
     partner: PartnerAccount, local_worker: LocalWorker, cause: str
@@ -278,7 +267,6 @@ def test_delta_export_resends_an_email_address_that_is_no_longer_suppressed(
     assert files == [f"email\n{ADDRESS}\n", "email\n"]
 
 
-@pytest.mark.exhaustive
 def test_privacy_notice_omits_an_email_address_that_many_contacts_share(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:

@@ -15,7 +15,6 @@ from tests.support.privacy import ALIASES
 pytestmark = [
     pytest.mark.django_db(transaction=True, databases=ALIASES),
     pytest.mark.usefixtures("check_invariants"),
-    pytest.mark.exhaustive,
 ]
 
 HOME = {"street": "7 Elm St", "postal_code": "60601"}

@@ -54,7 +54,6 @@ def get_left_out(recipient: Recipient, local_worker: LocalWorker) -> set[str]:
     return left_out
 
 
-@pytest.mark.exhaustive
 def test_suppression_covers_both_old_and_new_email_addresses(recipient: Recipient, local_worker: LocalWorker) -> None:
     request = suppress(recipient.tenant, external_id=ID)
     moved = {"email": "moved@example.org"}
@@ -66,7 +65,6 @@ def test_suppression_covers_both_old_and_new_email_addresses(recipient: Recipien
     assert get_left_out(recipient, local_worker) == set()
 
 
-@pytest.mark.exhaustive
 def test_suppressions_still_apply_after_secrets_are_rotated(
     recipient: Recipient, local_worker: LocalWorker, settings: Any
 ) -> None:
@@ -82,7 +80,6 @@ def test_suppressions_still_apply_after_secrets_are_rotated(
     assert get_left_out(recipient, local_worker) == {"later", "upper"}
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(("placeholder", "count"), [("n/a", 2), ("none@example.org", 10)])
 def test_placeholder_email_address_matches_no_contact(
     recipient: Recipient, local_worker: LocalWorker, placeholder: str, count: int
@@ -94,7 +91,6 @@ def test_placeholder_email_address_matches_no_contact(
     assert get_left_out(recipient, local_worker) == {"P0"}
 
 
-@pytest.mark.exhaustive
 def test_erasure_keeps_other_contacts_with_the_same_placeholder_email(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
@@ -116,7 +112,6 @@ def lose_address_before_it_is_suppressed(tenant: Tenant) -> None:
     record_request(PrivacyRequest(tenant=tenant, kind="Objection"), Subject(email=ADDRESS))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "change",
     [
@@ -144,7 +139,6 @@ def test_contact_suppressed_during_the_build_is_not_delivered(
     assert ADDRESS not in recipient.file_path(job).read_text()
 
 
-@pytest.mark.exhaustive
 def test_suppression_matches_an_email_address_inside_a_malformed_value(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:

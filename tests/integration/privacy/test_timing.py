@@ -61,7 +61,6 @@ def read_rows(recipient: Recipient, job: ExportJob) -> list[dict[str, str]]:
     return list(csv.DictReader(recipient.file_path(job).read_text().splitlines()))
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("change", ["consent withdrawn", "deleted"])
 def test_file_is_rebuilt_if_a_contact_changes_before_authorization(
     partner: PartnerAccount, local_worker: LocalWorker, change: str
@@ -84,7 +83,6 @@ def test_file_is_rebuilt_if_a_contact_changes_before_authorization(
     assert recipient.list_files() == [job.expected_file_name]
 
 
-@pytest.mark.exhaustive
 def test_busy_crm_delays_an_export_by_three_rebuilds(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"columns": ["external_id", "notes"]})
     edits = count(1)
@@ -96,7 +94,6 @@ def test_busy_crm_delays_an_export_by_three_rebuilds(partner: PartnerAccount, lo
     assert {"external_id": ID, "notes": "edit 3"} in read_rows(recipient, job)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("check_invariants")
 @pytest.mark.parametrize("record", [suppress, erase])
 @pytest.mark.parametrize("point", ["authorize.after", "delivery.after_close"])
@@ -116,7 +113,6 @@ def test_privacy_request_after_authorization_stops_the_publication(
     assert collect_notices(recipient) == []
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("point", "arrives"), [("delivery.before_write", False), ("delivery.before_publish", True)])
 def test_notice_waits_for_the_delivery_under_way(
     partner: PartnerAccount, local_worker: LocalWorker, point: str, *, arrives: bool
@@ -137,7 +133,6 @@ def test_notice_waits_for_the_delivery_under_way(
     assert collect_notices(recipient) == [{"identifiers": [{"email": ADDRESS}], "files": files}]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("may_remove", "point", "is_received"),
     [
@@ -161,7 +156,6 @@ def test_temporary_file_that_stays_counts_as_received(
     assert [each["identifiers"] for each in collect_notices(recipient)] == [[{"email": ADDRESS}]] * is_received
 
 
-@pytest.mark.exhaustive
 def test_upload_of_a_lost_worker_counts_as_received_until_it_is_removed(
     partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -184,7 +178,6 @@ def test_upload_of_a_lost_worker_counts_as_received_until_it_is_removed(
         assert [each.may_have_arrived for each in find_disclosures(recipient.tenant.id, [number])] == [False]
 
 
-@pytest.mark.exhaustive
 def test_each_account_is_notified_only_of_what_it_received(
     partner: PartnerAccount, local_worker: LocalWorker, stack: Stack
 ) -> None:
@@ -207,7 +200,6 @@ def test_each_account_is_notified_only_of_what_it_received(
     assert named == {ADDRESS, "person4@example.org"}
 
 
-@pytest.mark.exhaustive
 def test_notice_is_complete_when_it_appears_and_can_be_repeated(
     partner: PartnerAccount, local_worker: LocalWorker, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -232,7 +224,6 @@ def test_notice_is_complete_when_it_appears_and_can_be_repeated(
     assert seen_while_writing == []
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("change", ["deleted", "new address", "never delivered"])
 def test_removed_address_is_forgotten_after_the_retention_period(
     partner: PartnerAccount, local_worker: LocalWorker, change: str

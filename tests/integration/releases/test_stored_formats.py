@@ -82,7 +82,6 @@ def export_page(client: RoleClient, job: ExportJob) -> str:
 # Older data
 
 
-@pytest.mark.exhaustive
 def test_date_format_of_release_1_2_keeps_its_bytes_and_its_baseline(german: GermanPartner) -> None:
     birthdays = {"ann": "1980-07-03", "bob": "1981-01-02", "cy": "1982-12-31"}
     save_contacts(german.tenant.id, {name: {"birthday": day} for name, day in birthdays.items()})
@@ -100,7 +99,6 @@ def test_date_format_of_release_1_2_keeps_its_bytes_and_its_baseline(german: Ger
     assert find_violations() == []
 
 
-@pytest.mark.exhaustive
 def test_every_document_is_stored_with_its_version(german: GermanPartner) -> None:
     job = german.deliver(german.create(selection=IN_BERLIN))
     ContractDraftFactory.create(destination=german.destination)
@@ -119,7 +117,6 @@ def test_every_document_is_stored_with_its_version(german: GermanPartner) -> Non
     assert ["schema_version" in json.loads(text) for text in stored] == [True] * 6
 
 
-@pytest.mark.exhaustive
 def test_later_release_applies_its_upgrades_in_order(german: GermanPartner, monkeypatch: pytest.MonkeyPatch) -> None:
     job = german.create(selection=IN_BERLIN)
 
@@ -143,7 +140,6 @@ def test_later_release_applies_its_upgrades_in_order(german: GermanPartner, monk
     assert german.receive(german.create(selection=IN_BERLIN)) == ["ann", "cy"]  # saved in the new version
 
 
-@pytest.mark.exhaustive
 def test_recovery_reads_older_evidence(german: GermanPartner, monkeypatch: pytest.MonkeyPatch) -> None:
     job = ExportFactory.create(destination=german.destination, delivering=True)
     for record in (transitions.about_to_publish(job), transitions.published(job)):
@@ -155,7 +151,6 @@ def test_recovery_reads_older_evidence(german: GermanPartner, monkeypatch: pytes
     assert recover().completed == 1
 
 
-@pytest.mark.exhaustive
 def test_contract_that_breaks_todays_rules_still_delivers_and_can_be_corrected(german: GermanPartner) -> None:
     header = "h" * 300
     columns = [{"field": "external_id", "header": header}]
@@ -172,7 +167,6 @@ def test_contract_that_breaks_todays_rules_still_delivers_and_can_be_corrected(g
 # Newer data
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "changes",
     [NEWER, {"watermark": True}, {"compression": "zstd"}, {"columns": [{"field": "email", "mask": "*"}]}],
@@ -203,7 +197,6 @@ def test_newer_contract_is_left_to_the_newer_release(german: GermanPartner, chan
     assert german.receive(job) == ["ann", "bob", "cy"]
 
 
-@pytest.mark.exhaustive
 def test_newer_evidence_is_left_to_the_newer_release(german: GermanPartner) -> None:
     job = ExportFactory.create(destination=german.destination, delivering=True)
     transitions.append_evidence(job, transitions.about_to_publish(job), json.dumps({"kind": "published", **NEWER}))
@@ -228,7 +221,6 @@ def test_next_file_of_a_sequence_waits_for_an_attempt_that_it_cannot_fence(
     assert (reload(job).status, series.recipient.list_files()) == (Status.QUEUED, [])
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     "changes", [NEWER, {"conditions": [{"field": "city", "operator": "near", "values": ["Bonn"]}]}]
 )
@@ -244,7 +236,6 @@ def test_newer_selection_is_neither_rejected_nor_ignored(german: GermanPartner, 
     assert german.receive(job) == ["ann", "cy"]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("changes", [NEWER, {"watermark": True}])
 def test_editor_does_not_overwrite_a_newer_draft(german: GermanPartner, changes: Document) -> None:
     client = sign_in_with_all_roles(german.tenant)
@@ -258,7 +249,6 @@ def test_editor_does_not_overwrite_a_newer_draft(german: GermanPartner, changes:
     assert (response.status_code, f"This draft {ADVICE}" in text_of(response)) == (409, True)
 
 
-@pytest.mark.exhaustive
 def test_api_explains_a_newer_selection_and_still_cancels(german: GermanPartner) -> None:
     job = german.create(selection=IN_BERLIN)
     merge(Selection, "rules", NEWER)
@@ -270,7 +260,6 @@ def test_api_explains_a_newer_selection_and_still_cancels(german: GermanPartner)
     assert reload(job).status == Status.CANCELED
 
 
-@pytest.mark.exhaustive
 def test_field_is_not_renamed_while_a_selection_cannot_be_read(german: GermanPartner) -> None:
     german.deliver(german.create(selection=IN_BERLIN))
     merge(Selection, "rules", NEWER)
@@ -279,7 +268,6 @@ def test_field_is_not_renamed_while_a_selection_cannot_be_read(german: GermanPar
         run_as("api", rename_field, ContactField.objects.get(tenant=german.tenant, key="city"), "town")
 
 
-@pytest.mark.exhaustive
 def test_notice_waits_for_a_newer_contract(partner: PartnerAccount, local_worker: LocalWorker) -> None:
     recipient = RecipientFactory.create(account=partner, terms={"notices_to": "/privacy"})
     deliver(recipient, local_worker)
@@ -296,7 +284,6 @@ def test_notice_waits_for_a_newer_contract(partner: PartnerAccount, local_worker
     assert len(collect_notices(recipient)) == 1
 
 
-@pytest.mark.exhaustive
 def test_import_is_not_checked_without_a_newer_contract(german: GermanPartner) -> None:
     merge(DestinationContract, "terms", NEWER)
     file = BytesIO(b"external_id,country\ndee,DE\n")
@@ -307,7 +294,6 @@ def test_import_is_not_checked_without_a_newer_contract(german: GermanPartner) -
     assert (record.status, "newer release" in record.detail) == (ImportStatus.FAILED, True)
 
 
-@pytest.mark.exhaustive
 def test_review_does_not_skip_the_baseline_of_a_newer_contract(german: GermanPartner) -> None:
     rewind = rewind_database()
     run_as("acknowledger", poll_due_destinations)
@@ -321,7 +307,6 @@ def test_review_does_not_skip_the_baseline_of_a_newer_contract(german: GermanPar
     assert find_open_rewind() == rewind
 
 
-@pytest.mark.exhaustive
 def test_no_page_fails_on_newer_data() -> None:
     data = PageData()
     data.grow(1)

@@ -29,7 +29,7 @@ from tests.support.database.scratch import manage
 from tests.support.lists import not_on
 from tests.support.releases import dumps
 
-pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.exhaustive]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 KEYS = ("given_name", "family_name", "street", "postal_code")
 

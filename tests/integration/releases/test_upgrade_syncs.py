@@ -37,7 +37,7 @@ from tests.support.servers.crm_databases import run_postgresql
 from tests.support.servers.file_server import FileServer, serve_files
 from tests.support.servers.tls import make_certificate
 
-pytestmark = [pytest.mark.django_db(transaction=True, databases=ALIASES), pytest.mark.exhaustive]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 BUCKET = "upgraded-sync"
 FIXTURE = Path(__file__).with_name("syncs_of_1_2_0.json")

@@ -150,7 +150,6 @@ def _check_pages() -> None:
         assert client.get(reverse("admin:exports_exportjob_change", args=[job.id])).status_code == 200
 
 
-@pytest.mark.exhaustive
 def test_database_of_this_version_can_be_recorded(
     stack: Stack, admin_url: str, local_worker: LocalWorker, tmp_path: Path
 ) -> None:
@@ -172,13 +171,11 @@ def test_database_of_this_version_can_be_recorded(
         dumps.CHECKSUMS.write_text("\n".join(dumps.list_checksums()) + "\n")
 
 
-@pytest.mark.representative("1.1.0")
 @pytest.mark.parametrize("version", RELEASED)
 def test_released_database_is_upgraded_audited_and_delivers(stack: Stack, admin_url: str, version: str) -> None:
     check_upgrade(admin_url, dumps.add_account(stack), dumps.RELEASES / f"{version}.sql")
 
 
-@pytest.mark.exhaustive
 def test_safety_hold_from_1_0_waits_for_an_operator(stack: Stack, admin_url: str) -> None:
     with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "1.0.0.sql") as database:
         with connection.cursor() as cursor:
@@ -196,7 +193,6 @@ def test_safety_hold_from_1_0_waits_for_an_operator(stack: Stack, admin_url: str
         assert set(held.values_list("id", flat=True)) == ids
 
 
-@pytest.mark.exhaustive
 def test_upgrade_plans_the_notice_that_a_correction_against_proof_had_prevented(stack: Stack, admin_url: str) -> None:
     with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "1.1.0.sql") as database:
         with connection.cursor() as cursor:
@@ -232,7 +228,6 @@ def send_heartbeats(session: psycopg.Connection) -> Iterator[None]:
             stopped.set()
 
 
-@pytest.mark.exhaustive
 def test_setup_changes_nothing_while_the_earlier_release_is_running(stack: Stack, admin_url: str) -> None:
     with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "1.1.0.sql") as database:
         schema = describe_schema()

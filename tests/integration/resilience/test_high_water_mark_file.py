@@ -42,7 +42,6 @@ def move_last_check(hours: int) -> None:
     DatabaseIdentity.objects.update(checked_at=F("checked_at") + timedelta(hours=hours))
 
 
-@pytest.mark.exhaustive
 def test_only_an_older_state_of_the_same_installation_is_frozen(run: Run) -> None:
     run("run-data")
     run("run-data")

@@ -37,7 +37,6 @@ from tests.support.worker import LocalWorker, Message
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.processes
 def test_silent_and_slow_partners_do_not_keep_other_exports_from_starting(
     recipient: Recipient, services: Services, tmp_path: Path
@@ -55,7 +54,6 @@ def test_silent_and_slow_partners_do_not_keep_other_exports_from_starting(
         assert {reload(job).status for job in uploads} == {Status.DELIVERING}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.processes
 @pytest.mark.usefixtures("check_invariants")
 def test_paused_partners_of_one_tenant_use_up_neither_the_connections_nor_the_worker(
@@ -80,7 +78,6 @@ def test_paused_partners_of_one_tenant_use_up_neither_the_connections_nor_the_wo
 
 
 @pytest.mark.processes
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("file_name", ["contacts-{key}.csv", "contacts.csv"], ids=["own name", "reused name"])
 def test_server_that_hangs_after_sign_in_is_reported_after_one_timeout(
     file_name: str, services: Services, tmp_path: Path
@@ -103,7 +100,6 @@ def test_server_that_hangs_after_sign_in_is_reported_after_one_timeout(
     assert len(sessions) == 1
 
 
-@pytest.mark.exhaustive
 def test_worker_opens_only_a_few_sessions_at_once_to_a_partner_with_a_high_limit(local_worker: LocalWorker) -> None:
     worker = local_worker.worker()
     with SilentServer() as silent:
@@ -155,7 +151,6 @@ def test_silent_partners_stay_on_hold_and_have_one_poll_each(
         assert Hold.objects.filter(cause=HoldCause.UNREACHABLE).count() == neighbours.count_outages() == 8
 
 
-@pytest.mark.exhaustive
 @pytest.mark.processes
 def test_export_waits_for_at_most_20_of_another_partners_backlog(
     recipient: Recipient, partner: PartnerAccount, services: Services
@@ -171,7 +166,6 @@ def test_export_waits_for_at_most_20_of_another_partners_backlog(
     assert OutboxMessage.objects.filter(destination_id=busy.destination.id, published_at=None).exists()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.processes
 def test_workers_do_not_try_to_claim_exports_of_a_partner_that_is_known_to_be_full(
     recipient: Recipient, services: Services

@@ -120,7 +120,6 @@ def add_contracts() -> Expectations:
     }
 
 
-@pytest.mark.exhaustive
 @pytest.mark.processes
 def test_retention_command_prunes_only_unneeded_rows(services: Services) -> None:
     expected = add_exports() | add_sessions() | add_contracts()

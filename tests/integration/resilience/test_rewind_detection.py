@@ -51,7 +51,6 @@ def detect() -> list[str]:
     return [signal for rewind in DatabaseRewind.objects.all() for signal in rewind.signals]
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("is_synchronous", [False, True])
 @pytest.mark.parametrize("signal", ["system_identifier", "timeline", "table_oid", "high_water_mark"])
 def test_every_signal_indicates_a_rewind_except_a_synchronous_failover(
@@ -93,7 +92,6 @@ def test_database_rewind_is_detected_even_if_redis_was_down(empty_broker: redis.
     assert detect() == ["high_water_mark"]
 
 
-@pytest.mark.exhaustive
 def test_concurrent_checks_record_a_database_rewind_once() -> None:
     def check_repeatedly(_: int) -> None:
         for _round in range(10):
@@ -121,7 +119,6 @@ def sentinel_url(stack: Stack, tmp_path: Path) -> Iterator[str]:
         yield url
 
 
-@pytest.mark.exhaustive
 @pytest.mark.processes
 @pytest.mark.parametrize("url_fixture", ["tls_url", "sentinel_url"])
 def test_process_detects_a_database_rewind_at_startup(
@@ -152,7 +149,6 @@ def test_web_process_finishes_starting_while_exports_are_frozen(services: Servic
     assert RoleClient().get("/healthz/ready").status_code == 503
 
 
-@pytest.mark.exhaustive
 def test_database_rewind_before_authorization_prevents_delivery(
     recipient: Recipient, local_worker: LocalWorker
 ) -> None:
@@ -174,7 +170,6 @@ def test_delivery_cannot_be_authorized_after_a_database_restore() -> None:
     assert transitions.authorize(job, destination) is Authorization.FROZEN
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("is_rewound", "status"), [(False, Status.FAILED), (True, Status.OUTCOME_UNKNOWN)])
 def test_interrupted_delivery_has_an_unknown_outcome_after_a_database_rewind(
     recipient: Recipient, local_worker: LocalWorker, status: Status, *, is_rewound: bool
@@ -190,7 +185,6 @@ def test_interrupted_delivery_has_an_unknown_outcome_after_a_database_rewind(
         assert reload(job).status == status
 
 
-@pytest.mark.exhaustive
 def test_schedules_do_not_run_while_exports_are_frozen(recipient: Recipient) -> None:
     schedule = ScheduleFactory.create(destination=recipient.destination)
     rewind_database()

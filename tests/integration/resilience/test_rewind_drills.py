@@ -91,7 +91,6 @@ def count_completed() -> int:
     return ExportJob.objects.filter(status=Status.COMPLETED).count()
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("back_up", "signals"),
     [

@@ -96,7 +96,6 @@ def test_database_rewind_holds_unfinished_exports_for_review(
     assert administrator.get("/healthz/ready").json()["checks"]["database_history"] == "ok"
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("predates_rewind", [True, False])
 def test_cancellation_warns_if_the_export_predates_a_database_rewind(
     recipient: Recipient, administrator: RoleClient, *, predates_rewind: bool
@@ -112,7 +111,6 @@ def test_cancellation_warns_if_the_export_predates_a_database_rewind(
     assert ("nothing was sent" in page) is not predates_rewind
 
 
-@pytest.mark.exhaustive
 def test_administrator_chooses_which_missed_runs_start_after_a_database_rewind(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
@@ -137,7 +135,6 @@ def test_administrator_chooses_which_missed_runs_start_after_a_database_rewind(
     assert schedule.runs.filter(outcome=RunOutcome.MISSED).count() == 2
 
 
-@pytest.mark.exhaustive
 def test_export_recreated_after_a_database_rewind_is_not_delivered_twice(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
@@ -159,7 +156,6 @@ def test_export_recreated_after_a_database_rewind_is_not_delivered_twice(
     assert [file.read_bytes() for file in recipient.inbox.iterdir()] == [b"", b""]
 
 
-@pytest.mark.exhaustive
 def test_export_cannot_be_resent_if_a_scan_found_its_file(recipient: Recipient, administrator: RoleClient) -> None:
     job = ExportFactory.create(destination=recipient.destination)
     rewind_and_scan()
@@ -172,7 +168,6 @@ def test_export_cannot_be_resent_if_a_scan_found_its_file(recipient: Recipient, 
         assert "File found" in text_of(finish_review(administrator))
 
 
-@pytest.mark.exhaustive
 def test_delta_export_includes_all_contacts_after_a_database_rewind(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
@@ -199,7 +194,6 @@ def test_delta_export_includes_all_contacts_after_a_database_rewind(
     assert (recipient.inbox / "delta-005.csv").read_text().count("@example.org") == CONTACT_COUNT
 
 
-@pytest.mark.exhaustive
 def test_reviewer_can_set_the_next_file_number_for_a_past_date(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
@@ -218,7 +212,6 @@ def test_reviewer_can_set_the_next_file_number_for_a_past_date(
     assert recipient.list_files() == [f"{lost_time.date()}_008.csv"]
 
 
-@pytest.mark.exhaustive
 def test_rewind_scan_infers_deliveries_from_acknowledgments_rejections_and_control_files(
     partner: PartnerAccount,
 ) -> None:
@@ -240,7 +233,6 @@ def test_rewind_scan_infers_deliveries_from_acknowledgments_rejections_and_contr
     assert scan.error == ""
 
 
-@pytest.mark.exhaustive
 def test_scan_after_a_restore_ignores_old_unused_contracts(recipient: Recipient, partner: PartnerAccount) -> None:
     running = ExportFactory.create(destination=recipient.destination, running=True)
     for name, is_active in (("unused", True), ("active", True), ("proposed", False)):
@@ -254,7 +246,6 @@ def test_scan_after_a_restore_ignores_old_unused_contracts(recipient: Recipient,
     assert RewindScan.objects.get().files == ["active-1.csv", recipient.file_path(running).name, "proposed-1.csv"]
 
 
-@pytest.mark.exhaustive
 def test_unapproved_server_is_not_scanned_after_a_database_rewind(
     recipient: Recipient,
 ) -> None:
@@ -271,7 +262,6 @@ def test_unapproved_server_is_not_scanned_after_a_database_rewind(
     assert RewindScan.objects.get().files == ["moved-1.csv"]
 
 
-@pytest.mark.exhaustive
 def test_privacy_request_lists_possibly_disclosed_files_after_a_database_rewind(
     recipient: Recipient, administrator: RoleClient
 ) -> None:
@@ -307,7 +297,6 @@ def test_scan_after_a_database_rewind_always_reports_files_with_fixed_names(
     assert (reload(job).status, RewindScan.objects.get().files) == (Status.COMPLETED, ["people.csv"])
 
 
-@pytest.mark.exhaustive
 def test_rewind_review_cannot_finish_before_servers_are_checked(
     partner: PartnerAccount, administrator: RoleClient
 ) -> None:
@@ -321,7 +310,6 @@ def test_rewind_review_cannot_finish_before_servers_are_checked(
     assert finish_review(administrator).status_code == 302
 
 
-@pytest.mark.exhaustive
 def test_rewind_review_cannot_finish_while_exports_are_running(administrator: RoleClient) -> None:
     job = ExportFactory.create(running=True)
     ExportFactory.create(delivering=True)
@@ -334,7 +322,6 @@ def test_rewind_review_cannot_finish_while_exports_are_running(administrator: Ro
     assert find_open_rewind() is not None
 
 
-@pytest.mark.exhaustive
 def test_second_database_rewind_invalidates_earlier_review_decisions(administrator: RoleClient) -> None:
     job = ExportFactory.create()
     first = rewind_database()
@@ -348,7 +335,6 @@ def test_second_database_rewind_invalidates_earlier_review_decisions(administrat
     assert "1 undecided" in text_of(finish_review(administrator))
 
 
-@pytest.mark.exhaustive
 def test_rewind_review_requires_an_administrator_of_all_tenants() -> None:
     tenants = TenantFactory.create_batch(2)
     form = {"rewind": rewind_database().pk, "step": "finish"}
@@ -369,7 +355,6 @@ def test_rewind_cannot_be_reviewed_without_access_to_inactive_tenants() -> None:
     assert administrator.get(REVIEW_URL).status_code == 403
 
 
-@pytest.mark.exhaustive
 def test_privacy_notices_wait_for_review_if_they_predate_a_database_rewind(
     partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient
 ) -> None:
@@ -390,7 +375,6 @@ def test_privacy_notices_wait_for_review_if_they_predate_a_database_rewind(
     assert collect_ids() == ["000001"]
 
 
-@pytest.mark.exhaustive
 def test_console_shows_possible_data_loss_after_a_restore(recipient: Recipient, administrator: RoleClient) -> None:
     name = f"contacts-{uuid4()}.csv"
     (recipient.inbox / name).touch()
@@ -405,7 +389,6 @@ def test_console_shows_possible_data_loss_after_a_restore(recipient: Recipient, 
     assert f"Possibly disclosed {recipient.destination.name}: {name}" in text_of(page)
 
 
-@pytest.mark.exhaustive
 def test_worker_exports_the_correct_field_after_fields_are_recreated_in_another_order(
     recipient: Recipient, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
@@ -433,7 +416,6 @@ def test_replacement_requires_justification_if_the_original_predates_a_database_
     assert isinstance(decisions.request_replacement(create_failed(), answers=None), Created)
 
 
-@pytest.mark.exhaustive
 def test_erasure_warns_of_a_possible_disclosure_after_a_database_rewind(
     recipient: Recipient,
 ) -> None:
@@ -446,7 +428,6 @@ def test_erasure_warns_of_a_possible_disclosure_after_a_database_rewind(
     assert "may contain the person" in request.notices.get().problem
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("is_found", [True, False])
 def test_new_export_warns_if_the_scan_found_the_mailing(
     recipient: Recipient, administrator: RoleClient, *, is_found: bool
@@ -465,7 +446,6 @@ def test_new_export_warns_if_the_scan_found_the_mailing(
         assert "Its file was found at the partner" in text_of(response)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("for_all", [False, True])
 def test_do_not_send_wins_over_a_colleagues_quicker_decision(
     recipient: Recipient, local_worker: LocalWorker, administrator: RoleClient, *, for_all: bool

@@ -59,7 +59,6 @@ def test_silent_webhook_does_not_delay_another_tenants_event(silent: socket.sock
         wait_until(lambda: bool(receiver.events), TIMEOUT_SECONDS / 2)
 
 
-@pytest.mark.exhaustive
 def test_silent_notice_server_does_not_delay_another_tenants_notice(
     silent: socket.socket, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:

@@ -48,7 +48,6 @@ def wake_stranded() -> int:
 
 
 @pytest.mark.processes
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("check_invariants")
 def test_all_exports_start_once_a_worker_has_the_signing_key(partner: PartnerAccount, services: Services) -> None:
     with run_gnupg() as keys:
@@ -81,7 +80,6 @@ def test_export_starts_within_two_minutes_after_its_message_died_with_a_worker(
     wait_until(recipient.file_path(job).exists, 110)
 
 
-@pytest.mark.exhaustive
 def test_exports_that_cannot_start_cost_a_few_wake_ups_per_minute() -> None:
     strand(DestinationFactory.create(approved=True, terms={"max_running": 4}), 30)
 
@@ -92,7 +90,6 @@ def test_exports_that_cannot_start_cost_a_few_wake_ups_per_minute() -> None:
     assert wake_stranded() == 4
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("reason", ["recent", "unpublished", "paused", "full", "unapproved"])
 def test_export_that_waits_for_a_known_reason_is_not_woken(reason: str) -> None:
     destination = DestinationFactory.create(approved=reason != "unapproved", terms={"max_running": 1})
@@ -107,7 +104,6 @@ def test_export_that_waits_for_a_known_reason_is_not_woken(reason: str) -> None:
     assert wake_stranded() == 0
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("waits_in_minutes", "alerts"),
     [

@@ -72,7 +72,6 @@ def read_hold(partner: BucketPartner) -> str:
     return Hold.objects.get(cause=HoldCause.UNREACHABLE, ended_at=None).reason
 
 
-@pytest.mark.exhaustive
 def test_botocore_is_imported_only_when_a_bucket_is_used() -> None:
     code = (
         "import sys, django; django.setup(); import config.urls, exports.transports.s3.transport; "
@@ -82,7 +81,6 @@ def test_botocore_is_imported_only_when_a_bucket_is_used() -> None:
     assert subprocess.run([sys.executable, "-c", code], cwd=PROJECT, check=False, timeout=60).returncode == 0
 
 
-@pytest.mark.exhaustive
 @ONLY_MOTO
 def test_role_signs_every_request_to_the_bucket(amazon: BucketPartner, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(bucket, "ROLE_RENEWAL_SECONDS", 0)
@@ -98,7 +96,6 @@ def test_role_signs_every_request_to_the_bucket(amazon: BucketPartner, monkeypat
     assert len({each["x-amz-security-token"] for each in calls}) == len(calls), "expired keys are renewed"
 
 
-@pytest.mark.representative
 @ONLY_MOTO
 @pytest.mark.parametrize(
     ("fault", "message"),
@@ -118,7 +115,6 @@ def test_role_is_not_assumed_unless_an_administrator_has_enabled_roles(amazon: B
     assert ("EXPORT_AWS_ROLE_ARN" in read_hold(amazon), amazon.gateway.calls) == (True, [])
 
 
-@pytest.mark.representative
 @ONLY_MOTO
 @pytest.mark.parametrize("secret", [None, AccessKey()])
 def test_own_credentials_never_replace_a_missing_key(
@@ -130,7 +126,6 @@ def test_own_credentials_never_replace_a_missing_key(
     assert ("key is stored" in read_hold(partner), partner.gateway.calls) == (True, [])
 
 
-@pytest.mark.exhaustive
 @ONLY_MOTO
 def test_private_address_is_refused(make_bucket_partner: MakePartner, settings: Any) -> None:
     partner = make_bucket_partner(has_gateway=True)
@@ -144,7 +139,6 @@ def test_public_endpoint_needs_tls(make_bucket_partner: MakePartner) -> None:
     assert "must start with https://" in read_hold(make_bucket_partner(endpoint="http://93.184.216.34"))
 
 
-@pytest.mark.exhaustive
 def test_certificate_is_verified_and_the_hold_ends_once_it_is_valid(
     make_bucket_partner: MakePartner, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -163,7 +157,6 @@ def test_certificate_is_verified_and_the_hold_ends_once_it_is_valid(
     assert (partner.run().status, list(partner.read_files().values())) == (Status.COMPLETED, [FILE])
 
 
-@pytest.mark.exhaustive
 @ONLY_MOTO
 def test_redirect_is_explained_and_not_followed(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True)
@@ -173,7 +166,6 @@ def test_redirect_is_explained_and_not_followed(make_bucket_partner: MakePartner
     assert ("Set the region to eu-west-1" in read_hold(partner), len(partner.gateway.calls)) == (True, 1)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("s3_server", ["minio"], indirect=True)
 def test_wrong_secret_and_a_write_only_policy_are_explained(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(is_write_only=True)
@@ -210,7 +202,6 @@ def ignore_condition(call: Call) -> Answer:
     return call.forward()
 
 
-@pytest.mark.exhaustive
 @ONLY_MOTO
 def test_connection_test_catches_a_server_that_ignores_conditions(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True)
@@ -222,7 +213,6 @@ def test_connection_test_catches_a_server_that_ignores_conditions(make_bucket_pa
     assert "published twice" in run_test(partner).problem
 
 
-@pytest.mark.exhaustive
 @ONLY_MOTO
 @pytest.mark.parametrize("status", [501, 400])
 def test_server_that_rejects_conditions_works_with_the_suggested_term(
@@ -256,7 +246,6 @@ KMS_DENIAL = (
 )
 
 
-@pytest.mark.exhaustive
 @ONLY_MOTO
 @pytest.mark.parametrize(
     ("operation", "message", "permission"),

@@ -29,7 +29,6 @@ def add_partner(tenant: Tenant) -> tuple[Any, str]:
     return ann, f"{ROOT}/destination/{Destination.objects.get(name='Acme').id}/contract/"
 
 
-@pytest.mark.exhaustive
 def test_access_key_is_required_stored_and_never_shown(tenant: Tenant) -> None:
     ann, step = add_partner(tenant)
     assert "Enter both parts of the access key" in text_of(submit_form(ann, step, **AMAZON, access_key_id="AKIA1"))
@@ -61,7 +60,6 @@ def test_role_needs_the_administrators_setting_and_comes_with_its_trust_policy(t
     assert trust["Statement"][0]["Condition"] == {"StringEquals": {"sts:ExternalId": str(tenant.id)}}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("s3_server", ["moto"], indirect=True)
 def test_no_page_about_a_bucket_uses_the_words_of_sftp(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True)

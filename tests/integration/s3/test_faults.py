@@ -79,7 +79,6 @@ def is_cleaned_up(job: ExportJob) -> bool:
     return CleanedUp() in load_evidence(job)
 
 
-@pytest.mark.representative("complete-readable")
 @BUCKET_TYPES
 @pytest.mark.parametrize("operation", ["complete", "list", "create", "part"])
 def test_no_faulty_response_causes_a_duplicate_or_a_false_outcome(
@@ -99,7 +98,6 @@ def test_no_faulty_response_causes_a_duplicate_or_a_false_outcome(
                 assert job.status == (Status.OUTCOME_UNKNOWN if operation == "complete" else Status.COMPLETED), name
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("fault", ["lost_response", "false_412"])
 def test_metadata_proves_a_delivery_whose_response_is_lost(make_bucket_partner: MakePartner, fault: str) -> None:
     partner = make_bucket_partner(has_gateway=True)
@@ -108,7 +106,6 @@ def test_metadata_proves_a_delivery_whose_response_is_lost(make_bucket_partner: 
     assert (partner.run().status, list(partner.read_files().values())) == (Status.COMPLETED, [FILE])
 
 
-@pytest.mark.exhaustive
 def test_empty_response_does_not_show_that_a_name_is_free(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True, file_name="c_{n}.csv", conditional_writes=False)
     partner.put("c_1.csv", b"theirs")
@@ -119,7 +116,6 @@ def test_empty_response_does_not_show_that_a_name_is_free(make_bucket_partner: M
     assert partner.read_files() == {"c_1.csv": b"theirs"}
 
 
-@pytest.mark.representative
 @BUCKET_TYPES
 @pytest.mark.parametrize("action", ["kill", "stop"])
 @pytest.mark.usefixtures("instead_of_waiting")
@@ -148,7 +144,6 @@ def test_interrupted_worker_and_its_replacement_never_both_publish(
         assert sum(reload(job).status == Status.COMPLETED for job in jobs) <= 1, step
 
 
-@pytest.mark.representative
 @BUCKET_TYPES
 @pytest.mark.usefixtures("instead_of_waiting")
 def test_complete_that_is_delayed_in_the_network_is_fenced(
@@ -166,7 +161,6 @@ def test_complete_that_is_delayed_in_the_network_is_fenced(
     assert (replacement.status, [content for _, content in partner.collected]) == (Status.COMPLETED, [FILE])
 
 
-@pytest.mark.exhaustive
 def test_replacement_waits_for_a_complete_that_the_server_has_begun(
     make_bucket_partner: MakePartner, instead_of_waiting: list[Callable[[], object]]
 ) -> None:
@@ -182,7 +176,6 @@ def test_replacement_waits_for_a_complete_that_the_server_has_begun(
     assert (replacement.failure_reason, partner.gateway.count("complete")) == (FailureReason.ORIGINAL_DELIVERED, 1)
 
 
-@pytest.mark.exhaustive
 def test_replacement_sends_nothing_while_it_cannot_fence(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True)
     partner.gateway.inject("complete", FAULTS["lost_request"])
@@ -197,7 +190,6 @@ def test_replacement_sends_nothing_while_it_cannot_fence(make_bucket_partner: Ma
     assert (reload(replacement).status, partner.gateway.count("create")) == (Status.STOPPED, 1)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("instead_of_waiting")
 def test_confirmation_after_a_fence_proves_nothing(make_bucket_partner: MakePartner) -> None:
     partner = make_collector(make_bucket_partner, is_write_only=True)
@@ -217,7 +209,6 @@ def test_confirmation_after_a_fence_proves_nothing(make_bucket_partner: MakePart
     assert evaluate(case, Evaluator.USER).conclusion is Conclusion.OUTCOME_UNKNOWN
 
 
-@pytest.mark.exhaustive
 def test_worker_that_wakes_after_its_timeout_sends_no_complete(
     make_bucket_partner: MakePartner, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -231,7 +222,6 @@ def test_worker_that_wakes_after_its_timeout_sends_no_complete(
     assert (partner.list_upload_sizes(), is_cleaned_up(job)) == ([], True)
 
 
-@pytest.mark.exhaustive
 def test_parts_count_as_received_until_the_poll_if_one_went_unanswered(
     make_bucket_partner: MakePartner, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -251,7 +241,6 @@ def test_parts_count_as_received_until_the_poll_if_one_went_unanswered(
     assert is_cleaned_up(job)
 
 
-@pytest.mark.exhaustive
 def test_upload_of_an_unknown_outcome_stays_until_it_is_reconciled(
     make_bucket_partner: MakePartner, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -269,7 +258,6 @@ def test_upload_of_an_unknown_outcome_stays_until_it_is_reconciled(
     assert (partner.list_upload_sizes(), is_cleaned_up(job)) == ([], True)
 
 
-@pytest.mark.exhaustive
 def test_upload_that_someone_aborted_is_not_restarted(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True)
     partner.gateway.inject("part", lambda _: make_error(404, "NoSuchUpload"))
@@ -287,7 +275,6 @@ def test_refused_part_holds_the_partner_until_it_is_accepted(make_bucket_partner
     assert Hold.objects.get(cause=HoldCause.REFUSED).ended_at is not None
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(("operation", "status"), [("part", Status.FAILED), ("complete", Status.COMPLETED)])
 def test_shutdown_interrupts_a_part_but_not_a_complete(
     make_bucket_partner: MakePartner, monkeypatch: pytest.MonkeyPatch, operation: str, status: Status
@@ -309,7 +296,6 @@ def test_shutdown_interrupts_a_part_but_not_a_complete(
     assert (partner.run().status, len(partner.read_files())) == (status, int(status is Status.COMPLETED))
 
 
-@pytest.mark.exhaustive
 def test_refusal_to_publish_pauses_the_partner(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True)
     partner.gateway.inject("complete", lambda _: make_error(403, "AccessDenied"))
@@ -321,7 +307,6 @@ def test_refusal_to_publish_pauses_the_partner(make_bucket_partner: MakePartner)
     assert "AccessDenied" in failure_detail(first)
 
 
-@pytest.mark.exhaustive
 def test_control_file_follows_only_a_proved_file_and_can_be_sent_later(make_bucket_partner: MakePartner) -> None:
     partner = make_collector(make_bucket_partner, file_name="c_{n}.csv", control_files=[{"suffix": ".done"}])
     partner.gateway.inject("complete", FAULTS["lost_response"])

@@ -45,7 +45,6 @@ def test_response_that_could_exhaust_memory_is_rejected(hostile: BucketPartner) 
             open_session(hostile)
 
 
-@pytest.mark.exhaustive
 def test_object_may_have_any_content_but_its_error_may_not(hostile: BucketPartner) -> None:
     content = b"<!DOCTYPE\0" * 300_000
     hostile.client.put_object(Bucket=hostile.bucket, Key=f"{hostile.prefix}/a", Body=content)
@@ -57,7 +56,6 @@ def test_object_may_have_any_content_but_its_error_may_not(hostile: BucketPartne
             list(session.stream("a"))
 
 
-@pytest.mark.exhaustive
 def test_endless_listing_ends(hostile: BucketPartner) -> None:
     with closing(open_session(hostile)) as session:
         hostile.gateway.default = lambda _: Answer(200, ENDLESS.encode())
@@ -67,7 +65,6 @@ def test_endless_listing_ends(hostile: BucketPartner) -> None:
         open_session(hostile)
 
 
-@pytest.mark.exhaustive
 def test_new_session_has_a_short_deadline(hostile: BucketPartner, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(transport, "MAX_CHECK_SECONDS", 0.5)
     has_ended = threading.Event()

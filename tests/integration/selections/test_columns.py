@@ -76,7 +76,6 @@ def test_joined_columns_skip_empty_fields_and_no_line_is_lost(german_partner: Ge
         rename_field(get_fields(german_partner.tenant.id)["notes"], "title")
 
 
-@pytest.mark.exhaustive
 def test_notice_repeats_joined_and_cut_cells_as_they_were_sent(german_partner: GermanPartner) -> None:
     tenant = german_partner.tenant
     sent = {
@@ -102,7 +101,6 @@ def test_notice_repeats_joined_and_cut_cells_as_they_were_sent(german_partner: G
     assert "von" not in str(list(FormerIdentifiers.objects.values_list("originals")))
 
 
-@pytest.mark.exhaustive
 def test_spreadsheet_error_is_counted_and_reaches_no_column(german_partner: GermanPartner) -> None:
     delete(german_partner.tenant)
     errors = {"given_name": "Ann", "family_name": "#N/A", "street": "#REF!", "phone": "#N/A", "country": "DE"}
@@ -128,7 +126,6 @@ def test_long_values_hold_the_export_and_are_cut_once_it_is_released(german_part
     assert german_partner.api_client.get(f"{job.id}/receipt/").json()["file"]["counts"]["cut"] == {"city": 2}
 
 
-@pytest.mark.exhaustive
 def test_delta_is_held_only_for_long_values_that_it_contains(german_partner: GermanPartner) -> None:
     german_partner.change_contract(columns=["external_id", SHORT_CITY], **DELTAS)
     first = german_partner.create()
@@ -166,7 +163,6 @@ def test_ids_email_addresses_and_phone_numbers_are_never_cut(german_partner: Ger
                 ContactQuery.load(german_partner.tenant.id, contract).validate()
 
 
-@pytest.mark.exhaustive
 def test_entered_value_is_validated_and_compared_on_a_retry(german_partner: GermanPartner) -> None:
     german_partner.change_contract(columns=["external_id", CAMPAIGN])
     invalid = [{"Campaign": text} for text in ("", "-1", "=A1", "a b", "a@b.de", "É", "x" * 61)]
@@ -182,7 +178,6 @@ def test_entered_value_is_validated_and_compared_on_a_retry(german_partner: Germ
     assert read_rows(german_partner, german_partner.create(column_values={"Campaign": "SUM27"}))[0] == ["ann", "SUM27"]
 
 
-@pytest.mark.exhaustive
 def test_replacement_inherits_the_name_and_entered_values(german_partner: GermanPartner) -> None:
     german_partner.change_contract(columns=["external_id", CAMPAIGN])
     original = german_partner.run_and_lose_file(german_partner.create(column_values=SPRING, name="Spring"))
@@ -209,7 +204,6 @@ def test_export_is_rejected_if_its_values_no_longer_match_the_contract(german_pa
     assert all("Campaign" in reasons[0] for reasons in ExportRejection.objects.values_list("reasons", flat=True))
 
 
-@pytest.mark.exhaustive
 def test_export_with_entered_values_cannot_change_partner(german_partner: GermanPartner) -> None:
     other = DestinationFactory.create(tenant=german_partner.tenant)
     plain = german_partner.create()
@@ -224,7 +218,6 @@ def test_export_with_entered_values_cannot_change_partner(german_partner: German
     assert "Cancel it, and start a new export." in text_of(operator.get(f"{EXPORTS}{job.id}/terms/"))
 
 
-@pytest.mark.exhaustive
 def test_schedule_passes_its_name_and_values_to_its_exports(german_partner: GermanPartner) -> None:
     german_partner.change_contract(columns=["external_id", CAMPAIGN])
     other = german_partner.create(column_values=SPRING)

@@ -43,7 +43,6 @@ def confirm_change(manager: RoleClient, preview_url: str) -> ContactImport:
     return ContactImport.objects.latest("created_at")
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("page", ["", "delete/"], ids=["conversion", "deletion"])
 def test_email_field_cannot_change_while_a_suppression_depends_on_it(
     german_partner: GermanPartner, manager: RoleClient, page: str
@@ -61,7 +60,6 @@ def test_email_field_cannot_change_while_a_suppression_depends_on_it(
     assert confirm_change(manager, submit_form(manager, url, type="text").url).status == ImportStatus.COMPLETED
 
 
-@pytest.mark.exhaustive
 def test_role_moves_to_another_field_and_then_identifies_people(
     german_partner: GermanPartner, manager: RoleClient
 ) -> None:
@@ -77,7 +75,6 @@ def test_role_moves_to_another_field_and_then_identifies_people(
     assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy", "other"]
 
 
-@pytest.mark.exhaustive
 def test_suppression_applies_to_email_addresses_used_as_contact_ids(german_partner: GermanPartner) -> None:
     suppress(german_partner.tenant, email="eve@example.org")
     erase(german_partner.tenant, email="fay@example.org")
@@ -88,7 +85,6 @@ def test_suppression_applies_to_email_addresses_used_as_contact_ids(german_partn
     assert "fay@example.org" not in read_values(german_partner.tenant, "country")
 
 
-@pytest.mark.exhaustive
 def test_erasure_clears_filter_values_even_if_the_field_was_renamed(
     german_partner: GermanPartner, manager: RoleClient
 ) -> None:
@@ -102,7 +98,6 @@ def test_erasure_clears_filter_values_even_if_the_field_was_renamed(
     assert [(each["field"], each["values"]) for each in conditions] == [("mobile", [])] * 2
 
 
-@pytest.mark.exhaustive
 def test_deleting_a_field_erases_its_values_from_saved_filters(
     german_partner: GermanPartner, manager: RoleClient, operator: RoleClient
 ) -> None:
@@ -117,7 +112,6 @@ def test_deleting_a_field_erases_its_values_from_saved_filters(
     )
 
 
-@pytest.mark.exhaustive
 def test_erasing_a_deleted_contact_removes_its_data_from_filters(
     german_partner: GermanPartner,
 ) -> None:
@@ -130,7 +124,6 @@ def test_erasing_a_deleted_contact_removes_its_data_from_filters(
     assert Selection.objects.get().conditions[0]["values"] == []
 
 
-@pytest.mark.exhaustive
 def test_contact_field_deletion_fails_if_another_field_takes_over_its_key(
     german_partner: GermanPartner, manager: RoleClient
 ) -> None:
@@ -143,7 +136,6 @@ def test_contact_field_deletion_fails_if_another_field_takes_over_its_key(
     assert read_values(german_partner.tenant, "city")["ann"] == "ann@example.org"
 
 
-@pytest.mark.exhaustive
 def test_erasure_does_not_remove_a_placeholder_email_from_filters(
     german_partner: GermanPartner,
 ) -> None:

@@ -37,7 +37,6 @@ def load(shop: GermanPartner, content: str) -> set[str]:
     return {line.partition(",")[0] for line in content.splitlines()[1:]}
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(("rule", "merged"), [("postal-household", "a1 a3"), ("postal-address", "a1 a3 lodger")])
 def test_only_the_same_home_is_merged_and_an_empty_value_loses(
     german_partner: GermanPartner, rule: str, merged: str
@@ -54,7 +53,6 @@ def test_only_the_same_home_is_merged_and_an_empty_value_loses(
     assert (sent, sorted(others), group.size) == ("a2", merged.split(), 1 + len(others))
 
 
-@pytest.mark.exhaustive
 def test_key_keeps_its_case_and_a_placeholder_merges_nobody(german_partner: GermanPartner) -> None:
     rows = ["k1,Roe,001Ab1AA", "k2,Roe,001Ab1Aa", "k3,Roe,001Ab1AA", *(f"p{n},Family {n},0" for n in range(10))]
     everyone = load(german_partner, "id,family_name,household,country\n" + "".join(f"{row},DE\n" for row in rows))
@@ -64,7 +62,6 @@ def test_key_keeps_its_case_and_a_placeholder_merges_nobody(german_partner: Germ
     assert AuthorizedFile.objects.get().counts["placeholder_keys"] == 10
 
 
-@pytest.mark.exhaustive
 def test_postal_preset_has_every_part_of_the_name_and_address(german_partner: GermanPartner) -> None:
     def list_fields() -> set[str]:
         terms = load_presets()["postal-mailing"].get_terms(get_fields(german_partner.tenant.id))
@@ -76,7 +73,6 @@ def test_postal_preset_has_every_part_of_the_name_and_address(german_partner: Ge
     assert list_fields() - before == {"name", "hausnummer", "adresszusatz"}
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(("header", "letters"), [("Opt Out", {"b", "c"}), ("Email opt-out", {"a", "b", "c"})])
 def test_suggested_mailing_heeds_an_opt_out_or_says_that_it_found_none(
     german_partner: GermanPartner, header: str, letters: set[str]

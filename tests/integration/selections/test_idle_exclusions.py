@@ -55,7 +55,6 @@ def test_editor_approval_and_review_warn_of_exclusions_that_match_nobody(tagged:
     assert "No contact " not in text_of(blind.get(editor))
 
 
-@pytest.mark.exhaustive
 def test_several_tags_in_one_value_are_refused(tagged: GermanPartner) -> None:
     def post(tag: str) -> int:
         return int(tagged.post(selection={"conditions": [without_tags(tag)]}).status_code)

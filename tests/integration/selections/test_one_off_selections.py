@@ -50,7 +50,6 @@ def run_schedule() -> Any:
     return ExportJob.objects.latest("created_at")
 
 
-@pytest.mark.exhaustive
 def test_one_off_selection_cannot_override_the_contract_filter(german_partner: GermanPartner) -> None:
     both = {"conditions": [BERLIN], "external_ids": ["bob", "cy", "dee"]}
 
@@ -61,7 +60,6 @@ def test_one_off_selection_cannot_override_the_contract_filter(german_partner: G
     assert german_partner.receive(german_partner.create()) == ["ann", "bob", "cy"]
 
 
-@pytest.mark.exhaustive
 def test_unknown_contact_ids_are_listed_in_the_response(german_partner: GermanPartner) -> None:
     ContactFactory.create(external_id="of-another-tenant", country="DE")
     german_partner.change_contract(send_empty=True)
@@ -79,7 +77,6 @@ def test_unknown_contact_ids_are_listed_in_the_response(german_partner: GermanPa
     assert german_partner.receive(ExportJob.objects.get()) == []
 
 
-@pytest.mark.exhaustive
 def test_empty_or_invalid_selection_creates_nothing(german_partner: GermanPartner) -> None:
     changes: list[Any] = [{"field": "town"}, {"values": []}, {"operator": "before"}, {"negate": True}]
     selections: list[Any] = [None, {}, {"conditions": []}, {"external_ids": []}, {"ids": ["ann"]}]
@@ -91,7 +88,6 @@ def test_empty_or_invalid_selection_creates_nothing(german_partner: GermanPartne
     assert (ExportJob.objects.count(), Selection.objects.count()) == (0, 0)
 
 
-@pytest.mark.exhaustive
 def test_client_must_send_the_same_selection_when_it_retries(german_partner: GermanPartner) -> None:
     job_id = str(german_partner.create(selection={"external_ids": ["ann", "bob"]}).id)
     delete(german_partner.tenant, "bob")
@@ -103,7 +99,6 @@ def test_client_must_send_the_same_selection_when_it_retries(german_partner: Ger
     assert Selection.objects.count() == 1
 
 
-@pytest.mark.exhaustive
 def test_replacement_export_inherits_the_contact_selection(german_partner: GermanPartner) -> None:
     original = german_partner.run_and_lose_file(german_partner.create(selection={"external_ids": ["bob"]}))
 
@@ -114,7 +109,6 @@ def test_replacement_export_inherits_the_contact_selection(german_partner: Germa
     assert german_partner.api_client.get(f"{result.job.id}/receipt/").json()["selection"]["listed_count"] == 1
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("terms", [{"file_name": "people.csv"}, {"only_changes": True, "key_column": "external_id"}])
 def test_sequential_destination_rejects_one_off_selections(
     german_partner: GermanPartner, operator: RoleClient, terms: dict[str, Any]
@@ -137,7 +131,6 @@ def test_sequential_destination_rejects_one_off_selections(
     assert german_partner.recipient.list_files() == []
 
 
-@pytest.mark.exhaustive
 def test_operator_can_review_and_export_a_contact_selection(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
@@ -156,7 +149,6 @@ def test_operator_can_review_and_export_a_contact_selection(
     assert german_partner.receive(ExportJob.objects.get()) == ["ann"]
 
 
-@pytest.mark.exhaustive
 def test_export_form_rejects_an_incomplete_management_form(
     operator: RoleClient,
 ) -> None:
@@ -166,7 +158,6 @@ def test_export_form_rejects_an_incomplete_management_form(
     assert operator.post(START, fields).status_code == 400
 
 
-@pytest.mark.exhaustive
 def test_rerunning_an_export_reuses_the_original_contact_selection(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
@@ -182,7 +173,6 @@ def test_rerunning_an_export_reuses_the_original_contact_selection(
     assert operator.get(START, {"again": str(uuid.uuid4())}).status_code == 404
 
 
-@pytest.mark.exhaustive
 def test_editing_a_schedule_affects_only_later_runs(german_partner: GermanPartner) -> None:
     web_client = sign_in_to_list_contacts(german_partner)
     assert "Unknown IDs (1): typo" in text_of(
@@ -199,7 +189,6 @@ def test_editing_a_schedule_affects_only_later_runs(german_partner: GermanPartne
     assert german_partner.receive(run_schedule()) == ["ann", "bob", "cy"]
 
 
-@pytest.mark.exhaustive
 def test_scheduled_export_is_empty_after_its_contacts_are_deleted(
     german_partner: GermanPartner,
 ) -> None:
@@ -221,7 +210,6 @@ def test_integration_guide_has_a_working_selection_example(german_partner: Germa
     assert german_partner.receive(german_partner.create(**json.loads(example))) == ["ann"]
 
 
-@pytest.mark.exhaustive
 def test_erasure_removes_contact_identifiers_from_an_export_selection(german_partner: GermanPartner) -> None:
     addresses = ["ann@example.org", "CY@Example.org", "stranger@example.org"]
     by_email = {"field": "email", "operator": "one_of", "values": addresses}
@@ -239,7 +227,6 @@ def test_erasure_removes_contact_identifiers_from_an_export_selection(german_par
     assert german_partner.receive(job) == ["ann"]
 
 
-@pytest.mark.exhaustive
 def test_export_is_rejected_after_erasure_empties_its_filter(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
@@ -257,7 +244,6 @@ def test_export_is_rejected_after_erasure_empties_its_filter(
     )
 
 
-@pytest.mark.exhaustive
 def test_cannot_delete_a_field_that_a_selection_needs(
     german_partner: GermanPartner,
 ) -> None:
@@ -273,7 +259,6 @@ def test_cannot_delete_a_field_that_a_selection_needs(
     assert "is used by a schedule" in text_of(submit_form(manager, url))
 
 
-@pytest.mark.exhaustive
 def test_schedule_filters_require_a_non_sequential_destination(
     german_partner: GermanPartner,
 ) -> None:

@@ -53,7 +53,6 @@ def read_waterfall(body: dict[str, Any]) -> list[tuple[str, int | None, int]]:
     return [(line["label"], line["change"], line["remaining"]) for line in body["waterfall"]]
 
 
-@pytest.mark.exhaustive
 def test_preferred_member_of_each_household_is_sent_and_disclosed(shop: GermanPartner) -> None:
     shop.change_contract(one_row_per=BY_ADDRESS, max_invalid_percent=100, columns=["external_id", "total"])
     job = shop.create()
@@ -67,7 +66,6 @@ def test_preferred_member_of_each_household_is_sent_and_disclosed(shop: GermanPa
     assert shop.api_client.get(f"{job.id}/receipt/").json()["file"]["counts"]["invalid"] == {"total": 1}
 
 
-@pytest.mark.exhaustive
 def test_waterfall_adds_up_and_is_kept_with_the_file(shop: GermanPartner) -> None:
     has_street = {
         "any_of": [
@@ -96,7 +94,6 @@ def test_waterfall_adds_up_and_is_kept_with_the_file(shop: GermanPartner) -> Non
         )
 
 
-@pytest.mark.exhaustive
 def test_waterfall_of_a_contract_without_conditions_counts_all_contacts(shop: GermanPartner) -> None:
     shop.change_contract(filters=[])
     job = shop.deliver()
@@ -108,7 +105,6 @@ def test_waterfall_of_a_contract_without_conditions_counts_all_contacts(shop: Ge
     ]
 
 
-@pytest.mark.exhaustive
 def test_contacts_with_an_empty_or_invalid_key_are_not_merged(german_partner: GermanPartner) -> None:
     emails = {"e1": "ANN@example.org", "e2": "none", "e3": "none", "e4": "", "e5": ""}
     save_contacts(german_partner.tenant.id, {key: {"email": text, "country": "DE"} for key, text in emails.items()})
@@ -118,7 +114,6 @@ def test_contacts_with_an_empty_or_invalid_key_are_not_merged(german_partner: Ge
     assert german_partner.receive(job) == ["ann", "bob", "cy", "e2", "e3", "e4", "e5"]
 
 
-@pytest.mark.exhaustive
 def test_export_cannot_change_the_rule_of_its_contract(shop: GermanPartner) -> None:
     by_email = {"one_row_per": {"field": "email"}}
     queued = shop.create(selection=by_email)
@@ -149,7 +144,6 @@ def test_fields_of_a_rule_are_protected_and_follow_a_rename(shop: GermanPartner)
         rename_field(total, "total")
 
 
-@pytest.mark.exhaustive
 def test_explanations_agree_with_the_delivered_file(shop: GermanPartner) -> None:
     shop.change_contract(one_row_per=BY_ADDRESS)
     received = shop.receive(shop.create())
@@ -165,7 +159,6 @@ def test_explanations_agree_with_the_delivered_file(shop: GermanPartner) -> None
     }
 
 
-@pytest.mark.exhaustive
 def test_contact_page_explains_the_contract_and_the_latest_selection(shop: GermanPartner) -> None:
     shop.create(name="Spring", selection={"conditions": [{"field": "total", "operator": "greater", "values": ["5"]}]})
     manager = sign_in_as("Contact managers", shop.tenant)

@@ -52,7 +52,6 @@ def test_pages_of_the_review_add_up_to_the_delivered_file(german_partner: German
     assert reviewer.post(START, fields | {"page": "0"}).status_code == 400
 
 
-@pytest.mark.exhaustive
 def test_review_of_a_delta_shows_the_real_changes(german_partner: GermanPartner, reviewer: RoleClient) -> None:
     german_partner.change_contract(**DELTAS)
     german_partner.deliver()
@@ -92,7 +91,6 @@ def test_review_of_a_delta_shows_the_real_changes(german_partner: GermanPartner,
         assert answer["step"] == step
 
 
-@pytest.mark.exhaustive
 def test_delta_without_removals_counts_those_whom_the_partner_keeps(
     german_partner: GermanPartner, reviewer: RoleClient
 ) -> None:
@@ -110,7 +108,6 @@ def test_delta_without_removals_counts_those_whom_the_partner_keeps(
     assert "0 removed" not in shown
 
 
-@pytest.mark.exhaustive
 @pytest.mark.usefixtures("german_partner")
 def test_review_names_an_unfinished_condition_instead_of_ignoring_it(reviewer: RoleClient) -> None:
     page = submit_form(

@@ -56,7 +56,6 @@ def reach_start_time(job: ExportJob) -> None:
     Hold.objects.filter(job_id=job.id).update(until=ClockTimestamp())
 
 
-@pytest.mark.exhaustive
 def test_export_is_enqueued_once_when_its_start_time_arrives(german_partner: GermanPartner) -> None:
     job = german_partner.run(german_partner.create(not_before=TOMORROW.isoformat()))
 
@@ -71,7 +70,6 @@ def test_export_is_enqueued_once_when_its_start_time_arrives(german_partner: Ger
     assert german_partner.receive(job) == ["ann", "bob", "cy"]
 
 
-@pytest.mark.exhaustive
 def test_console_exports_have_their_own_cancellation_window(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
@@ -87,7 +85,6 @@ def test_console_exports_have_their_own_cancellation_window(
     assert windows() == [0, 300, 300]
 
 
-@pytest.mark.exhaustive
 def test_canceling_within_the_cancellation_window_sends_no_file(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
@@ -102,7 +99,6 @@ def test_canceling_within_the_cancellation_window_sends_no_file(
     assert not Hold.objects.filter(released_at=None).exists()
 
 
-@pytest.mark.exhaustive
 def test_user_can_send_an_export_before_its_start_time(german_partner: GermanPartner, operator: RoleClient) -> None:
     job = german_partner.run(start(operator))
 
@@ -114,7 +110,6 @@ def test_user_can_send_an_export_before_its_start_time(german_partner: GermanPar
     assert operator.get(f"{EXPORTS}{job.id}/change/").status_code == 200
 
 
-@pytest.mark.exhaustive
 def test_send_now_action_does_not_override_a_pause(german_partner: GermanPartner, operator: RoleClient) -> None:
     job = start(operator)
     HoldFactory.create(destination=german_partner.destination, reason="Moving.")
@@ -124,7 +119,6 @@ def test_send_now_action_does_not_override_a_pause(german_partner: GermanPartner
     assert german_partner.run(job).status == Status.QUEUED
 
 
-@pytest.mark.exhaustive
 def test_export_keeps_its_start_time_if_its_destination_changes(german_partner: GermanPartner, settings: Any) -> None:
     job = german_partner.create(not_before=TOMORROW.isoformat())
     other = DestinationFactory.create(tenant=german_partner.tenant)
@@ -142,7 +136,6 @@ def test_export_keeps_its_start_time_if_its_destination_changes(german_partner: 
     german_partner.deliver(job)
 
 
-@pytest.mark.exhaustive
 def test_export_uses_no_concurrency_slot_before_its_start_time(
     german_partner: GermanPartner, operator: RoleClient
 ) -> None:
@@ -163,7 +156,6 @@ def test_file_name_takes_its_date_from_the_requested_start_time(german_partner: 
     assert run_as("api", find_file_time, job, contract).day == 4, "also for an export that no worker has read"
 
 
-@pytest.mark.exhaustive
 def test_idempotent_retry_must_use_the_same_start_time(german_partner: GermanPartner) -> None:
     job_id = str(uuid.uuid4())
     later = TOMORROW + timedelta(hours=1)
@@ -173,7 +165,6 @@ def test_idempotent_retry_must_use_the_same_start_time(german_partner: GermanPar
     assert Hold.objects.filter(cause=HoldCause.DELAYED).count() == 1
 
 
-@pytest.mark.exhaustive
 def test_ambiguous_or_implausible_start_time_is_rejected(german_partner: GermanPartner, operator: RoleClient) -> None:
     for not_before in (f"{TOMORROW:%Y-%m-%dT%H:%M}", "2999-01-01T00:00:00Z", None):
         assert list(german_partner.post(not_before=not_before).json()["fields"]) == ["not_before"]
@@ -182,7 +173,6 @@ def test_ambiguous_or_implausible_start_time_is_rejected(german_partner: GermanP
     )
 
 
-@pytest.mark.exhaustive
 def test_console_interprets_the_start_time_in_the_current_time_zone(operator: RoleClient) -> None:
     operator.cookies["timezone"] = "Asia/Tokyo"
     review = submit_form(operator, START, not_before=f"{TOMORROW:%Y-%m-%dT%H:%M}")
@@ -192,7 +182,6 @@ def test_console_interprets_the_start_time_in_the_current_time_zone(operator: Ro
     assert Hold.objects.get().until == TOMORROW - timedelta(hours=9)
 
 
-@pytest.mark.exhaustive
 def test_export_is_not_late_before_its_start_time(german_partner: GermanPartner) -> None:
     job = german_partner.create(not_before=TOMORROW.isoformat())
     backdate_creation(job, 86_400)

@@ -27,7 +27,6 @@ def import_text(partner: GermanPartner, path: Path, text: str, *options: str) ->
     call_command("import_contacts", path, "--tenant", partner.tenant.slug, "--add-fields", *options)
 
 
-@pytest.mark.exhaustive
 def test_conditions_on_imported_tags_amounts_and_dates_select_the_expected_contacts(
     german_partner: GermanPartner, tmp_path: Path
 ) -> None:
@@ -59,7 +58,6 @@ fay,DE,;,7,
     assert german_partner.post(selection={"conditions": [{"any_of": [major_or_recent]}]}).status_code == 400
 
 
-@pytest.mark.exhaustive
 def test_field_keeps_its_currency_in_later_imports(german_partner: GermanPartner, tmp_path: Path) -> None:
     import_text(german_partner, tmp_path / "first.csv", "external_id,Total\nann,$5\nbob,CAD 6\n")
     import_text(german_partner, tmp_path / "second.csv", "external_id,Total\ncy,USD 7\ndee,USD 8\n")

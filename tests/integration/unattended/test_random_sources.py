@@ -220,7 +220,6 @@ class History:
         return "\n".join([problem, *self.story, *runs])
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("events", [HARMLESS, HARMLESS + FAULTS], ids=["healthy", "faulty"])
 @pytest.mark.parametrize(
     ("content", "naming"),

@@ -24,7 +24,7 @@ from tests.support.sources import ERROR_PAGE, PEOPLE, MakeOffice, Office, Upload
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS
 from tests.support.worker import LocalWorker, paused_at
 
-pytestmark = [pytest.mark.exhaustive, pytest.mark.django_db(transaction=True, databases=ALIASES)]
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 
 def fetch(office: Office, day: int, text: str | None = None) -> None:

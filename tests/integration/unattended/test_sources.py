@@ -45,7 +45,6 @@ def is_shown(tenant: Tenant) -> bool:
     return "Source stalled" in text_of(sign_in_with_all_roles(tenant).get("/admin/attention/"))
 
 
-@pytest.mark.exhaustive
 def test_source_that_repeats_its_file_is_reported_once_until_it_changes(tenant: Tenant) -> None:
     add_history(tenant, range(1, 10))
     post(tenant, range(5))
@@ -60,7 +59,6 @@ def test_source_that_repeats_its_file_is_reported_once_until_it_changes(tenant: 
     assert not is_shown(tenant)
 
 
-@pytest.mark.representative("weekly")
 @pytest.mark.parametrize(
     ("days_ago", "quiet_days", "is_reported"),
     [
@@ -81,7 +79,6 @@ def test_usual_pause_is_learned(tenant: Tenant, days_ago: list[int], quiet_days:
     assert count_reports() == is_reported
 
 
-@pytest.mark.exhaustive
 def test_retired_source_is_dismissed_for_good(tenant: Tenant) -> None:
     add_history(tenant, range(1, 10))
     post(tenant, range(5))
@@ -96,7 +93,6 @@ def test_retired_source_is_dismissed_for_good(tenant: Tenant) -> None:
     assert (count_reports(), is_shown(tenant)) == (0, False)
 
 
-@pytest.mark.exhaustive
 def test_sync_and_list_are_reported_by_name_while_they_are_in_use(tenant: Tenant) -> None:
     stalled = {"stalls_at": timezone.now() - timedelta(days=1)}
     sync = SyncFactory.create(tenant=tenant, name="Dynamics", next_run_at=timezone.now() + timedelta(days=1))
@@ -115,7 +111,6 @@ def test_sync_and_list_are_reported_by_name_while_they_are_in_use(tenant: Tenant
     assert sum("No later import from this source" in page for page in pages) == len(names)
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("history", "deleted", "waits"),
     [

@@ -89,7 +89,6 @@ def erase_keys(number: int, *dismissed: UUID) -> list[UUID]:
         return [destination_id for (destination_id,) in cursor.fetchall()]
 
 
-@pytest.mark.exhaustive
 def test_delta_includes_contacts_that_were_removed_changed_or_added(series: ExportSeries) -> None:
     assert export(series) == []
     save(series, ZERO, email="new@example.org")
@@ -101,7 +100,6 @@ def test_delta_includes_contacts_that_were_removed_changed_or_added(series: Expo
     assert find_violations() == []
 
 
-@pytest.mark.exhaustive
 def test_suppressed_contact_is_sent_once_as_a_removal_row(series: ExportSeries) -> None:
     suppress(series.recipient.tenant, external_id=ONE)
 
@@ -109,7 +107,6 @@ def test_suppressed_contact_is_sent_once_as_a_removal_row(series: ExportSeries) 
     assert export(series) == []
 
 
-@pytest.mark.exhaustive
 def test_delta_identifies_a_removed_contact_only_by_its_key(series: ExportSeries) -> None:
     columns = (
         {"value": "acme", "header": "Source", "format": "constant"},
@@ -125,7 +122,6 @@ def test_delta_identifies_a_removed_contact_only_by_its_key(series: ExportSeries
     assert series.path(series.deliver()).read_bytes() == b'1\r\n"acme","","+49301234567","-%"\r\n'
 
 
-@pytest.mark.exhaustive
 def test_delta_omits_removals_if_the_contract_says_so(series: ExportSeries) -> None:
     series.change_contract(columns=("external_id", "email"), omit_removals=True)
     delete(series.recipient.tenant, ONE)
@@ -133,7 +129,6 @@ def test_delta_omits_removals_if_the_contract_says_so(series: ExportSeries) -> N
     assert export(series) == ["000000,person0@example.org"]
 
 
-@pytest.mark.exhaustive
 def test_delta_resolves_duplicate_keys_by_lowest_contact_number(
     series: ExportSeries,
 ) -> None:
@@ -149,7 +144,6 @@ def test_delta_resolves_duplicate_keys_by_lowest_contact_number(
     assert export(series) == ["000001,person0@example.org,changed"]
 
 
-@pytest.mark.exhaustive
 def test_delta_is_held_if_it_would_remove_all_contacts(series: ExportSeries) -> None:
     series.change_contract(send_empty=False, max_removed_percent=20)
     assert export(series) == []
@@ -166,7 +160,6 @@ def test_delta_is_held_if_it_would_remove_all_contacts(series: ExportSeries) -> 
     assert export(series) == []
 
 
-@pytest.mark.exhaustive
 def test_delta_rows_are_sent_again_after_an_unknown_outcome(series: ExportSeries) -> None:
     save(series, ONE, email="new@example.org")
     save(series, TWO, email="two@example.org")
@@ -182,7 +175,6 @@ def test_delta_rows_are_sent_again_after_an_unknown_outcome(series: ExportSeries
     assert export(series) == ["brief,,gone", "000001,new@example.org,changed"]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("cause", ["rejection", "correction"])
 def test_rows_of_an_unsuccessful_delta_are_sent_again(series: ExportSeries, cause: str) -> None:
     series.change_contract(rejection_name="{name}.nak")
@@ -201,7 +193,6 @@ def test_rows_of_an_unsuccessful_delta_are_sent_again(series: ExportSeries, caus
     assert export(series) == []
 
 
-@pytest.mark.exhaustive
 def test_correcting_a_failed_delta_to_completed_updates_the_baseline(series: ExportSeries) -> None:
     save(series, TWO)
     failed = series.run_and_lose_file()
@@ -215,7 +206,6 @@ def test_correcting_a_failed_delta_to_completed_updates_the_baseline(series: Exp
     assert export(series) == ["000002,,gone"]
 
 
-@pytest.mark.exhaustive
 def test_delta_is_rebuilt_if_its_key_format_changes_during_the_build(series: ExportSeries) -> None:
     series.change_contract(columns=("email", MARKER), key_column="email")
     export(series)
@@ -233,7 +223,6 @@ def test_delta_is_rebuilt_if_its_key_format_changes_during_the_build(series: Exp
     assert find_violations() == []
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize(
     ("choice", "expected"),
     [
@@ -253,7 +242,6 @@ def test_delta_contains_all_contacts_after_the_folder_is_changed(
     assert [file.read_text() for file in live.iterdir()] == [expected]
 
 
-@pytest.mark.exhaustive
 def test_full_resend_is_repeated_after_a_failure(series: ExportSeries) -> None:
     run_as("api", resend_all, series.recipient.destination.id)
     assert decisions.reconcile(series.run_and_lose_file(), Status.FAILED) is DecisionResult.RECORDED
@@ -276,7 +264,6 @@ def test_late_commit_is_included_in_the_next_delta(series: ExportSeries) -> None
     assert export(series) == ["000000,late@example.org,changed"]
 
 
-@pytest.mark.exhaustive
 def test_retention_deletes_unneeded_rows_from_the_delta_baseline(series: ExportSeries) -> None:
     for number in range(4):
         save(series, ONE, email=f"{number}@example.org")
@@ -291,7 +278,6 @@ def test_retention_deletes_unneeded_rows_from_the_delta_baseline(series: ExportS
     assert (DeltaRow.objects.count(), DeltaFile.objects.count()) == (0, 0)
 
 
-@pytest.mark.exhaustive
 def test_baseline_keeps_an_erased_contact_until_the_partner_acknowledges_removal(
     series: ExportSeries,
 ) -> None:
@@ -321,7 +307,6 @@ def test_erasure_can_skip_waiting_for_a_delta_acknowledgment(
     assert [row.key for row in DeltaRow.objects.all()] == [ZERO]
 
 
-@pytest.mark.exhaustive
 @pytest.mark.parametrize("steps", [15, pytest.param(40 * SCALE, marks=pytest.mark.soak)])
 def test_deltas_keep_the_partner_in_sync_despite_random_failures(series: ExportSeries, steps: int) -> None:
     """The partner's contact list must stay correct even if some delta files do not arrive.
@@ -355,7 +340,6 @@ def test_deltas_keep_the_partner_in_sync_despite_random_failures(series: ExportS
             assert decisions.reconcile(reload(job), status) is DecisionResult.RECORDED
 
 
-@pytest.mark.exhaustive
 def test_delta_is_resent_if_its_rejection_is_discovered_late(
     series: ExportSeries,
 ) -> None:

@@ -19,7 +19,6 @@ pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"
 GOLDEN = Path(__file__).with_name("presets")
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize("name", load_presets())
 def test_each_preset_produces_its_expected_file(local_worker: LocalWorker, partner: PartnerAccount, name: str) -> None:
     tenant = TenantFactory.create()

@@ -14,12 +14,14 @@ from django.conf import settings as django_settings
 from django.core.cache import cache
 from django.db import connections
 
+from exports.background.heartbeats import MAX_AGE_SECONDS
 from exports.database import sessions
 from exports.models import Destination, Tenant
 from exports.support import failpoints
 from tests.support.audit import find_violations
 from tests.support.factories import DestinationFactory, Recipient, RecipientFactory, TenantFactory
 from tests.support.faults.wire_proxy import WireProxy
+from tests.support.monitoring import set_heartbeats
 from tests.support.plugins.isolation import reset_session
 from tests.support.plugins.summary import SUMMARY_COUNTS
 from tests.support.roles import RoleClient
@@ -155,6 +157,12 @@ def short_intervals(settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, renew_seconds=0.1, stop_poll_seconds=0.1)
 
 
+@pytest.fixture
+def healthy_processes() -> None:
+    """Record a current heartbeat for every kind of background process."""
+    set_heartbeats(*MAX_AGE_SECONDS, "retention")
+
+
 @pytest.fixture(autouse=True)
 def _disarm_failpoints() -> Iterator[None]:
     yield
@@ -189,3 +197,9 @@ def destination(tenant: Tenant) -> Destination:
 def approved_destination(tenant: Tenant) -> Destination:
     """Create a destination with an active contract and an unreachable server."""
     return DestinationFactory.create(tenant=tenant, approved=True)
+
+
+@pytest.fixture
+def reachable(partner: PartnerAccount) -> Destination:
+    """Return a destination that delivers to the test's SFTP account, and may not read files back."""
+    return DestinationFactory.create(write_only=True, contract__account=partner)

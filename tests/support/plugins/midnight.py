@@ -9,6 +9,8 @@ from collections.abc import Generator
 
 import pytest
 
+from tests.support.tiers import is_in_make_test
+
 DAY_SECONDS = 86_400
 SHORT_TEST_SECONDS = 30
 LONG_TEST_SECONDS = 300
@@ -24,6 +26,6 @@ def get_wait_seconds(now: float, duration: float) -> float:
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)  # First, so that the wait does not count toward the test's timeout.
 def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
-    duration = LONG_TEST_SECONDS if item.get_closest_marker("exhaustive") else SHORT_TEST_SECONDS
+    duration = SHORT_TEST_SECONDS if is_in_make_test(item) else LONG_TEST_SECONDS
     time.sleep(get_wait_seconds(time.time(), duration))
     return (yield)

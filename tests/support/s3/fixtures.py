@@ -14,7 +14,7 @@ from tests.support.s3.gateway import Gateway
 from tests.support.s3.partner import BucketPartner, MakePartner, Server
 from tests.support.s3.servers import OWN_BUCKET, run_minio
 
-LOCAL_SERVERS = ["moto", pytest.param("minio", marks=pytest.mark.exhaustive)]
+LOCAL_SERVERS = ["moto", "minio"]
 
 
 @pytest.fixture(scope="session")

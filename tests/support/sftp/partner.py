@@ -55,6 +55,10 @@ class TestPartner:
         finally:
             session.close()
 
+    def read_folder(self) -> dict[str, bytes]:
+        """Return the content of each file in `root` by its name. The server need not allow reading, or still run."""
+        return {path.name: path.read_bytes() for path in self.root.iterdir()}
+
     def put(self, name: str, content: bytes) -> None:
         """Create a file over SFTP.
 

@@ -29,7 +29,6 @@ def format_due_times(line: str, zone: str, after: datetime, count: int) -> list[
     return [f"{run.astimezone(ZoneInfo(zone)):%m-%d %H:%M %Z}" for run in runs]
 
 
-@pytest.mark.representative
 @pytest.mark.parametrize(("zone", "at"), ZONES.items())
 def test_daily_schedule_is_due_once_per_day_for_twenty_years(zone: str, at: time) -> None:
     time_zone = ZoneInfo(zone)

@@ -30,7 +30,6 @@ def test_every_queue_has_a_consumer_with_the_right_database_role() -> None:
     assert {entry["options"]["queue"] for entry in app.conf.beat_schedule.values()} <= {queue for _, queue in consumed}
 
 
-@pytest.mark.exhaustive
 def test_preload_module_reads_no_settings_and_starts_no_threads() -> None:
     """Import the module in a plain subprocess, because a fork server would hide import errors.
 

@@ -337,7 +337,6 @@ def test_neighbours_are_near_unless_a_name_and_the_apartment_differ(first: str, 
     assert are_near(one, other) == is_near
 
 
-@pytest.mark.exhaustive
 @given(st.lists(st.text("ab n12#/-,.\n&٣éराßº") | st.sampled_from(["Apt", "5 Rd", "Mr", "van", "jr"]), min_size=10))
 @settings(derandomize=True, max_examples=300, deadline=None)
 def test_any_text_can_be_hashed(texts: list[str]) -> None:

@@ -92,7 +92,6 @@ def test_equivalent_contact_values_are_normalized_to_the_same_text(
     assert {text: normalize(field_type, text, options) for text in spellings} == dict.fromkeys(spellings, expected)
 
 
-@pytest.mark.exhaustive
 @given(st.sampled_from(FieldType), st.text() | st.text("0123456789+-., "))
 def test_normalizing_a_contact_value_is_idempotent(field_type: FieldType, text: str) -> None:
     canonical = normalize(field_type, text)

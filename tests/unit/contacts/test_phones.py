@@ -78,7 +78,6 @@ def test_example_numbers_of_every_country_are_read_in_both_notations() -> None:
     assert misread == []
 
 
-@pytest.mark.exhaustive
 @settings(max_examples=1_000)
 @given(st.sampled_from(sorted(phonenumbers.SUPPORTED_REGIONS)), st.data())
 def test_fast_path_agrees_with_the_full_parser(country: str, data: st.DataObject) -> None:

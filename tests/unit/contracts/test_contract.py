@@ -166,7 +166,6 @@ json_values = st.recursive(
 )
 
 
-@pytest.mark.exhaustive
 @given(st.dictionaries(st.sampled_from([*TERMS, "format"]), json_values, max_size=3))
 def test_any_accepted_contract_survives_a_json_round_trip(raw: dict[str, Any]) -> None:
     try:
@@ -200,7 +199,6 @@ DAYS = st.dates(date(2026, 1, 1), date(2099, 12, 31)).map(lambda day: datetime.c
 EXPORTS = st.tuples(st.uuids().map(str), DAYS, st.integers(1, 2_000))
 
 
-@pytest.mark.exhaustive
 @given(pattern=st.sampled_from(PATTERNS).flatmap(make_patterns), one=EXPORTS, other=EXPORTS)
 def test_unique_placeholder_gives_each_export_a_distinct_file_name(
     pattern: str, one: tuple[str, datetime, int], other: tuple[str, datetime, int]

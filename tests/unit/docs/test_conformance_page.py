@@ -3,7 +3,6 @@
 The paths of its code are checked with those of all other pages, in test_documentation.py.
 """
 
-import ast
 import re
 
 from config.embedded.processes import PROJECT
@@ -40,16 +39,7 @@ def test_every_cited_test_exists_in_its_file() -> None:
     assert [(file, name) for file, name in cited if f"\ndef {name}(" not in (PROJECT / file).read_text()] == []
 
 
-def test_every_cited_test_runs_in_make_test() -> None:
-    left_out = []
-    for file, name in find_cited_tests(PAGE):
-        marks: list[ast.expr] = []
-        for node in ast.parse((PROJECT / file).read_text()).body:
-            if isinstance(node, ast.FunctionDef) and node.name == name:
-                marks += node.decorator_list
-            elif isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == "pytestmark":
-                marks += node.value.elts if isinstance(node.value, ast.List) else [node.value]
-        if {ast.unparse(mark) for mark in marks} & {"pytest.mark.exhaustive", "pytest.mark.soak"}:
-            left_out.append(name)
+def test_make_test_covers_every_item_of_the_reference() -> None:
+    items = find_items("The review checklist") | find_items("The test matrix")
 
-    assert left_out == []
+    assert [heading for heading, text in items.items() if "\n- `tests/protocol/" not in text] == []

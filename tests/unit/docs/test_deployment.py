@@ -8,7 +8,6 @@ from pathlib import Path
 
 import pytest
 import yaml
-from django.core.management import get_commands
 
 from config.embedded.processes import PROJECT
 from config.env import VARIABLES
@@ -17,14 +16,11 @@ from config.process_group import EXIT_TIMEOUT_SECONDS
 from exports import metrics
 from exports.conf import ExportSettings
 from exports.operations.prometheus import GAUGES
-from tests.support.dependencies import require_program
-from tests.support.docs.pages import get_example
 
 DEPLOY = PROJECT / "deploy"
 COMPOSE = yaml.safe_load((DEPLOY / "compose.yml").read_text())
 RULES = [rule for group in yaml.safe_load((DEPLOY / "alerts.yml").read_text())["groups"] for rule in group["rules"]]
 APP = COMPOSE["services"]["app"]
-UNIT = DEPLOY / "contact-exports.service"
 
 
 def test_compose_file_has_the_expected_container_settings() -> None:
@@ -37,7 +33,8 @@ def test_compose_file_has_the_expected_container_settings() -> None:
 
 def test_rerunning_the_start_script_preserves_generated_secrets_and_user_settings(tmp_path: Path) -> None:
     script = shutil.copy(DEPLOY / "start.sh", tmp_path)
-    (tmp_path / "docker").symlink_to(require_program("true"))
+    (tmp_path / "docker").write_text("#!/bin/sh\n")
+    (tmp_path / "docker").chmod(0o755)
     file = tmp_path / ".env"
 
     def start(*arguments: str) -> int:
@@ -71,32 +68,6 @@ def test_start_script_leaves_the_installation_alone_if_it_could_not_start(
 
     assert advice in result.stderr
     assert "compose up" not in (tmp_path / "calls").read_text()
-
-
-def test_systemd_unit_file_is_valid(tmp_path: Path) -> None:
-    assert set(re.findall(r"manage\.py (\w+)", UNIT.read_text())) <= get_commands().keys()
-    copy = tmp_path / UNIT.name
-    copy.write_text(UNIT.read_text().replace("/opt/contact-exports/.venv/bin/python", "/bin/true"))
-    command = [require_program("systemd-analyze"), "verify", str(copy)]
-    result = subprocess.run(command, capture_output=True, text=True, check=False, timeout=60)
-    assert result.returncode == 0
-    assert UNIT.name not in result.stderr
-
-
-def test_documented_commands_install_a_valid_unit_for_make_run(tmp_path: Path) -> None:
-    analyze = require_program("systemd-analyze")
-    for name in ("sudo", "systemctl"):
-        (tmp_path / name).symlink_to(require_program("true"))
-    environment = {"PATH": f"{tmp_path}:{os.defpath}", "HOME": str(tmp_path), "XDG_RUNTIME_DIR": str(tmp_path)}
-    script = get_example("guides/install.md", "enable-linger", "sh")
-    subprocess.run(["/bin/sh", "-ec", script], cwd=PROJECT, env=environment, check=True, timeout=60)
-
-    (unit,) = tmp_path.glob(".config/systemd/user/*.service")
-    assert f"WorkingDirectory={PROJECT}\nExecStart=make run\n" in unit.read_text()
-    command = [analyze, "--user", "verify", str(unit)]
-    result = subprocess.run(command, env=environment, capture_output=True, text=True, check=False, timeout=60)
-    assert result.returncode == 0, result.stderr
-    assert unit.name not in result.stderr
 
 
 def test_deployment_gives_workers_enough_time_to_drain() -> None:

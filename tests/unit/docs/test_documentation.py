@@ -122,4 +122,4 @@ def test_feature_table_lists_every_table_and_only_existing_tests() -> None:
     tables = {model._meta.db_table for model in apps.get_app_config("exports").get_models()}
 
     assert {table for table in tables if f"`{table}`" not in text} == set()
-    assert {name for name in tests if not (PROJECT / "tests/integration" / name).is_dir()} == set()
+    assert {name for name in tests if not any(PROJECT.glob(f"tests/*/{name}/test_*.py"))} == set()

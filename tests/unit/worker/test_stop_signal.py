@@ -118,7 +118,6 @@ def race(stop: StopSignal, calls: list[int]) -> None:
         thread.join(20)
 
 
-@pytest.mark.exhaustive
 def test_concurrent_stop_requests_run_each_callback_once() -> None:
     for _ in range(200):
         stop = StopSignal()

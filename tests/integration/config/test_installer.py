@@ -1,0 +1,88 @@
+"""The installer downloads from where pip would, whether it uses uv or pip."""
+
+import hashlib
+import os
+import shutil
+import subprocess
+import sys
+import sysconfig
+import venv
+import zipfile
+from pathlib import Path
+
+import pytest
+
+from config.env import BASE_DIR
+from requirements.install import make_uv_environment, read_pip_options
+
+
+@pytest.fixture
+def pip_file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    for name in list(os.environ):
+        if name.startswith("PIP_"):
+            monkeypatch.delenv(name)
+    monkeypatch.setenv("PIP_CONFIG_FILE", str(tmp_path / "pip.conf"))
+    return tmp_path / "pip.conf"
+
+
+def test_pip_options_are_read_in_pips_order_of_precedence(pip_file: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    pip_file.write_text(
+        "[global]\nquiet = 1\nindex-url = https://global.example\ncert = global.pem\n"
+        "[install]\nindex-url = https://install.example\ncert = install.pem\n"
+        "[wheel]\nindex-url = https://wheel.example\n"
+    )
+    monkeypatch.setenv("PIP_CERT", "variable.pem")
+
+    options = read_pip_options()
+
+    assert (options["index-url"], options["cert"]) == ("https://install.example", "variable.pem")
+
+
+@pytest.mark.parametrize("option", ["no-index", "proxy", "client-cert", "keyring-provider"])
+def test_uv_is_not_used_if_it_would_ignore_an_option(option: str) -> None:
+    assert make_uv_environment({option: "value"}) is None
+
+
+def publish_sample(index: Path, tag: str = "py3-none-any") -> str:
+    """Create an index with one package, and return the hash of its wheel."""
+    wheel = index / f"sample/sample-1-{tag}.whl"
+    wheel.parent.mkdir(parents=True)
+    wheel.with_name("index.html").write_text(f'<!DOCTYPE html><a href="{wheel.name}">{wheel.name}</a>')
+    with zipfile.ZipFile(wheel, "w") as archive:
+        archive.writestr("sample-1.dist-info/METADATA", "Metadata-Version: 2.1\nName: sample\nVersion: 1\n")
+        archive.writestr("sample-1.dist-info/WHEEL", f"Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: {tag}\n")
+        archive.writestr("sample-1.dist-info/RECORD", "")
+    return hashlib.sha256(wheel.read_bytes()).hexdigest()
+
+
+@pytest.mark.parametrize(
+    ("option", "is_tampered", "installers"),
+    [
+        pytest.param("", False, ["uv"], id="uv"),
+        pytest.param("extra-index-url = {extra}", False, ["uv"], id="an extra index without a suitable wheel"),
+        pytest.param("prefer-binary = yes", False, ["pip"], id="an option without a translation"),
+        pytest.param("timeout = 7.5", False, ["pip"], id="a value that uv rejects"),
+        pytest.param("", True, [], id="another hash"),
+        pytest.param(f"constraint = {os.devnull}", True, [], id="another hash, with constraints"),
+    ],
+)
+def test_packages_come_from_the_index_in_pips_configuration(
+    pip_file: Path, tmp_path: Path, option: str, installers: list[str], *, is_tampered: bool
+) -> None:
+    checksum = publish_sample(tmp_path / "index")
+    publish_sample(tmp_path / "extra", tag="py3-none-win32")
+    option = option.format(extra=(tmp_path / "extra").as_uri())
+    if is_tampered:
+        checksum = checksum[::-1]
+    pip_file.write_text(f"[global]\nindex-url = {(tmp_path / 'index').as_uri()}\nno-cache-dir = true\n{option}\n")
+    script = shutil.copy(BASE_DIR / "requirements/install.py", tmp_path)
+    (tmp_path / "sample.txt").write_text(f"sample==1 --hash=sha256:{checksum}\n")
+    # An empty environment, which borrows pip and uv from this one.
+    venv.create(tmp_path / "venv", symlinks=True)
+    (tmp_path / "venv/bin/uv").symlink_to(Path(sys.executable).with_name("uv"))
+    environment = os.environ | {"PYTHONPATH": sysconfig.get_path("purelib"), "UV_DEFAULT_INDEX": "http://127.0.0.1:1"}
+
+    status = subprocess.call([tmp_path / "venv/bin/python", script, "sample"], env=environment, timeout=120)
+
+    assert (status != 0) is is_tampered
+    assert [file.read_text().strip() for file in tmp_path.glob("venv/lib/*/*/sample-*/INSTALLER")] == installers

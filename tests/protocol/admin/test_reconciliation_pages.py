@@ -1,0 +1,432 @@
+"""Tests for the pages that resolve an unknown delivery outcome, correct an outcome and add delivery evidence."""
+
+import os
+import re
+import subprocess
+import sys
+from datetime import timedelta
+from typing import Any
+
+import pytest
+from django.contrib.auth.models import User
+
+from config.embedded.processes import PROJECT
+from exports.actions.create_export import Created
+from exports.delivery import evidence as seen
+from exports.delivery.evidence import Found, LaterCheck, Reply, StatResult
+from exports.models import Destination, ExportAttemptEvent, ExportJob, Tenant
+from exports.states import EventKind, FailureReason, Status
+from tests.support import decisions, transitions
+from tests.support.console.pages import fields_of, sign_in_as, signed_in, submit_form, text_of
+from tests.support.constants import ALIASES, CONTENT, SHA256
+from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
+from tests.support.factories import (
+    ApiTestClientFactory,
+    DestinationFactory,
+    ExportFactory,
+    UnconfirmedAccountFactory,
+    UserFactory,
+)
+from tests.support.queries import reload
+from tests.support.roles import RoleClient
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+ARRIVED = {"resolution": "Completed", "evidence_ref": "ticket 7", "reason": "the partner found the file"}
+CORRECTION = {"evidence_ref": "ticket 9", "reason": "the partner never had it"}
+NOT_ARRIVED = {
+    "reconcile": {**ARRIVED, "resolution": "Failed"},
+    "correct": {**CORRECTION, "failure_reason": "NotDelivered", "against_proof": "on"},
+}
+
+
+def get_url(job: ExportJob, action: str = "reconcile") -> str:
+    return f"/admin/exports/exportjob/{job.id}/{action}/"
+
+
+def create_proven_export(destination: Destination) -> ExportJob:
+    """Create an export with the status `OutcomeUnknown`, then add evidence that its file was delivered."""
+    job = ExportFactory.create(destination=destination, unknown=True)
+    transitions.append_evidence(job, transitions.published(job, Reply.NO_RESPONSE))
+    return job
+
+
+def replacement_of(job: ExportJob) -> ExportJob:
+    created = decisions.request_replacement(job)
+    assert isinstance(created, Created)
+    return created.job
+
+
+def status_of(job: ExportJob) -> str:
+    return str(reload(job).status)
+
+
+def submit(web_client: RoleClient, path: str, page: Any, **values: str) -> Any:
+    """Submit the form of a page that was opened earlier."""
+    return web_client.post(path, fields_of(page) | values)
+
+
+def test_reconciliation_page_shows_and_explains_the_evidence(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = create_proven_export(approved_destination)
+    transitions.append_evidence(job, LaterCheck(files={str(job.expected_file_name): StatResult(found=Found.ABSENT)}))
+    waiting = replacement_of(job)
+
+    page = staff.get(get_url(job))
+
+    shown = text_of(page)
+    sides = shown.partition("For delivery ")[2]
+    arrived, _, rest = sides.partition(" Against delivery ")
+    missing, _, neither = rest.partition(" Inconclusive ")
+    assert f"The server did not confirm {job.expected_file_name}. It is there" in arrived
+    assert f"Checked the server: {job.expected_file_name} is not there." in missing
+    assert "under a temporary name." in neither
+    assert "The records prove that it arrived." in shown
+    assert f'<a href="{get_url(waiting, "change")}">replacement</a> is waiting.' in page.content.decode()
+    assert "Nothing is resent automatically." in shown
+
+
+def test_reconciliation_is_recorded_once_with_user_and_reason(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = create_proven_export(approved_destination)
+    opened = staff.get(get_url(job))
+
+    first, second = (submit(staff, get_url(job), opened, **ARRIVED) for _ in range(2))
+
+    assert (first.status_code, second.status_code, status_of(job)) == (302, 409, Status.COMPLETED)
+    event = ExportAttemptEvent.objects.get(job_id=job.id, kind=EventKind.RECONCILED)
+    assert event.observed_by == "user:rita"
+    assert event.detail == "Completed: ticket 7; the partner found the file"
+    assert (event.outcome, event.evidence_conclusion, event.justification) == ("Completed", "Completed", None)
+    assert "Only an unknown outcome can be reconciled." in text_of(second)
+    assert "Marked as delivered by rita: “the partner found the file” (reference: ticket 7), now." in text_of(second)
+    assert "Delivered. rita confirmed it: ticket 7." in text_of(staff.get(get_url(job, "change")))
+
+
+def test_evidence_references_are_not_truncated_at_semicolons(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = create_proven_export(approved_destination)
+    reference = "ticket 7; mail: Ann to Bob"
+
+    submit_form(staff, get_url(job), **ARRIVED | {"evidence_ref": reference})
+    assert f"rita confirmed it: {reference}." in text_of(staff.get(get_url(job, "change")))
+    decisions.correct(reload(job), evidence_ref="ticket 9; ticket 10", reason="the partner never had it")
+    assert "recorded that it did not arrive: ticket 9; ticket 10." in text_of(staff.get(get_url(job, "change")))
+
+    administrator = signed_in(UserFactory.create(tenants=[job.tenant], role="Export administrators"))
+    for url in (get_url(job, "change"), get_url(job, "receipt"), "/admin/audit-log/"):
+        shown = text_of(administrator.get(url))
+        assert f": “the partner found the file” (reference: {reference})" in shown, url
+        assert ": “the partner never had it” (reference: ticket 9; ticket 10)" in shown, url
+    details = [
+        f"Completed: {reference}; the partner found the file (The evidence proves Completed.)",
+        "Completed to Failed: ticket 9; ticket 10; the partner never had it",
+    ]
+    receipt = staff.get(get_url(job, "receipt"), {"format": "json"}).json()
+    assert [each["description"] for each in receipt["decisions"]] == details
+    api_client = ApiTestClientFactory.create(tenants=[job.tenant], scopes=["view"])
+    events = api_client.get(f"{job.id}/events/").json()["results"]
+    assert [each["detail"] for each in events[-2:]] == details
+
+
+def test_reconciling_a_proven_outcome_requires_no_explanation(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = create_proven_export(approved_destination)
+
+    assert submit_form(staff, get_url(job), resolution="Failed").status_code == 400
+    assert submit_form(staff, get_url(job)).status_code == 302
+    assert status_of(job) == Status.COMPLETED
+
+
+def test_reconciliation_requires_an_evidence_reference_if_the_outcome_is_unproven(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
+
+    response = submit_form(staff, get_url(job), resolution="Completed")
+
+    assert response.context["form"].errors.keys() == {"evidence_ref", "reason"}
+    assert not re.search(r"(Reference|Reason) \(optional\)", text_of(response))
+    assert status_of(job) == Status.OUTCOME_UNKNOWN
+    assert submit_form(staff, get_url(job), **ARRIVED).status_code == 302
+    assert status_of(job) == Status.COMPLETED
+
+
+@pytest.mark.parametrize("size_identifies", [True, False])
+def test_size_without_a_name_corrects_a_record_only_if_the_contract_says_so(
+    staff: RoleClient, tenant: Tenant, *, size_identifies: bool
+) -> None:
+    job = ExportFactory.create(
+        destination=DestinationFactory.create(approved=True, tenant=tenant, terms={"size_identifies": size_identifies}),
+        reconciled_to_failed=True,
+    )
+    assert "name, and its size or SHA-256" in text_of(staff.get(get_url(job, "correct")))
+
+    submit_form(staff, get_url(job, "correct"), **STATEMENT, size=str(job.expected_file_bytes), save="yes")
+
+    record = seen.decode(ExportAttemptEvent.objects.latest("id").detail)
+    assert isinstance(record, seen.PartnerStatement)
+    assert abs(record.observed_at - job.created_at) < timedelta(hours=1)
+    assert submit_form(staff, get_url(job, "correct"), **CORRECTION).status_code == (302 if size_identifies else 400)
+
+
+def test_pages_show_the_old_and_new_status_of_a_corrected_export(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)
+    submit_form(staff, get_url(job, "correct"), **NOT_ARRIVED["correct"])
+    owner = signed_in(UserFactory.create(is_superuser=True))
+
+    for path in (get_url(job, "change"), get_url(job, "receipt"), "/admin/audit-log/"):
+        assert re.search(
+            r"Corrected to failed.*: “the partner never had it” \(reference: ticket 9", text_of(owner.get(path))
+        ), path
+
+
+@pytest.mark.parametrize(("inviter", "invited"), [("rita", "rosa"), ("rosa", "rita")])
+def test_unconfirmed_account_and_its_inviter_cannot_correct_each_other(
+    staff: RoleClient, approved_destination: Destination, inviter: str, invited: str
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
+    submit_form(sign_in_as("Reconciliation staff", job.tenant, username="rosa"), get_url(job), **ARRIVED)
+    form = fields_of(staff.get(get_url(job, "correct"))) | NOT_ARRIVED["correct"]
+    UnconfirmedAccountFactory.create(
+        user=User.objects.get(username=invited), invited_by=User.objects.get(username=inviter)
+    )
+
+    refused = staff.post(get_url(job, "correct"), form)
+
+    assert (refused.status_code, status_of(job)) == (409, Status.COMPLETED)
+    assert "counts as the person who invited it" in text_of(refused)
+    Tenant.objects.update(allows_self_approval=True)
+    staff.post(get_url(job, "correct"), form)
+    assert ExportAttemptEvent.objects.get(job_id=job.id, kind=EventKind.CORRECTED).is_self_approved
+
+
+def test_form_rejects_a_second_correction_and_by_default_a_self_correction(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)
+    mine = ExportFactory.create(destination=approved_destination, unknown=True)
+    assert fields_of(staff.get(get_url(job, "correct")))["failure_reason"] == "NotDelivered"
+
+    assert submit_form(staff, get_url(job, "correct"), **NOT_ARRIVED["correct"]).status_code == 302
+
+    assert (status_of(job), reload(job).failure_reason) == (Status.FAILED, FailureReason.NOT_DELIVERED)
+    event = ExportAttemptEvent.objects.get(job_id=job.id, kind=EventKind.CORRECTED)
+    assert (event.observed_by, event.detail) == ("user:rita", "Completed to Failed: ticket 9; the partner never had it")
+    assert "A record can be corrected only once." in text_of(staff.get(get_url(job, "correct")))
+    submit_form(staff, get_url(mine), **ARRIVED)
+    refused = submit_form(staff, get_url(mine, "correct"), **NOT_ARRIVED["correct"])
+    assert (refused.status_code, status_of(mine)) == (409, Status.COMPLETED)
+    assert "another user has to correct it." in text_of(staff.get(get_url(mine, "correct")))
+    mine.tenant.allows_self_approval = True
+    mine.tenant.save()
+    submit_form(staff, get_url(mine, "correct"), **NOT_ARRIVED["correct"])
+    assert status_of(mine) == Status.FAILED
+
+
+def test_cannot_change_a_failed_export_to_delivered_without_proof(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, reconciled_to_failed=True)
+    waiting = replacement_of(job)
+    refused = submit_form(staff, get_url(job, "correct"), **CORRECTION)
+    assert refused.status_code == 400
+    assert "Nothing shows that this export's file arrived." in text_of(refused)
+    transitions.append_evidence(job, decisions.build_partner_statement(job))
+    with session("default") as holder:  # the page must open while both rows are locked
+        holder.execute("BEGIN")
+        holder.execute("SELECT FROM export_jobs WHERE id = ANY(%s) FOR UPDATE", [[job.id, waiting.id]])
+        page = staff.get(get_url(job, "correct"))
+        holder.execute("ROLLBACK")
+
+    assert "is waiting. It will not be sent." in text_of(page)
+    assert submit_form(staff, get_url(job, "correct"), **CORRECTION).status_code == 302
+    assert status_of(job) == Status.COMPLETED
+
+
+def test_user_can_correct_a_replacement_to_record_that_the_original_arrived(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    replacement = replacement_of(ExportFactory.create(destination=approved_destination, reconciled_to_failed=True))
+    transitions.claim(replacement, approved_destination)
+    transitions.authorize(reload(replacement), approved_destination)
+    transitions.finish(reload(replacement))
+
+    submit_form(staff, get_url(replacement, "correct"), failure_reason="OriginalDelivered", **CORRECTION)
+
+    assert reload(replacement).failure_reason == FailureReason.ORIGINAL_DELIVERED
+
+
+def test_unresolved_export_cannot_be_corrected(staff: RoleClient, approved_destination: Destination) -> None:
+    for job in (
+        ExportFactory.create(destination=approved_destination, running=True),
+        ExportFactory.create(destination=approved_destination, unknown=True),
+    ):
+        shown = text_of(staff.get(get_url(job, "correct")))
+        assert "Only the record of an export that was delivered or failed can be corrected." in shown
+
+
+@pytest.mark.parametrize("action", NOT_ARRIVED)
+@pytest.mark.parametrize("when", ["before the request", "while the request waits"])
+def test_new_evidence_must_be_reviewed_before_an_outcome_is_recorded(
+    staff: RoleClient, approved_destination: Destination, action: str, when: str
+) -> None:
+    job = (
+        ExportFactory.create(destination=approved_destination, unknown=True)
+        if action == "reconcile"
+        else ExportFactory.create(destination=approved_destination, completed_without_proof=True)
+    )
+    before = job.status
+    opened = staff.get(get_url(job, action))
+    if when == "before the request":
+        transitions.append_evidence(job, decisions.build_partner_statement(job))
+        response = submit(staff, get_url(job, action), opened, **NOT_ARRIVED[action])
+    else:
+        with session("api") as holder:
+            holder.execute("BEGIN")
+            run_statement(holder, "lock_for_cancellation", tenant_id=job.tenant_id, job_id=job.id)
+            submission = BackgroundCall(lambda: submit(staff, get_url(job, action), opened, **NOT_ARRIVED[action]))
+            wait_until_blocked_by(holder)
+            transitions.append_evidence(job, decisions.build_partner_statement(job))
+            holder.execute("COMMIT")
+        response = submission.result()
+
+    assert response.status_code == 400
+    assert "New evidence was added. Nothing was recorded." in text_of(response)
+    assert fields_of(response).items() >= NOT_ARRIVED[action].items()
+    assert status_of(job) == before
+    assert submit(staff, get_url(job, action), response).status_code == 302
+    assert status_of(job) == Status.FAILED
+
+
+@pytest.mark.parametrize("action", ["reconcile", "correct"])
+def test_reconciliation_and_correction_require_an_attempt_id(
+    staff: RoleClient, approved_destination: Destination, action: str
+) -> None:
+    job = (
+        ExportFactory.create(destination=approved_destination, unknown=True)
+        if action == "reconcile"
+        else ExportFactory.create(destination=approved_destination, completed_without_proof=True)
+    )
+
+    response = staff.post(get_url(job, action), ARRIVED)
+
+    assert response.status_code == 400
+    assert "This page is incomplete." in text_of(response)
+    assert status_of(job) == job.status
+
+
+STATEMENT = {"statement": "received", "evidence_ref": "mail of 3 May"}
+
+
+def test_submitting_a_partner_statement_twice_creates_one_evidence_record(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
+    described = {"size": "40,000", "sha256": SHA256.hex().upper()}
+    opened = staff.get(get_url(job))
+
+    responses = [submit(staff, get_url(job), opened, **STATEMENT, **described) for _ in range(2)]
+
+    assert {response["Location"] for response in responses} == {get_url(job)}
+    event = ExportAttemptEvent.objects.get(job_id=job.id, observed_by="user:rita")
+    record = seen.decode(event.detail)
+    assert isinstance(record, seen.PartnerStatement)
+    assert (record.received, record.observed_by, record.size) == (True, "user:rita", 40_000)
+    assert (record.sha256, record.reference) == (SHA256.hex(), "mail of 3 May")
+    assert (event.attempt_id, status_of(job)) == (job.attempt_id, Status.OUTCOME_UNKNOWN)
+
+
+def test_reporting_a_missing_control_file_triggers_a_poll(staff: RoleClient, tenant: Tenant) -> None:
+    terms = {"control_files": [{"suffix": ".fin"}]}
+    job = ExportFactory.create(
+        destination=DestinationFactory.create(approved=True, tenant=tenant, terms=terms), unknown=True
+    )
+    Destination.objects.update(polled_at=job.created_at)
+    transitions.append_evidence(job, decisions.build_partner_statement(job))
+
+    submit_form(staff, get_url(job), **STATEMENT | {"statement": "incomplete"})
+
+    assert Destination.objects.get(id=job.destination_id).polled_at is None
+    assert status_of(job) == Status.OUTCOME_UNKNOWN
+    assert "The partner said that only the control file is missing" in text_of(staff.get(get_url(job)))
+
+
+@pytest.mark.parametrize(("field", "record"), [("is_revoked", seen.AccessRevoked), ("note", seen.Document)])
+def test_user_can_add_evidence_to_a_completed_export(
+    staff: RoleClient, approved_destination: Destination, field: str, record: type
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, completed_without_proof=True)
+
+    submit_form(staff, get_url(job, "correct"), evidence_ref="ticket 3", save="yes", **{field: "on"})
+
+    assert isinstance(seen.decode(ExportAttemptEvent.objects.filter(job_id=job.id).latest("id").detail), record)
+    assert status_of(job) == Status.COMPLETED
+
+
+PRINT_URL_NAMES = """
+import django; django.setup()
+from django.contrib import admin
+print(" ".join(str(p.name) for g in admin.site.urls[0] for p in getattr(g, "url_patterns", [])))
+"""
+
+
+@pytest.mark.parametrize("has_role", [True, False])
+def test_reconciliation_urls_require_a_configured_reconciler_role(*, has_role: bool) -> None:
+    environment = {**os.environ, "DJANGO_SETTINGS_MODULE": "config.settings.local", "EXPORT_ROLE": "api"}
+    if not has_role:
+        del environment["RECONCILIATION_DATABASE_URL"]
+    command = [sys.executable, "-c", PRINT_URL_NAMES]
+    root = PROJECT
+    done = subprocess.run(command, env=environment, cwd=root, capture_output=True, text=True, check=True, timeout=60)
+
+    names = {name.removeprefix("exports_exportjob_") for name in done.stdout.split()}
+    assert {"cancel", "terms", "replace"} <= names
+    assert names.isdisjoint({"reconcile", "correct", "answer"}) is not has_role
+
+
+def test_reconciliation_uses_the_reconciler_database_role(staff: RoleClient, tenant: Tenant) -> None:
+    job = ExportFactory.create(destination=DestinationFactory.create(approved=True, tenant=tenant), unknown=True)
+    with session("default") as owner:
+        owner.execute("REVOKE UPDATE ON export_jobs FROM exports_reconciler")
+        try:
+            refused = submit_form(staff, get_url(job), **ARRIVED)
+        finally:
+            owner.execute("GRANT UPDATE (status, failure_reason) ON export_jobs TO exports_reconciler")
+    assert refused.status_code >= 500
+    assert status_of(job) == Status.OUTCOME_UNKNOWN
+    assert submit_form(staff, get_url(job), **ARRIVED).status_code == 302
+
+
+def test_checksum_proves_nothing_without_the_name_if_another_file_had_the_same_content(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    ExportFactory.create(destination=approved_destination, completed=True)
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
+    answer = {"statement": "received", "sha256": SHA256.hex(), "evidence_ref": "ticket 7", "resolution": "Completed"}
+
+    refused = submit_form(staff, get_url(job), **answer)
+    assert status_of(job) == Status.OUTCOME_UNKNOWN
+    assert "must also confirm the file's name" in text_of(refused)
+
+    submit_form(staff, get_url(job), name=job.expected_file_name, **answer)
+    assert status_of(job) == Status.COMPLETED
+
+
+def test_export_shows_a_differing_answer_until_it_is_put_right(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
+
+    submit_form(staff, get_url(job), statement="received", size="40000", evidence_ref="ticket 7")
+    assert "has 40,000 bytes" in staff.get(get_url(job, "change")).context["state"].text
+    assert "The partner describes another file" in text_of(staff.get("/admin/attention/"))
+
+    submit_form(staff, get_url(job), size=str(len(CONTENT)))
+    assert "another file" not in staff.get(get_url(job, "change")).context["state"].text

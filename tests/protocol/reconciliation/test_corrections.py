@@ -1,0 +1,250 @@
+"""Tests for the evidence that a correction can rest on (invariants I6 and I8)."""
+
+from datetime import timedelta
+from typing import Any
+
+import pytest
+from django.db.models import F
+from django.utils import timezone
+
+from config.dev.partner import PartnerAccount
+from exports.access import APPROVERS
+from exports.actions.create_export import Created
+from exports.actions.create_replacement import ReplacementRefused
+from exports.delivery.evidence import Acknowledged, Binding, Found, LaterCheck, PartnerStatement, StatResult
+from exports.delivery.proof_rules import Conclusion
+from exports.models import ExportAttemptEvent, ExportJob
+from exports.operations.pruning import remove_expired
+from exports.queue.replacements import OVERWRITES_CONTROL_FILES
+from exports.states import EventKind, FailureReason, Status
+from reconciliation.actions import DecisionResult, evaluate_for_user
+from tests.support import decisions, transitions
+from tests.support.console.pages import EXPORTS, sign_in_as, submit_form, text_of
+from tests.support.constants import ALIASES
+from tests.support.export_series import ExportSeries
+from tests.support.factories import DestinationFactory, ExportFactory, OverwriteAgreementFactory
+from tests.support.queries import get_file_hash, reload
+from tests.support.roles import run_as
+from tests.support.worker import LocalWorker, paused_at
+
+pytestmark = [
+    pytest.mark.django_db(transaction=True, databases=[*ALIASES, "retention"]),
+    pytest.mark.usefixtures("check_invariants"),
+]
+
+STAFF = "Reconciliation staff"
+
+
+@pytest.fixture
+def series(partner: PartnerAccount, local_worker: LocalWorker) -> ExportSeries:
+    return ExportSeries(partner, local_worker)
+
+
+def replace(original: ExportJob, **changes: str) -> ExportJob:
+    created = decisions.request_replacement(reload(original), **changes)
+    assert isinstance(created, Created)
+    return created.job
+
+
+@pytest.mark.parametrize("point", ["build.before", "authorize.after"])
+def test_file_that_a_replacement_finds_proves_the_correction_of_the_original(series: ExportSeries, point: str) -> None:
+    with series.freeze() as original:
+        (upload,) = series.account.directory.iterdir()
+        content = upload.read_bytes()
+        upload.unlink()
+    denial = PartnerStatement(received=False, reference="ticket 7", observed_by="user:rosa", observed_at=timezone.now())
+    transitions.append_evidence(original, denial)
+    assert decisions.reconcile(original, Status.FAILED) is DecisionResult.RECORDED
+    replacement = replace(original)
+
+    with paused_at(point) as pause:
+        running = series.local_worker.start(replacement)
+        pause.wait()
+        series.path(original).write_bytes(content)
+    assert running.result(60)
+
+    assert reload(replacement).failure_reason == FailureReason.ORIGINAL_DELIVERED
+    url = f"{EXPORTS}{original.id}/"
+    approver = sign_in_as(APPROVERS, original.tenant)
+    page = approver.get(f"{url}change/")
+    assert "Disputed" in text_of(page)
+    assert f"{url}replace/" not in page.content.decode()
+    assert "already has a replacement" in text_of(approver.get(f"{url}replace/"))
+    staff = sign_in_as(STAFF, original.tenant)
+    assert "The records prove that it arrived." in text_of(staff.get(f"{url}correct/"))
+    assert submit_form(staff, f"{url}correct/", evidence_ref="ticket 8", reason="It was there.").status_code == 302
+    assert reload(original).status == Status.COMPLETED
+
+
+def test_evidence_that_retention_has_deleted_proves_nothing(series: ExportSeries) -> None:
+    job = series.deliver()
+    ExportAttemptEvent.objects.filter(kind=EventKind.CLAIMED).update(
+        recorded_at=F("recorded_at") - timedelta(days=1_100)
+    )
+    assert run_as("retention", remove_expired)["evidence"] > 0
+
+    text = text_of(sign_in_as(STAFF, job.tenant).get(f"{EXPORTS}{job.id}/correct/"))
+
+    assert "The records prove that this file arrived." in text, "The conclusion outlives its evidence."
+    verdict = evaluate_for_user(job)
+    assert verdict is not None
+    assert verdict.conclusion is Conclusion.OUTCOME_UNKNOWN
+    assert "Some evidence was deleted" in verdict.reason
+
+
+def test_replacement_cannot_overwrite_a_file_that_has_control_files(series: ExportSeries) -> None:
+    original = ExportFactory.create(destination=series.recipient.destination, unknown=True)
+    ref = OverwriteAgreementFactory.create(destination=series.recipient.destination).ref
+    queued = replace(original, overwrite_agreement_ref=ref)
+
+    series.change_contract(control_files=[{"suffix": ".ready"}])
+
+    assert series.run(queued).status == Status.REJECTED
+    refused = decisions.request_replacement(reload(original), overwrite_agreement_ref=ref)
+    assert refused == ReplacementRefused(OVERWRITES_CONTROL_FILES)
+
+
+def fail_and_replace(series: ExportSeries) -> tuple[ExportJob, ExportJob]:
+    """Return an export that was reconciled to `Failed`, and its queued replacement. The partner acknowledges files."""
+    series.change_contract(acknowledgment_name="{name}.ack")
+    original = series.run_and_lose_file()
+    decisions.reconcile(original, Status.FAILED)
+    return reload(original), replace(original)
+
+
+@pytest.mark.parametrize(("point", "has_hash"), [("build.before", True), ("authorize.after", False)])
+def test_replacement_sends_nothing_if_the_collected_original_was_acknowledged(
+    series: ExportSeries, point: str, *, has_hash: bool
+) -> None:
+    original, replacement = fail_and_replace(series)
+
+    with paused_at(point) as pause:
+        running = series.local_worker.start(replacement)
+        pause.wait()
+        series.path(original, ".ack").write_text(get_file_hash(original) if has_hash else "")
+    assert running.result(60)
+
+    assert list(series.account.directory.iterdir()) == [series.path(original, ".ack")]
+    assert reload(replacement).failure_reason == FailureReason.ORIGINAL_DELIVERED
+    page = sign_in_as(STAFF, original.tenant).get(f"{EXPORTS}{original.id}/correct/")
+    assert "The records prove that it arrived." in text_of(page)
+
+
+def test_acknowledgment_of_other_bytes_does_not_stop_a_replacement(series: ExportSeries) -> None:
+    original, replacement = fail_and_replace(series)
+    series.path(original, ".ack").write_text("0" * 64)
+
+    assert series.path(series.deliver(replacement)).exists()
+
+
+def test_acknowledgment_that_predates_the_original_does_not_stop_a_replacement(series: ExportSeries) -> None:
+    series.change_contract(acknowledgment_name="{name}.ack", file_name="c_{nnn}.csv")
+    (series.account.directory / "c_001.csv.ack").touch()
+    original = series.run_and_lose_file()
+
+    assert series.path(series.deliver(replace(original))).name == "c_001.csv"
+
+
+def submit_name_and_size(job: ExportJob, **changes: str) -> Any:
+    answer = {"statement": "received", "name": job.expected_file_name, "size": job.expected_file_bytes}
+    values = answer | {"evidence_ref": "ticket 8", "reason": "They found it."} | changes
+    return submit_form(sign_in_as(STAFF, job.tenant), f"{EXPORTS}{job.id}/correct/", **values)
+
+
+def correct_by_name_and_size(job: ExportJob, **changes: object) -> DecisionResult:
+    statement = decisions.build_partner_statement(job).model_copy(update={"sha256": None, **changes})
+    transitions.append_evidence(job, statement)
+    return decisions.correct(reload(job), Status.COMPLETED)
+
+
+def test_name_and_size_correct_a_record_with_a_reason_and_stop_its_replacement(series: ExportSeries) -> None:
+    original, replacement = fail_and_replace(series)
+
+    refused = submit_name_and_size(original, reason="")
+    assert refused.context["form"].errors.keys() == {"reason"}
+    assert "Their file has our name and size." in text_of(refused)
+    submit_name_and_size(original)
+
+    assert reload(original).status == Status.COMPLETED
+    assert "Disputed" not in text_of(sign_in_as(STAFF, original.tenant).get(f"{EXPORTS}{original.id}/change/"))
+    assert series.run(replacement).failure_reason == FailureReason.ORIGINAL_DELIVERED
+    assert not series.path(original).exists()
+
+
+def test_correction_without_a_checksum_needs_both_our_name_and_our_size() -> None:
+    job = ExportFactory.create(reconciled_to_failed=True)
+    flaws = [
+        ("name", None),
+        ("name", "other.csv"),
+        ("size", None),
+        ("size", 1),
+        ("sha256", "5" * 64),
+        ("received", False),
+        ("lacks_control_files", True),
+    ]
+
+    for attribute, value in flaws:
+        assert correct_by_name_and_size(job, **{attribute: value}) is DecisionResult.NOT_PROVED, attribute
+    assert correct_by_name_and_size(job) is DecisionResult.RECORDED
+
+
+@pytest.mark.parametrize("point", ["build.before", "authorize.after"])
+def test_size_that_a_replacement_saw_corrects_nothing_until_the_partner_confirms_it(
+    series: ExportSeries, point: str
+) -> None:
+    series.change_contract(may_read=False)
+    original, replacement = fail_and_replace(series)
+    with paused_at(point) as pause:
+        running = series.local_worker.start(replacement)
+        pause.wait()
+        series.path(original).write_bytes(bytes(original.expected_file_bytes or 0))
+    assert running.result(60)
+    assert reload(replacement).failure_reason == FailureReason.FINAL_NAME_OCCUPIED
+
+    assert decisions.correct(original, Status.COMPLETED) is DecisionResult.NOT_PROVED
+    assert correct_by_name_and_size(original) is DecisionResult.RECORDED
+
+
+@pytest.mark.parametrize("state", ["delivering", "completed", "unknown", "reconciled_to_failed"])
+def test_name_and_size_are_refused_if_a_replacement_may_have_written_that_name(state: str) -> None:
+    original = ExportFactory.create(reconciled_to_failed=True)
+    ExportFactory.create(original=original, sha256=bytes(32), **{state: True})
+
+    assert "must confirm the file's SHA-256" in text_of(submit_name_and_size(original))
+    assert correct_by_name_and_size(original) is DecisionResult.NOT_PROVED
+
+
+def test_name_and_size_are_refused_if_the_original_may_have_written_that_name() -> None:
+    replacement = ExportFactory.create(
+        original=ExportFactory.create(reconciled_to_failed=True), reconciled_to_failed=True
+    )
+
+    assert correct_by_name_and_size(replacement) is DecisionResult.NOT_PROVED
+
+
+def test_name_and_size_are_refused_if_the_attempt_never_published() -> None:
+    job = ExportFactory.create(delivering=True)
+    transitions.finish(job, Status.FAILED, FailureReason.NOT_DELIVERED, evidence=[])
+
+    assert correct_by_name_and_size(job) is DecisionResult.NOT_PROVED
+
+
+def test_name_and_size_cannot_show_an_overwrite() -> None:
+    original = ExportFactory.create(failed=True)
+    ref = OverwriteAgreementFactory.create(destination=original.destination).ref
+    job = ExportFactory.create(original=original, overwrite_agreement_ref=ref, delivering=True)
+    intent = transitions.about_to_publish(job, before=Found.PRESENT)
+    decisions.reconcile(transitions.finish(job, Status.OUTCOME_UNKNOWN, evidence=[intent]), Status.FAILED)
+
+    assert correct_by_name_and_size(job) is DecisionResult.NOT_PROVED
+
+
+def test_name_and_size_do_not_outweigh_a_rejection_or_other_content() -> None:
+    destination = DestinationFactory.create(approved=True, terms={"acknowledgment_name": "{name}.ack"})
+    rejected, altered = ExportFactory.create_batch(2, destination=destination, reconciled_to_failed=True)
+    transitions.append_evidence(rejected, Acknowledged(binding=Binding.ATTEMPT, accepted=False))
+    other_content = StatResult(found=Found.PRESENT, size=altered.expected_file_bytes, sha256="5" * 64)
+    transitions.append_evidence(altered, LaterCheck(files={str(altered.expected_file_name): other_content}))
+
+    assert correct_by_name_and_size(rejected) is DecisionResult.NOT_PROVED
+    assert correct_by_name_and_size(altered) is DecisionResult.NOT_PROVED
