@@ -1,4 +1,4 @@
-"""A safety check holds a file with many invalid values, until an operator releases it."""
+"""A safety check holds a suspicious file, until an operator releases it or its cause ends."""
 
 import pytest
 
@@ -8,6 +8,7 @@ from exports.models import Hold
 from tests.support.background import run_job
 from tests.support.console.pages import submit_form
 from tests.support.constants import ALIASES
+from tests.support.contacts import import_text
 from tests.support.letter_shop import ANN_AND_BOB, LetterShop, run_queued_exports
 from tests.support.worker import LocalWorker
 
@@ -30,3 +31,30 @@ def test_suspicious_file_is_sent_only_after_its_release(partner: PartnerAccount,
     assert shop.read_files() == {
         "contacts-1.csv": b"external_id,email\nann,ann@example.org\nbob,bob@example.org\ncy,ask Bob\n"
     }
+
+
+def test_held_file_is_sent_once_the_crm_has_repaired_its_data(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    without_bonn = [{"field": "city", "operator": "is_not", "values": ["Bonn"]}]
+    shop = LetterShop(partner, local_worker, {}, columns=["external_id"], filters=without_bonn)
+
+    def import_contacts(bonn: str) -> None:
+        rows = "".join(f"{number},{bonn}\n" for number in range(30))
+        import_text(shop.tenant, f"id,city\nann,Ulm\n{rows}", "--confirm")
+
+    import_contacts(bonn="Bonn")
+    shop.export()
+    import_contacts(bonn="Bonn (Rhein)")  # The contract's condition no longer leaves them out.
+    shop.export()
+    run_job("reconciliation.recover")
+    run_job("exports.recheck_holds")
+    run_queued_exports(local_worker)
+    assert shop.read_files() == {"contacts-1.csv": b"external_id\nann\n"}
+
+    import_contacts(bonn="Bonn")
+    Hold.objects.update(retry_at=None)  # The next check is due.
+    run_job("exports.recheck_holds")
+    run_queued_exports(local_worker)
+
+    assert shop.read_files() == {"contacts-1.csv": b"external_id\nann\n", "contacts-2.csv": b"external_id\nann\n"}
