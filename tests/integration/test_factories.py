@@ -30,7 +30,7 @@ def test_batch_factory_creates_exports_that_pass_the_audit() -> None:
 
 @pytest.mark.parametrize("_repetition", range(2))
 def test_factories_count_from_zero_in_every_test(_repetition: int) -> None:
-    assert ContactFactory.create().external_id.endswith("-0000")
+    assert str(ContactFactory.create().external_id).endswith("-0000")
 
 
 def test_generated_contacts_do_not_overwrite_those_that_a_test_names(tenant: Tenant) -> None:

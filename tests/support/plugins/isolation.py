@@ -68,7 +68,7 @@ def django_db_setup(django_db_blocker: Any) -> Iterator[None]:
 def _reset_sequences() -> None:
     for member in vars(factories).values():
         if isinstance(member, type) and issubclass(member, Factory):
-            member.reset_sequence(force=True)
+            member.reset_sequence(force=True)  # type: ignore[no-untyped-call]
 
 
 @pytest.fixture(autouse=True)
