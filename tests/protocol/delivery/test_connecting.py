@@ -141,12 +141,14 @@ def test_incomplete_handshake_times_out(partner: TestPartner, serve: Callable[[s
 class StalledServer(paramiko.ServerInterface):
     """An SSH server that stops responding at one step of the session setup."""
 
-    def __init__(self, at: str) -> None:
+    def __init__(self, at: str, on_stall: Callable[[], object]) -> None:
         self._stall_point = at
+        self._on_stall = on_stall
         self.never = threading.Event()
 
     def _stop_at(self, point: str) -> None:
         if point == self._stall_point:
+            self._on_stall()
             self.never.wait(60)
 
     def get_allowed_auths(self, username: str) -> str:
@@ -170,13 +172,13 @@ class StalledServer(paramiko.ServerInterface):
 
 
 @contextmanager
-def run_stuck_server(at: str) -> Iterator[dict[str, Any]]:
+def run_stuck_server(at: str, on_stall: Callable[[], object] = lambda: None) -> Iterator[dict[str, Any]]:
     """Run an SSH server that stops responding at the step named by `at`.
 
     Yield a dictionary with the `port` and `host_keys` to use in a contract.
     """
     key = paramiko.ECDSAKey.generate()
-    interface = StalledServer(at)
+    interface = StalledServer(at, on_stall)
     transports: list[paramiko.Transport] = []
 
     def serve(sock: socket.socket) -> None:
@@ -201,8 +203,10 @@ def test_opening_a_session_times_out_if_the_server_hangs(partner: TestPartner, a
 
 def test_stop_signal_aborts_a_connection_attempt(partner: TestPartner) -> None:
     stop = StopSignal()
-    threading.Timer(0.2, stop.set, (StopReason.STOP_REQUESTED,)).start()
-    with run_stuck_server("authentication") as server, pytest.raises(ConnectError, match="did not respond"):
+    with (
+        run_stuck_server("authentication", on_stall=lambda: stop.set(StopReason.STOP_REQUESTED)) as server,
+        pytest.raises(ConnectError, match="did not respond"),
+    ):
         # Without the abort, the server would resume before the timeout and cause a different error.
         connections.connect(partner.with_terms(timeout_seconds=600, **server).terms, partner.secret, stop)
 
