@@ -22,7 +22,7 @@ help:
 	@echo "make demo          Run the demo with sample data (ONCE=1 exits after the sample exports)"
 	@echo "make dev           Run the demo with a console that reloads when you save a file"
 	@echo "make test          Test the protocol, and one path through each other feature (ARGS=... goes to pytest)"
-	@echo "make test-all      Run every test that CI runs: also further cases, drills and browser jobs"
+	@echo "make test-all      Also run all further cases, drills and browser jobs"
 	@echo "make test-unit     Run the tests that need no servers"
 	@echo "make test-image    Build the image with Docker or Podman, and deliver one export with it"
 	@echo "make coverage      Run all tests and report branch coverage"

@@ -1,5 +1,6 @@
 """Tests for the checks that keep `make test` the same on every machine."""
 
+import re
 import subprocess
 import sys
 import xml.etree.ElementTree as ET
@@ -7,6 +8,7 @@ import xml.etree.ElementTree as ET
 import pytest
 
 from config.embedded.processes import PROJECT
+from tests.support.tiers import read_folders
 
 CASES = {
     "starts_python": "def test(): subprocess.run([sys.executable, '-V'])",
@@ -46,3 +48,11 @@ def test_make_test_fails_a_test_that_skips_or_needs_another_program(failures: di
 
 def test_failure_says_where_the_test_belongs(failures: dict[str, str]) -> None:
     assert [file for file, message in failures.items() if "only `make test-all` runs" not in message] == []
+
+
+def test_ci_runs_every_folder() -> None:
+    folders = {file.relative_to(PROJECT).parts[1] for file in PROJECT.glob("tests/**/test_*.py")}
+    (command,) = re.findall(r'make test-all ARGS="(.*)"', (PROJECT / ".ci/run").read_text())
+    in_ci = {*read_folders(PROJECT), *(PROJECT / argument for argument in command.split())}
+
+    assert {PROJECT / "tests" / folder for folder in folders} <= in_ci
