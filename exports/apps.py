@@ -24,9 +24,9 @@ def reject_transaction_pooler(*, using: str, **_: Any) -> None:
         raise CommandError(sessions.UNSUPPORTED_POOLER)
 
 
-def reject_unknown_schema(*, using: str, **_: Any) -> None:
-    """Refuse to migrate the database of another release. Django would ignore the migrations that it does not know."""
-    if problem := schema.find_unknown(open_driver_connection(connections[using])):
+def reject_other_release(*, using: str, **_: Any) -> None:
+    """Refuse a database that this release cannot upgrade. Django would ignore the migrations that it does not know."""
+    if problem := schema.find_obstacle(open_driver_connection(connections[using])):
         raise CommandError(problem)
 
 
@@ -43,5 +43,5 @@ class ExportsConfig(AppConfig):
         connection_created.connect(rewinds.check_on_connect, dispatch_uid="exports.database.rewinds")
         failpoints.arm_from(get_settings().failpoints)
         pre_migrate.connect(reject_transaction_pooler, sender=self, dispatch_uid="exports.reject_transaction_pooler")
-        pre_migrate.connect(reject_unknown_schema, sender=self, dispatch_uid="exports.reject_unknown_schema")
+        pre_migrate.connect(reject_other_release, sender=self, dispatch_uid="exports.reject_other_release")
         post_migrate.connect(apply_grants, sender=self, dispatch_uid="exports.apply_grants")

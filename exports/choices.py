@@ -140,10 +140,10 @@ class HoldCause(StrEnum):
     The export waits until the partner has downloaded and removed that file.
     """
     NEWER_DATA = "NewerData"
-    """Only in history. Until release 1.1, a process opened it when it met data of a newer release."""
+    """Only in history, which is never rewritten. No process opens such a hold."""
 
 
-AUTOMATIC_HOLDS = frozenset({HoldCause.FULL, HoldCause.UNREACHABLE, HoldCause.REFUSED, HoldCause.NEWER_DATA})
+AUTOMATIC_HOLDS = frozenset({HoldCause.FULL, HoldCause.UNREACHABLE, HoldCause.REFUSED})
 """The causes of partner holds that are created and released automatically.
 
 A partner has at most one active hold for each of these causes.

@@ -157,7 +157,7 @@ def open_archive(path: Path) -> Iterator[Archive]:
     """Read the whole archive to verify it, and keep it open.
 
     Raises:
-        BackupError: The archive is damaged, or a newer release wrote it.
+        BackupError: The archive is damaged, or this release cannot upgrade its database.
     """
     with path.open("rb") as stream:
         if stream.read(1) in _PGP_FIRST_BYTES:
@@ -176,11 +176,15 @@ def open_archive(path: Path) -> Iterator[Archive]:
         except _DAMAGE_ERRORS as error:
             raise BackupError(f"{path} is damaged or is not a backup ({error}). Use another backup.") from error
 
-        known = {name for _, name in schema.list_known("exports", "exports")}
-        if unknown := sorted(set(manifest.migrations) - known):
+        if unknown := schema.list_unknown(manifest.migrations):
             raise BackupError(
                 f"{path} comes from a newer release, with the unknown migration {unknown[0]}. "
                 f"Install version {manifest.release} or later, and restore again."
+            )
+        if schema.is_too_old(manifest.migrations):
+            raise BackupError(
+                f"{path} has a database that is older than version 1.3. Nothing was changed. "
+                f"Restore it with version 1.3, and upgrade that installation. {schema.OLDER_RELEASES_GUIDE}"
             )
 
         portable = {name: value for name, value in settings.items() if name in PORTABLE_SETTINGS}

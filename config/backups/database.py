@@ -20,7 +20,7 @@ from config.postgres_programs import find_programs
 from config.service_urls import parse_database_url
 from exports import __version__
 from exports.contracts.pgp import RecipientKey, check_keys, find_usable_keys
-from exports.database import provisioning, roles
+from exports.database import provisioning, roles, schema
 from exports.states import Role
 from exports.support.credentials import SecretError, rotate
 
@@ -231,6 +231,8 @@ def _load(programs: Path, url: str, dump: IO[bytes]) -> None:
             shutil.copyfileobj(dump, cast("IO[bytes]", pg_restore.stdin))
         is_converted = pg_restore.returncode == 0
         if is_converted:
+            # A refusal after the commit would leave a database into which no other release can restore.
+            script.write(schema.REFUSE_OLDER_DATA)
             script.write(_FREEZE_AND_COMMIT)
     if not is_converted or psql.returncode != 0:
         raise BackupError("The restore failed with the error above. Remove its cause, and restore again.")

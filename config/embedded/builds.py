@@ -184,7 +184,7 @@ def _read_origins(directory: Path) -> dict[str, dict[str, str]]:
     except FileNotFoundError:
         return {}
     except ValueError:
-        advice = "Repair it. If you delete it, PostgreSQL may change to the wheel from PyPI."
+        advice = "Repair it. If you delete it, PostgreSQL may change to another source's build."
         raise DevstackError(f"{file} is damaged. {advice} {_GUIDE}") from None
 
 

@@ -26,9 +26,6 @@ ADMIN = "postgres"
 NON_DURABLE_OPTIONS = ("fsync=off", "synchronous_commit=off", "full_page_writes=off", "autovacuum=off")
 """PostgreSQL settings that trade durability for speed. An operating system crash may corrupt the data."""
 
-_FIRST_WHEEL_VERSION = 18
-"""The major version of the wheel in releases 1.0 and 1.1, which had no other source and recorded none."""
-
 
 def find_postgres_programs() -> Path:
     """Return the directory of the programs that a new cluster would get."""
@@ -120,9 +117,6 @@ class Postgres:
             return choose_build(requirement)
 
         origin = read_origin(self._directory.path, POSTGRES)
-        has_run_here = self._directory.get_earlier_port("postgres") is not None
-        if origin is None and has_run_here and version == _FIRST_WHEEL_VERSION:
-            origin = Origin(Source.WHEELS)
         return choose_build(replace(requirement, major=version, is_exact=True), origin)
 
     def copy_cluster(self, source: Path) -> None:

@@ -15,7 +15,7 @@ from exports.admin.base import navigation
 from exports.admin.base.access import may
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Notice
-from exports.admin.contacts.imports import OVERWRITTEN_CHANGES, PERMISSIONS
+from exports.admin.contacts.imports import PERMISSIONS
 from exports.admin.contacts.syncs import SYNC, ScheduledForm, SyncFormView
 from exports.admin.partners.forms import make_input
 from exports.admin.schedules.forms import TimesForm
@@ -30,6 +30,10 @@ from exports.notifications.connections import NotificationError, find_addresses,
 from exports.support.credentials import Credential, SecretError, decrypt_as, encrypt
 
 RUNNING_LIST: Final = "running"
+OVERWRITTEN_CHANGES: Final = (
+    "Each file overwrites the last, so new changes can be lost unnoticed between two runs. "
+    "Ask the sender for a running list, or for a date in each name and use a star for it."
+)
 MAX_SHOWN_FILES: Final = 10
 
 

@@ -16,7 +16,6 @@ from psycopg import sql
 
 from exports.choices import ListKind
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, share_store, wait_for_lock
-from exports.contacts.matching import release_1_0
 from exports.contacts.matching.rules import NO_FLAT
 from exports.models import Closeness, IdentifierList, ListMatch
 from exports.sql import execute
@@ -103,7 +102,7 @@ def match_contacts(target: IdentifierList, numbers: Collection[int]) -> None:
     """Compare saved or deleted contacts with a postal list again. The transaction must hold or share the store lock."""
     parameters = {"list": target.id, "numbers": list(numbers)}
     execute(_DELETE, parameters, prepare=False)
-    statement = _INSERT.format(hashes=_get_hashes(target), contacts=_GIVEN_CONTACTS, found=_FOUND_BY_INDEX)
+    statement = _INSERT.format(hashes=_HASHES[ListKind(target.kind)], contacts=_GIVEN_CONTACTS, found=_FOUND_BY_INDEX)
     execute(statement, parameters, prepare=False)
 
 
@@ -111,7 +110,7 @@ def match_all_contacts(target: IdentifierList, checkpoint: Callable[[], None]) -
     """Compare a postal list whose entries have changed with all contacts. `checkpoint` may raise to stop."""
     wait_for_lock(share_store, target.tenant_id, MAX_IMPORT_WAIT_SECONDS, checkpoint)
     ListMatch.objects.filter(list=target).delete()
-    statement = _INSERT.format(hashes=_get_hashes(target), contacts=_NEXT_CONTACTS, found=_FOUND_BY_JOIN)
+    statement = _INSERT.format(hashes=_HASHES[ListKind(target.kind)], contacts=_NEXT_CONTACTS, found=_FOUND_BY_JOIN)
     parameters = {"tenant": target.tenant_id, "list": target.id, "limit": PAGE_SIZE}
     execute(_FORCE_HASH_JOIN, prepare=False)
     after, count = "", PAGE_SIZE
@@ -119,19 +118,6 @@ def match_all_contacts(target: IdentifierList, checkpoint: Callable[[], None]) -
         ((after, count),) = execute(statement, {**parameters, "after": after}, prepare=False)
         checkpoint()
     execute(_RESET_PLANNER, prepare=False)
-
-
-def _get_hashes(target: IdentifierList) -> _Hashes:
-    """Return what to compare with a list, including what the entries of earlier releases need."""
-    kind = ListKind(target.kind)
-    exact, near, building = _HASHES[kind]
-    if target.has_broad_entries and kind is ListKind.POSTAL:
-        building += " || building_hash"
-    if target.has_broad_entries and kind is ListKind.NAME_POSTAL:
-        exact += " || (full_name_hash # address_hash)"
-    if target.has_unstandardized_entries:
-        exact += f" || {release_1_0.LIST_HASHES[kind]}"
-    return _Hashes(exact, near, building)
 
 
 def compose_is_left_out(target: IdentifierList) -> sql.Composed:

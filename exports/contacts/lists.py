@@ -277,12 +277,6 @@ class NewEntries:
 
     def save(self, *, replaces: bool, checkpoint: Callable[[], None]) -> Difference:
         """Write only what differs from the stored entries."""
-        target = self._list
-        renews = replaces and (target.has_broad_entries or target.has_unstandardized_entries)
-        if renews:
-            target.has_broad_entries = target.has_unstandardized_entries = False
-            target.save(update_fields=["has_broad_entries", "has_unstandardized_entries"])
-
         added = unchanged = deleted = 0
         for part in self._ranges.values():
             ((hashes,),) = self._read(_READ_ENTRIES, part)
@@ -293,16 +287,14 @@ class NewEntries:
             unchanged += len(imported & stored)
             deleted += len(stored - wanted)
 
-            # The entries of earlier releases are written again, so that they get their lines.
-            kept = set() if renews else stored & wanted
-            self._write(_DELETE, sorted(stored - kept))
+            self._write(_DELETE, sorted(stored - wanted))
             if self._is_postal:
-                self._save_variants(part, wanted, replaces=replaces)
-            self._insert_entries(part, sorted(wanted - kept))
+                self._save_variants(part, replaces=replaces)
+            self._insert_entries(part, sorted(wanted - stored))
             checkpoint()
 
         if self.has_changes and self._is_postal:
-            match_all_contacts(target, checkpoint)
+            match_all_contacts(self._list, checkpoint)
         return Difference(added, unchanged, deleted)
 
     def _insert_entries(self, part: _Range, hashes: list[int]) -> None:
@@ -312,18 +304,16 @@ class NewEntries:
         else:
             self._write(_INSERT_ENTRIES, hashes)
 
-    def _save_variants(self, part: _Range, entries: set[int], *, replaces: bool) -> None:
+    def _save_variants(self, part: _Range, *, replaces: bool) -> None:
         """Write the variants that are new or widen other entries than before, and delete the unwanted ones."""
         stored = {}
         wanted: dict[int, set[int]] = defaultdict(set)
         for variant, entry_hashes in self._read(_READ_VARIANTS, part):
-            stored[variant] = set(entry_hashes or ())
+            stored[variant] = set(entry_hashes)
             if not replaces:
                 wanted[variant] = stored[variant].copy()
         for variant, entry_hash in zip(part.variants, part.widened, strict=True):
             wanted[variant].add(entry_hash)
-        for value in entries:  # Release 1.1 had a flat's building as a variant, which can become an entry.
-            wanted.pop(value, None)
 
         kept = {variant for variant in stored if stored[variant] == wanted.get(variant)}
         self._write(_DELETE, sorted(stored.keys() - kept))

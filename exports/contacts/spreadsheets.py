@@ -109,7 +109,7 @@ class IdSpellings:
 
     @cached_property
     def _wrapper_prefixes(self) -> list[str]:
-        """The wrappers that stored IDs have. Version 1.0 imported them as part of the ID."""
+        """The wrappers that stored IDs have. The REST API takes them for a part of the ID."""
         return [prefix for prefix in _WRAPPERS if self._sample(prefix)]
 
     def _sample(self, prefix: str) -> list[str]:

@@ -68,7 +68,7 @@ def has_list_notation(text: str) -> bool:
 
 
 def strip_notation(tag: str) -> str:
-    """Return a tag without the pieces of a list's notation that version 1.0 took for a part of it."""
+    """Return a tag without the quotes, brackets and other pieces of a list's notation around it."""
     return tag.strip(_DECORATION)
 
 

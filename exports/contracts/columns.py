@@ -20,7 +20,7 @@ def derive_columns(contract: Contract) -> dict[str, Any]:
         key_field = key.field
         key_format = f"{key.format} {key.value}".strip()
         if key.format is ColumnFormat.DATE:
-            key_format = key.value  # as in the versions from before 1.3, whose formats were named after their patterns
+            key_format = key.value  # The audit compares this text with that of stored versions.
 
     connection = contract.connection
     proof = contract.proof

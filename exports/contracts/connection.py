@@ -53,7 +53,7 @@ class ServerFacts:
     user: str
     folder: str
     host_keys: Sequence[str] = ()
-    """Repeats one of the `facts`, for the REST clients of release 1.0."""
+    """Repeats one of the `facts`, because REST clients read it under this name."""
     facts: Mapping[str, Sequence[str]]
 
 

@@ -31,7 +31,7 @@ def update(columns: str) -> Privileges:
 EVENT = "job_id attempt_id kind observed_by detail recorded_at outcome explanation"
 WAKE_UP = "message_id kind job_id tenant_id destination_id created_at"
 CONTACT = (
-    "external_id originals normalized has_invalid email_hashes phone_hashes postal_hash name_hash keys_digest"
+    "external_id originals normalized has_invalid email_hashes phone_hashes keys_digest"
     " full_name_hash family_name_hash address_hash building_hash mailbox_hash near_hashes"
     " near_address_hashes near_building_hashes initials_hash flat_hash"
     " near_phone_hashes row_hash updated_at deleted_at"
@@ -182,9 +182,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "contact_imports": insert(ALL) | update(IMPORT_STATE),
         "contact_import_chunks": insert(ALL) | {"DELETE": ALL},
         # Conditions refer to a list by name, so its name and kind are immutable.
-        "lists": insert(ALL)
-        | update("max_age_days version size filled_at has_unstandardized_entries has_broad_entries")
-        | {"DELETE": ALL},
+        "lists": insert(ALL) | update("max_age_days version size filled_at") | {"DELETE": ALL},
         "list_entries": insert(ALL) | {"DELETE": ALL},
         "list_releases": insert(ALL) | {"DELETE": ALL},
         "list_matches": insert(ALL) | {"DELETE": ALL},
@@ -192,9 +190,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "database_syncs": EDIT,
         "sync_files": insert(ALL) | update("state digest is_listed data_time time_source") | {"DELETE": ALL},
         "contact_writes": insert(ALL) | {"DELETE": ALL},
-        "contact_stores": insert(
-            "tenant_id ciphertext revision hashed_revision has_legacy_hashes imported_at logged_since"
-        )
+        "contact_stores": insert("tenant_id ciphertext revision hashed_revision imported_at logged_since")
         | update("revision hashed_revision imported_at logged_since"),
         "privacy_requests": insert(
             f"id tenant_id kind reference import_id line received_on created_by created_at problem {PRIVACY_PROGRESS}"

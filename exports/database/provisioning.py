@@ -94,8 +94,8 @@ def provision(urls: ConnectionUrls, *, reset_passwords: bool = False) -> list[st
         differences = roles.repair_roles(admin, urls.passwords)
         differences += _ensure_database(admin, urls.database)
         with _connect(urls.role_urls[Role.OWNER]) as owner:
-            # This release would revoke the privileges that a newer one needs.
-            if problem := schema.find_unknown(owner):
+            # This release would revoke the privileges that another one needs.
+            if problem := schema.find_obstacle(owner):
                 raise ProvisioningError(problem)
             differences += _ensure_schema(owner, urls)
             differences += grant_check.apply_grants(owner)

@@ -1,13 +1,20 @@
 """Compares the migrations that a database has applied with those of this release."""
 
 import pkgutil
+from collections.abc import Collection
 from importlib.util import find_spec
-from typing import NamedTuple
+from pathlib import Path
+from typing import Final, NamedTuple
 
 from django.apps import apps
 from psycopg import Connection, errors
 
 from exports import __version__
+
+LAST_REPLACED: Final = "0021_partner_notations"
+"""The last migration of release 1.3.0. The baseline replaces those up to it, and Django still records their names."""
+OLDER_RELEASES_GUIDE: Final = "See “From 1.2 or earlier” in docs/guides/upgrade.md."
+REFUSE_OLDER_DATA: Final = Path(__file__).with_name("refuse_older_data.sql").read_bytes()
 
 
 class Migration(NamedTuple):
@@ -23,9 +30,9 @@ def find_mismatch(connection: Connection) -> str:
     applied = _list_applied(connection)
     known: set[Migration] = set()
     for app in apps.get_app_configs():
-        known |= list_known(app.label, app.name)
+        known |= _list_known(app.label, app.name)
 
-    if problem := _describe_unknown(applied):
+    if problem := _describe_other_release(applied):
         return problem
     if missing := known - applied:
         return (
@@ -37,21 +44,47 @@ def find_mismatch(connection: Connection) -> str:
     return ""
 
 
-def find_unknown(connection: Connection) -> str:
-    """Return why this release must not migrate the database or change its grants, or "" if it may."""
-    return _describe_unknown(_list_applied(connection))
+def find_obstacle(connection: Connection) -> str:
+    """Return why this release must not migrate the database or change its grants, or "" if it may.
+
+    `connection` must be the owner's, and in autocommit mode.
+    """
+    if problem := _describe_other_release(_list_applied(connection)):
+        return problem
+    try:
+        connection.execute(REFUSE_OLDER_DATA)
+    except errors.RaiseException as error:
+        return str(error.diag.message_primary)
+    return ""
 
 
-def _describe_unknown(applied: set[Migration]) -> str:
+def is_too_old(names: Collection[str]) -> bool:
+    """Return whether the applied migrations of the `exports` app are those of a release before 1.3.0."""
+    return bool(names) and LAST_REPLACED not in names
+
+
+def list_unknown(names: Collection[str]) -> list[str]:
+    """Return those migrations of the `exports` app that this release neither has nor replaces, in order."""
+    known = {migration.name for migration in _list_known("exports", "exports")}
+    return sorted(name for name in names if name not in known and name > LAST_REPLACED)
+
+
+def _describe_other_release(applied: set[Migration]) -> str:
     # Other apps are not compared, because a library may delete migrations after it has squashed them.
-    known = list_known("exports", "exports")
-    unknown = {migration for migration in applied if migration.app == "exports"} - known
-    if not unknown:
-        return ""
-    found = f"The database has the migration {max(unknown)}, which version {__version__} does not know."
-    if known <= applied:
-        return f"{found} Install the newer release again, or restore a backup from before the upgrade."
-    return f"{found} It comes from an unreleased version and cannot be upgraded. Use that version, or a new database."
+    names = {migration.name for migration in applied if migration.app == "exports"}
+    if unknown := list_unknown(names):
+        found = f"The database has the migration exports.{unknown[-1]}, which version {__version__} does not know."
+        if _list_known("exports", "exports") <= applied:
+            return f"{found} Install the newer release again, or restore a backup from before the upgrade."
+        return (
+            f"{found} It comes from an unreleased version and cannot be upgraded. Use that version, or a new database."
+        )
+    if is_too_old(names):
+        return (
+            "The database is older than version 1.3. Nothing was changed. "
+            f"Upgrade it with version 1.3 first. {OLDER_RELEASES_GUIDE}"
+        )
+    return ""
 
 
 def _list_applied(connection: Connection) -> set[Migration]:
@@ -62,7 +95,7 @@ def _list_applied(connection: Connection) -> set[Migration]:
         return set()
 
 
-def list_known(label: str, package: str) -> set[Migration]:
+def _list_known(label: str, package: str) -> set[Migration]:
     # Django's MigrationLoader would import every migration into every process.
     spec = find_spec(f"{package}.migrations")
     paths = spec.submodule_search_locations if spec else None

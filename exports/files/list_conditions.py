@@ -16,7 +16,6 @@ from exports.choices import FURTHER_LINES, FieldRole, FieldType, ListKind, Opera
 from exports.contacts.conditions import LIST_FIELDS, Condition
 from exports.contacts.fields import EXTERNAL_ID, get_roles, is_invalid_sql, original_sql
 from exports.contacts.list_matches import compose_is_left_out
-from exports.contacts.matching import release_1_0
 from exports.errors import SelectionError
 from exports.models import ContactField, IdentifierList
 from exports.sql import execute
@@ -86,8 +85,6 @@ def compose_is_invalid(condition: Condition, fields: Mapping[str, ContactField])
     lines = (*_ADDRESS_ROLES, *FURTHER_LINES)
     parts = sql.SQL(", ").join(original_sql(roles[role]) for role in lines if role in roles)
     is_missing = sql.SQL("{} IS NULL").format(sql.SQL(_HASHES[kind]))
-    if get_list(condition, fields).has_unstandardized_entries:
-        is_missing = release_1_0.compose_is_unreadable(kind, roles)
     return sql.SQL("(({}) AND coalesce({}) IS NOT NULL)").format(is_missing, parts)
 
 
@@ -122,10 +119,6 @@ def _compose_may_be_listed(target: IdentifierList) -> sql.Composed:
 
 def _compose_is_listed(target: IdentifierList) -> sql.Composed:
     kind = ListKind(target.kind)
-    if target.has_unstandardized_entries:
-        standardized = _CONTAINS.format(target.id, sql.SQL(_HASHES[kind]))
-        unstandardized = _CONTAINS.format(target.id, sql.SQL(release_1_0.LIST_HASHES[kind]))
-        return sql.SQL("({} OR {})").format(standardized, unstandardized)
     if kind in _HASHES:
         return _CONTAINS.format(target.id, sql.SQL(_HASHES[kind]))
     hashes = sql.Identifier("contact", _ARRAYS[kind])

@@ -89,15 +89,12 @@ class ListImporter(Importer):
         self._entries = entries = NewEntries(target, self.record.id)
         report = self.collect(table, ListKind(target.kind), entries)
         replaces = self.record.mode == ImportMode.FULL
-        had_older_hashes = target.has_unstandardized_entries
         difference = entries.save(replaces=replaces, checkpoint=lambda: self.checkpoint(self.rows_read, 99))
         report.counts.update(difference._asdict())
         report.record_replaced(target.version)
         table.notes.append(_describe_matches(target, difference.added))
 
         removed = difference.deleted
-        if had_older_hashes:  # The same addresses now have other hashes, so only a shorter list is suspicious.
-            removed -= difference.added
         if 100 * removed > MAX_REMOVED_PERCENT * target.size:
             summary = f"This would remove {removed:,} of the list’s {target.size:,} entries."  # noqa: RUF001
             report.risks.append(Risk(summary, "Is the new list complete?"))

@@ -147,7 +147,7 @@ def _drop_value(subject: Subject, value: int, hasher: Hasher) -> Subject:
 
 
 def _serialize(subject: Subject) -> str:
-    """Return what makes a row the same objection as in an earlier file, including one that release 1.0 imported."""
+    """Return what makes a row the same objection as in an earlier file."""
     whole = "" if subject.given_name and subject.family_name else subject.name
     name = " ".join(filter(None, (subject.given_name, whole, subject.family_name)))
     # The IDs of stored requests depend on this layout, including the two constants at its end.

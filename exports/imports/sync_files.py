@@ -36,9 +36,7 @@ def record_listing(sync: Sync, listing: Mapping[str, Version], now: datetime) ->
     _add_versions(sync, listing, due_at or now, now)
     _retry_stuck(sync, is_due=due_at is not None)
     if sync.mode == ImportMode.FULL and (last := _find_last_imported(sync)):
-        # Release 1.2 did not limit a file's time by its name.
-        last_time = get_file_time(sync, str(last.name), None, last.data_time).data_time
-        sync.files.filter(state=FileState.PENDING, data_time__lt=last_time).update(state=FileState.SUPERSEDED)
+        sync.files.filter(state=FileState.PENDING, data_time__lt=last.data_time).update(state=FileState.SUPERSEDED)
 
     lost = _close_vanished(sync)
     if has_gap:

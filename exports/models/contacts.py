@@ -52,8 +52,6 @@ class ContactStore(models.Model):
     """Equal to `revision`. A migration that changes the match keys sets it to NULL, until `manage.py setup` has
     hashed the contacts again.
     """
-    has_legacy_hashes = models.BooleanField(db_default=True)
-    """Whether release 1.0 created the row. Lists, tombstones and requests may then have only that release's hashes."""
     imported_at = models.DateTimeField(null=True)
     logged_since = models.DateTimeField(null=True)
     """`ContactWrite` has every write whose data is newer than this. NULL if it has all."""
@@ -111,18 +109,6 @@ def create_default_fields(*, instance: Tenant, created: bool, using: str, **_: A
         )
 
 
-class LookupHashes(models.Func):
-    """The expression of an index that `ContactLookup` has replaced. Only released migrations use it."""
-
-    arg_joiner = " || "
-    template = "(%(expressions)s)"
-    output_field = ArrayField(models.BigIntegerField())
-
-    def __init__(self, *more: str | models.Func) -> None:
-        name_and_postal = models.Func("name_hash", "postal_hash", template=self.template, arg_joiner=" # ")
-        super().__init__("email_hashes", "phone_hashes", "former_email_hashes", name_and_postal, *more)
-
-
 class LiveContactManager(models.Manager["Contact"]):
     def get_queryset(self) -> models.QuerySet["Contact"]:
         return super().get_queryset().filter(external_id__isnull=False)
@@ -148,9 +134,6 @@ class Contact(models.Model):
     has_invalid = models.BooleanField(db_default=False)
     email_hashes = ArrayField(models.BigIntegerField(), db_default=[])
     phone_hashes = ArrayField(models.BigIntegerField(), db_default=[])
-    postal_hash = models.BigIntegerField(null=True)
-    name_hash = models.BigIntegerField(null=True)
-    """These two serve only `exports.contacts.matching.release_1_0`."""
     full_name_hash = models.BigIntegerField(null=True)
     family_name_hash = models.BigIntegerField(null=True)
     address_hash = models.BigIntegerField(null=True)

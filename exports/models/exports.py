@@ -225,7 +225,7 @@ class CancellationRequest(StatementOwned):
 NO_TENANT = UUID(int=0)
 """The default for `OutboxMessage.tenant_id`. It sorts before all real tenant IDs."""
 NO_DESTINATION = UUID(int=0)
-"""The default for `OutboxMessage.destination_id`, which release 1.0 does not set."""
+"""The default for `OutboxMessage.destination_id`. The protocol's own columns are enough for a message."""
 
 
 class OutboxMessage(StatementOwned):

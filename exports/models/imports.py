@@ -163,7 +163,6 @@ class TimeSource(models.TextChoices):
     MODIFICATION = "modification", "Its modification time"
     NAME = "name", "Its name"
     FETCH = "fetch", "When it was fetched"
-    UPGRADE = "upgrade", "Its import before the upgrade"
     EARLIER_VERSION = "earlier_version", "The file that it repairs or repeats"
 
 
@@ -185,6 +184,7 @@ class SyncFile(models.Model):
     state = models.TextField(choices=FileState.choices, default=FileState.PENDING.value)
     data_time = models.DateTimeField()
     time_source = models.TextField(choices=TimeSource.choices)
+    """Empty if it was not recorded."""
     listed_at = models.DateTimeField()
     """When a run first saw it, or the version that it repairs."""
     is_listed = models.BooleanField(default=True)

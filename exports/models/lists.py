@@ -26,10 +26,6 @@ class IdentifierList(models.Model):
     size = models.BigIntegerField(default=0)
     filled_at = models.DateTimeField(null=True)
     """When the last import completed, whether or not it changed the entries."""
-    has_unstandardized_entries = models.BooleanField(db_default=False)
-    """Whether release 1.0 hashed some of the postal addresses, which therefore match only as they were written."""
-    has_broad_entries = models.BooleanField(db_default=False)
-    """Whether a release before 1.2 added postal addresses. Their variants match more people, and have no `line`."""
 
     class Meta:
         db_table = "lists"
@@ -61,7 +57,7 @@ class ListEntry(models.Model):
     is_variant = models.BooleanField(db_default=False)
     """Whether the hash only widens another entry, for "is not on list". It does not count toward the list's size."""
     entry_hashes = ArrayField(models.BigIntegerField(), null=True)
-    """The entries that a variant widens. Daniel and Danielle Ash share all theirs. NULL before release 1.2."""
+    """The entries that a variant widens. Daniel and Danielle Ash share all theirs."""
     import_id = models.UUIDField(null=True)
     line = models.IntegerField(null=True)
     """The import that added a postal entry, and the line of its file, so that a user can look up what it says."""

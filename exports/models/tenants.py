@@ -137,7 +137,7 @@ class ClientToken(models.Model):
     This user is recorded as the approver of every replacement that is requested with the token.
     """
     issued_by = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.PROTECT, related_name="+", null=True)
-    """Counts as the author of contracts that are proposed with this token. None for a token from release 1.0."""
+    """Counts as the author of contracts that are proposed with this token. None if no issuer is recorded."""
     request_id = models.UUIDField(unique=True)
     """The idempotency key of the request that issued the token."""
     created_at = models.DateTimeField(db_default=ClockTimestamp())

@@ -11,7 +11,6 @@ from uuid import UUID
 from django.db import IntegrityError, transaction
 
 from exports.choices import IdentifierKind, LinkState
-from exports.contacts.matching import release_1_0
 from exports.contacts.matching.identifiers import get_hasher
 from exports.contacts.matching.links import (
     StoredDirectory,
@@ -22,7 +21,7 @@ from exports.contacts.matching.links import (
     load_people,
     save_people,
 )
-from exports.contacts.matching.rules import ENTERED, EXACT, Identifier, Person, get_kinds, select
+from exports.contacts.matching.rules import ENTERED, Person
 from exports.contacts.spreadsheets import IdSpellings
 from exports.errors import ExportError
 from exports.models import AuditEntry, Destination, PrivacyNotice, PrivacyRequest, RequestKind
@@ -277,7 +276,7 @@ def _is_replay(request: PrivacyRequest, entered: Person, decisions: Decisions | 
             raise RequestIdReusedError
 
     person = load_people([request.id])[request.id]
-    if not _is_same_entry(person.sources[ENTERED], entered.sources[ENTERED]):
+    if person.sources[ENTERED] != entered.sources[ENTERED]:
         raise RequestIdReusedError
 
     # More contacts may have been confirmed since.
@@ -285,14 +284,6 @@ def _is_replay(request: PrivacyRequest, entered: Person, decisions: Decisions | 
     if decisions and not confirmed.issuperset(decisions.confirmed):
         raise RequestIdReusedError
     return True
-
-
-def _is_same_entry(stored: set[Identifier], entered: set[Identifier]) -> bool:
-    """Compare what was entered. An earlier release had other near keys, so only its exact hashes count."""
-    if IdentifierKind.INITIALS in get_kinds(stored):  # Release 1.2 or later has recorded it.
-        return stored == entered
-    stored, entered = select(stored, EXACT), select(entered, EXACT)
-    return stored == entered or release_1_0.is_same_entry(stored, entered)
 
 
 def _settle_questions(people: Collection[Person], directory: StoredDirectory) -> None:

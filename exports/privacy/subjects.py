@@ -286,7 +286,7 @@ def find_shared(request: PrivacyRequest, hashes: Iterable[int]) -> set[int]:
     """
     entered = request.identifiers.filter(source=ENTERED).values_list("hash", flat=True)
     contacts = Contact.all_objects.exclude(id__in=request.ever_confirmed_ids)
-    names = Count(Coalesce("full_name_hash", "name_hash", "id"), distinct=True)
+    names = Count(Coalesce("full_name_hash", "id"), distinct=True)
 
     shared = set()
     for value in set(hashes) - set(entered):

@@ -30,7 +30,7 @@ from exports.queries.history import History
 from exports.queries.summaries import SelectionSerializer, WaterfallLineSerializer, list_waterfall
 from exports.queue.holds import MAINTENANCE
 from exports.states import TERMINAL, EventKind, Status
-from exports.stored_formats import DATE_FORMATS_OF_1_2
+from exports.stored_formats import NAMED_DATE_FORMATS
 
 if TYPE_CHECKING:
     _Serializer = serializers.Serializer[Any]
@@ -101,7 +101,7 @@ class _ColumnField(serializers.DictField):
     """Shows the five original date formats as clients have always seen them, and not as patterns."""
 
     def to_representation(self, value: dict[str, Any]) -> dict[str, Any]:
-        if value.get("format") == ColumnFormat.DATE and value["value"] in DATE_FORMATS_OF_1_2:
+        if value.get("format") == ColumnFormat.DATE and value["value"] in NAMED_DATE_FORMATS:
             value = value | {"format": value["value"], "value": ""}
         return super().to_representation(value)
 

@@ -9,7 +9,7 @@ SELECT gen_random_uuid(), tenant_id, id, %(cause)s::text, %(reason)s::text, %(cr
        clock_timestamp() + make_interval(secs => %(for_seconds)s::float8), %(has_new_identity)s::boolean,
        %(is_outage)s::boolean
 FROM destinations WHERE id = %(destination_id)s::uuid
-ON CONFLICT (destination_id, cause) WHERE ended_at IS NULL AND cause IN ('Full', 'NewerData', 'Refused', 'Unreachable')
+ON CONFLICT (destination_id, cause) WHERE ended_at IS NULL AND cause IN ('Full', 'Refused', 'Unreachable')
 DO UPDATE SET until = greatest(holds.until, excluded.until), reason = excluded.reason,
               has_new_host_key = excluded.has_new_host_key, is_outage = excluded.is_outage
 RETURNING id;

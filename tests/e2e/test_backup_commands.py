@@ -185,7 +185,7 @@ def test_setup_and_backup_do_not_rely_on_the_defaults_of_the_server(target: dict
     assert "one-time link" in manage(settings, "setup")
     assert "violations: 0" in manage(settings, "audit_exports")
     with connect(target) as owner:
-        owner.execute("ALTER ROLE exports_owner RESET ALL")  # as in release 1.0, which is backed up before an upgrade
+        owner.execute("ALTER ROLE exports_owner RESET ALL")
     assert "Wrote" in manage(settings, "backup", tmp_path)
 
 

@@ -14,7 +14,7 @@ from config.local_installation import get_backup_directory
 from exports.background.heartbeats import is_any_process_running
 from exports.compat.driver_connection import open_driver_connection
 from exports.conf import get_settings
-from exports.database.schema import find_mismatch
+from exports.database.schema import find_mismatch, find_obstacle
 from exports.errors import ExportError
 from exports.imports.rehashing import rehash_contacts
 from exports.support.credentials import SecretError
@@ -42,7 +42,7 @@ class Command(BaseCommand):
         if missing := [name for name, value in required.items() if not value]:
             raise CommandError(f"Set {', '.join(missing)}. See docs/guides/install-with-your-own-servers.md.")
 
-        _require_full_stop()
+        _check_upgrade()
         step_verbosity = max(0, verbosity - 1)
         call_command("provision_roles", reset_passwords=reset_passwords, verbosity=step_verbosity)
         _refuse_lost_database()
@@ -61,14 +61,16 @@ class Command(BaseCommand):
             self.stdout.write(f"Open this one-time link to create the first user:\n\n    {link.getvalue()}\n")
 
 
-def _require_full_stop() -> None:
-    """Refuse to change stored data while an earlier release, which could misread it, is running."""
+def _check_upgrade() -> None:
+    """Before anything is changed, refuse a database that cannot be upgraded, or that an earlier release is using."""
     try:
-        needs_upgrade = bool(find_mismatch(open_driver_connection(connection)))
+        session = open_driver_connection(connection)
     except OperationalError:  # The database or its roles do not exist yet. `provision_roles` reports other causes.
         return
+    if obstacle := find_obstacle(session):
+        raise CommandError(obstacle)
     # No process of this release starts before the upgrade, so any that is running belongs to another.
-    if needs_upgrade and is_any_process_running():
+    if find_mismatch(session) and is_any_process_running():
         raise CommandError(
             "The database belongs to another version, whose processes are still running. "
             "Stop all of them, on every machine, and run `manage.py setup` again."

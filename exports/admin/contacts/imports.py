@@ -60,10 +60,6 @@ PERMISSIONS: Final[dict[str, str]] = {
     ImportTarget.OBJECTIONS: "add_privacyrequest",
 }
 """The permission to confirm, cancel or dismiss an import."""
-OVERWRITTEN_CHANGES: Final = (
-    "Each file overwrites the last, so new changes can be lost unnoticed between two runs. "
-    "Ask the sender for a running list, or for a date in each name and use a star for it."
-)
 _MODES: Final[dict[tuple[str, str], str]] = {
     (ImportTarget.LIST, ImportMode.MERGE): "Add to the list",
     (ImportTarget.LIST, ImportMode.FULL): "Replace the list",
@@ -113,14 +109,6 @@ def list_import_problems(request: HttpRequest, scope: TenantScope) -> Iterator[A
         label = "Import failed" if record.status == ImportStatus.FAILED else "Import waiting"
         summary = record.detail or f"{item.status}."
         yield AttentionItem(item.tone, label, item.name, summary, record.created_at, "Review", item.url)
-
-    # Earlier releases accepted these syncs.
-    for sync in scope.narrow(Sync.objects.filter(mode=ImportMode.MERGE, is_running_list=False)):
-        if sync.has_fixed_name and may(request, "change_databasesync") and may(request, PERMISSIONS[sync.target]):
-            summary = f"{OVERWRITTEN_CHANGES} If it is a running list already, say so under “Each file holds”."
-            url = reverse("admin:file_sync_edit", args=[sync.id])
-            since = sync.listed_at or timezone.now()
-            yield AttentionItem("amber", "Sync may miss changes", sync.name, summary, since, "Edit sync", url)
 
 
 class ImportListView(Page[Any]):

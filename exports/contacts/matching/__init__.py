@@ -5,6 +5,4 @@ the keys in `near` and `identifiers`. Lists, deleted contacts and privacy reques
 which nobody can compute again. One new word in a list would silently end their matches, and export an objector.
 `tests/unit/contacts/test_pinned_keys.py` therefore pins the keys. To change who matches, add or remove a kind of key,
 as CONTRIBUTING.md describes.
-
-`release_1_0` serves only databases that were created by that release, and can be skipped.
 """

@@ -22,7 +22,6 @@ import idna
 from exports.choices import FieldType, IdentifierKind
 from exports.conf import get_settings
 from exports.contacts.fields import get_roles
-from exports.contacts.matching import release_1_0
 from exports.contacts.matching.addresses import Street, may_be_house_name, read_city, read_postal_code, read_street
 from exports.contacts.matching.names import Name, read_name
 from exports.contacts.matching.near import (
@@ -88,8 +87,6 @@ class Identifiers(NamedTuple):
     id_hash: int
     email_hashes: list[int]
     phone_hashes: list[int]
-    postal_hash: int | None
-    name_hash: int | None
     full_name_hash: int | None
     family_name_hash: int | None
     address_hash: int | None
@@ -204,11 +201,10 @@ def _list_building_keys(address: _Address) -> list[NearKey]:
 
 
 class Hasher:
-    """Hashes with one tenant's key. `has_legacy_hashes` is that of its `ContactStore`."""
+    """Hashes with one tenant's key."""
 
-    def __init__(self, key: bytes, *, has_legacy_hashes: bool = False) -> None:
+    def __init__(self, key: bytes) -> None:
         self._states = {kind: blake2b(key=key, person=kind.encode(), digest_size=8) for kind in _PURPOSES}
-        self._has_legacy_hashes = has_legacy_hashes
 
     def hash(self, kind: str, canonical: str) -> int:
         """Hash a value that is already in its canonical form, such as an E.164 number."""
@@ -257,7 +253,6 @@ class Hasher:
             "near_phone_hashes": self._hash_near(map(list_phone_keys, names, phone_hashes)),
             "near_address_hashes": self._hash_near_addresses(addresses),
             "near_building_hashes": self._hash_near(map(_list_building_keys, addresses)),
-            **self._hash_as_release_1_0(people),
         }
         in_order = [columns[name] for name in Identifiers._fields]
         return list(map(Identifiers._make, zip(*in_order, strict=True)))
@@ -343,19 +338,6 @@ class Hasher:
                 hashes.append(_read_int64(state.digest())[0] & ~SIDE_BITS | side)
             hashes_by_person.append(hashes)
         return hashes_by_person
-
-    def _hash_as_release_1_0(self, people: Sequence[Traits]) -> dict[str, list[int | None]]:
-        names = [""] * len(people)
-        addresses = [""] * len(people)
-        if self._has_legacy_hashes:
-            for index, person in enumerate(people):
-                details = person.details
-                names[index] = release_1_0.read_name(details.full_name, details.given_name, details.family_name)
-                addresses[index] = release_1_0.read_address(details.street, details.postal_code)
-        return {
-            "name_hash": self._hash_all(IdentifierKind.NAME, names),
-            "postal_hash": self._hash_all(IdentifierKind.POSTAL, addresses),
-        }
 
 
 class IdentifierReader:
@@ -469,7 +451,7 @@ def _encode_domain(domain: str) -> str:
 
 def get_store(tenant_id: UUID) -> ContactStore:
     """Return a tenant's `ContactStore`, creating it with a random hashing key on first use."""
-    defaults = {"ciphertext": _new_key, "has_legacy_hashes": False}
+    defaults = {"ciphertext": _new_key}
     store, _ = ContactStore.objects.get_or_create(tenant_id=tenant_id, defaults=defaults)
     return store
 
@@ -482,7 +464,7 @@ def get_hasher(tenant_id: UUID) -> Hasher:
     """
     store = get_store(tenant_id)
     secret = decrypt(bytes(store.ciphertext), get_settings().credential_keys)
-    return Hasher(bytes.fromhex(secret.password), has_legacy_hashes=store.has_legacy_hashes)
+    return Hasher(bytes.fromhex(secret.password))
 
 
 def _new_key() -> bytes:

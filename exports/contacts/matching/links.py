@@ -20,7 +20,6 @@ from django.db.models import Max
 
 from exports.choices import IdentifierKind, LinkState
 from exports.contacts.locks import MAX_LOCK_WAIT_SECONDS, lock_links, share_store, try_sharing_store, wait_for_lock
-from exports.contacts.matching import release_1_0
 from exports.contacts.matching.identifiers import Identifiers, get_store
 from exports.contacts.matching.near import list_near_matches
 from exports.contacts.matching.rules import (
@@ -142,8 +141,7 @@ def make_record(stored: Identifiers) -> Record:
     elif stored.near_hashes:
         taught.add((IdentifierKind.FLAT, NO_FLAT))
 
-    record = Record(stored.id_hash, held, taught, stored.full_name_hash)
-    return release_1_0.extend_record(record, stored.name_hash, stored.postal_hash)
+    return Record(stored.id_hash, held, taught, stored.full_name_hash)
 
 
 def _tag(kind: IdentifierKind, hashes: Iterable[int]) -> set[Identifier]:
@@ -516,8 +514,6 @@ def _list_hashes(stored: Identifiers) -> list[int]:
     hashes = [stored.id_hash, *stored.email_hashes, *stored.phone_hashes, *stored.near_hashes]
     if stored.address_hash is not None:
         hashes.append(stored.address_hash)
-    if stored.postal_hash is not None:
-        hashes.append(stored.postal_hash)
     return hashes
 
 

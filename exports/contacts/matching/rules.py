@@ -131,10 +131,7 @@ def find_common_kinds(known: AbstractSet[Identifier], other: AbstractSet[Identif
 
 
 def _has_other_initials(known: AbstractSet[Identifier], other: AbstractSet[Identifier]) -> bool:
-    """Return whether two names have the same letters but other initials, as Paul A. Webb and Paula Webb do.
-
-    Hashes from before release 1.2 do not tell.
-    """
+    """Return whether two names have the same letters but other initials, as Paul A. Webb and Paula Webb do."""
     own = select(other, {IdentifierKind.INITIALS})
     if not own.isdisjoint(known):
         return False

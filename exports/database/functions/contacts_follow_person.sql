@@ -8,10 +8,9 @@ CREATE OR REPLACE FUNCTION contacts_follow_person() RETURNS trigger LANGUAGE plp
 BEGIN
     NEW.former_email_hashes := ARRAY(
         SELECT unnest(OLD.former_email_hashes || OLD.email_hashes) EXCEPT SELECT unnest(NEW.email_hashes) ORDER BY 1);
-    -- A field's new role changes the hashes, but no value. A tombstone of release 1.0 has no standardized hashes.
-    IF coalesce(OLD.full_name_hash <> NEW.full_name_hash, OLD.name_hash <> NEW.name_hash)
-       AND OLD.updated_at <> NEW.updated_at
-       AND coalesce(OLD.address_hash = NEW.address_hash, OLD.postal_hash = NEW.postal_hash) IS NOT TRUE THEN
+    -- A field's new role changes the hashes, but no value.
+    IF OLD.full_name_hash <> NEW.full_name_hash AND OLD.updated_at <> NEW.updated_at
+       AND (OLD.address_hash = NEW.address_hash) IS NOT TRUE THEN
         IF NOT EXISTS (
             SELECT FROM unnest(OLD.email_hashes || OLD.phone_hashes) kept (hash)
             WHERE kept.hash = ANY (NEW.email_hashes || NEW.phone_hashes)

@@ -1,4 +1,4 @@
 -- Purpose: Follows a contact whose addresses or name change.
 CREATE TRIGGER tg_contacts_person BEFORE UPDATE ON contacts FOR EACH ROW
-    WHEN (OLD.email_hashes <> NEW.email_hashes OR OLD.name_hash <> NEW.name_hash OR OLD.full_name_hash <> NEW.full_name_hash)
+    WHEN (OLD.email_hashes <> NEW.email_hashes OR OLD.full_name_hash <> NEW.full_name_hash)
     EXECUTE FUNCTION contacts_follow_person();

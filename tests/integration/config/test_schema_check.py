@@ -70,7 +70,7 @@ def test_process_refuses_a_newer_schema(environment: dict[str, str], command: st
     [
         ({"removed": f"exports.{LATEST}"}, OLDER),
         ({"removed": "sessions.0001_initial"}, OLDER),
-        ({"added": "exports.0002_draft", "removed": f"exports.{LATEST}"}, "comes from an unreleased version"),
+        ({"added": "exports.0022_draft", "removed": f"exports.{LATEST}"}, "comes from an unreleased version"),
     ],
 )
 def test_process_refuses_an_older_schema(environment: dict[str, str], changes: dict[str, str], advice: str) -> None:

@@ -43,7 +43,7 @@ def test_exclusion_finds_a_tag_in_any_notation_and_source(centre: CallCentre) ->
     import_text(centre.tenant, json.dumps({"id": "lines", **values}), "--confirm", name="contacts.jsonl")
     assert centre.call("put", "contacts/put/", {"values": values}).json()["invalid"] == []
 
-    # The second spelling is how a contract of version 1.0 had to name the tag.
+    # A contract may also name the tag with pieces of the list's notation.
     for tag in ("Do not mail", '"Do not mail"]'):
         centre.change_contract(
             filters=[

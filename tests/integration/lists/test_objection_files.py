@@ -130,8 +130,8 @@ def test_privacy_officer_confirms_a_preview_in_the_console(tenant: Tenant) -> No
 
 def test_running_file_records_nothing_twice_if_a_release_recognizes_more_of_its_columns(centre: CallCentre) -> None:
     content = "Email,Contact First Name,Contact Last Name\nbob@example.org,Bob,Öst\n"
-    with pytest.MonkeyPatch.context() as release_1_2:
-        release_1_2.setattr("exports.imports.reading.headers._COMPOUNDS", ())
+    with pytest.MonkeyPatch.context() as earlier_release:
+        earlier_release.setattr("exports.imports.reading.headers._COMPOUNDS", ())
         assert centre.run_import("objection-files/", content)["added"] == 1
 
     for _ in range(2):

@@ -2,6 +2,7 @@
 
 import json
 import re
+from collections.abc import Callable
 from io import BytesIO
 from typing import Any
 from uuid import uuid4
@@ -34,7 +35,7 @@ from exports.models.base import ClockTimestamp
 from exports.privacy import processing
 from exports.queries.rewinds import find_open_rewind
 from exports.states import Status
-from exports.stored_formats import Document
+from exports.stored_formats import Document, Format
 from reconciliation.polling import poll_due_destinations
 from tests.support import transitions
 from tests.support.audit import find_violations
@@ -71,6 +72,15 @@ def merge(model: type[Model], column: str, changes: Document) -> None:
     read_contract.cache_clear()
 
 
+def add_versions(
+    monkeypatch: pytest.MonkeyPatch, stored_format: Format, *upgrades: Callable[[Document], Document]
+) -> None:
+    """Give a format one more version for each of the upgrades, as a later release would."""
+    added = dict(enumerate(upgrades, start=stored_format.version + 1))
+    monkeypatch.setattr(stored_format, "upgrades", {**stored_format.upgrades, **added})
+    monkeypatch.setattr(stored_format, "version", max(added))
+
+
 def partner_page(client: RoleClient, german: GermanPartner, page: str = "change") -> Any:
     return client.get(reverse(f"admin:exports_destination_{page}", args=[german.destination.id]))
 
@@ -82,7 +92,7 @@ def export_page(client: RoleClient, job: ExportJob) -> str:
 # Older data
 
 
-def test_date_format_of_release_1_2_keeps_its_bytes_and_its_baseline(german: GermanPartner) -> None:
+def test_stored_contract_with_a_named_date_format_keeps_its_bytes_and_its_baseline(german: GermanPartner) -> None:
     birthdays = {"ann": "1980-07-03", "bob": "1981-01-02", "cy": "1982-12-31"}
     save_contacts(german.tenant.id, {name: {"birthday": day} for name, day in birthdays.items()})
     columns = [{"field": "birthday", "format": "dd.mm.yyyy"}, {"field": "city"}]
@@ -129,11 +139,8 @@ def test_later_release_applies_its_upgrades_in_order(german: GermanPartner, monk
     def to_bonn(rules: Document) -> Document:
         return rules | {"conditions": [each | {"values": ["Bonn"]} for each in rules["conditions"]]}
 
-    for stored_format, added in (
-        (stored_formats.CONTRACT, (to_draft_name, to_final_name)),
-        (stored_formats.SELECTION, (to_bonn,)),
-    ):
-        monkeypatch.setattr(stored_format, "upgrades", (*stored_format.upgrades, *added))
+    add_versions(monkeypatch, stored_formats.CONTRACT, to_draft_name, to_final_name)
+    add_versions(monkeypatch, stored_formats.SELECTION, to_bonn)
     read_contract.cache_clear()
 
     assert german.path(german.deliver(job)).read_text() == "external_id,city\nbob,Bonn\n"
@@ -145,8 +152,7 @@ def test_recovery_reads_older_evidence(german: GermanPartner, monkeypatch: pytes
     for record in (transitions.about_to_publish(job), transitions.published(job)):
         transitions.append_evidence(job, encode(record).replace('"files"', '"uploads"'))
     transitions.expire_lease(job)
-    added = (lambda record: {"files": record.pop("uploads"), **record},)
-    monkeypatch.setattr(stored_formats.EVIDENCE, "upgrades", (*stored_formats.EVIDENCE.upgrades, *added))
+    add_versions(monkeypatch, stored_formats.EVIDENCE, lambda record: {"files": record.pop("uploads"), **record})
 
     assert recover().completed == 1
 

@@ -1,4 +1,4 @@
-"""The database of every release can be upgraded to this version, and its migrations never change."""
+"""The database of every release since 1.3.0 can be upgraded to this version, and its migrations never change."""
 
 import os
 import re
@@ -21,21 +21,21 @@ from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from config.embedded.processes import PROJECT
 from exports import __version__
-from exports.background.jobs import find_task
-from exports.choices import HoldCause
 from exports.contracts.columns import derive_columns
 from exports.contracts.drafts import Draft, find_problems
 from exports.contracts.versions import load_versions, read_contract
+from exports.database.schema import find_mismatch
 from exports.delivery.evidence import Unreadable, decode
 from exports.imports.reading.import_settings import ImportSettings
 from exports.models import (
+    Contact,
     ContactImport,
+    ContactStore,
     ContractDraft,
     DestinationContract,
     ExportAttemptEvent,
     ExportJob,
     Hold,
-    PrivacyNotice,
     Tenant,
 )
 from exports.states import EventKind, Status
@@ -45,11 +45,9 @@ from tests.support.constants import ALIASES
 from tests.support.database.scratch import manage
 from tests.support.downloads import file_url, read_body
 from tests.support.installation import run_python
-from tests.support.privacy import process_requests
 from tests.support.recovery import recover
 from tests.support.releases import dumps
 from tests.support.releases.sample import create_sample
-from tests.support.roles import run_as
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -65,15 +63,6 @@ EXPECTED_DOWNLOAD = (
     b"external_id,email\nann,ann@example.org\nbob,bob@example.org\ncy,cy@example.org\ndee,dee@example.org\n"
 )
 
-SCHEMA = """
-SELECT table_name || '.' || column_name, concat_ws(' ', udt_name, is_nullable, column_default)
-FROM information_schema.columns WHERE table_schema = 'public'
-UNION ALL SELECT conname, pg_get_constraintdef(oid, true) FROM pg_constraint WHERE connamespace = 'public'::regnamespace
-UNION ALL SELECT indexname, indexdef FROM pg_indexes WHERE schemaname = 'public'
-UNION ALL SELECT proname, pg_get_functiondef(oid) FROM pg_proc WHERE pronamespace = 'public'::regnamespace
-UNION ALL SELECT tgname, pg_get_triggerdef(oid) FROM pg_trigger WHERE NOT tgisinternal
-UNION ALL SELECT policyname, concat_ws(' ', tablename, cmd, qual, with_check) FROM pg_policies
-"""
 HISTORY = """
 SELECT id::text, concat_ws(' ', status, delivery_key, expected_file_name, expected_file_sha256) FROM export_jobs
 UNION ALL SELECT id::text, concat_ws(' ', job_id, attempt_id, kind, contract_id, detail, outcome)
@@ -89,25 +78,20 @@ def fetch(query: str) -> set[tuple[str, str]]:
         return set(cursor.fetchall())
 
 
-def describe_schema() -> set[tuple[str, str]]:
-    """Return the definitions without casts and parentheses, which PostgreSQL rearranges when it restores a dump."""
-    return {(name, re.sub(r"::(character varying|\w+)(\[\])?|[()]", "", text)) for name, text in fetch(SCHEMA)}
-
-
 @pytest.fixture(autouse=True)
 def _use_the_key_of_the_dumps(settings: Any) -> None:
     settings.EXPORTS = replace(settings.EXPORTS, credential_keys=(dumps.CREDENTIAL_KEY,))
 
 
 def check_upgrade(admin_url: str, account: PartnerAccount, dump: Path) -> None:
-    new_installation = describe_schema()
+    new_installation = dumps.dump_schema(admin_url)
     with dumps.restore_dump(admin_url, account, dump) as database:
         history = fetch(HISTORY)
         assert set(ExportJob.objects.values_list("status", flat=True)) == set(Status)
 
         manage(database, "setup", **dumps.SETTINGS)
 
-        assert describe_schema() ^ new_installation == set()
+        assert dumps.dump_schema(admin_url) == new_installation
         assert history - fetch(HISTORY) == set()
         assert find_violations() == []
         _check_documents()
@@ -176,38 +160,20 @@ def test_released_database_is_upgraded_audited_and_delivers(stack: Stack, admin_
     check_upgrade(admin_url, dumps.add_account(stack), dumps.RELEASES / f"{version}.sql")
 
 
-def test_safety_hold_from_1_0_waits_for_an_operator(stack: Stack, admin_url: str) -> None:
-    with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "1.0.0.sql") as database:
-        with connection.cursor() as cursor:
-            cursor.execute("""
-                INSERT INTO holds (id, tenant_id, job_id, version, cause, reason, findings, created_by)
-                SELECT gen_random_uuid(), tenant_id, id, version, 'Guard', 'Empty.', '[{"check": "no_contacts"}]', 'w'
-                FROM export_jobs WHERE status = 'Queued' RETURNING id""")
-            ids = {id_ for (id_,) in cursor.fetchall()}
-        manage(database, "setup", **dumps.SETTINGS)
+def test_setup_hashes_contacts_again_if_a_migration_asks_for_it(stack: Stack, admin_url: str) -> None:
+    with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "1.3.0.sql") as database:
+        manage(database, "migrate")
+        hashes = dict(Contact.objects.values_list("id", "family_name_hash"))
+        Contact.objects.update(family_name_hash=1, keys_digest=None)
+        ContactStore.objects.update(hashed_revision=None)
 
-        run_as("worker", find_task("exports.recheck_holds").load())
+        with psycopg.connect(database.environment["MIGRATION_DATABASE_URL"], autocommit=True) as session:
+            assert "Run `manage.py setup`" in find_mismatch(session)
+            assert "Hashing the contacts" in manage(database, "setup", "--verbosity=0", **dumps.SETTINGS)
+            assert find_mismatch(session) == ""
 
-        held = Hold.objects.filter(cause=HoldCause.GUARD, ended_at=None, manual_reason__contains="before the upgrade")
-        assert ids
-        assert set(held.values_list("id", flat=True)) == ids
-
-
-def test_upgrade_plans_the_notice_that_a_correction_against_proof_had_prevented(stack: Stack, admin_url: str) -> None:
-    with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "1.1.0.sql") as database:
-        with connection.cursor() as cursor:
-            # Printer's verified file is recorded as failed. Ann, who is in it, then objects, and 1.1.0 tells nobody.
-            cursor.execute("""
-                UPDATE export_jobs SET status = 'Failed', failure_reason = 'NotDelivered'
-                WHERE status = 'Completed' AND expected_file_name ^@ 'list-' RETURNING id""")
-            [(job_id,)] = cursor.fetchall()
-            cursor.execute("UPDATE privacy_links SET contact_id = (SELECT id FROM contacts WHERE external_id = 'ann')")
-            cursor.execute("UPDATE privacy_requests SET created_at = now(), planned_at = now(), process_at = NULL")
-        manage(database, "setup", **dumps.SETTINGS)
-
-        process_requests()
-
-        assert PrivacyNotice.objects.get(destination__name="Printer").export_ids == [job_id]
+        assert dict(Contact.objects.values_list("id", "family_name_hash")) == hashes
+        assert find_violations() == []
 
 
 @contextmanager
@@ -229,8 +195,8 @@ def send_heartbeats(session: psycopg.Connection) -> Iterator[None]:
 
 
 def test_setup_changes_nothing_while_the_earlier_release_is_running(stack: Stack, admin_url: str) -> None:
-    with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "1.1.0.sql") as database:
-        schema = describe_schema()
+    with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / "1.3.0.sql") as database:
+        schema = dumps.dump_schema(admin_url)
         with (
             psycopg.connect(database.environment["MIGRATION_DATABASE_URL"], autocommit=True) as session,
             send_heartbeats(session),
@@ -239,7 +205,7 @@ def test_setup_changes_nothing_while_the_earlier_release_is_running(stack: Stack
 
         assert setup.returncode == 1
         assert "Stop all of them" in setup.stderr
-        assert describe_schema() == schema
+        assert dumps.dump_schema(admin_url) == schema
 
 
 def test_released_migrations_are_unchanged() -> None:

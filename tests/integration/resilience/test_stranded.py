@@ -36,7 +36,7 @@ def let_pass(seconds: float) -> None:
 
 
 def strand(destination: Destination, count: int, seconds: float = 61) -> list[ExportJob]:
-    """Create exports whose message was acknowledged without a claim or a hold, as a worker of release 1.0 can."""
+    """Create exports whose message was acknowledged without a claim or a hold."""
     jobs = ExportFactory.create_batch(count, destination=destination)
     mark_published()
     let_pass(seconds)

@@ -267,18 +267,14 @@ def test_file_that_a_mailbox_removes_on_reading_survives_an_interruption(make_of
 
 
 @pytest.mark.parametrize("naming", ["overwritten", "https"])
-def test_new_changes_under_one_name_are_refused_and_an_old_sync_asks_once(naming: str, make_office: MakeOffice) -> None:
+def test_new_changes_under_one_name_are_refused(naming: str, make_office: MakeOffice) -> None:
     office = make_office("objections", naming)
-    Sync.objects.update(is_running_list=False, pattern="" if naming == "https" else "crm.csv")  # as from release 1.2
     url = f"/admin/imports/files/{Sync.objects.get().id}/"
-    fetch(office, 1)
-    assert office.catch_up_and_send() == without(0, 1)
-    assert url in office.user.get("/admin/attention/").content.decode()
 
-    assert "Ask the sender for a running list" in text_of(submit_form(office.user, url))
-    assert submit_form(office.user, url, mode="running").url == "/admin/imports/"
+    refusal = submit_form(office.user, url, mode="merge", pattern="crm.csv")
 
-    assert url not in office.user.get("/admin/attention/").content.decode()
+    assert "Ask the sender for a running list" in text_of(refusal)
+    assert submit_form(office.user, url, mode="running", pattern="crm.csv").status_code == 302
 
 
 def test_other_days_changes_under_the_same_name_do_not_repair_a_file(make_office: MakeOffice) -> None:

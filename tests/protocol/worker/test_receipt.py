@@ -96,7 +96,7 @@ def test_receipt_is_unaffected_by_later_contract_changes(
     assert {outsider.get(f"{EXPORTS}{job.id}/{page}/").status_code for page in ("receipt", "contacts")} == {404}
 
 
-def test_receipt_shows_the_date_formats_of_release_1_2_unchanged(
+def test_receipt_shows_the_named_date_formats_unchanged(
     recipient: Recipient, local_worker: LocalWorker, partner: PartnerAccount
 ) -> None:
     ContactFieldFactory.create(tenant=recipient.tenant, key="joined", type=FieldType.DATE)

@@ -432,7 +432,7 @@ def test_operator_cannot_overwrite(operator: RoleClient, approved_destination: D
 
 
 def test_approver_cancels_only_their_own_replacement(tenant: Tenant, approved_destination: Destination) -> None:
-    user = UserFactory.create(tenants=[tenant], role="Export viewers")  # with a custom role from release 1.1
+    user = UserFactory.create(tenants=[tenant], role="Export viewers")  # with a custom role
     user.user_permissions.add(Permission.objects.get(codename="replace_exportjob"))
     approver = signed_in(user)
     url = export_url(histories.build_failed(approved_destination).id, "replace")

@@ -8,6 +8,7 @@ import socket
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 import psycopg
 import pytest
@@ -55,11 +56,35 @@ def add_account(stack: Stack) -> PartnerAccount:
     return stack.partner.add_account(name)
 
 
+def run_pg_dump(admin_url: str, *options: str) -> str:
+    """Return the database that this process uses as plain SQL."""
+    url = make_conninfo(admin_url, dbname=connections["default"].settings_dict["NAME"])
+    with TemporaryDirectory() as directory:
+        file = Path(directory, "dump.sql")
+        run_program("pg_dump", *options, "--file", file, url)
+        return _NOISE.sub("", file.read_text(encoding="utf-8"))
+
+
+def dump_schema(admin_url: str) -> list[str]:
+    """Return the lines of the schema, including owners and privileges, with each table's columns sorted by name."""
+
+    def sort_columns(table: re.Match[str]) -> str:
+        return "\n".join([table[1], *sorted(table[2].split(",\n"))])
+
+    def drop_casts(line: re.Match[str]) -> str:
+        return re.sub(r"::text(\[\])?|[()]", "", line[0])
+
+    schema = run_pg_dump(admin_url, "--schema-only")
+    schema = re.sub(r"(?ms)^(CREATE (?:UNLOGGED )?TABLE \S+ \()\n(.*?)(?=\n\))", sort_columns, schema)
+    # Restoring a dump moves the cast of such an array to its elements.
+    schema = re.sub(r"ANY \(+ARRAY\[.*::character varying.*", drop_casts, schema)
+    return schema.splitlines()
+
+
 def write_dump(admin_url: str, account: PartnerAccount, file: Path) -> None:
     """Dump the test database as plain SQL."""
-    url = make_conninfo(admin_url, dbname=connections["default"].settings_dict["NAME"])
-    run_program("pg_dump", "--no-owner", "--no-privileges", "--rows-per-insert=100", "--file", file, url)
-    text = _NOISE.sub("", file.read_text(encoding="utf-8")).replace(f":{socket.gethostname()}:", ":host:")
+    text = run_pg_dump(admin_url, "--no-owner", "--no-privileges", "--rows-per-insert=100")
+    text = text.replace(f":{socket.gethostname()}:", ":host:")
     file.write_text(re.sub(r"\n{3,}", "\n\n", _move(text, account, _IN_DUMPS)).strip() + "\n", encoding="utf-8")
 
 

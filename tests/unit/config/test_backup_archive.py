@@ -10,9 +10,10 @@ from typing import IO
 import pytest
 
 from config.backups.archive import DUMP, BackupError, Manifest, open_archive, write_archive
+from exports.database.schema import LAST_REPLACED
 
 MANIFEST = Manifest(
-    release="1.0.0", created_at=datetime(2030, 1, 1, tzinfo=UTC), postgres_version=18, migrations=["0001_tables"]
+    release="1.3.0", created_at=datetime(2030, 1, 1, tzinfo=UTC), postgres_version=18, migrations=[LAST_REPLACED]
 )
 SETTINGS = {"MASTER_SECRET": "it's $ecret", "PGP_SIGNING_KEY": "-----BEGIN\n\nabc=\n-----END"}
 
@@ -83,10 +84,18 @@ def test_damaged_archive_is_refused_unless_its_content_is_intact(tmp_path: Path)
 
 
 def test_archive_from_a_newer_release_is_refused(tmp_path: Path) -> None:
-    manifest = MANIFEST.model_copy(update={"migrations": ["0001_tables", "9999_future"]})
+    manifest = MANIFEST.model_copy(update={"migrations": [LAST_REPLACED, "9999_future"]})
     write_archive(tmp_path / "backup.zip", manifest, SETTINGS, write_rows)
 
     with pytest.raises(BackupError, match=r"newer release.*9999_future"), open_archive(tmp_path / "backup.zip"):
+        pass
+
+
+def test_archive_from_before_release_1_3_is_refused(tmp_path: Path) -> None:
+    manifest = MANIFEST.model_copy(update={"migrations": ["0001_tables", "0018_sources"]})
+    write_archive(tmp_path / "backup.zip", manifest, SETTINGS, write_rows)
+
+    with pytest.raises(BackupError, match=r"Restore it with version 1\.3"), open_archive(tmp_path / "backup.zip"):
         pass
 
 

@@ -140,19 +140,9 @@ def test_requested_source_is_never_replaced(machine: Machine, monkeypatch: pytes
     assert machine.list_downloads() == []
 
 
-def test_earlier_release_keeps_only_the_databases_wheel(machine: Machine, directory: StackDirectory) -> None:
-    write_postgres(machine.bin, "18.1")
-    write_script(machine.bin / "valkey-server", f"echo {VALKEY}")
-    add_database(directory, 18)
-    (directory.path / "broker").mkdir()
-
-    assert Postgres(directory).build.source is Source.WHEELS
-    assert Broker(directory).build.source is Source.SYSTEM
-
-
 def test_broker_gets_another_build_if_its_own_is_gone(machine: Machine, directory: StackDirectory) -> None:
     write_script(machine.bin / "valkey-server", f"echo {VALKEY}")
-    save_origin(directory.path, BROKER, Broker(directory).build)  # As release 1.2 did.
+    save_origin(directory.path, BROKER, Broker(directory).build)
     (directory.path / "broker").mkdir()
 
     (machine.bin / "valkey-server").unlink()

@@ -211,7 +211,7 @@ def test_apartment_is_in_its_building(building: str, apartment: str) -> None:
 
 
 def test_listed_address_still_matches_when_the_third_line_gets_its_role() -> None:
-    """A list of recipients, or one that release 1.1 filled, has only the exact hash of the first two lines."""
+    """A list of recipients has only the exact hash of the first two lines."""
     before = Details(street="Flat 2", address_line_2="Rose Court", postal_code="AB1 2CD")
     after = before._replace(address_line_3="12 Mill Road")
 
@@ -343,14 +343,6 @@ def test_any_text_can_be_hashed(texts: list[str]) -> None:
     hashes = HASHER.identify(Details._make(texts[:10]))
 
     assert (hashes.address_hash is None) == (hashes.building_hash is None)
-
-
-def test_hashes_of_release_1_0_never_change() -> None:
-    """Lists, tombstones and requests of that release have nothing else. The numbers were computed with its code."""
-    hasher = Hasher(b"key", has_legacy_hashes=True)
-    hashes = hasher.identify(Details("", "Mrs Łucja", "राम", "1/12 Große Str.", postal_code="06457-7792"))
-
-    assert (hashes.name_hash, hashes.postal_hash) == (-497625206568948334, -8468538723334476604)
 
 
 def test_hash_depends_on_the_key_and_the_kind() -> None:

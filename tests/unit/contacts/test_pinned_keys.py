@@ -14,8 +14,8 @@ from exports.contacts.matching.identifiers import Details, Hasher
 from exports.contacts.matching.text import load_words
 
 PINS = Path(__file__).with_name("pinned_keys.jsonl")
-"""Each line has the `Details` of a person, and digests of their keys. Release 1.1.0 gives the same `exact` ones."""
-HASHER = Hasher(b"key", has_legacy_hashes=True)
+"""Each line has the `Details` of a person, and digests of their keys. Release 1.3.0 computed them."""
+HASHER = Hasher(b"key")
 
 
 def digest(*values: object) -> str:
@@ -26,7 +26,7 @@ def digest_keys(details: Details) -> dict[str, str]:
     keys = HASHER.identify(details, phones=[1])
     entries = HASHER.hash_listed_address(details), HASHER.hash_listed_resident(details)
     return {
-        "exact": digest(keys.full_name_hash, keys.address_hash, keys.building_hash, keys.name_hash, keys.postal_hash),
+        "exact": digest(keys.full_name_hash, keys.address_hash, keys.building_hash),
         "near": digest(set(keys.near_hashes), set(keys.near_phone_hashes), keys.initials_hash, keys.flat_hash),
         "address": digest(set(keys.near_address_hashes), set(keys.near_building_hashes)),
         "entries": digest([(entry.hashes, set(entry.variants)) for entry in entries]),

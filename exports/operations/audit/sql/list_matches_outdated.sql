@@ -4,10 +4,9 @@ WITH expected AS (
     SELECT c.list_id, c.id AS contact_id, array_agg(matched) AS hashes
     FROM (SELECT l.id AS list_id, c.id,
                  unnest(CASE l.kind
-                        WHEN 'postal' THEN near_address_hashes || near_building_hashes
-                             || ARRAY[address_hash, postal_hash, CASE WHEN l.has_broad_entries THEN building_hash END]
+                        WHEN 'postal' THEN near_address_hashes || near_building_hashes || address_hash
                         ELSE near_hashes || ARRAY(SELECT unnest(near_hashes) # coalesce(flat_hash, -1))
-                             || ARRAY[full_name_hash # address_hash, name_hash # postal_hash] END) AS hash
+                             || (full_name_hash # address_hash) END) AS hash
           FROM lists l JOIN contacts c USING (tenant_id)
           WHERE l.kind IN ('postal', 'name_postal') AND c.external_id IS NOT NULL) c
     JOIN list_entries USING (list_id, hash), unnest(hash || entry_hashes) matched

@@ -1,4 +1,4 @@
-"""Create the tables of release 1.0.0.
+"""Create the schema of release 1.3.0. A database of that release has it already, from the migrations in `replaces`.
 
 The five tables of the export protocol are defined in SQL, because Django cannot express their composite
 foreign keys. The matching Django models are declared in `state_operations`. Indexes whose names start
@@ -7,20 +7,22 @@ with `ix_x_` exist only to speed up queries.
 
 import uuid
 from collections.abc import Iterable
+from pathlib import Path
 
 from django.conf import settings
 from django.contrib.postgres.fields import ArrayField
 from django.contrib.postgres.indexes import GinIndex
 from django.contrib.postgres.search import SearchVectorField
 from django.db import migrations, models
+from django.db.models.functions import Cast
 
 from exports.models.base import ClockTimestamp
-from exports.models.contacts import LookupHashes
 
 NOW = ClockTimestamp()
 
 # Copies of the enums in exports.states, so that `makemigrations` detects changes to them.
 APPROVALS = ("Confirmed", "Declined")
+CLOSENESSES = ("Exact", "Near", "Building", "Released")
 EVENT_KINDS = (
     "Claimed",
     "DeliveryAuthorized",
@@ -39,11 +41,24 @@ FIELD_TYPES = ("text", "email", "phone", "country", "date", "number", "boolean",
 FIELD_ROLES = (
     ("given_name", "Given name"),
     ("family_name", "Family name"),
+    ("full_name", "Full name"),
     ("street", "Street"),
+    ("house_number", "House number"),
+    ("address_line_2", "Address line 2"),
+    ("address_line_3", "Address line 3"),
     ("postal_code", "Postal code"),
     ("city", "City"),
     ("region", "Region"),
     ("company", "Company"),
+)
+FILE_STATES = (
+    ("pending", "Pending"),
+    ("waiting", "Needs confirmation"),
+    ("failed", "Failed"),
+    ("lost", "Lost"),
+    ("imported", "Imported"),
+    ("superseded", "Superseded"),
+    ("skipped", "Skipped"),
 )
 HOLD_CAUSES = (
     "Paused",
@@ -53,12 +68,13 @@ HOLD_CAUSES = (
     "Unreachable",
     "Refused",
     "Guard",
+    "Sources",
     "Delayed",
     "Uncollected",
     "NewerData",
 )
-IDENTIFIER_KINDS = ("id", "email", "phone", "postal", "name")
-LINK_STATES = ("Confirmed", "Linked", "Possible", "Former", "Rejected")
+IDENTIFIER_KINDS = ("id", "email", "phone", "postal", "name", "near", "initials", "flat")
+LINK_STATES = ("Confirmed", "Linked", "Possible", "Former", "Namesake", "Rejected")
 STATUSES = (
     "Queued",
     "Running",
@@ -70,6 +86,14 @@ STATUSES = (
     "Completed",
     "OutcomeUnknown",
 )
+TIME_SOURCES = (
+    ("modification", "Its modification time"),
+    ("name", "Its name"),
+    ("fetch", "When it was fetched"),
+    ("upgrade", "Its import before the upgrade"),
+    ("earlier_version", "The file that it repairs or repeats"),
+)
+UNFINISHED_IMPORT = models.Q(status__in=["Mapping", "Waiting", "Queued", "Running"])
 
 
 def unconstrained_foreign_key(to: str, **options: object) -> models.ForeignKey:
@@ -147,6 +171,8 @@ CREATE INDEX ix_x_export_jobs_destination ON export_jobs (destination_id, create
 CREATE INDEX ix_x_export_jobs_dated ON export_jobs (expected_file_name)
     WHERE position(delivery_key IN expected_file_name) = 0;
 CREATE INDEX ix_x_export_jobs_replaces ON export_jobs (replaces_job_id) WHERE replaces_job_id IS NOT NULL;
+CREATE INDEX ix_x_export_jobs_file_name ON export_jobs (lower(expected_file_name) text_pattern_ops)
+    WHERE expected_file_name IS NOT NULL;
 
 -- Failures and unknown outcomes, oldest first.
 CREATE INDEX ix_x_export_jobs_attention ON export_jobs (created_at, id, tenant_id)
@@ -232,17 +258,18 @@ CREATE INDEX ix_x_cancellation_requests_job ON cancellation_requests (job_id, re
 CREATE INDEX ix_x_cancellation_requests_recent ON cancellation_requests (recorded_at DESC, id DESC, tenant_id);
 """
 
-# tenant_id lets the dispatcher find each tenant's oldest wake-up through an index.
+# tenant_id and destination_id let the dispatcher find each partner's oldest wake-up through an index.
 OUTBOX = """
 CREATE TABLE outbox (
-    message_id    uuid PRIMARY KEY,
-    kind          text NOT NULL,
-    job_id        uuid NOT NULL,
-    created_at    timestamptz NOT NULL,
-    published_at  timestamptz,
-    tenant_id     uuid NOT NULL DEFAULT '00000000-0000-0000-0000-000000000000'
+    message_id      uuid PRIMARY KEY,
+    kind            text NOT NULL,
+    job_id          uuid NOT NULL,
+    created_at      timestamptz NOT NULL,
+    published_at    timestamptz,
+    tenant_id       uuid NOT NULL DEFAULT '00000000-0000-0000-0000-000000000000',
+    destination_id  uuid NOT NULL DEFAULT '00000000-0000-0000-0000-000000000000'
 );
-CREATE INDEX ix_x_outbox_unpublished ON outbox (tenant_id, created_at) WHERE published_at IS NULL;
+CREATE INDEX ix_x_outbox_unpublished ON outbox (tenant_id, destination_id, created_at) WHERE published_at IS NULL;
 CREATE INDEX ix_x_outbox_job ON outbox (job_id, created_at);
 """
 
@@ -274,9 +301,71 @@ HOLDS = "CREATE INDEX ix_x_holds_recent ON holds (created_at DESC, id DESC)"
 # Progress is useless after a server crash, so it needs no write-ahead log.
 ATTEMPT_PROGRESS = "ALTER TABLE attempt_progress SET UNLOGGED"
 
+# A copy of exports/database/functions/ in release 1.3.0.
+FUNCTIONS = Path(__file__).with_suffix(".sql").read_text(encoding="utf-8")
+
+# The evidence that the console checks for contradictions.
+LATE_EVIDENCE = """
+CREATE INDEX ix_x_attempt_events_late ON export_attempt_events (id)
+    WHERE kind = 'DeliveryEvidence' AND NOT exports_is_routine_evidence(detail);
+"""
+
+IDENTITY = """
+INSERT INTO database_identity (installation_id, system_identifier, timeline, table_oid, checked_at)
+SELECT gen_random_uuid(), system_identifier, timeline, table_oid, clock_timestamp() FROM exports_current_identity();
+"""
+
+# A name that an authorization has consumed can never be released (I8).
+FILE_NAMES = """
+ALTER TABLE file_names ENABLE ROW LEVEL SECURITY;
+CREATE POLICY file_names_read ON file_names FOR SELECT USING (true);
+CREATE POLICY file_names_reserve ON file_names FOR INSERT WITH CHECK (true);
+CREATE POLICY file_names_consume ON file_names FOR UPDATE USING (NOT is_consumed) WITH CHECK (is_consumed);
+CREATE POLICY file_names_release ON file_names FOR DELETE USING (NOT is_consumed);
+"""
+
+# Each role may write only its own heartbeats. All roles may read them, and the worker deletes stale ones.
+HEARTBEATS = """
+ALTER TABLE process_heartbeats ENABLE ROW LEVEL SECURITY;
+CREATE POLICY heartbeats_read ON process_heartbeats FOR SELECT USING (true);
+CREATE POLICY heartbeats_insert ON process_heartbeats FOR INSERT WITH CHECK (role = current_user);
+CREATE POLICY heartbeats_update ON process_heartbeats FOR UPDATE USING (role = current_user);
+CREATE POLICY heartbeats_delete ON process_heartbeats FOR DELETE USING (current_user = 'exports_worker');
+"""
+
+# Likewise, no role can lock another role's job or misreport its result.
+BACKGROUND_JOBS = """
+ALTER TABLE background_jobs ENABLE ROW LEVEL SECURITY;
+CREATE POLICY jobs_read ON background_jobs FOR SELECT USING (true);
+CREATE POLICY jobs_write ON background_jobs USING (role = current_user);
+"""
+
 
 class Migration(migrations.Migration):
     initial = True
+    replaces = [
+        ("exports", "0001_tables"),
+        ("exports", "0002_functions"),
+        ("exports", "0003_retention"),
+        ("exports", "0004_unattended"),
+        ("exports", "0005_file_name_search"),
+        ("exports", "0006_wake_ups"),
+        ("exports", "0007_matching"),
+        ("exports", "0008_partner_files"),
+        ("exports", "0009_file_syncs"),
+        ("exports", "0010_holds"),
+        ("exports", "0011_export_problems"),
+        ("exports", "0012_health"),
+        ("exports", "0013_preview_events"),
+        ("exports", "0014_contact_lookups"),
+        ("exports", "0015_replace_unsent"),
+        ("exports", "0016_late_arrivals"),
+        ("exports", "0017_match_keys"),
+        ("exports", "0018_sources"),
+        ("exports", "0019_newest_data"),
+        ("exports", "0020_long_history"),
+        ("exports", "0021_partner_notations"),
+    ]
     dependencies = [
         migrations.swappable_dependency(settings.AUTH_USER_MODEL),
     ]
@@ -373,6 +462,7 @@ class Migration(migrations.Migration):
                 ("created_at", models.DateTimeField(db_default=NOW)),
                 ("expires_at", models.DateTimeField()),
                 ("used_at", models.DateTimeField(null=True)),
+                ("issued_by", models.ForeignKey(settings.AUTH_USER_MODEL, models.PROTECT, null=True, related_name="+")),
             ],
             options={
                 "db_table": "api_tokens",
@@ -432,7 +522,7 @@ class Migration(migrations.Migration):
                 ("base_version", models.PositiveIntegerField()),
                 ("changes", models.JSONField(default=dict)),
                 ("credential_id", models.UUIDField(null=True)),
-                ("offered_host_key", models.TextField(default="")),
+                ("offered_identity", models.TextField(db_column="offered_host_key", default="")),
                 ("updated_at", models.DateTimeField(auto_now=True)),
             ],
             options={
@@ -471,6 +561,7 @@ class Migration(migrations.Migration):
                 ("keep_days", models.PositiveIntegerField()),
                 ("cancellation_seconds", models.PositiveIntegerField()),
                 ("console_cancellation_seconds", models.PositiveIntegerField()),
+                ("schedules", models.JSONField(null=True)),
             ],
             options={
                 "db_table": "destination_contracts",
@@ -584,8 +675,19 @@ class Migration(migrations.Migration):
                 ("ciphertext", models.BinaryField()),
                 ("revision", models.BigIntegerField(db_default=0)),
                 ("imported_at", models.DateTimeField(null=True)),
+                ("has_legacy_hashes", models.BooleanField(db_default=True)),
+                ("hashed_revision", models.BigIntegerField(db_default=0, null=True)),
+                ("logged_since", models.DateTimeField(null=True)),
             ],
-            options={"db_table": "contact_stores", "default_permissions": ()},
+            options={
+                "db_table": "contact_stores",
+                "default_permissions": (),
+                "constraints": [
+                    models.CheckConstraint(
+                        condition=models.Q(hashed_revision=models.F("revision")), name="ck_contacts_hashed"
+                    )
+                ],
+            },
         ),
         migrations.CreateModel(
             name="ContactField",
@@ -634,10 +736,21 @@ class Migration(migrations.Migration):
                 ("name_hash", models.BigIntegerField(null=True)),
                 ("former_email_hashes", ArrayField(models.BigIntegerField(), db_default=[])),
                 ("first_revision", models.BigIntegerField(db_default=0)),
-                ("search_terms", SearchVectorField(null=True)),
                 ("row_hash", models.BinaryField(null=True)),
                 ("updated_at", models.DateTimeField(db_default=NOW)),
                 ("deleted_at", models.DateTimeField(null=True)),
+                ("address_hash", models.BigIntegerField(null=True)),
+                ("building_hash", models.BigIntegerField(null=True)),
+                ("family_name_hash", models.BigIntegerField(null=True)),
+                ("full_name_hash", models.BigIntegerField(null=True)),
+                ("mailbox_hash", models.BigIntegerField(null=True)),
+                ("near_hashes", ArrayField(models.BigIntegerField(), db_default=[])),
+                ("near_phone_hashes", ArrayField(models.BigIntegerField(), db_default=[])),
+                ("keys_digest", models.BigIntegerField(null=True)),
+                ("flat_hash", models.BigIntegerField(null=True)),
+                ("initials_hash", models.BigIntegerField(null=True)),
+                ("near_address_hashes", ArrayField(models.BigIntegerField(), db_default=[])),
+                ("near_building_hashes", ArrayField(models.BigIntegerField(), db_default=[])),
             ],
             options={
                 "db_table": "contacts",
@@ -650,10 +763,205 @@ class Migration(migrations.Migration):
                     models.UniqueConstraint(fields=("id_hash", "tenant"), name="uq_contacts_id_hash"),
                 ],
                 "indexes": [
-                    GinIndex(LookupHashes(), name="ix_x_contacts_identifiers", gin_pending_list_limit=64),
-                    GinIndex(fields=("search_terms",), name="ix_x_contacts_search"),
                     models.Index(
                         fields=("tenant",), condition=models.Q(has_invalid=True), name="ix_x_contacts_invalid"
+                    ),
+                ],
+            },
+        ),
+        migrations.CreateModel(
+            name="ContactLookup",
+            fields=[
+                (
+                    "contact",
+                    models.OneToOneField(
+                        "exports.contact",
+                        models.DO_NOTHING,
+                        primary_key=True,
+                        serialize=False,
+                        db_constraint=False,
+                        related_name="lookup",
+                    ),
+                ),
+                ("hashes", ArrayField(models.BigIntegerField())),
+                ("search_terms", SearchVectorField(null=True)),
+            ],
+            options={
+                "db_table": "contact_lookups",
+                "default_permissions": (),
+                "indexes": [
+                    GinIndex(fields=("hashes",), name="ix_x_contact_lookups_hashes", fastupdate=False),
+                    GinIndex(fields=("search_terms",), name="ix_x_contact_lookups_search"),
+                ],
+            },
+        ),
+        migrations.CreateModel(
+            name="ContactWrite",
+            fields=[
+                ("id", models.BigAutoField(verbose_name="ID", primary_key=True, serialize=False, auto_created=True)),
+                ("data_time", models.DateTimeField()),
+                ("arrived_at", models.DateTimeField()),
+                ("kind", models.TextField()),
+                ("contacts", models.BinaryField()),
+                ("field_ids", ArrayField(models.BigIntegerField(), default=list)),
+                ("id_hash", models.BigIntegerField(null=True)),
+                ("tenant", models.ForeignKey("exports.tenant", models.PROTECT, related_name="+", db_index=False)),
+            ],
+            options={
+                "db_table": "contact_writes",
+                "default_permissions": (),
+                "indexes": [models.Index(fields=["tenant", "data_time"], name="ix_x_contact_writes_time")],
+                "constraints": [
+                    models.CheckConstraint(
+                        condition=models.Q(kind__in=["values", "addition", "full", "deletion"]),
+                        name="ck_contact_writes_kind",
+                    )
+                ],
+            },
+        ),
+        # Lists
+        migrations.CreateModel(
+            name="IdentifierList",
+            fields=[
+                ("id", models.UUIDField(default=uuid.uuid4, editable=False, primary_key=True, serialize=False)),
+                ("tenant", models.ForeignKey("exports.tenant", models.PROTECT, related_name="+", db_index=False)),
+                ("name", models.CharField(max_length=100)),
+                ("kind", models.TextField()),
+                ("max_age_days", models.PositiveSmallIntegerField(null=True)),
+                ("version", models.IntegerField(default=0)),
+                ("size", models.BigIntegerField(default=0)),
+                ("filled_at", models.DateTimeField(null=True)),
+                ("has_unstandardized_entries", models.BooleanField(db_default=False)),
+                ("has_broad_entries", models.BooleanField(db_default=False)),
+            ],
+            options={
+                "db_table": "lists",
+                "verbose_name": "list",
+                "default_permissions": ("view", "change"),
+                "constraints": [models.UniqueConstraint(fields=("tenant", "name"), name="uq_lists_name")],
+            },
+        ),
+        migrations.CreateModel(
+            name="ListEntry",
+            fields=[
+                (
+                    "pk",
+                    models.CompositePrimaryKey(
+                        "list", "hash", blank=True, editable=False, primary_key=True, serialize=False
+                    ),
+                ),
+                (
+                    "list",
+                    models.ForeignKey(
+                        "exports.identifierlist",
+                        models.DO_NOTHING,
+                        related_name="+",
+                        db_constraint=False,
+                        db_index=False,
+                    ),
+                ),
+                ("hash", models.BigIntegerField()),
+                ("is_variant", models.BooleanField(db_default=False)),
+                ("entry_hashes", ArrayField(models.BigIntegerField(), null=True)),
+                ("import_id", models.UUIDField(null=True)),
+                ("line", models.IntegerField(null=True)),
+            ],
+            options={
+                "db_table": "list_entries",
+                "default_permissions": (),
+            },
+        ),
+        migrations.CreateModel(
+            name="ListMatch",
+            fields=[
+                ("pk", models.CompositePrimaryKey("list", "contact", serialize=False)),
+                ("list", unconstrained_foreign_key("exports.identifierlist")),
+                ("contact", unconstrained_foreign_key("exports.contact")),
+                ("address_hash", models.BigIntegerField(null=True)),
+                ("building_hash", models.BigIntegerField(null=True)),
+                ("closeness", models.TextField(choices=choices_of(CLOSENESSES), db_default="Exact")),
+                ("hashes", ArrayField(models.BigIntegerField(), db_default=[])),
+            ],
+            options={"db_table": "list_matches", "default_permissions": ()},
+        ),
+        migrations.CreateModel(
+            name="ListRelease",
+            fields=[
+                ("pk", models.CompositePrimaryKey("list", "contact", serialize=False)),
+                ("hashes", ArrayField(models.BigIntegerField())),
+                ("contact", unconstrained_foreign_key("exports.contact")),
+                ("list", unconstrained_foreign_key("exports.identifierlist")),
+                ("full_name_hash", models.BigIntegerField(null=True)),
+            ],
+            options={"db_table": "list_releases", "default_permissions": ()},
+        ),
+        # Imports, and the syncs that start them
+        migrations.CreateModel(
+            name="Sync",
+            fields=[
+                ("id", models.UUIDField(default=uuid.uuid4, editable=False, primary_key=True, serialize=False)),
+                ("name", models.CharField(max_length=100)),
+                ("engine", models.TextField()),
+                ("host", models.CharField(max_length=253)),
+                ("port", models.PositiveIntegerField()),
+                ("database", models.CharField(max_length=128)),
+                ("username", models.CharField(max_length=128)),
+                ("ciphertext", models.BinaryField()),
+                ("tls_mode", models.TextField()),
+                ("ca_certificate", models.TextField(blank=True)),
+                ("query", models.TextField()),
+                ("mode", models.TextField()),
+                ("cron_line", models.CharField(blank=True, max_length=100)),
+                ("time_zone", models.TextField()),
+                ("next_run_at", models.DateTimeField(null=True)),
+                ("problem", models.TextField(db_default="", default="")),
+                ("tenant", models.ForeignKey(on_delete=models.PROTECT, related_name="+", to="exports.tenant")),
+                ("location", models.JSONField(db_default={}, default=dict)),
+                ("pattern", models.TextField(db_default="", default="")),
+                ("stale_after_hours", models.PositiveIntegerField(db_default=0, default=0)),
+                ("target", models.TextField(db_default="contacts", default="contacts")),
+                (
+                    "target_list",
+                    models.ForeignKey("exports.identifierlist", models.PROTECT, related_name="syncs", null=True),
+                ),
+                ("listed_at", models.DateTimeField(null=True)),
+                ("is_running_list", models.BooleanField(db_default=False, default=False)),
+            ],
+            options={
+                "db_table": "database_syncs",
+                "default_permissions": (),
+                "permissions": (("change_databasesync", "Can change sync"),),
+            },
+        ),
+        migrations.CreateModel(
+            name="SyncFile",
+            fields=[
+                ("id", models.BigAutoField(verbose_name="ID", primary_key=True, serialize=False, auto_created=True)),
+                ("name", models.TextField(null=True)),
+                ("version", models.TextField(default="")),
+                ("digest", models.TextField(default="")),
+                ("state", models.TextField(choices=FILE_STATES, default="pending")),
+                ("data_time", models.DateTimeField()),
+                ("time_source", models.TextField(choices=TIME_SOURCES)),
+                ("listed_at", models.DateTimeField()),
+                ("is_listed", models.BooleanField(default=True)),
+                ("due_at", models.DateTimeField()),
+                ("sync", models.ForeignKey("exports.sync", models.CASCADE, related_name="files", db_index=False)),
+            ],
+            options={
+                "db_table": "sync_files",
+                "default_permissions": (),
+                "ordering": ("data_time", "id"),
+                "indexes": [
+                    models.Index(fields=["sync", "name"], name="ix_x_sync_files_name"),
+                    models.Index(fields=["sync", "state", "data_time"], name="ix_x_sync_files_state"),
+                ],
+                "constraints": [
+                    models.CheckConstraint(
+                        condition=models.Q(state__in=[state for state, _ in FILE_STATES]), name="ck_sync_files_state"
+                    ),
+                    models.UniqueConstraint(
+                        condition=models.Q(is_listed=True), fields=("sync", "name"), name="uq_sync_files_listed"
                     ),
                 ],
             },
@@ -719,10 +1027,69 @@ class Migration(migrations.Migration):
                     "tenant",
                     models.ForeignKey(db_index=False, on_delete=models.PROTECT, related_name="+", to="exports.tenant"),
                 ),
+                ("sync", models.ForeignKey("exports.sync", models.SET_NULL, related_name="imports", null=True)),
+                (
+                    "target_list",
+                    models.ForeignKey("exports.identifierlist", models.SET_NULL, related_name="imports", null=True),
+                ),
+                ("as_of", models.DateTimeField(null=True)),
+                ("stalls_at", models.DateTimeField(null=True)),
+                ("due_at", models.DateTimeField(db_default=NOW)),
+                ("failing_since", models.DateTimeField(null=True)),
+                ("kept_newer", models.IntegerField(db_default=0, default=0)),
+                ("kept_numbers", ArrayField(models.BigIntegerField(), db_default=[], default=list)),
+                ("file", models.ForeignKey("exports.syncfile", models.SET_NULL, related_name="imports", null=True)),
             ],
             options={
                 "db_table": "contact_imports",
                 "default_permissions": ("view", "add"),
+                "indexes": [
+                    models.Index(fields=["tenant", "created_at"], name="ix_x_contact_imports_tenant"),
+                    models.Index(fields=["created_at"], name="ix_x_contact_imports_recent"),
+                    models.Index(fields=["status", "is_dismissed"], name="ix_x_contact_imports_status"),
+                    models.Index(
+                        fields=["tenant"], condition=models.Q(holds_exports=True), name="ix_x_contact_imports_holding"
+                    ),
+                    models.Index(
+                        fields=["stalls_at"],
+                        condition=models.Q(stalls_at__isnull=False),
+                        name="ix_x_contact_imports_stalls",
+                    ),
+                ],
+                "constraints": [
+                    models.CheckConstraint(
+                        condition=models.Q(
+                            mode__in=["merge", "full"],
+                            source__in=["console", "api", "command", "sync", "field"],
+                            status__in=[
+                                "Mapping",
+                                "Queued",
+                                "Running",
+                                "Waiting",
+                                "Completed",
+                                "Unchanged",
+                                "Failed",
+                                "Canceled",
+                            ],
+                            target__in=["contacts", "list", "objections"],
+                        ),
+                        name="ck_contact_imports_choices",
+                    ),
+                    models.CheckConstraint(
+                        condition=(UNFINISHED_IMPORT & models.Q(finished_at=None, is_dismissed=False))
+                        | (~UNFINISHED_IMPORT & models.Q(finished_at__isnull=False)),
+                        name="ck_contact_imports_finished",
+                    ),
+                    models.CheckConstraint(
+                        condition=~models.Q(status="Running") | models.Q(lease_expires_at__isnull=False),
+                        name="ck_contact_imports_lease",
+                    ),
+                    models.CheckConstraint(
+                        condition=models.Q(source="sync")
+                        | (models.Q(file=None, sync=None) & ~models.Q(status="Unchanged")),
+                        name="ck_contact_imports_sync",
+                    ),
+                ],
             },
         ),
         migrations.CreateModel(
@@ -748,106 +1115,8 @@ class Migration(migrations.Migration):
                 "default_permissions": (),
             },
         ),
-        migrations.CreateModel(
-            name="DatabaseSync",
-            fields=[
-                ("id", models.UUIDField(default=uuid.uuid4, editable=False, primary_key=True, serialize=False)),
-                ("name", models.CharField(max_length=100)),
-                ("engine", models.TextField()),
-                ("host", models.CharField(max_length=253)),
-                ("port", models.PositiveIntegerField()),
-                ("database", models.CharField(max_length=128)),
-                ("username", models.CharField(max_length=128)),
-                ("ciphertext", models.BinaryField()),
-                ("tls_mode", models.TextField()),
-                ("ca_certificate", models.TextField(blank=True)),
-                ("query", models.TextField()),
-                ("mode", models.TextField()),
-                ("cron_line", models.CharField(blank=True, max_length=100)),
-                ("time_zone", models.TextField()),
-                ("next_run_at", models.DateTimeField(null=True)),
-                ("problem", models.TextField(db_default="", default="")),
-                ("tenant", models.ForeignKey(on_delete=models.PROTECT, related_name="+", to="exports.tenant")),
-            ],
-            options={
-                "db_table": "database_syncs",
-                "default_permissions": ("change",),
-            },
-        ),
-        migrations.AddField(
-            model_name="contactimport",
-            name="sync",
-            field=models.ForeignKey(
-                null=True, on_delete=models.SET_NULL, related_name="imports", to="exports.databasesync"
-            ),
-        ),
-        migrations.AddIndex(
-            model_name="contactimport",
-            index=models.Index(fields=["tenant", "created_at"], name="ix_x_contact_imports_tenant"),
-        ),
-        migrations.AddIndex(
-            model_name="contactimport",
-            index=models.Index(fields=["status", "is_dismissed"], name="ix_x_contact_imports_status"),
-        ),
-        migrations.AddIndex(
-            model_name="contactimport",
-            index=models.Index(
-                fields=["tenant"], condition=models.Q(holds_exports=True), name="ix_x_contact_imports_holding"
-            ),
-        ),
         # Compressing a file that is read once or twice would take longer than importing it.
         migrations.RunSQL("ALTER TABLE contact_import_chunks ALTER data SET STORAGE EXTERNAL"),
-        # Lists
-        migrations.CreateModel(
-            name="IdentifierList",
-            fields=[
-                ("id", models.UUIDField(default=uuid.uuid4, editable=False, primary_key=True, serialize=False)),
-                ("tenant", models.ForeignKey("exports.tenant", models.PROTECT, related_name="+", db_index=False)),
-                ("name", models.CharField(max_length=100)),
-                ("kind", models.TextField()),
-                ("max_age_days", models.PositiveSmallIntegerField(null=True)),
-                ("version", models.IntegerField(default=0)),
-                ("size", models.BigIntegerField(default=0)),
-                ("filled_at", models.DateTimeField(null=True)),
-            ],
-            options={
-                "db_table": "lists",
-                "verbose_name": "list",
-                "default_permissions": ("view", "change"),
-                "constraints": [models.UniqueConstraint(fields=("tenant", "name"), name="uq_lists_name")],
-            },
-        ),
-        migrations.CreateModel(
-            name="ListEntry",
-            fields=[
-                (
-                    "pk",
-                    models.CompositePrimaryKey(
-                        "list", "hash", blank=True, editable=False, primary_key=True, serialize=False
-                    ),
-                ),
-                (
-                    "list",
-                    models.ForeignKey(
-                        "exports.identifierlist",
-                        models.DO_NOTHING,
-                        related_name="+",
-                        db_constraint=False,
-                        db_index=False,
-                    ),
-                ),
-                ("hash", models.BigIntegerField()),
-            ],
-            options={
-                "db_table": "list_entries",
-                "default_permissions": (),
-            },
-        ),
-        migrations.AddField(
-            model_name="contactimport",
-            name="target_list",
-            field=models.ForeignKey("exports.identifierlist", models.SET_NULL, related_name="imports", null=True),
-        ),
         # Privacy requests
         migrations.CreateModel(
             name="PrivacyRequest",
@@ -868,6 +1137,9 @@ class Migration(migrations.Migration):
                 ("lifted_by", models.TextField(default="")),
                 ("lifted_reason", models.TextField(default="")),
                 ("lifted_at", models.DateTimeField(null=True)),
+                ("received_on", models.DateField(db_default=Cast(NOW, models.DateField()))),
+                ("import_id", models.UUIDField(null=True)),
+                ("line", models.IntegerField(null=True)),
             ],
             options={
                 "db_table": "privacy_requests",
@@ -920,7 +1192,7 @@ class Migration(migrations.Migration):
                     models.Index(
                         fields=["request"],
                         name="ix_x_privacy_links_undecided",
-                        condition=models.Q(state__in=("Linked", "Possible", "Former")),
+                        condition=models.Q(state__in=("Linked", "Possible", "Former", "Namesake")),
                     ),
                 ],
             },
@@ -1012,6 +1284,7 @@ class Migration(migrations.Migration):
                             ("cancel_exportjob", "Can cancel an export"),
                             ("change_terms_exportjob", "Can move a queued export to another destination"),
                             ("replace_exportjob", "Can replace an export"),
+                            ("replace_unsent_exportjob", "Can replace an export that is proved unsent"),
                             ("reconcile_exportjob", "Can reconcile an unknown outcome"),
                             ("correct_exportjob", "Can correct a recorded outcome"),
                             ("dismiss_exportjob", "Can dismiss a failed export"),
@@ -1118,9 +1391,10 @@ class Migration(migrations.Migration):
                         ("message_id", models.UUIDField(primary_key=True, serialize=False)),
                         ("kind", models.TextField()),
                         ("job_id", models.UUIDField()),
-                        ("tenant_id", models.UUIDField(db_default=uuid.UUID("00000000-0000-0000-0000-000000000000"))),
+                        ("tenant_id", models.UUIDField(db_default=uuid.UUID(int=0))),
                         ("created_at", models.DateTimeField()),
                         ("published_at", models.DateTimeField(null=True)),
+                        ("destination_id", models.UUIDField(db_default=uuid.UUID(int=0))),
                     ],
                     options={
                         "verbose_name": "outbox message",
@@ -1404,7 +1678,10 @@ class Migration(migrations.Migration):
                     ),
                 ),
                 ("reason", models.TextField()),
-                ("has_new_host_key", models.BooleanField(db_default=False, default=False, editable=False)),
+                (
+                    "has_new_identity",
+                    models.BooleanField(db_column="has_new_host_key", db_default=False, default=False, editable=False),
+                ),
                 ("findings", models.JSONField(db_default=[], default=list, editable=False)),
                 ("created_by", models.TextField()),
                 ("created_at", models.DateTimeField(db_default=NOW)),
@@ -1414,6 +1691,8 @@ class Migration(migrations.Migration):
                 ("ended_by", models.TextField(blank=True, null=True)),
                 ("ended_reason", models.TextField(blank=True, null=True)),
                 ("released_at", models.DateTimeField(blank=True, null=True)),
+                ("manual_reason", models.TextField(db_default="", default="", editable=False)),
+                ("is_outage", models.BooleanField(db_default=False, default=False, editable=False)),
             ],
             options={
                 "db_table": "holds",
@@ -1558,6 +1837,7 @@ class Migration(migrations.Migration):
                 ("started_at", models.DateTimeField(db_default=NOW)),
                 ("seen_at", models.DateTimeField(db_default=NOW)),
                 ("problem", models.TextField(db_default="", default="")),
+                ("label", models.TextField(db_default="")),
             ],
             options={
                 "db_table": "process_heartbeats",
@@ -1575,12 +1855,34 @@ class Migration(migrations.Migration):
                 ("started_at", models.DateTimeField(null=True)),
                 ("succeeded_at", models.DateTimeField(null=True)),
                 ("problem", models.TextField(db_default="")),
+                ("last_action", models.TextField(db_default="")),
+                ("acted_at", models.DateTimeField(null=True)),
             ],
             options={
                 "db_table": "background_jobs",
             },
         ),
         # Dismissals and bulk actions
+        migrations.CreateModel(
+            name="ExportProblem",
+            fields=[
+                (
+                    "job",
+                    models.OneToOneField(
+                        "exports.exportjob",
+                        models.DO_NOTHING,
+                        primary_key=True,
+                        serialize=False,
+                        db_constraint=False,
+                        related_name="+",
+                    ),
+                ),
+                ("status", models.TextField()),
+                ("attempt_count", models.IntegerField()),
+                ("error_type", models.TextField()),
+            ],
+            options={"db_table": "export_problems", "default_permissions": ()},
+        ),
         migrations.CreateModel(
             name="Dismissal",
             fields=[
@@ -1751,6 +2053,7 @@ class Migration(migrations.Migration):
                 ("lease_expires_at", models.DateTimeField(editable=False, null=True)),
                 ("failing_since", models.DateTimeField(editable=False, null=True)),
                 ("recent_attempts", models.JSONField(default=list, editable=False)),
+                ("is_default", models.BooleanField(db_default=False, default=False, editable=False)),
             ],
             options={
                 "verbose_name": "notification",
@@ -1761,7 +2064,10 @@ class Migration(migrations.Migration):
                         condition=models.Q(channel="mail", user__isnull=False, url="")
                         | models.Q(user=None) & ~models.Q(channel="mail") & ~models.Q(url=""),
                         name="ck_subscriptions_receiver",
-                    )
+                    ),
+                    models.UniqueConstraint(
+                        condition=models.Q(is_default=True), fields=("tenant", "user"), name="uq_subscriptions_default"
+                    ),
                 ],
             },
         ),
@@ -1795,4 +2101,13 @@ class Migration(migrations.Migration):
                 "default_permissions": (),
             },
         ),
+        # The functions, triggers and row security policies that enforce the protocol (invariants I2, I5, I10).
+        # They are in alphabetical order, so one function may call another that does not exist yet.
+        migrations.RunSQL("SET LOCAL check_function_bodies = off"),
+        migrations.RunSQL(FUNCTIONS),
+        migrations.RunSQL(LATE_EVIDENCE),
+        migrations.RunSQL(IDENTITY),
+        migrations.RunSQL(FILE_NAMES),
+        migrations.RunSQL(HEARTBEATS),
+        migrations.RunSQL(BACKGROUND_JOBS),
     ]

@@ -4,20 +4,23 @@
 -- Locks: none.
 -- Role: the caller's.
 -- Returns: the new row.
-CREATE OR REPLACE FUNCTION contacts_follow_person() RETURNS trigger LANGUAGE plpgsql SET jit = off SET enable_seqscan = off AS $$
+CREATE OR REPLACE FUNCTION contacts_follow_person() RETURNS trigger LANGUAGE plpgsql SET enable_seqscan = off AS $$
 BEGIN
     NEW.former_email_hashes := ARRAY(
         SELECT unnest(OLD.former_email_hashes || OLD.email_hashes) EXCEPT SELECT unnest(NEW.email_hashes) ORDER BY 1);
-    -- A field's new role changes the hashes, but no value.
-    IF OLD.name_hash <> NEW.name_hash AND OLD.updated_at <> NEW.updated_at
-       AND (OLD.postal_hash = NEW.postal_hash) IS NOT TRUE THEN
+    -- A field's new role changes the hashes, but no value. A tombstone of release 1.0 has no standardized hashes.
+    IF coalesce(OLD.full_name_hash <> NEW.full_name_hash, OLD.name_hash <> NEW.name_hash)
+       AND OLD.updated_at <> NEW.updated_at
+       AND coalesce(OLD.address_hash = NEW.address_hash, OLD.postal_hash = NEW.postal_hash) IS NOT TRUE THEN
         IF NOT EXISTS (
             SELECT FROM unnest(OLD.email_hashes || OLD.phone_hashes) kept (hash)
             WHERE kept.hash = ANY (NEW.email_hashes || NEW.phone_hashes)
               AND (SELECT count(DISTINCT holder) < 10 FROM (
-                       SELECT coalesce(name_hash, id) AS holder FROM public.contacts
-                       WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash)) @> ARRAY[kept.hash]
-                         AND external_id IS NOT NULL AND kept.hash <> ALL (former_email_hashes) LIMIT 200) holders)
+                       SELECT coalesce(full_name_hash, id) AS holder
+                       FROM public.contact_lookups lookup,
+                       LATERAL (SELECT * FROM public.contacts WHERE id = lookup.contact_id OFFSET 0) contact
+                       WHERE lookup.hashes @> ARRAY[kept.hash]
+                         AND external_id IS NOT NULL AND kept.hash = ANY (email_hashes || phone_hashes) LIMIT 200) holders)
         ) THEN
             SELECT revision + 1 INTO STRICT NEW.first_revision FROM public.contact_stores WHERE tenant_id = NEW.tenant_id;
         END IF;
@@ -32,7 +35,7 @@ END $$;
 -- Role: exports_owner (SECURITY DEFINER).
 -- Returns: nothing.
 CREATE OR REPLACE FUNCTION contacts_keep_identifiers() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog SET jit = off AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
 DECLARE
     store record;
     indexes int[];
@@ -66,7 +69,7 @@ END $$;
 -- Role: exports_owner (SECURITY DEFINER).
 -- Returns: nothing.
 CREATE OR REPLACE FUNCTION contacts_log_changes() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog SET jit = off SET enable_nestloop = off AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog SET enable_nestloop = off AS $$
 BEGIN
     INSERT INTO public.contact_changes (tenant_id, last_revision, is_deletion, contact_ids)
     SELECT n.tenant_id, (SELECT s.revision FROM public.contact_stores s WHERE s.tenant_id = n.tenant_id),
@@ -137,6 +140,24 @@ BEGIN
         RAISE EXCEPTION USING ERRCODE = 'XJ008', MESSAGE = format('destination %s: archiving is final', OLD.id);
     END IF;
     DELETE FROM public.destination_secrets WHERE destination_id = NEW.id;
+    RETURN NULL;
+END $$;
+
+-- Purpose: Late evidence that a failed export arrived calls for notices, even if its record is never corrected.
+-- Locks: the privacy requests that it reopens.
+-- Role: exports_owner (SECURITY DEFINER).
+-- Returns: nothing.
+CREATE OR REPLACE FUNCTION export_attempt_events_arrival() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
+DECLARE
+    job public.export_jobs;
+BEGIN
+    IF NEW.kind = 'DeliveryEvidence' THEN
+        SELECT * INTO job FROM public.export_jobs WHERE id = NEW.job_id;
+        IF job.status = 'Failed' AND public.exports_shows_arrival(job, NEW) THEN
+            PERFORM public.exports_reopen_requests(job);
+        END IF;
+    END IF;
     RETURN NULL;
 END $$;
 
@@ -303,10 +324,7 @@ CREATE OR REPLACE FUNCTION export_jobs_reopen_requests() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
 BEGIN
     IF OLD.status = 'Failed' AND NEW.status = 'Completed' THEN
-        UPDATE public.privacy_requests r SET process_at = clock_timestamp()
-        WHERE r.tenant_id = NEW.tenant_id AND r.lifted_at IS NULL
-          AND (r.created_at > NEW.created_at - interval '1 minute' OR r.id IN (
-                   SELECT request_id FROM public.privacy_links WHERE confirmed_at > NEW.created_at - interval '1 minute'));
+        PERFORM public.exports_reopen_requests(NEW);
     END IF;
     RETURN NULL;
 END $$;
@@ -657,7 +675,7 @@ END $$;
 -- Returns: whether the file contains a contact that is left out now, or one that may have dropped a request's address
 -- only after the build's snapshot.
 CREATE OR REPLACE FUNCTION exports_contains_suppressed(tenant uuid, built_revision bigint, parts int[], members bytea) RETURNS boolean
-LANGUAGE plpgsql VOLATILE SET jit = off AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     RETURN EXISTS (
         SELECT FROM public.privacy_requests r JOIN public.privacy_links l ON l.request_id = r.id
@@ -813,6 +831,16 @@ EXCEPTION WHEN data_exception OR program_limit_exceeded THEN
     RETURN '{}';
 END $$;
 
+-- Purpose: Finds the failed exports that still count as received (I14).
+-- Locks: none.
+-- Role: the caller's.
+-- Returns: whether the export is recorded as failed, although an event of its attempt shows that the file arrived.
+CREATE OR REPLACE FUNCTION exports_failed_but_arrived(job export_jobs) RETURNS boolean LANGUAGE sql STABLE AS $$
+    SELECT job.status = 'Failed' AND EXISTS (
+        SELECT FROM public.export_attempt_events e
+        WHERE e.job_id = job.id AND e.attempt_id = job.attempt_id AND public.exports_shows_arrival(job, e))
+$$;
+
 -- Purpose: Assembles the bitmap of a file's contacts. `members` has 65536 bits for each of `parts`.
 -- Locks: none.
 -- Role: the caller's.
@@ -824,23 +852,56 @@ BEGIN
     INTO parts, members FROM public.exported_contacts c WHERE c.attempt_id = attempt;
 END $$;
 
--- Purpose: Finds the contacts, live or deleted, that hold each hash. The indexed expression is `LookupHashes`. Hashes
--- are keyed by tenant.
+-- Purpose: Finds the contacts, live or deleted, that hold each hash. Hashes are keyed by tenant.
 -- Locks: none.
 -- Role: the caller's.
 -- Returns: each hash's holders, and whether live contacts with `min_names` names share it. The holders of a shared
 -- value, and those that once had a value, are returned only if it was entered.
 CREATE OR REPLACE FUNCTION exports_find_holders(hashes bigint[], entered boolean[], min_names int)
 RETURNS TABLE (hash bigint, is_entered boolean, is_shared boolean, numbers bigint[])
-LANGUAGE sql STABLE SET jit = off SET enable_seqscan = off AS $$
+LANGUAGE sql STABLE SET enable_seqscan = off AS $$
     SELECT given.hash, given.is_entered, holders.names >= min_names,
            coalesce(CASE WHEN given.is_entered OR holders.names < min_names THEN holders.numbers END, '{}')
     FROM unnest(hashes, entered) given (hash, is_entered),
-    LATERAL (SELECT count(DISTINCT coalesce(name_hash, id))
+    LATERAL (SELECT count(DISTINCT coalesce(full_name_hash, id))
                         FILTER (WHERE external_id IS NOT NULL AND given.hash <> ALL (former_email_hashes)) AS names,
                     array_agg(id) FILTER (WHERE given.is_entered OR given.hash <> ALL (former_email_hashes)) AS numbers
-             FROM public.contacts
-             WHERE (email_hashes || phone_hashes || former_email_hashes || (name_hash # postal_hash)) @> ARRAY[given.hash]) holders
+             FROM public.contact_lookups lookup,
+             -- OFFSET 0 forces an index lookup per contact, even while the statistics are out of date.
+             LATERAL (SELECT * FROM public.contacts WHERE id = lookup.contact_id OFFSET 0) contact
+             WHERE lookup.hashes @> ARRAY[given.hash]) holders
+$$;
+
+-- Purpose: Clears the former identifiers of deleted contacts that only lapsed files contain. A file lapses when it has
+-- expired and so has a narrowed export or a download of its partner that is no older. No full file may ever replace
+-- its disclosure record, which stays. The rows stay too, so that a file never resolves to a later row's values.
+-- Locks: the rows that it changes.
+-- Role: the caller's.
+-- Returns: nothing.
+CREATE OR REPLACE FUNCTION exports_forget_deleted_contacts() RETURNS void LANGUAGE sql AS $$
+    WITH recorded AS (
+        SELECT f.attempt_id, j.destination_id, e.recorded_at,
+               d.kind = 'download' OR f.counts ->> 'before_narrowing' IS NOT NULL AS is_partial,
+               j.status NOT IN ('Queued', 'Running', 'Delivering', 'OutcomeUnknown')
+               AND e.recorded_at < clock_timestamp() - make_interval(days => c.keep_days) AS is_expired
+        FROM public.authorized_files f
+        JOIN public.export_jobs j ON j.id = f.job_id
+        JOIN public.export_attempt_events e ON (e.job_id, e.attempt_id, e.kind) = (j.id, f.attempt_id, 'Claimed')
+        JOIN public.destination_contracts c ON c.id = e.contract_id
+        JOIN public.destinations d ON d.id = j.destination_id),
+    lapsed AS (
+        SELECT attempt_id
+        FROM (SELECT *, bool_or(is_partial AND is_expired)
+                            OVER (PARTITION BY destination_id ORDER BY recorded_at DESC) AS is_followed
+              FROM recorded) files
+        WHERE is_expired AND is_followed)
+    UPDATE public.former_identifiers i SET external_id = NULL, originals = '{}', normalized = '{}'
+    FROM public.exports_unsent_identifiers(ARRAY(TABLE lapsed)) unsent
+    JOIN public.contacts contact ON contact.id = unsent.contact_id AND contact.external_id IS NULL
+    WHERE (i.contact_id, i.last_revision) = (unsent.contact_id, unsent.last_revision)
+      AND (i.external_id IS NOT NULL OR i.originals <> '{}')
+      AND i.recorded_at < clock_timestamp() - interval '2 days'
+      AND i.contact_id NOT IN (SELECT unnest(contact_ids) FROM public.privacy_notices WHERE closed_at IS NULL)
 $$;
 
 -- Purpose: Forgets the keys that a delta partner no longer holds, once the file that says so has expired: the removals
@@ -945,8 +1006,10 @@ LANGUAGE sql STABLE AS $$
         WHERE c.id = contract),
     identifying AS (
         SELECT * FROM sent
-        WHERE is_direct OR role IN ('given_name', 'family_name', 'street', 'postal_code', 'city')
-                           AND NOT EXISTS (SELECT FROM sent WHERE key = 'external_id'))
+        WHERE is_direct
+           OR role IN ('given_name', 'family_name', 'full_name', 'street', 'house_number', 'address_line_2', 'address_line_3',
+                       'postal_code', 'city')
+              AND NOT EXISTS (SELECT FROM sent WHERE key = 'external_id'))
     SELECT s.key, s.position, NOT bool_or(i.is_direct)
     FROM sent s LEFT JOIN identifying i ON i.key = s.key
     WHERE s.number IN (SELECT number FROM identifying)
@@ -1018,6 +1081,15 @@ BEGIN
                       WHERE kind = 'DeliveryEvidence' AND public.exports_evidence(detail) ->> 'reason' = 'contact_changed'));
 END $$;
 
+-- Purpose: Keeps events that nobody receives from waking the notification job.
+-- Locks: none.
+-- Role: the caller's.
+-- Returns: whether the tenant has an active subscription to this kind of event.
+CREATE OR REPLACE FUNCTION exports_is_subscribed(tenant uuid, kind text) RETURNS boolean LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM public.subscriptions s WHERE s.tenant_id = tenant AND s.is_active AND s.kinds ? kind);
+END $$;
+
 -- Purpose: Finds the keys under which partners may have received these contacts.
 -- Locks: none.
 -- Role: the caller's.
@@ -1058,6 +1130,16 @@ BEGIN
         SELECT FROM jsonb_to_recordset(used) built (id uuid, version int)
         WHERE NOT EXISTS (SELECT FROM public.lists l WHERE l.id = built.id AND l.version = built.version));
 END $$;
+
+-- Purpose: Defines `contact_lookups.hashes`. A postal address is combined with the name by XOR, because it identifies
+-- no one alone.
+-- Locks: none.
+-- Role: the caller's.
+-- Returns: the hashes by which the contact can be looked up.
+CREATE OR REPLACE FUNCTION exports_lookup_hashes(contact public.contacts) RETURNS bigint[] LANGUAGE sql IMMUTABLE AS $$
+    SELECT contact.email_hashes || contact.phone_hashes || contact.former_email_hashes || contact.near_hashes
+           || array_remove(ARRAY[contact.name_hash # contact.postal_hash, contact.full_name_hash # contact.address_hash], NULL)
+$$;
 
 -- Purpose: Keeps a removal pending until the partner can no longer reject the delta that carries it.
 -- Locks: none.
@@ -1125,6 +1207,9 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, public, pg_temp 
 BEGIN
     IF session_user <> 'exports_retention' THEN
         RAISE EXCEPTION USING ERRCODE = '42501', MESSAGE = format('%s may not prune tables', session_user);
+    END IF;
+    IF public.exports_retention_obstacle() IS NOT NULL THEN
+        RAISE EXCEPTION USING ERRCODE = '55000', MESSAGE = 'the database is frozen, or was not checked for a rewind';
     END IF;
 
     -- A queued export keeps its latest wake-up, which the audit requires (I5).
@@ -1208,6 +1293,9 @@ BEGIN
     IF session_user <> 'exports_retention' THEN
         RAISE EXCEPTION USING ERRCODE = '42501', MESSAGE = format('%s may not remove expired records', session_user);
     END IF;
+    IF public.exports_retention_obstacle() IS NOT NULL THEN
+        RAISE EXCEPTION USING ERRCODE = '55000', MESSAGE = 'the database is frozen, or was not checked for a rewind';
+    END IF;
     PERFORM public.exports_compact_baseline(id) FROM public.destinations;
     PERFORM public.exports_forget_removed_keys(destination_id) FROM public.delta_files GROUP BY destination_id;
     RETURN QUERY
@@ -1216,7 +1304,8 @@ BEGIN
                f.attempt_id IS NOT NULL AND NOT public.exports_never_left(j) AND NOT (j.status = 'Failed' AND EXISTS (
                    SELECT FROM public.export_attempt_events r
                    WHERE r.job_id = e.job_id AND r.attempt_id = e.attempt_id AND r.kind = 'DeliveryEvidence'
-                     AND public.exports_evidence(r.detail) ->> 'kind' = 'cleaned_up')) AS was_sent,
+                     AND public.exports_evidence(r.detail) ->> 'kind' = 'cleaned_up')
+                   AND NOT public.exports_failed_but_arrived(j)) AS was_sent,
                ARRAY[j.destination_id::text, c.account, c.location] AS location,
                -- Concurrent deliveries can arrive in any order.
                (SELECT greatest(max(r.recorded_at), j.delivery_authorized_at) FROM public.export_attempt_events r
@@ -1243,24 +1332,54 @@ BEGIN
         WHERE l.attempt_id = x.attempt_id AND (NOT x.was_sent OR x.ended_at < replaced.at)
           AND x.job_id NOT IN (SELECT unnest(export_ids) FROM public.privacy_notices WHERE closed_at IS NULL)
         RETURNING 1),
-    text AS (  -- rejections and clean-ups stay, because they determine what the partner holds
-        UPDATE public.export_attempt_events e SET detail = NULL FROM expired x
+    text AS (  -- what determines the partner's holdings stays: rejections, clean-ups, and arrivals of failed exports
+        UPDATE public.export_attempt_events e SET detail = NULL FROM expired x JOIN public.export_jobs j ON j.id = x.job_id
         WHERE e.job_id = x.job_id AND e.attempt_id = x.attempt_id AND e.kind = 'DeliveryEvidence'
           AND NOT public.exports_is_rejection(e.detail) AND NOT public.exports_evidence(e.detail) @> '{"kind": "cleaned_up"}'
+          AND NOT (j.status = 'Failed' AND public.exports_shows_arrival(j, e))
+          -- So does a later answer of the partner, or the arrival that it withdrew would dispute the record again.
+          AND NOT (public.exports_evidence(e.detail) @> '{"kind": "partner_statement"}' AND public.exports_failed_but_arrived(j))
         RETURNING 1)
     SELECT (SELECT count(*) FROM list), (SELECT count(*) FROM text);
 
     -- Former identifiers that no recorded file contains. Recent ones may be in a file that is not authorized yet.
-    DELETE FROM public.former_identifiers i
-    USING (SELECT contact_id, last_revision,
-                  lag(last_revision + 1, 1, 0) OVER (PARTITION BY contact_id ORDER BY last_revision) AS first_revision
-           FROM public.former_identifiers) span
-    WHERE (i.contact_id, i.last_revision) = (span.contact_id, span.last_revision)
-      AND i.recorded_at < clock_timestamp() - interval '2 days'
-      AND NOT EXISTS (
-          SELECT FROM public.exported_contacts l JOIN public.authorized_files f USING (attempt_id)
-          WHERE l.part = i.contact_id >> 16 AND f.revision BETWEEN span.first_revision AND span.last_revision
-            AND get_bit(l.members, i.contact_id & 65535) = 1);
+    DELETE FROM public.former_identifiers i USING public.exports_unsent_identifiers('{}') unsent
+    WHERE (i.contact_id, i.last_revision) = (unsent.contact_id, unsent.last_revision)
+      AND i.recorded_at < clock_timestamp() - interval '2 days';
+    PERFORM public.exports_forget_deleted_contacts();
+END $$;
+
+-- Purpose: Makes the privacy job plan notices again, for the requests that are too recent to have kept their people out
+-- of an export's file.
+-- Locks: the privacy requests that it reopens.
+-- Role: exports_owner (triggers).
+-- Returns: nothing.
+CREATE OR REPLACE FUNCTION exports_reopen_requests(job export_jobs) RETURNS void LANGUAGE sql AS $$
+    UPDATE public.privacy_requests r SET process_at = clock_timestamp()
+    WHERE r.tenant_id = job.tenant_id AND r.lifted_at IS NULL
+      AND (r.created_at > job.created_at - interval '1 minute' OR r.id IN (
+               SELECT request_id FROM public.privacy_links WHERE confirmed_at > job.created_at - interval '1 minute'))
+$$;
+
+-- Purpose: Keeps retention from deleting what the review of a restore needs. A restored database looks unchanged until
+-- another role has compared it with the high-water mark, which retention cannot read. A restore from a snapshot or a
+-- base backup restarts the server, so that check must be later than the server's start.
+-- Locks: none.
+-- Role: exports_owner (SECURITY DEFINER), for exports_retention.
+-- Returns: 'frozen', 'unchecked', or NULL if retention may run.
+CREATE OR REPLACE FUNCTION exports_retention_obstacle() RETURNS text
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog AS $$
+DECLARE
+    is_unchecked boolean;
+BEGIN
+    IF session_user <> 'exports_retention' THEN
+        RAISE EXCEPTION USING ERRCODE = '42501', MESSAGE = format('%s may not run retention', session_user);
+    END IF;
+    -- Read first, because a check commits its freeze together with the new identity.
+    SELECT known.checked_at < pg_postmaster_start_time() OR known.system_identifier <> actual.system_identifier
+           OR known.timeline <> actual.timeline
+    INTO is_unchecked FROM public.database_identity known, public.exports_current_identity() actual;
+    RETURN CASE WHEN public.exports_frozen() THEN 'frozen' WHEN is_unchecked THEN 'unchecked' END;
 END $$;
 
 -- Purpose: Looks up a delta key. OFFSET 0 makes this one index lookup per call, whatever the planner estimates for a
@@ -1296,26 +1415,108 @@ BEGIN
             WHERE j.destination_id = destination AND j.status IN ('Running', 'Delivering') LIMIT 1) IS TRUE;
 END $$;
 
+-- Purpose: A partner may have the file of a failed export, because a person can record that outcome against the
+-- evidence, and evidence can arrive later. Disclosures, notices and retention follow these events, not the status (I14).
+-- Locks: none.
+-- Role: the caller's.
+-- Returns: whether the event proved the delivery, or says that the partner has all or part of the file.
+CREATE OR REPLACE FUNCTION exports_shows_arrival(job export_jobs, event export_attempt_events) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    evidence jsonb;
+BEGIN
+    IF event.kind <> 'DeliveryEvidence' THEN
+        -- A person's decision records what the evidence proved at the time. Any other outcome needs proof.
+        RETURN coalesce(event.evidence_conclusion, event.outcome, '') = 'Completed';
+    END IF;
+    evidence := public.exports_evidence(event.detail);
+    RETURN (CASE evidence ->> 'kind'
+        WHEN 'found_by_replacement' THEN true
+        WHEN 'partner_statement' THEN evidence @> '{"received": true}'
+        WHEN 'acknowledged' THEN evidence @> '{"accepted": true, "binding": "attempt"}'
+        WHEN 'published' THEN evidence #>> '{files, 0, response, reply}' = 'accepted'
+                           OR evidence #>> '{files, 0, after, sha256}' = encode(job.expected_file_sha256, 'hex')
+        WHEN 'later_check' THEN evidence -> 'files' -> job.expected_file_name ->> 'sha256' = encode(job.expected_file_sha256, 'hex')
+    END) IS TRUE;
+END $$;
+
 -- Purpose: Lists the contacts that no file may contain (I11, I15).
 -- Locks: none.
 -- Role: the caller's.
 -- Returns: their IDs. A contact appears once for each request that leaves it out.
-CREATE OR REPLACE FUNCTION exports_suppressed_contacts(tenant uuid) RETURNS SETOF bigint LANGUAGE plpgsql STABLE SET jit = off AS $$
+CREATE OR REPLACE FUNCTION exports_suppressed_contacts(tenant uuid) RETURNS SETOF bigint LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN QUERY
     SELECT l.contact_id FROM public.privacy_requests r JOIN public.privacy_links l ON l.request_id = r.id
     WHERE r.tenant_id = tenant AND r.lifted_at IS NULL AND l.excluded_at IS NOT NULL;
 END $$;
 
--- Purpose: Notifies the background jobs that the trigger's arguments name. A notification is only a hint; see
--- exports.queue.jobs.
+-- Purpose: Finds the former identifiers that no recorded file contains. A row applies to the files that were built after
+-- its contact's previous row, up to its own last revision. Searching those files for each row would take rows × files,
+-- so this replays each tenant's files and changes in order, and reads each bitmap once.
 -- Locks: none.
+-- Role: the caller's.
+-- Returns: the keys of those rows. The files of `ignored_attempts` do not count.
+CREATE OR REPLACE FUNCTION exports_unsent_identifiers(ignored_attempts uuid[])
+RETURNS TABLE (contact_id bigint, last_revision bigint) LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    step record;
+    sent bit(65536);  -- the contacts of the current part that were in a file since they last changed
+    bit_number int;
+BEGIN
+    FOR step IN
+        WITH changes AS (
+            SELECT i.tenant_id, (i.contact_id >> 16)::int AS part, i.last_revision AS revision,
+                   i.contact_id AS changed_id, NULL::bytea AS members
+            FROM public.former_identifiers i),
+        files AS (
+            SELECT j.tenant_id, l.part, f.revision, NULL::bigint, l.members
+            FROM public.exported_contacts l
+            JOIN public.authorized_files f USING (attempt_id)
+            JOIN public.export_jobs j ON j.id = f.job_id
+            WHERE j.tenant_id IN (SELECT tenant_id FROM public.former_identifiers)
+              AND NOT EXISTS (SELECT FROM unnest(ignored_attempts) ignored WHERE ignored = f.attempt_id))
+        SELECT changed_id, revision, members,
+               row_number() OVER (PARTITION BY tenant_id, part ORDER BY revision, changed_id NULLS FIRST) AS position
+        FROM (TABLE changes UNION ALL TABLE files) steps
+        ORDER BY tenant_id, part, position
+    LOOP
+        IF step.position = 1 THEN
+            sent := B'0'::bit(65536);
+        END IF;
+        IF step.changed_id IS NULL THEN
+            sent := sent | ('x' || encode(step.members, 'hex'))::bit(65536);  -- bytea has no OR
+            CONTINUE;
+        END IF;
+
+        bit_number := (step.changed_id & 65535) # 7;  -- a bit string counts each byte's bits from the other end
+        IF get_bit(sent, bit_number) = 0 THEN
+            contact_id := step.changed_id;
+            last_revision := step.revision;
+            RETURN NEXT;
+        END IF;
+        sent := set_bit(sent, bit_number, 0);
+    END LOOP;
+END $$;
+
+-- Purpose: Notifies the background jobs that the trigger's arguments name. A notification is only a hint; see
+-- exports.background.jobs. The application's sessions get a notice instead, and notify after their commit; see
+-- exports.database.notifier.
+-- Locks: in other sessions, NOTIFY's lock on the whole server, until the commit is durable.
 -- Role: the caller's.
 -- Returns: nothing.
 CREATE OR REPLACE FUNCTION exports_wake() RETURNS trigger LANGUAGE plpgsql AS $$
+DECLARE
+    job text;
 BEGIN
     IF TG_OP = 'INSERT' OR NEW IS DISTINCT FROM OLD THEN
-        PERFORM pg_notify(job, '') FROM unnest(TG_ARGV) AS job;
+        FOREACH job IN ARRAY TG_ARGV LOOP
+            IF current_setting('exports.notifies_after_commit', true) = 'on' THEN
+                RAISE INFO USING ERRCODE = 'XJ100', MESSAGE = job;
+            ELSE
+                PERFORM pg_notify(job, '');
+            END IF;
+        END LOOP;
     END IF;
     RETURN NULL;
 END $$;
@@ -1347,7 +1548,10 @@ BEGIN
         SELECT d.tenant_id, d.id, 'contract.Proposed', NEW.reason
         FROM public.destinations d WHERE d.id = NEW.destination_id;
     WHEN 'contact_imports' THEN
-        -- A routine preview has no detail: the user who requested it is already on its page.
+        -- The result of a preview is no event, because the user who requested it is on its page.
+        IF OLD.status = 'Running' AND OLD.needs_review AND OLD.confirmed_by = '' AND starts_with(OLD.created_by, 'user:') THEN
+            RETURN NULL;
+        END IF;
         IF NEW.status <> OLD.status AND NEW.status IN ('Failed', 'Waiting') AND NEW.detail <> '' THEN
             INSERT INTO public.feed_events (tenant_id, kind, detail) VALUES (NEW.tenant_id, 'import.' || NEW.status, NEW.detail);
         END IF;
@@ -1387,7 +1591,8 @@ CREATE TRIGGER tg_contacts_identifiers AFTER UPDATE ON contacts REFERENCING OLD 
 
 -- Purpose: Follows a contact whose addresses or name change.
 CREATE TRIGGER tg_contacts_person BEFORE UPDATE ON contacts FOR EACH ROW
-    WHEN (OLD.email_hashes <> NEW.email_hashes OR OLD.name_hash <> NEW.name_hash) EXECUTE FUNCTION contacts_follow_person();
+    WHEN (OLD.email_hashes <> NEW.email_hashes OR OLD.name_hash <> NEW.name_hash OR OLD.full_name_hash <> NEW.full_name_hash)
+    EXECUTE FUNCTION contacts_follow_person();
 
 -- Purpose: Deletes the stored files in the transaction that detects a rewind.
 CREATE TRIGGER tg_database_rewinds_files AFTER INSERT ON database_rewinds
@@ -1420,6 +1625,10 @@ CREATE TRIGGER tg_destinations_wake AFTER UPDATE OF wake_requested_at, is_enable
 -- Purpose: Wakes the poller when a destination's next poll moves.
 CREATE TRIGGER tg_destinations_wake_poll AFTER UPDATE OF polled_at ON destinations
     FOR EACH ROW EXECUTE FUNCTION exports_wake('reconciliation.poll_partners');
+
+-- Purpose: Reopens privacy requests when a failed export turns out to have arrived.
+CREATE TRIGGER tg_export_attempt_events_arrival AFTER INSERT ON export_attempt_events
+    FOR EACH ROW EXECUTE FUNCTION export_attempt_events_arrival();
 
 -- Purpose: Checks every new event.
 CREATE TRIGGER tg_export_attempt_events_kind BEFORE INSERT ON export_attempt_events
@@ -1456,7 +1665,7 @@ CREATE TRIGGER tg_export_jobs_transition BEFORE UPDATE ON export_jobs
 
 -- Purpose: Starts the notifications for a new feed event.
 CREATE TRIGGER tg_feed_events_wake AFTER INSERT ON feed_events
-    FOR EACH ROW EXECUTE FUNCTION exports_wake('exports.notify');
+    FOR EACH ROW WHEN (exports_is_subscribed(NEW.tenant_id, NEW.kind)) EXECUTE FUNCTION exports_wake('exports.notify');
 
 -- Purpose: Publishes automatic holds in the feed.
 CREATE TRIGGER tg_holds_feed AFTER INSERT ON holds
