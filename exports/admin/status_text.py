@@ -5,6 +5,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import NamedTuple, assert_never
 
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
@@ -235,7 +236,7 @@ def _describe_delay(start: datetime) -> StatusText:
     headline = format_html("{}.", summary)
     seconds_left = round((start - timezone.now()).total_seconds())
     if seconds_left <= MAX_COUNTDOWN_SECONDS:
-        timer = render_component("timer", seconds=max(0, seconds_left))
+        timer = render_component("timer", seconds=max(0, seconds_left), ended="Its waiting time is over.")
         headline = format_html("Starts in {} s.", timer)
     return StatusText(BADGES[Status.QUEUED], headline, "Nothing has been sent.", summary)
 
@@ -334,13 +335,14 @@ class CancelPrompt(NamedTuple):
     button: str = "Record my request"
 
 
+_IN_TIME = "If your request is recorded before the file is released for sending, the file will not be sent."
 CANCEL_PROMPTS: Mapping[CancellationOutcome, CancelPrompt] = {
     CancellationOutcome.CANCELED_WHILE_QUEUED: CancelPrompt(
-        "If you cancel it now, it is never sent.",
+        _IN_TIME,
         button="Cancel this export",
     ),
     CancellationOutcome.STOP_REQUESTED: CancelPrompt(
-        "If your request is recorded before the file is ready, it is never sent.",
+        _IN_TIME,
         button="Stop this export",
     ),
     CancellationOutcome.STOP_ALREADY_REQUESTED: CancelPrompt("Only your request is recorded."),
@@ -359,7 +361,7 @@ OUTCOMES: Mapping[str, str] = {
     CancellationOutcome.TOO_LATE: "Too late to stop",
 }
 
-BUSY = "The export is busy and nothing was changed. Try again."
+BUSY = "The export or the database was busy, and nothing was changed. Try again."
 BUSY_UNKNOWN = "The database did not respond. Try again: your request counts once, and you will see what was recorded."
 NOT_FOUND = "This export does not exist."
 REQUEST_ID_REUSED = "This request ID was already used for another request. Nothing was changed."
@@ -383,26 +385,48 @@ def describe_cancellation(request: CancellationRequest, history: History) -> Not
             template = "{} had already cancelled it at {}."
             return Notice("grey", _format_requester(template, history.cancellation, "It had already been cancelled."))
         case CancellationOutcome.ALREADY_ENDED:
-            return Notice("grey", "It had already ended.")
+            return Notice("grey", "It had already ended.", describe_remainder(history))
         case CancellationOutcome.TOO_LATE:
             sentence = "Too late to stop."
             if at := request.found_delivery_authorized_at:
                 sentence = format_html("Too late to stop: it was released for sending at {}.", moment_tag(at))
-            return Notice("red", sentence, (describe_recall(history),))
+            return Notice("red", sentence, describe_remainder(history))
         case outcome:
             assert_never(outcome)
 
 
-def describe_recall(history: History) -> str:
-    """Say what is left to do about an export that is too late to cancel."""
+def describe_remainder(history: History) -> tuple[str, ...]:
+    """Say what is left to do about an export that a cancellation no longer affects."""
     job = history.job
-    if job.status == Status.FAILED:
-        return "It has failed since. If it is not wanted, have it dismissed, so that nobody replaces it."
-    if job.destination.traits.stores_files:
-        return f"Only {format_actor(job.created_by)} can download the file. It must not be passed on."
-    advice = (
-        f"A file cannot be recalled. Ask {job.destination.name} to delete {history.name_at_partner} without using it."
-    )
+    notes = []
+    if job.status in {Status.DELIVERING, Status.COMPLETED, Status.OUTCOME_UNKNOWN}:
+        notes.append(
+            _describe_download_recall(history) if job.destination.traits.stores_files else _describe_recall(history)
+        )
+
+    replacement = history.replacement
+    if replacement and replacement.created_at > job.created_at:
+        url = reverse("admin:exports_exportjob_change", args=[replacement.id])
+        notes.append(format_html('It has <a href="{}">a replacement</a>, which this request does not affect.', url))
+    elif job.status == Status.FAILED:
+        notes.append("A request to cancel does not keep anyone from sending a failed export again.")
+    return tuple(notes)
+
+
+def _describe_download_recall(history: History) -> str:
+    recipient = format_actor(history.job.created_by)
+    file = history.stored_file
+    if file and file.ended_by and not file.downloads.all():
+        return "No download is recorded, and the file is no longer available."
+    return f"Ask {recipient} not to download the file or pass it on, and to delete any copy."
+
+
+def _describe_recall(history: History) -> str:
+    job = history.job
+    request = f"to delete {history.name_at_partner} without using it"
+    if job.status != Status.COMPLETED:
+        request += ", if it arrives or has arrived"
+    advice = f"A file cannot be recalled. Ask {job.destination.name} {request}."
     contract = read_contract(job.destination.active_contract_id)
     if contract and contract.connection.contact:
         return f"{advice} Contact at the partner: {contract.connection.contact}."

@@ -15,6 +15,7 @@ from exports.admin.base.formats import clock_tag, counted, moment_tag, render_co
 from exports.admin.base.forms import DEFAULT_REQUIRED_MESSAGE
 from exports.admin.conditions import GroupingFormSet
 from exports.admin.status_text import BADGES, OUTCOMES, STORED, Badge, describe_decision
+from exports.models import ExportJob
 from exports.queries.evidence_text import format_actor, format_size
 from exports.queries.keyset import Page
 from exports.states import Status
@@ -98,6 +99,14 @@ def status_badge(status: Badge | str) -> dict[str, Any]:
     if not isinstance(status, Badge):
         status = BADGES[status]
     return badge(status.label, status.tone, status.mark)
+
+
+@register.filter
+def brief_badge(job: ExportJob) -> Badge:
+    """Return the badge that an export's row alone proves. A file that was stored may never have been downloaded."""
+    if job.status == Status.COMPLETED and job.destination.traits.stores_files:
+        return STORED
+    return BADGES[job.status]
 
 
 @register.inclusion_tag("components/status_bars.html")

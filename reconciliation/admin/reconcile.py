@@ -88,7 +88,8 @@ class ReconcileView(AnswerPage):
         return Notice("grey", "Only an unknown outcome can be reconciled.", notes)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        title = f"Did {self.history.name_at_partner} arrive?"
+        subject = f"“{self.history.name}”" if self.history.name else f"the export to {self.record.destination.name}"
+        title = f"Did {subject} arrive?"
         return super().get_context_data(title=title, cause=find_cause(self.history), **kwargs)
 
     def decide(self, form: ReconcileForm) -> HttpResponse:

@@ -46,6 +46,7 @@ from exports.admin.exports.next_steps import NextSteps, list_next_steps
 from exports.admin.exports.replace_form import ReplaceForm, build_bulk_form
 from exports.admin.status_text import OUTCOMES
 from exports.models import BulkAction, CreationRequest, ExportJob
+from exports.operations import health
 from exports.queries.exports import any_of, as_uuid, sort_by_urgency, visible_exports
 from exports.states import CancellationOutcome, Status
 
@@ -56,6 +57,10 @@ MAX_SHOWN = 200
 class ReasonForm(ActionForm):
     reason = long_text("Reason", help_text="Shown in each export's timeline.")
     proposal: ClassVar[dict[str, Any]] = {}
+
+
+class CancelReasonForm(ReasonForm):
+    reason = long_text("Reason", required=False, help_text="Shown in each export's timeline.")
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,7 +85,7 @@ BULK_ACTION_TYPES = {
 """Maps each value of `BulkAction.kind` to its action type. The reconciliation app adds one more entry."""
 RESULTS: dict[str, str] = {
     **OUTCOMES,
-    BUSY: "Busy; nothing was changed. It can be tried again",
+    BUSY: "Not confirmed, because the export or the database was busy. It can be tried again",
     ERROR: "Failed with an internal error; see the worker's log. It can be tried again",
     NOT_ALLOWED: "Skipped, because the user who confirmed this action has lost access",
     DISMISSED: "Dismissed",
@@ -210,6 +215,8 @@ class BulkView(BulkPage):
 
     def _build_form(self) -> ReasonForm | ReplaceForm:
         data = posted_data(self.request)
+        if self.record.kind == "cancel":
+            return CancelReasonForm(data)
         if self.record.kind != "replace":
             return ReasonForm(data)
         offered = [steps.situation for steps in self.steps if _find_refusal("replace", steps) is None]
@@ -247,6 +254,8 @@ class BulkView(BulkPage):
             status=400 if form.errors else 200,
             form=form,
             total=total,
+            # Exports start while the user reads. The other predictions are too slow to repeat.
+            is_live=action.kind == "cancel",
             is_truncated=total == MAX_EXPORTS,
             exports=self._list_first_exports(),
             partners=list(by_partner[:MAX_SHOWN]),
@@ -263,6 +272,7 @@ class BulkView(BulkPage):
             "admin/exports/bulk/progress.html",
             total=left + sum(counts.values()),
             left=left,
+            outage=_find_outage() if left else None,
             busy=counts.get(BUSY, 0) + counts.get(ERROR, 0),
             counts=[(count, RESULTS[outcome]) for outcome, count in counts.items()],
             rows=results,
@@ -278,6 +288,10 @@ class DownloadResultsView(BulkPage):
         for result in _list_results(self.request, action):
             rows.append((str(result.job_id), result.tenant_slug, result.partner, result.text, action.reason))
         return render_csv(f"exports-{action.id}.csv", rows)
+
+
+def _find_outage() -> health.Outage | None:
+    return health.find_obstacle(health.Work.BULK_ACTIONS, health.find_outages(health.check_components()))
 
 
 def _find_refusal(kind: str, steps: NextSteps) -> str | None:
@@ -337,7 +351,7 @@ class Result:
     tenant: str
     partner: str
     outcome: str | None
-    file_name: str | None
+    name: str | None
     created_at: datetime
 
     @property
@@ -354,14 +368,15 @@ def _list_results(request: HttpRequest, action: BulkAction, limit: int | None = 
     """
     items = tenant_scope(request).narrow(action.items.all(), "job__tenant_id")
     is_done = Q(outcome__in=SUCCESSFUL_OUTCOMES, outcome__isnull=False)
-    ordered = items.alias(is_done=is_done).order_by("is_done", "outcome", "id")
+    name = CreationRequest.objects.filter(job_id=OuterRef("job_id")).values("name")
+    ordered = items.annotate(name=Subquery(name)).alias(is_done=is_done).order_by("is_done", "outcome", "id")
     rows = ordered.values_list(
         "job_id",
         "job__tenant__slug",
         "job__tenant__name",
         "job__destination__name",
         "outcome",
-        "job__expected_file_name",
+        "name",
         "job__created_at",
     )
     return [Result(*row) for row in rows[:limit]]

@@ -35,12 +35,12 @@ from exports.admin.status_text import (
     CANCEL_PROMPTS,
     REQUEST_ID_REUSED,
     describe_cancellation,
-    describe_recall,
+    describe_remainder,
 )
 from exports.models import CancellationRequest, ExportJob
 from exports.queries.exports import as_uuid
 from exports.queries.history import History
-from exports.states import CancellationOutcome, Status
+from exports.states import Status
 
 OUTCOME_PARAMETER = "cancellation"
 
@@ -78,9 +78,9 @@ class CancelView(ExportAction):
     label = "Cancel"
     permission = "view_exportjob"  # The rest depends on the export.
     stale_guard = StaleGuard.NONE  # Every request is recorded, however late (I9).
+    template_name = "admin/exports/cancel.html"
     form_class = CancelForm
     title = "Cancel this export"
-    is_dangerous = True
     nothing_done = "Nothing was cancelled"
 
     @classmethod
@@ -110,9 +110,7 @@ class CancelView(ExportAction):
             )
             kwargs["notice"] = Notice("grey", "You have already made this request.", (), links)
 
-        effects = [effect]
-        if outcome is CancellationOutcome.TOO_LATE:
-            effects.append(describe_recall(self.history))
+        effects = [effect, *describe_remainder(self.history)]
         return super().get_context_data(effects=effects, button=button, **kwargs)
 
     def act(self, form: CancelForm) -> HttpResponse:

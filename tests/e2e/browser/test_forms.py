@@ -73,7 +73,7 @@ def test_user_can_reconcile_exports_from_an_uploaded_list(
         pass
 
     page.reload()
-    page.get_by_text("Done: all 3 exports.").wait_for()
+    page.get_by_text("Processed 3 exports").wait_for()
     assert ExportJob.objects.filter(status=Status.COMPLETED).count() == 2
 
 

@@ -13,6 +13,7 @@ from django.contrib.auth.models import User
 from django.db import ProgrammingError
 
 from exports.actions import bulk_action
+from exports.background.heartbeats import MAX_AGE_SECONDS
 from exports.models import BulkAction, BulkActionItem, CancellationRequest, Destination, Dismissal, ExportJob, Tenant
 from exports.states import Status
 from exports.support import failpoints
@@ -27,6 +28,7 @@ from tests.support.console.pages import (
 )
 from tests.support.database.sessions import session
 from tests.support.factories import DestinationFactory, ExportFactory, TenantFactory
+from tests.support.monitoring import set_heartbeats
 from tests.support.roles import RoleClient, run_as
 from tests.support.transitions import cancel
 
@@ -95,6 +97,28 @@ def test_confirmation_names_its_exports(
     assert f"Only 1 of them are shown. By partner Exports Partner 2 {destination.name}" in text_of(operator.get(path))
 
 
+@pytest.mark.parametrize(("verb", "needs_reason"), [("cancel", False), ("dismiss", True)])
+def test_only_a_cancellation_needs_no_reason(
+    operator: RoleClient, destination: Destination, verb: str, *, needs_reason: bool
+) -> None:
+    path = plan(operator, verb, *ExportFactory.create_batch(2, destination=destination, name="Spring appeal"))
+
+    assert operator.post(path).status_code == (400 if needs_reason else 302)
+
+    run_bulk_actions()
+    assert list(CancellationRequest.objects.values_list("reason", flat=True)) == ([] if needs_reason else [None, None])
+    assert text_of(operator.get(path)).count("Spring appeal") == 2
+
+
+def test_progress_page_promises_no_processing_without_a_worker(operator: RoleClient, destination: Destination) -> None:
+    set_heartbeats(*MAX_AGE_SECONDS.keys() - {"bulk"})
+
+    shown = text_of(operator.post(plan(operator, "cancel", ExportFactory.create(destination=destination)), follow=True))
+
+    assert "1 of 1 exports remaining. Processing may be delayed. No bulk worker is running." in shown
+
+
+@pytest.mark.usefixtures("healthy_processes")
 def test_bulk_cancellation_saves_an_outcome_for_each_export(
     operator: RoleClient, destination: Destination, tenant: Tenant
 ) -> None:
@@ -112,7 +136,6 @@ def test_bulk_cancellation_saves_an_outcome_for_each_export(
     assert "1 Stop requested in time" in planned
     run_bulk_actions()
     assert outcomes() == Counter()
-    assert operator.post(path).status_code == 400
     assert operator.post(path, REASON)["Location"] == path
     assert "6 of 6 exports remaining. Processing continues if you close this page." in text_of(operator.get(path))
     assert "Cancel exports: in progress." in text_of(operator.get(LIST))
@@ -124,7 +147,7 @@ def test_bulk_cancellation_saves_an_outcome_for_each_export(
     )
     assert ExportJob.objects.get(id=other.id).status == Status.QUEUED
     text = text_of(operator.get(path))
-    assert "Done: all 6 exports." in text
+    assert "Processed 6 exports, with these results:" in text
     assert "1 Too late to stop" in text
     rows = download_results(operator, path)
     assert [row["outcome"] for row in rows][-1] == "Cancelled while waiting"

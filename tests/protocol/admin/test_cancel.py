@@ -77,7 +77,7 @@ CASES: dict[str, tuple[ExportBuilder, CancellationOutcome, str, str]] = {
         lambda destination: ExportFactory.create(destination=destination, failed=True),
         CancellationOutcome.ALREADY_ENDED,
         "Record my request",
-        "It had already ended. Failed. The file could not be built.",
+        "failed export again. Failed. The file could not be built.",
     ),
     "delivering": (
         lambda destination: ExportFactory.create(destination=destination, delivering=True),
@@ -115,6 +115,29 @@ def test_cancel_page_shows_the_recorded_outcome(operator: RoleClient, destinatio
     assert find_repeated_sentences(response.content.decode()) == []
     if outcome is CancellationOutcome.STOP_REQUESTED:
         assert "Cancelled" not in text_of(response)
+
+
+@pytest.mark.parametrize(("state", "has_arrived"), [("delivering", False), ("unknown", False), ("completed", True)])
+def test_late_request_assumes_no_arrival_that_is_not_recorded(
+    operator: RoleClient, destination: Destination, state: str, *, has_arrived: bool
+) -> None:
+    job = ExportFactory.create(destination=destination, **{state: True})
+
+    for page in (operator.get(get_url(job)), request_cancel(operator, job)):
+        assert f"Ask {destination.name} to delete {job.expected_file_name}" in text_of(page)
+        assert ("if it arrives or has arrived" not in text_of(page)) is has_arrived
+
+
+def test_request_for_a_replaced_export_says_that_the_replacement_goes_on(
+    operator: RoleClient, destination: Destination
+) -> None:
+    failed = ExportFactory.create(destination=destination, failed=True)
+    replacement = ExportFactory.create(original=failed)
+
+    for page in (operator.get(get_url(failed)), request_cancel(operator, failed)):
+        assert "It has a replacement, which this request does not affect." in text_of(page)
+        assert f'<a href="{export_url(replacement.id)}">a replacement</a>' in page.text
+    assert "does not affect" not in text_of(operator.get(get_url(replacement)))
 
 
 def test_submitting_the_cancellation_form_twice_records_one_request(
@@ -155,7 +178,7 @@ def test_cancellation_can_be_retried_if_the_export_is_locked(operator: RoleClien
         holder.execute("ROLLBACK")
 
     assert (busy.status_code, busy["Retry-After"]) == (503, "1")
-    assert "The export is busy and nothing was changed. Try again." in text_of(busy)
+    assert "The export or the database was busy, and nothing was changed. Try again." in text_of(busy)
     assert CancellationRequest.objects.count() == 0
     assert fields_of(busy) == form
     assert "Cancelled before it started" in text_of(operator.post(get_url(job), fields_of(busy), follow=True))

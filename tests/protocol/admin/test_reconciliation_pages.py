@@ -430,3 +430,11 @@ def test_export_shows_a_differing_answer_until_it_is_put_right(
 
     submit_form(staff, get_url(job), size=str(len(CONTENT)))
     assert "another file" not in staff.get(get_url(job, "change")).context["state"].text
+
+
+@pytest.mark.parametrize("name", ["Spring appeal", ""])
+def test_heading_names_the_export_and_not_its_file(staff: RoleClient, destination: Destination, name: str) -> None:
+    job = ExportFactory.create(destination=destination, unknown=True, name=name)
+
+    subject = f"“{name}”" if name else f"the export to {destination.name}"
+    assert f"<h1>Did {subject} arrive?</h1>" in staff.get(get_url(job)).text
