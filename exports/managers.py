@@ -46,6 +46,7 @@ class ExportJobManager(StatementManager[Model]):
         not_before: datetime | None = None,
         name: str = "",
         column_values: Mapping[str, str] | None = None,
+        counted_rows: int | None = None,
         window_seconds: int = 0,
         web_request_id: str | None = None,
     ) -> WriteResult:
@@ -68,6 +69,7 @@ class ExportJobManager(StatementManager[Model]):
             not_before=not_before,
             name=name,
             column_values=Jsonb(column_values or {}),
+            counted_rows=counted_rows,
             window_seconds=window_seconds,
             web_request_id=web_request_id,
         )

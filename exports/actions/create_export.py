@@ -95,6 +95,7 @@ class _Request:
     not_before: datetime | None
     name: str
     column_values: Mapping[str, str]
+    counted_rows: int | None
     window_seconds: int
 
 
@@ -107,6 +108,7 @@ def create_export(
     not_before: datetime | None = None,
     name: str = "",
     column_values: Mapping[str, str] | None = None,
+    counted_rows: int | None = None,
     from_console: bool = False,
     repeat_check: RepeatCheck | None = None,
 ) -> CreationResult:
@@ -125,6 +127,7 @@ def create_export(
             not fail.
         name: Shown in lists and found by searches.
         column_values: The text of the contract's per-export columns, by header. Each must match `COLUMN_VALUE`.
+        counted_rows: How many rows the file would have now. It is only shown, and a retry may pass another number.
         from_console: Whether the request came from the console. If true, users have the contract's
             `console_cancellation_seconds` to cancel the export before it starts. Otherwise,
             `cancellation_seconds` applies.
@@ -151,6 +154,7 @@ def create_export(
         not_before=not_before,
         name=name,
         column_values=column_values or {},
+        counted_rows=counted_rows,
         window_seconds=get_cancellation_window(destination, from_console=from_console),
     )
 
@@ -220,6 +224,7 @@ def _insert(request: _Request) -> bool:
         not_before=request.not_before,
         name=request.name,
         column_values=request.column_values,
+        counted_rows=request.counted_rows,
         window_seconds=request.window_seconds,
         web_request_id=get_contextvars().get("request_id"),
     )

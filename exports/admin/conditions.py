@@ -110,7 +110,21 @@ class ConditionForm(RowForm):
         check_tags([record], self.contact_fields)
 
 
-class ContractConditionForm(ConditionForm):
+class AudienceConditionForm(ConditionForm):
+    """A condition on who is sent. A blank one is an error, because skipping it would send more people."""
+
+    @property
+    def is_blank(self) -> bool:
+        return False
+
+    def clean_field(self) -> str:
+        key: str = self.cleaned_data["field"]
+        if not key:
+            raise forms.ValidationError("Choose a field, or remove this condition.")
+        return key
+
+
+class ContractConditionForm(AudienceConditionForm):
     """A condition of a contract, in which a list can only leave contacts out."""
 
     def __init__(self, **kwargs: Any) -> None:
@@ -258,6 +272,7 @@ def _nest(rows: Iterable[_FlatRow]) -> list[Row]:
 
 
 ConditionFormSet = make_formset(ConditionForm, MAX_CONDITIONS, GroupingFormSet)
+AudienceConditionFormSet = make_formset(AudienceConditionForm, MAX_CONDITIONS, GroupingFormSet)
 ContractConditionFormSet = make_formset(ContractConditionForm, MAX_CONDITIONS, GroupingFormSet)
 
 

@@ -10,15 +10,15 @@ from urllib.parse import quote
 
 from django import forms
 from django.core.exceptions import NON_FIELD_ERRORS, ValidationError
-from django.db.models import QuerySet
+from django.db.models import QuerySet, TextChoices
 from django.http import HttpRequest, HttpResponse
 
 from exports.actions.create_export import MAX_NAME_LENGTH
 from exports.admin.base.access import may, tenant_scope
 from exports.admin.base.formats import counted
-from exports.admin.base.forms import ActionForm, DestinationField
+from exports.admin.base.forms import ActionForm, DestinationField, conditional, radio_choice
 from exports.admin.base.views import FormPage
-from exports.admin.conditions import ConditionFormSet, make_rule_inputs, read_rule
+from exports.admin.conditions import AudienceConditionFormSet, make_rule_inputs, read_rule
 from exports.admin.contract_text import describe_condition, describe_rule
 from exports.contacts.conditions import OneRowPer
 from exports.contacts.fields import get_fields
@@ -33,6 +33,18 @@ from exports.queries.exports import as_uuid
 MAX_SHOWN_IDS: Final = 50
 
 _SELECTION_INPUTS: Final = ("destination", "external_ids", "merge_by", "prefer", NON_FIELD_ERRORS)
+
+
+class Audience(TextChoices):
+    EVERYONE = "everyone", "Everyone whom the contract selects"
+    SOME = "some", "Only those chosen below, by conditions or IDs"
+
+
+def get_audience(selection: Selection | None) -> Audience:
+    """Return the choice behind an export's or a schedule's selection. A rule that merges rows narrows no audience."""
+    if selection is not None and (selection.conditions or selection.numbers is not None):
+        return Audience.SOME
+    return Audience.EVERYONE
 
 
 def name_value_input(header: str) -> str:
@@ -96,6 +108,7 @@ class SelectionForm(ActionForm):
     """
 
     name = forms.CharField(label="Name", required=False, max_length=MAX_NAME_LENGTH)
+    audience = conditional(radio_choice("Send to", Audience.choices))
     external_ids = forms.CharField(
         label="Contact IDs",
         required=False,
@@ -136,7 +149,7 @@ class SelectionForm(ActionForm):
 
         if not (self.contract and self.contract.one_row_per):
             self.fields.update(make_rule_inputs(self.contact_fields, previous.one_row_per if previous else None))
-        self.conditions = ConditionFormSet(
+        self.conditions = AudienceConditionFormSet(
             kwargs.get("data"),
             contact_fields=self.contact_fields,
             rows=self.initial.get("conditions", previous.conditions if previous else ()),
@@ -178,6 +191,14 @@ class SelectionForm(ActionForm):
         return lines
 
     @property
+    def has_fixed_audience(self) -> bool:
+        """Whether there is nothing to choose: the partner takes no partial file, and the form asks for none."""
+        if self.contract is None or not self.contract.is_sequential:
+            return False
+        asks_for_some = self["audience"].value() == Audience.SOME
+        return not (asks_for_some or self.previous or self.conditions.forms or self["external_ids"].value())
+
+    @property
     def selection_errors(self) -> list[str]:
         """After validation, the errors that leave it unknown which contacts are selected."""
         errors: list[str] = []
@@ -190,6 +211,9 @@ class SelectionForm(ActionForm):
 
         for name in _SELECTION_INPUTS:
             errors.extend(map(str, self.errors.get(name, ())))
+        # Until the user has chosen, the page shows what the contract selects.
+        if self["audience"].value():
+            errors.extend(map(str, self.errors.get("audience", ())))
         return errors
 
     @property
@@ -207,10 +231,14 @@ class SelectionForm(ActionForm):
             raise ValidationError(["Correct the conditions.", *self.conditions.non_form_errors()])
 
         external_ids = self._get_external_ids(self.partner)
+        is_narrowed = external_ids is not None or bool(self.conditions.items)
+        if problem := self._find_audience_problem(is_narrowed=is_narrowed):
+            self.add_error("audience", problem)
+
         rule = None
         if entered_rule := read_rule(self):
             rule = OneRowPer.model_validate(entered_rule)
-        if external_ids is None and not self.conditions.items and rule is None:
+        if not is_narrowed and rule is None:
             return
 
         request_id = self.cleaned_data.get("request_id") or uuid.uuid4()
@@ -223,6 +251,17 @@ class SelectionForm(ActionForm):
             check_selection(self.selection, self.contract)
         except SelectionError as error:
             raise ValidationError(str(error)) from error
+
+    def _find_audience_problem(self, *, is_narrowed: bool) -> str:
+        """Check the choice against the conditions and IDs, so that lost input cannot mean "everyone"."""
+        audience = self.cleaned_data.get("audience")
+        if is_narrowed:
+            if audience == Audience.EVERYONE:
+                return "To send everyone, remove the conditions and IDs. Otherwise, select “Only those chosen below”."
+            return ""
+        if audience == Audience.EVERYONE or self.has_fixed_audience:
+            return ""
+        return "Choose who receives it: add a condition, list IDs, or select “Everyone whom the contract selects”."
 
     def _get_external_ids(self, partner: Destination) -> set[str] | None:
         """Return the IDs of the contacts to export, or None if the export is not restricted by ID.
@@ -269,7 +308,10 @@ class SelectionFormView(FormPage[Any]):
         posted = self.get_form()
         posted.conditions.check_complete()
         initial = {field.name: field.data for field in posted}
-        initial["conditions"] = posted.conditions.edit(request.POST.get("edit", ""))
+        command = request.POST.get("edit", "")
+        initial["conditions"] = posted.conditions.edit(command)
+        if command.endswith(("-add", "-group")):
+            initial["audience"] = Audience.SOME
 
         # An unbound form shows the input again without errors.
         form_kwargs = self.get_form_kwargs() | {"data": None, "files": None, "initial": initial}

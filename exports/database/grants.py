@@ -105,7 +105,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "file_names": insert(f"{FILE_NAME} is_consumed") | {"DELETE": ALL},
         "creation_requests": insert(
             "job_id tenant_id requested_by destination_id replaces_job_id selection_id not_before web_request_id"
-            " name column_values"
+            " name column_values counted_rows"
         ),
         # Only erasures and changes to fields update a selection.
         "selections": insert("id tenant_id rules numbers unknown_count erased_count")

@@ -22,6 +22,8 @@ class CreationRequest(StatementOwned):
     name = models.TextField(db_default="")
     column_values = models.JSONField(db_default={})
     """The text of the contract's per-export columns, by header."""
+    counted_rows = models.BigIntegerField(null=True)
+    """The rows that the file would have had when a user started the export. None if the console did not count them."""
     web_request_id = models.TextField(null=True)
     recorded_at = models.DateTimeField(db_default=ClockTimestamp())
 

@@ -9,10 +9,10 @@ WITH delivery AS (
     VALUES (%(tenant_id)s::uuid, %(delivery_key)s::text, %(job_id)s::uuid)),
 request AS (
     INSERT INTO creation_requests (job_id, tenant_id, requested_by, destination_id, selection_id, not_before, web_request_id,
-                                   name, column_values)
+                                   name, column_values, counted_rows)
     VALUES (%(job_id)s::uuid, %(tenant_id)s::uuid, %(created_by)s::text, %(destination_id)s::uuid,
             %(selection_id)s::uuid, %(not_before)s::timestamptz, %(web_request_id)s::text,
-            %(name)s::text, %(column_values)s::jsonb)),
+            %(name)s::text, %(column_values)s::jsonb, %(counted_rows)s::bigint)),
 delay AS (
     INSERT INTO holds (id, tenant_id, job_id, cause, reason, created_by, until)
     SELECT gen_random_uuid(), %(tenant_id)s::uuid, %(job_id)s::uuid, 'Delayed', 'Waiting for its start time.',

@@ -6,7 +6,7 @@ from django.utils import timezone
 from config.dev.partner import PartnerAccount
 from exports.models import Schedule
 from tests.support.background import run_job
-from tests.support.console.pages import submit_form
+from tests.support.console.pages import EVERYONE, submit_form
 from tests.support.constants import ALIASES
 from tests.support.letter_shop import ANN_AND_BOB, LetterShop, run_queued_exports
 from tests.support.worker import LocalWorker
@@ -19,7 +19,7 @@ def test_schedule_sends_one_file_when_it_is_due(partner: PartnerAccount, local_w
     administrator = shop.sign_in_as("Export administrators")
     weekly = {"days": "* * 1", "at": "06:30", "time_zone": "Europe/Berlin"}
 
-    submit_form(administrator, "/admin/exports/schedule/add/", destination=shop.destination.id, **weekly)
+    submit_form(administrator, "/admin/exports/schedule/add/", destination=shop.destination.id, **weekly, **EVERYONE)
     run_job("exports.start_scheduled")
     run_queued_exports(local_worker)
     assert shop.read_files() == {}

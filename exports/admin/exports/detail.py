@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 
 from django.core.exceptions import BadRequest
 from django.db.models import Field, Model
-from django.http import HttpResponse
+from django.http import HttpRequest, HttpResponse
 from django.template.loader import render_to_string
 from rest_framework.renderers import JSONRenderer
 
@@ -21,10 +21,11 @@ from exports.admin.exports.action_page import (
 from exports.admin.exports.cancel import describe_outcome
 from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.timeline import build_stages, build_timeline
+from exports.admin.match_counts import describe_rows
 from exports.admin.same_mailing import describe_other
 from exports.admin.selections import describe_selection
 from exports.admin.status_text import describe_decision, describe_next
-from exports.choices import NAME_ROLES, FieldType, HoldCause
+from exports.choices import NAME_ROLES, FieldType
 from exports.contacts.fields import get_fields, get_summary_fields
 from exports.contracts.versions import read_contract
 from exports.files.counts import BuildCounts
@@ -37,6 +38,8 @@ from exports.states import Status
 
 MAX_DUMP_LENGTH = 65_536
 """The maximum number of JSON characters shown per database table in the "Technical details" section."""
+WITHHELD_COLUMNS = frozenset({"counted_rows"})
+"""Left out of "Technical details", because some users may see this count only rounded."""
 MAX_CURSOR_DIGITS = 14
 
 
@@ -48,13 +51,12 @@ class ExportView(ExportPage):
         job = self.record
         history = self.history
         held, rejections = self.hold
-        is_delayed = held is not None and held.cause == HoldCause.DELAYED
         context = super().get_context_data(**kwargs) | {
             "history": history,
             "cancellation_outcome": describe_outcome(self.request, history),
             "next": describe_next(job, held, rejections),
             "steps": NextSteps(self.request, self.situation),
-            "is_delayed": is_delayed,
+            "counted_rows": _describe_counted_rows(self.request, history),
             "size_change": _compare_with_previous(history),
             "stages": build_stages(history, self.state),
             "timeline": build_timeline(history),
@@ -69,6 +71,16 @@ class ExportView(ExportPage):
         if job.status == Status.OUTCOME_UNKNOWN:
             context["partner_message"] = render_to_string("admin/exports/partner_message.txt", context)
         return context
+
+
+def _describe_counted_rows(request: HttpRequest, history: History) -> str:
+    """Return the count at an export's start, until its file is built or another partner's contract applies."""
+    creation = history.request
+    if creation is None or creation.counted_rows is None:
+        return ""
+    if history.job.status not in {Status.QUEUED, Status.RUNNING} or history.terms:
+        return ""
+    return describe_rows(request, creation.counted_rows, is_narrowed=creation.selection_id is not None)
 
 
 def _describe_content(history: History) -> dict[str, Any]:
@@ -155,7 +167,7 @@ def _dump_records(history: History) -> Iterator[TableDump]:
 def _get_columns(row: Model) -> dict[str, Any]:
     columns = {}
     for field in row._meta.get_fields():  # noqa: SLF001 - documented by Django
-        if isinstance(field, Field) and field.column:
+        if isinstance(field, Field) and field.column and field.name not in WITHHELD_COLUMNS:
             columns[field.attname] = getattr(row, field.attname)
     return columns
 

@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from datetime import datetime, timedelta
 from functools import cached_property
 from typing import Any, Final, assert_never
+from urllib.parse import urlencode
 
 import psycopg
 from django import forms
@@ -14,6 +15,7 @@ from django.db import DatabaseError
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.utils import timezone
+from django.utils.html import format_html
 
 from exports.actions import create_export as creation
 from exports.actions.dismiss_export import dismiss_export
@@ -21,17 +23,18 @@ from exports.actions.holds import send_now
 from exports.actions.repeats import RepeatError
 from exports.admin.base import navigation
 from exports.admin.base.access import audit_preview, authorize_preview, may, tenant_scope
-from exports.admin.base.formats import round_count
+from exports.admin.base.formats import moment_tag
 from exports.admin.base.forms import CHANGE, CONFIRMED, hidden_uuid
 from exports.admin.base.stale_forms import StaleGuard, get_shown_digest, is_stale, refuse_stale_form
 from exports.admin.base.views import Notice
 from exports.admin.contract_text import describe_counts, list_selection_fields
-from exports.admin.exports.action_page import ExportAction, export_url, render_busy
+from exports.admin.exports.action_page import ExportAction, export_url, format_export_title, render_busy
 from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.remedies import repeat_url
 from exports.admin.exports.situations import Situation, load_situation
+from exports.admin.match_counts import describe_rows
 from exports.admin.same_mailing import build_warning, list_exports, read_check
-from exports.admin.selections import SelectionForm, SelectionFormView
+from exports.admin.selections import SelectionForm, SelectionFormView, get_audience
 from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED
 from exports.choices import HoldCause
 from exports.contracts.selection import TooLong
@@ -51,10 +54,14 @@ from exports.states import UNDELIVERED, Status
 MAX_PAGE: Final = 10_000_000
 MAX_START_TIME_AGE: Final = timedelta(minutes=15)
 """A start time may pass while the user reviews the file. An older one is probably a typo."""
+FORM_PARAMETER: Final = "form"
+"""The query parameter with a form's request ID. With it, Back and reload return to that form, and not to a new one."""
+UNCOUNTED: Final = "yes"
+"""What the button submits if it names no number of rows. Otherwise, it submits the `audience_key` that was counted."""
 
 
 class StartForm(SelectionForm):
-    """The form that starts an export. `request_id` makes the submission idempotent."""
+    """The form that starts an export. One `request_id` starts at most one export."""
 
     request_id = hidden_uuid()
     not_before = forms.DateTimeField(
@@ -87,10 +94,28 @@ class StartForm(SelectionForm):
             raise forms.ValidationError("This time is in the past.")
         return not_before
 
+    @property
+    def audience_key(self) -> str:
+        """After validation, a value that changes with the partner and with the selection."""
+        if self.selection is None:
+            return str(self.cleaned_data["destination"].id)
+        return f"{self.cleaned_data['destination'].id} {self.selection.id}"
+
     def get_displayed_data(self) -> dict[str, Any]:
         """Return the data that the form would submit as it is displayed."""
         own = {field.html_name: field.value() for field in self if field.value() is not None}
         return own | self.conditions.get_displayed_data().dict()
+
+
+def _count_rows(form: StartForm, partner: Destination) -> int | None:
+    """Return how many rows the file would have now, or None if they cannot be counted, which prevents no export."""
+    if form.contract is None:
+        return None
+    try:
+        query = load_query(partner.tenant_id, form.contract.with_values(form.column_values), form.selection)
+        return count_file(query, partner.id).rows
+    except (SelectionError, DatabaseError, psycopg.Error):
+        return None
 
 
 def _is_dealt_with(job: ExportJob) -> bool:
@@ -123,10 +148,48 @@ class StartExportView(SelectionFormView):
             return None
         return ExportJob.objects.select_related("tenant", "destination").get(id=self.repeated.job_id)
 
+    @cached_property
+    def request_id(self) -> uuid.UUID:
+        sent = self.request.POST.get("request_id") or self.request.GET.get(FORM_PARAMETER, "")
+        return as_uuid(sent) or uuid.uuid4()
+
+    @property
+    def job_id(self) -> uuid.UUID:
+        """The ID of this form's export. A colleague who is sent the page's URL gets a form of their own."""
+        return uuid.uuid5(self.request_id, self.actor)
+
+    @property
+    def form_url(self) -> str:
+        query = self.request.GET.dict() | {FORM_PARAMETER: str(self.request_id)}
+        return f"{self.request.path}?{urlencode(query)}"
+
+    def _find_started_export(self) -> ExportJob | None:
+        exports = tenant_scope(self.request).narrow(ExportJob.objects.select_related("destination"))
+        return exports.filter(id=self.job_id).first()
+
+    def intercept(self) -> HttpResponse | None:
+        job = self._find_started_export()
+        if job is None:
+            return None
+        if not self.is_editing() and self.get_form().is_valid():
+            return None  # It may be a retry, which `act()` answers.
+        return self._render_used_form(job)
+
+    def _render_used_form(self, job: ExportJob) -> HttpResponse:
+        sentence = format_html(
+            "You have already used this form, at {}. It starts no second export.", moment_tag(job.created_at)
+        )
+        links = (
+            (f"Open {format_export_title(job)}", export_url(job.id)),
+            ("Start another export", self.request.path),
+        )
+        return self.render_notice(Notice("amber", sentence, links=links))
+
     def get_initial(self) -> dict[str, Any]:
-        initial = super().get_initial() | {"request_id": uuid.uuid4(), "name": ""}
+        initial = super().get_initial() | {"request_id": self.request_id, "name": ""}
         if self.repeated:
             initial["name"] = self.repeated.name
+            initial["audience"] = get_audience(self.repeated.selection)
         return initial
 
     def get_previous_selection(self) -> Selection | None:
@@ -139,10 +202,10 @@ class StartExportView(SelectionFormView):
         }
 
     def is_editing(self) -> bool:
-        return CONFIRMED not in self.request.POST or CHANGE in self.request.POST
+        return super().is_editing() or CONFIRMED not in self.request.POST or CHANGE in self.request.POST
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        context = super().get_context_data(**kwargs)
+        context = super().get_context_data(form_url=self.form_url, uncounted=UNCOUNTED, **kwargs)
         if self.repeated_job:
             context["shown_state"] = get_shown_digest(self.request, _is_dealt_with(self.repeated_job))
         form: StartForm = context["form"]
@@ -194,13 +257,14 @@ class StartExportView(SelectionFormView):
         try:
             query = load_query(partner.tenant_id, contract, form.selection)
             if not authorize_preview(self.request, partner.tenant_id, f"Export to {partner}"):
-                return self._build_count_context(query, partner, file_name)
+                return self._build_count_context(form, query, partner, file_name)
             review = review_file(query, partner.id, self._get_page())
         except SelectionError as error:
             return {"problems": [str(error)]}
         except (DatabaseError, psycopg.Error):  # the message may quote a contact
             return {"problems": ["There is no preview: the console cannot read the contacts."]}
         return {
+            **self._build_button_context(form, review.counts.rows),
             "review": review,
             "file_name": file_name,
             "exceptions": list(describe_counts(review.counts, form.contact_fields)),
@@ -208,17 +272,26 @@ class StartExportView(SelectionFormView):
             "unknown_ids": form.unknown_ids_message if form.unknown_ids else "",
         }
 
-    def _build_count_context(self, query: ContactQuery, partner: Destination, file_name: str) -> dict[str, Any]:
+    def _build_count_context(
+        self, form: StartForm, query: ContactQuery, partner: Destination, file_name: str
+    ) -> dict[str, Any]:
         """Return what a user who may not view contacts gets to see. See "match counts" in docs/security.md."""
         approved = ContactQuery(query.tenant_id, query.contract, query.fields)
         counts = count_file(approved, partner.id)
         preview = preview_file(approved, show_contacts=False, file_name=file_name, counts=counts)
-        if not query.is_narrowed:
-            return {"preview": preview, "row_count": counts.rows}
+        if query.is_narrowed:
+            fields = ", ".join(list_selection_fields(query))
+            audit_preview(self.request, partner.tenant_id, "Counted contacts", f"Export to {partner}, by {fields}")
+            counts = count_file(query, partner.id)
+        return {"preview": preview, "is_rounded": query.is_narrowed, **self._build_button_context(form, counts.rows)}
 
-        fields = ", ".join(list_selection_fields(query))
-        audit_preview(self.request, partner.tenant_id, "Counted contacts", f"Export to {partner}, by {fields}")
-        return {"preview": preview, "rounded_count": round_count(count_file(query, partner.id).rows)}
+    def _build_button_context(self, form: StartForm, rows: int) -> dict[str, str]:
+        if "audience" in form.errors:
+            return {}
+        return {
+            "rows": describe_rows(self.request, rows, is_narrowed=form.selection is not None),
+            "audience_key": form.audience_key,
+        }
 
     def _get_page(self) -> int:
         try:
@@ -228,49 +301,54 @@ class StartExportView(SelectionFormView):
 
     def act(self, form: StartForm) -> HttpResponse:
         partner = form.cleaned_data["destination"]
-        not_before = form.cleaned_data["not_before"]
-        # A user who goes back and changes the terms is requesting another export.
-        terms = (
-            partner.id,
-            form.selection.id if form.selection else None,
-            not_before,
-            form.cleaned_data["name"],
-            form.column_values,
-        )
-        job_id = uuid.uuid5(form.cleaned_data["request_id"], " ".join(map(str, terms)))
         mailing = self._get_mailing(form, partner)
+        is_replay = self._find_started_export() is not None
+
+        # Without JavaScript, the button keeps its number while the user edits the selection.
+        if not is_replay and self.request.POST[CONFIRMED] not in {UNCOUNTED, form.audience_key}:
+            messages.warning(self.request, "Nothing was started, because the selection has changed. Check the count.")
+            return self.render(form=form, status=409)
 
         # A colleague may have sent it meanwhile with other contacts, which the check for repeats would not notice.
         if self.repeated_job and is_stale(self.request, _is_dealt_with(self.repeated_job)):
-            is_replay = ExportJob.objects.filter(id=job_id).exists()
-            if not (is_replay or any(other.is_same_mailing for other in find_repeats(mailing))):
+            is_noticed = any(other.is_same_mailing for other in find_repeats(mailing))
+            if not (is_replay or is_noticed):
                 return refuse_stale_form(self.request, export_url(self.repeated_job.id))
 
         try:
             result = creation.create_export(
                 partner,
                 self.actor,
-                job_id,
+                self.job_id,
                 selection=form.selection,
-                not_before=not_before,
+                not_before=form.cleaned_data["not_before"],
                 name=form.cleaned_data["name"],
                 column_values=form.column_values,
+                counted_rows=_count_rows(form, partner),
                 from_console=True,
                 repeat_check=read_check(self.request, mailing),
             )
         except RepeatError:
             return self._ask_about_repeat(mailing)
         match result:
-            case creation.Created(job) | creation.Repeated(job):
-                self._dismiss_superseded_export(job)
-                return redirect(export_url(job.id))
+            case creation.Created(job):
+                return self._open_export(job)
+            case creation.Repeated(job):
+                text = 'The form had already started this export. <a href="{}">Start another export</a>'
+                messages.info(self.request, format_html(text, self.request.path))
+                return self._open_export(job)
             case creation.IdReused():
-                notice = Notice("red", REQUEST_ID_REUSED, links=(("Start again", self.request.get_full_path()),))
-                return self.render_notice(notice)
+                if started := self._find_started_export():
+                    return self._render_used_form(started)
+                return self.render_notice(Notice("red", REQUEST_ID_REUSED, links=(("Start again", self.request.path),)))
             case creation.ResultUnknown():
                 return render_busy(self.request, BUSY_UNKNOWN, self.get_back_url())
             case _:
                 assert_never(result)
+
+    def _open_export(self, job: ExportJob) -> HttpResponse:
+        self._dismiss_superseded_export(job)
+        return redirect(export_url(job.id))
 
     def _ask_about_repeat(self, mailing: Mailing) -> HttpResponse:
         repeat = build_warning(self.request, mailing)
@@ -291,6 +369,7 @@ class StartExportView(SelectionFormView):
             "admin/exports/new_export_repeat.html",
             status=409,
             title=f"Send {mailing.destination} the same people again?",
+            form_url=self.form_url,
             repeat=repeat,
             form=repeat.form,
             entered=entered.lists(),

@@ -100,7 +100,7 @@ class ScheduleForm(TimesForm, SelectionForm):
             )
         elif self.unknown_ids:
             self.add_error("external_ids", self.unknown_ids_message)
-        if not self.errors:
+        if not self.errors.keys() & TimesForm.base_fields:
             self.cleaned_data["cron_line"] = self.read_cron_line()
 
     def get_values(self, current: Schedule | None) -> dict[str, Any]:

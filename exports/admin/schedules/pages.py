@@ -21,7 +21,7 @@ from exports.admin.base.navigation import MenuEntry
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import RecordType
 from exports.admin.schedules.forms import ScheduleForm, get_initial_values
-from exports.admin.selections import SelectionFormView, describe_selection
+from exports.admin.selections import SelectionFormView, describe_selection, get_audience
 from exports.contracts.versions import read_contract
 from exports.files.selections import save_selection
 from exports.models import AuditEntry, Destination, RunOutcome, Schedule, ScheduleRun, Selection
@@ -119,7 +119,7 @@ class ScheduleView(AddScheduleView):
         return selection
 
     def get_initial(self) -> dict[str, Any]:
-        return get_initial_values(self.record)
+        return get_initial_values(self.record) | {"audience": get_audience(self.record.selection)}
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         schedule: Schedule = self.record

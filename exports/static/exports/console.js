@@ -1,15 +1,21 @@
 /* Progressive enhancements. Every action also works without this script.
 
-   data-live        Replace this element (it needs an id) periodically, unless it is in use. "always" skips that check.
-   data-interval    While this element is present, wait this many seconds between those replacements.
-   data-load        Load this element's text from the given URL.
-   data-preview     On input, post this form with preview=yes and replace the elements with the listed ids.
-   data-key         Keep this element and its inputs during a preview, unless the attribute's value has changed.
-   data-submit      Submit this form when one of its select boxes changes, through its data-refresh button if it has one.
-   data-resets      On input in this element, select the first radio button with the given name.
-   data-copy        Copy the attribute's value.
-   data-print       Print the page.
-   data-select-all  Toggle all checkboxes with the given name. */
+   data-live          Replace this element (it needs an id) periodically, unless it is in use. "always" skips that check.
+   data-interval      While this element is present, wait this many seconds between those replacements.
+   data-source        Take those replacements from this link's page, instead of the current one.
+   data-seconds-left  Count down. At zero, replace the enclosing paragraph with the text of data-ended.
+   data-load          Load this element's text from the given URL.
+   data-preview       On input, post this form with preview=yes and replace the elements with the listed ids.
+   data-fallback      While a preview is outdated, give this button the attribute's text, and the value of data-value.
+   data-restore       Bring this form's input back after Back or a reload. The value is the method that loaded the page.
+   data-address       Use this form's action as the page's address.
+   data-key           Keep this element and its inputs during a preview, unless the attribute's value has changed.
+   data-submit        Submit this form when one of its select boxes changes, through its data-refresh button if it has one.
+   data-resets        On input in this element, select the first radio button with the given name.
+   data-selects       On input in this element, select the radio button with the given id.
+   data-copy          Copy the attribute's value.
+   data-print         Print the page.
+   data-select-all    Toggle all checkboxes with the given name. */
 
 "use strict";
 
@@ -19,6 +25,8 @@
     const TIMEOUT_MS = 15000;
     const PREVIEW_DELAY_MS = 400;
     const RESUBMIT_DELAY_MS = 5000;
+    const MAX_UNDATED_MS = 45000;
+    const TICK_MS = 250;
 
     const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
     document.cookie = `timezone=${zone}; path=/; max-age=31536000; SameSite=Lax`;
@@ -59,6 +67,25 @@
         }
     }
 
+    /* A page that is not kept current says when it was, so that nobody takes "Waiting" or "2 min ago" for the present. */
+    const asOf = Object.assign(document.createElement("p"), { className: "as-of badge grey", hidden: true });
+    let currentAt = new Date();
+
+    function showAge() {
+        asOf.hidden = Date.now() - currentAt < MAX_UNDATED_MS;
+        const isToday = currentAt.toDateString() === new Date().toDateString();
+        const text = `Page as of ${currentAt.toLocaleString("en-GB", { dateStyle: isToday ? undefined : "medium", timeStyle: "short" })}`;
+        if (asOf.textContent !== text) asOf.textContent = text;
+    }
+
+    /* It counts from the server's remaining seconds, so that a wrong clock in the browser does not matter. */
+    function countDown(timer) {
+        timer.deadline ??= Date.now() + timer.dataset.secondsLeft * 1000;
+        const seconds = Math.ceil((timer.deadline - Date.now()) / 1000);
+        if (seconds > 0) timer.textContent = seconds;
+        else timer.closest("p").textContent = timer.dataset.ended;
+    }
+
     function isInUse(region) {
         const selection = getSelection();
         return region.matches(":hover, :focus-within")
@@ -80,7 +107,7 @@
             this.button.title = "Pause or resume automatic updates";
             this.button.addEventListener("click", () => this.toggle());
             document.querySelector(".page-actions").prepend(this.button);
-            document.addEventListener("visibilitychange", () => this.schedule(REFRESH_MS));
+            document.addEventListener("visibilitychange", () => this.schedule(0));
             this.indicate("Live", "green");
             this.schedule();
         }
@@ -103,7 +130,7 @@
 
         async refresh() {
             try {
-                const response = await fetchInBackground(location.href);
+                const response = await fetchInBackground(document.querySelector("[data-source]")?.href ?? location.href);
                 if (response.type === "opaqueredirect") return this.indicate("Signed out: reload the page", "red");
                 if (!response.ok) throw new Error(String(response.status));
                 this.update(await parse(response));
@@ -118,10 +145,14 @@
         update(page) {
             if (this.paused) return; // paused while the request was in flight
             const previousStatus = getStatus();
+            let isCurrent = true;
             for (const region of document.querySelectorAll("[data-live]")) {
                 const fresh = page.getElementById(region.id);
+                if (region.isEqualNode(fresh)) continue; // Replacing it would take the focus, and repeat its alert.
                 if (fresh && (region.dataset.live === "always" || !isInUse(region))) region.replaceWith(fresh);
+                else isCurrent = false;
             }
+            if (isCurrent) currentAt = new Date();
             labelCells();
             this.indicate("Live", "green");
             if (getStatus() !== previousStatus) announce(getStatus());
@@ -136,6 +167,9 @@
         let latest;
         form.addEventListener("input", () => {
             clearTimeout(latest);
+            for (const button of document.querySelectorAll("[data-fallback]")) {
+                Object.assign(button, { textContent: button.dataset.fallback, value: button.dataset.value });
+            }
             const timer = latest = setTimeout(async () => {
                 const body = new FormData(form);
                 body.set("preview", "yes");
@@ -146,12 +180,64 @@
                     const region = document.getElementById(id);
                     const fresh = page?.getElementById(id);
                     if (region?.dataset.key && (!fresh || fresh.dataset.key === region.dataset.key)) continue;
+                    const hasFocus = region === document.activeElement;
                     if (fresh) region?.replaceWith(fresh);
-                    else region?.replaceChildren("The preview could not be updated.");
+                    else region?.replaceChildren(region.dataset.fallback ?? "The preview could not be updated.");
+                    if (hasFocus) fresh?.focus();
                 }
                 labelCells();
             }, PREVIEW_DELAY_MS);
         });
+    }
+
+    /* Has the server lay out remembered input. The parameter `edit` asks only for that, and saves or starts nothing. */
+    async function restore(input) {
+        const main = document.querySelector("main");
+        const body = new URLSearchParams(input);
+        body.set("edit", "restore");
+        main.inert = true;
+        const options = { method: "POST", body, signal: AbortSignal.timeout(TIMEOUT_MS) };
+        const page = await fetch(location.href, options).then(parse).catch(() => null);
+        if (page?.querySelector("form[data-restore]")) {
+            // Unlike innerHTML, a fragment runs its scripts.
+            main.replaceChildren(document.createRange().createContextualFragment(page.querySelector("main").innerHTML));
+        }
+        main.inert = false;
+    }
+
+    /* Keeps a form's input for its entry in the tab's history. It may name people, so it belongs in no URL or session. */
+    async function keepInput() {
+        const findForm = () => document.querySelector("form[data-restore]");
+        const key = history.state?.key ?? String(Math.random());
+        const address = "address" in findForm().dataset ? findForm().getAttribute("action") : location.href;
+        // This also turns the entry of a POST request into one of a GET request, which Back can load again.
+        history.replaceState({ key }, "", address);
+
+        const input = sessionStorage.getItem(key);
+        if (input) await restore(input);
+
+        const form = findForm();
+        let isEdited = form.dataset.restore === "POST";
+        form.addEventListener("input", () => isEdited = true);
+        window.addEventListener("pagehide", () => {
+            if (isEdited) sessionStorage.setItem(key, new URLSearchParams(new FormData(form)));
+        });
+    }
+
+    async function start() {
+        if (!document.querySelector(".shell")) sessionStorage.clear(); // The user has signed out.
+        if (document.querySelector("form[data-restore]")) await keepInput();
+
+        labelCells();
+        document.querySelector(".error-summary")?.focus();
+        document.querySelectorAll("form[data-preview]").forEach(enablePreview);
+        document.querySelectorAll("[data-load]").forEach(loadText);
+        if (document.querySelector("[data-live]")) new LiveUpdates();
+        document.querySelector(".shell > header")?.append(asOf);
+        setInterval(() => {
+            document.querySelectorAll("[data-seconds-left]").forEach(countDown);
+            showAge();
+        }, TICK_MS);
     }
 
     document.addEventListener("click", async ({ target }) => {
@@ -170,6 +256,8 @@
         const name = target.closest("[data-resets]")?.dataset.resets;
         const [first] = name ? document.getElementsByName(name) : [];
         if (first) first.checked = true;
+        const id = target.closest("[data-selects]")?.dataset.selects;
+        if (id) document.getElementById(id).checked = true;
     });
 
     document.addEventListener("change", ({ target }) => {
@@ -195,9 +283,5 @@
     // A page restored from the back/forward cache may be submitted again.
     window.addEventListener("pageshow", () => document.querySelectorAll("[data-sent]").forEach((each) => delete each.dataset.sent));
 
-    labelCells();
-    document.querySelector(".error-summary")?.focus();
-    document.querySelectorAll("form[data-preview]").forEach(enablePreview);
-    document.querySelectorAll("[data-load]").forEach(loadText);
-    if (document.querySelector("[data-live]")) new LiveUpdates();
+    start();
 })();

@@ -16,7 +16,7 @@ from playwright.sync_api import Browser, Page, expect
 from config.embedded.directory import find_free_port
 from tests.support.browser.contract_editor import finish_step, select_contacts
 from tests.support.browser.installation import ActionCounter, approve_own_contract, create_first_user, import_contacts
-from tests.support.browser.steps import navigate, press, send_second_file
+from tests.support.browser.steps import choose_everyone, navigate, press, send_rows, send_second_file
 from tests.support.browser.tab import BrowserTab
 from tests.support.installation import make_run, manage
 from tests.support.totp import generate_totp_code
@@ -115,7 +115,8 @@ def test_charity_downloads_a_file_for_its_print_shop(
         with actions.counting("the first download"):
             page.get_by_role("link", name="New export").click()
             tab.check_accessibility("new-export")
-            press(page, "Start the export")
+            choose_everyone(page)
+            send_rows(page)
             send_now(page)
             tab.check_accessibility("ready")
             page.get_by_role("link", name="Download", exact=True).click()

@@ -11,6 +11,7 @@ from playwright.sync_api import expect
 from exports.models import CancellationRequest, Destination, ExportJob, Tenant
 from exports.states import Status
 from tests.support import transitions
+from tests.support.browser.steps import choose_everyone, send_rows
 from tests.support.browser.tab import BrowserTab
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, Recipient, UserFactory
@@ -197,7 +198,7 @@ def test_user_can_start_an_export_and_run_it_again(
         page.get_by_label("Value").press("Enter")
     assert not ExportJob.objects.exists()
     page.reload()
-    page.get_by_role("button", name="Start the export").dblclick()
+    page.get_by_role("button", name="Send fewer than 10 rows").dblclick()
     seconds = page.get_by_role("timer").inner_text()
     if has_scripts:
         page.get_by_role("button", name="Live").click()  # paused, so that only the countdown changes the page
@@ -228,6 +229,7 @@ def test_new_schedule_shows_next_runs(
     page.get_by_label("Days").select_option("Monday to Friday")
     page.get_by_label("Time", exact=True).fill("06:30")
     page.get_by_label("Time zone").select_option("Europe/Berlin")
+    choose_everyone(page)
     ann.check_accessibility("schedule-add")
     page.get_by_role("button", name="Save", exact=True).click()
 
@@ -244,7 +246,8 @@ def test_new_export_asks_about_the_same_mailing_on_submission(
     page = operator.open(f"{LIST}start/")
     expect(page.locator("#same-mailing")).to_have_count(0)
 
-    page.get_by_role("button", name="Start the export").click()
+    choose_everyone(page)
+    send_rows(page)
     page.get_by_label("Why can this not wait").fill("The printer needs it today")
     operator.check_accessibility("same-mailing")
     page.get_by_role("button", name="Send a second file").click()

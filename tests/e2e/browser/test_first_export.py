@@ -13,7 +13,7 @@ from playwright.sync_api import Browser, Page
 from config.embedded.directory import find_free_port
 from tests.support.browser.contract_editor import set_up_partner
 from tests.support.browser.installation import approve_own_contract, create_first_user, import_contacts, send_now
-from tests.support.browser.steps import navigate, press
+from tests.support.browser.steps import choose_everyone, navigate, press, send_rows
 from tests.support.installation import make_run, manage
 from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import run_openssh
@@ -55,6 +55,7 @@ def schedule_weekly(page: Page) -> None:
     navigate(page, "Schedules", "Add a schedule")
     weekday = (datetime.now(UTC) + timedelta(days=3)).isoweekday()  # Never due during the test.
     page.get_by_label("Cron expression").fill(f"0 6 * * {weekday}")
+    choose_everyone(page)
     press(page, "Save")
     page.get_by_text("Saved the schedule.").wait_for()
 
@@ -62,14 +63,16 @@ def schedule_weekly(page: Page) -> None:
 def export(page: Page, partner: TestPartner) -> bytes:
     """Start an export, and return the file that arrives on the partner's server."""
     navigate(page, "Exports", "New export")
-    press(page, "Start the export")
+    choose_everyone(page)
+    send_rows(page)
     return send_now(page, partner)
 
 
 def export_again(page: Page, partner: TestPartner) -> bytes:
     """Repeat today's mailing on purpose, and return the file that arrives."""
     navigate(page, "Exports", "New export")
-    press(page, "Start the export")
+    choose_everyone(page)
+    send_rows(page)
     press(page, "Send a second file")
     return send_now(page, partner)
 

@@ -12,7 +12,7 @@ from playwright.sync_api import Browser, Page
 
 from config.embedded.directory import find_free_port
 from tests.support.browser.installation import ActionCounter, approve_own_contract, create_first_user, send_now
-from tests.support.browser.steps import press
+from tests.support.browser.steps import choose_everyone, press, send_rows
 from tests.support.browser.tab import BrowserTab
 from tests.support.installation import make_run, manage
 from tests.support.sftp.partner import TestPartner
@@ -135,7 +135,8 @@ def test_first_household_mailing_takes_at_most_45_actions(
             add_mailing_house(tab, partner)
         with actions.counting("export"):
             page.get_by_role("link", name="New export").click()
-            press(page, "Start the export")
+            choose_everyone(page)
+            send_rows(page)
             content = send_now(page, partner)
         assert manage({"RUN_DIR": str(directory)}, "audit_exports") == "violations: 0\n"
 

@@ -18,7 +18,7 @@ from exports.worker.runner import run_wake_up
 from reconciliation.polling import poll_destination
 from tests.support.browser.contract_editor import set_up_partner
 from tests.support.browser.installation import ActionCounter, approve_own_contract
-from tests.support.browser.steps import navigate, press
+from tests.support.browser.steps import choose_everyone, navigate, press
 from tests.support.browser.tab import BrowserTab, run_in_thread
 from tests.support.constants import ALIASES
 from tests.support.contacts import run_imports
@@ -101,6 +101,7 @@ def test_weekly_call_list_leaves_out_an_uploaded_register(
     approve_own_contract(page)
     navigate(page, "Schedules", "Add a schedule")
     page.get_by_label("Cron expression").fill("0 6 * * 1")
+    choose_everyone(page)
     press(page, "Save")
     page.get_by_text("Saved the schedule.").wait_for()
     assert run_week(partner) == expect_file(first)

@@ -25,7 +25,7 @@ from tests.support.browser.installation import (
     import_contacts,
     send_now,
 )
-from tests.support.browser.steps import navigate, press, run_again, send_second_file
+from tests.support.browser.steps import navigate, press, run_again, send_rows, send_second_file
 from tests.support.browser.tab import BrowserTab
 from tests.support.installation import make_run, manage
 from tests.support.sftp.partner import TestPartner
@@ -192,7 +192,7 @@ def send_appeals(tab: BrowserTab, actions: ActionCounter, partner: TestPartner, 
         expect(page.locator("#file")).to_contain_text("rows 26")
         assert (read_waterfall(page), read_review(page)) == (waterfall, rows[25:50])
         tab.check_accessibility("new-export")
-        press(page, "Start the export")
+        send_rows(page)
     assert send_now(page, partner) == expected
     page.reload()
     assert read_waterfall(page) == waterfall
@@ -252,7 +252,7 @@ def send_deltas(tab: BrowserTab, actions: ActionCounter, partner: TestPartner, d
     header = ["external_id", "family_name", "change"]
     known = list(filter(may_be_mailed, donors))
     open_review()
-    press(page, "Start the export")
+    send_rows(page)
     assert (
         send_now(page, partner)
         == write_csv([header, *([each["URN"], each["Last name"], "added"] for each in known)]).encode()
@@ -269,7 +269,7 @@ def send_deltas(tab: BrowserTab, actions: ActionCounter, partner: TestPartner, d
     open_review()
     assert read_review(page) == changes
     tab.check_accessibility("delta-review")
-    press(page, "Start the export")
+    send_rows(page)
     assert send_now(page, partner) == write_csv([header, *changes]).encode()
     page.reload()
     assert f"0 added, 1 changed, {LEAVERS} removed" in tab.text()
@@ -281,7 +281,7 @@ def end_partnership(tab: BrowserTab, actions: ActionCounter, partner: TestPartne
     navigate(page, "Partners", "Adline")
     expect(page.locator(".partner-summary")).to_contain_text(f"changes to {sum(map(may_be_mailed, donors)):,} contacts")
     page.get_by_role("link", name="New export").click()
-    press(page, "Start the export")
+    send_rows(page)
     page.get_by_role("button", name="Send now").wait_for()
     queued = page.url
 

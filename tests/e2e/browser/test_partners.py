@@ -18,6 +18,7 @@ from exports.worker.process import WorkerProcess
 from exports.worker.runner import run_wake_up
 from reconciliation.polling import poll_destination
 from tests.support.browser.contract_editor import set_up_partner
+from tests.support.browser.steps import choose_everyone, send_rows
 from tests.support.browser.tab import BrowserTab, run_in_thread
 from tests.support.constants import ALIASES
 from tests.support.factories import ContactFactory, ContactFieldFactory, UserFactory
@@ -87,7 +88,8 @@ def test_new_partner_receives_an_export_after_setup_and_approval(
     page.get_by_role("heading", name=f"New export to {destination.name}").wait_for()
     bob.check_accessibility("export-start")
     page.locator("#id_name").fill("Spring appeal")
-    page.get_by_role("button", name="Start the export").click()
+    choose_everyone(page)
+    send_rows(page)
     page.get_by_role("button", name="Send now").click()
     page.get_by_text("No worker is running. Exports do not start.").wait_for()
     job = ExportJob.objects.get()

@@ -19,7 +19,7 @@ from exports.models import ClientScope
 from tests.support.audit import find_violations
 from tests.support.clients.checker import NO_RESPONSE, find_contradictions
 from tests.support.clients.deployment import run_deployment
-from tests.support.clients.http import Client, Endpoint, call_api, call_console
+from tests.support.clients.http import CONSOLE_USER, Client, Endpoint, call_api, call_console
 from tests.support.clients.workload import make_plan, run_plan, take_snapshot
 from tests.support.factories import (
     ApiTestClientFactory,
@@ -49,7 +49,7 @@ process and makes the clock jump.
 
 def make_clients(recipient: Recipient, port: int) -> tuple[Client, Client]:
     """Return an API client and a console client that have permission for every operation in the test."""
-    user = UserFactory.create(tenants=[recipient.tenant], role="Export replacement approvers")
+    user = UserFactory.create(tenants=[recipient.tenant], role="Export replacement approvers", username=CONSOLE_USER)
     user.groups.add(Group.objects.get(name="Export operators"))
     api_client = ApiTestClientFactory.create(tenants=[recipient.tenant], scopes=list(ClientScope), approver=user)
     web_client = RoleClient()

@@ -9,7 +9,7 @@ from django.contrib.auth.models import Group, User
 from exports.actions.change_contract import store_credential
 from exports.models import AuditEntry, ConnectionTest, Destination, Tenant
 from exports.support.credentials import Secret
-from tests.support.console.pages import EXPORTS, fields_of, signed_in, submit_form, text_of
+from tests.support.console.pages import EVERYONE, EXPORTS, fields_of, signed_in, submit_form, text_of
 from tests.support.factories import ApiTestClientFactory, ContactFactory, ContractFactory
 from tests.support.roles import RoleClient
 
@@ -85,7 +85,7 @@ def test_new_export_page_does_not_tell_one_contact_from_none_without_the_permiss
     probes = [condition("email", ANNA["email"]), condition("city", "Ulm"), {"external_ids": "C-1\nC-9"}]
     for probe in probes:
         shown = text_of(submit_form(web_client, START, **probe))
-        assert "The contract selects 2 contacts. The file will have fewer than 10 rows" in shown
+        assert "The contract selects 2 contacts. The file would now have fewer than 10 rows" in shown
         assert "Unknown IDs" not in shown
         assert "Rows in the file" not in shown
 
@@ -100,7 +100,7 @@ def test_new_export_rounds_the_count_and_audits_its_fields(
 ) -> None:
     ContactFactory.create_batch(17, tenant=destination.tenant, city="Ulm")
     opened = web_client.get(START)
-    assert "will have 19 rows" in text_of(opened)
+    assert "Send 19 rows" in text_of(web_client.post(START, fields_of(opened) | EVERYONE))
 
     for selection, expected in (
         (condition("city", "Ulm"), "about 20 rows"),

@@ -167,7 +167,12 @@ def test_editor_validates_filters_and_columns_against_field_types(ann: RoleClien
 
     text = text_of(submit_form(ann, url(destination, "selection"), **data))
 
-    for message in ("enter a valid country", "Fill in this field", "cannot be written as e164", "no field shoe_size"):
+    for message in (
+        "enter a valid country",
+        "Choose a field, or remove this condition",
+        "cannot be written as e164",
+        "no field shoe_size",
+    ):
         assert message in text
     assert ann.post(url(destination, "selection"), {"goto": "change"}).status_code == 400
 

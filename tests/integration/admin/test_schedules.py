@@ -8,14 +8,14 @@ from django.utils import timezone
 
 from exports.actions.run_schedules import run
 from exports.models import Destination, ExportJob, Schedule, Tenant
-from tests.support.console.pages import fields_of, get_choices, sign_in_as, submit_form, text_of
+from tests.support.console.pages import EVERYONE, fields_of, get_choices, sign_in_as, submit_form, text_of
 from tests.support.factories import DestinationFactory, ScheduleFactory
 from tests.support.roles import RoleClient, run_as
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
 
 LIST = "/admin/exports/schedule/"
-WEEKLY = {"days": "* * 1", "at": "06:30", "time_zone": "Europe/Berlin"}
+WEEKLY = {"days": "* * 1", "at": "06:30", "time_zone": "Europe/Berlin"} | EVERYONE
 
 
 @pytest.fixture

@@ -31,6 +31,7 @@ from exports.support.credentials import new_key
 from exports.transports.download import transport
 from tests.support import transitions
 from tests.support.console.pages import (
+    EVERYONE,
     EXPORTS,
     fields_of,
     sign_in_as,
@@ -75,7 +76,7 @@ def list_notified_files(shop: PrintShop) -> list[list[ExportJob]]:
 @pytest.mark.usefixtures("check_invariants")
 def test_downloader_starts_an_export_and_gets_its_file(shop: PrintShop, local_worker: LocalWorker) -> None:
     review = submit_form(shop.client, f"{EXPORTS}start/")
-    shop.client.post(f"{EXPORTS}start/", fields_of(review) | {"confirmed": "yes"})
+    shop.client.post(f"{EXPORTS}start/", fields_of(review) | {"confirmed": "yes"} | EVERYONE)
     job = ExportJob.objects.get()
     local_worker.run(job)
     assert reload(job).status == Status.QUEUED, "the cancellation window applies"
@@ -401,3 +402,13 @@ def test_file_of_the_maximum_size_is_stored_and_downloaded(local_worker: LocalWo
     assert 0.98 < len(expected) / transport.MAX_FILE_BYTES <= 1
 
     assert shop.download(shop.store(local_worker)) == expected
+
+
+def test_late_cancellation_says_whether_a_copy_can_exist(shop: PrintShop, local_worker: LocalWorker) -> None:
+    job = shop.store(local_worker)
+    url = f"{EXPORTS}{job.id}/cancel/"
+    assert f"Ask {shop.user.username} not to download the file" in text_of(shop.client.get(url))
+
+    expire(job)
+
+    assert "No download is recorded, and the file is no longer available." in text_of(shop.client.get(url))

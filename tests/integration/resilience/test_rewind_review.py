@@ -22,7 +22,7 @@ from exports.queries.rewinds import find_open_rewind
 from exports.states import FailureReason, Status, derive_delivery_key
 from reconciliation.polling import poll_due_destinations
 from tests.support import contracts, decisions
-from tests.support.console.pages import EXPORTS, fields_of, sign_in_as, signed_in, submit_form, text_of
+from tests.support.console.pages import EVERYONE, EXPORTS, fields_of, sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import ALIASES, CONTACT_COUNT
 from tests.support.contacts import import_text
 from tests.support.contracts import change_terms
@@ -439,7 +439,7 @@ def test_new_export_warns_if_the_scan_found_the_mailing(
     submit_decisions(administrator, {job.id: "drop"})
     finish_review(administrator)
 
-    response = submit_form(sign_in_as("Export operators", job.tenant), f"{EXPORTS}start/", confirmed="yes")
+    response = submit_form(sign_in_as("Export operators", job.tenant), f"{EXPORTS}start/", confirmed="yes", **EVERYONE)
 
     assert response.status_code == (409 if is_found else 302)
     if is_found:

@@ -21,7 +21,7 @@ from exports.imports.field_changes import rename_field
 from exports.models import ExportJob, ExportRejection, FormerIdentifiers, Hold, Schedule
 from exports.states import Status
 from tests.support import decisions
-from tests.support.console.pages import EXPORTS, list_export_ids, sign_in_as, submit_form, text_of
+from tests.support.console.pages import EVERYONE, EXPORTS, list_export_ids, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete
 from tests.support.contracts import make_contract
@@ -224,7 +224,8 @@ def test_schedule_passes_its_name_and_values_to_its_exports(german_partner: Germ
     administrator = sign_in_as("Export administrators", german_partner.tenant)
     add = "/admin/exports/schedule/add/"
     assert "Fill in “Campaign”." in text_of(submit_form(administrator, add, at="06:00"))
-    page = submit_form(administrator, add, at="06:00", name="Welcome pack", **{"value-Campaign": "HELLO"})["Location"]
+    entered = {"at": "06:00", "name": "Welcome pack", "value-Campaign": "HELLO"}
+    page = submit_form(administrator, add, **entered, **EVERYONE)["Location"]
     Schedule.objects.update(next_run_at=timezone.now() - timedelta(seconds=1))
 
     run_as("api", run_schedules.run)

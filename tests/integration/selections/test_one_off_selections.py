@@ -20,7 +20,7 @@ from exports.files.selections import ERASED, MAX_LISTED_CONTACTS, SEQUENTIAL
 from exports.models import ExportJob, ExportRejection, Schedule, Selection
 from exports.states import Status
 from tests.support import decisions
-from tests.support.console.pages import EXPORTS, fields_of, sign_in_as, submit_form, text_of
+from tests.support.console.pages import EVERYONE, EXPORTS, fields_of, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete
 from tests.support.docs.pages import find_code_blocks
@@ -185,7 +185,7 @@ def test_editing_a_schedule_affects_only_later_runs(german_partner: GermanPartne
 
     assert german_partner.receive(first) == ["ann"]
     assert german_partner.receive(run_schedule()) == ["ann", "bob"]
-    submit_form(web_client, page, keep_list="")
+    submit_form(web_client, page, keep_list="", **EVERYONE)
     assert german_partner.receive(run_schedule()) == ["ann", "bob", "cy"]
 
 

@@ -9,7 +9,7 @@ from django.contrib.auth.models import Group, User
 
 from exports.contacts.store import save_contacts
 from exports.models import DeltaFile, ExportJob
-from tests.support.console.pages import EXPORTS, fields_of, submit_form, text_of
+from tests.support.console.pages import EVERYONE, EXPORTS, fields_of, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.roles import RoleClient
 from tests.support.selections import GermanPartner
@@ -40,16 +40,16 @@ def test_pages_of_the_review_add_up_to_the_delivered_file(german_partner: German
     save_contacts(german_partner.tenant.id, people)
     columns = ["external_id", "city", {"format": "per_export", "header": "Code"}]
     german_partner.change_contract(columns=columns, spreadsheet_safe=True, console_cancellation_seconds=0)
-    fields = fields_of(reviewer.get(START)) | {"value-Code": "A1", "merge_by": "city"}
+    fields = fields_of(reviewer.get(START)) | {"value-Code": "A1", "merge_by": "city"} | EVERYONE
 
     pages = [reviewer.post(START, fields | {"page": number}) for number in (1, 2)]
+    assert reviewer.post(START, fields | {"page": "0"}).status_code == 400
     reviewer.post(START, fields | {"confirmed": "yes"})
 
     assert "rows 1\N{EN DASH}25 of 32 · Next" in text_of(pages[0])
     assert "rows 26\N{EN DASH}32 of 32 · Previous external_id" in text_of(pages[1])
     delivered = read_rows(german_partner, german_partner.deliver(ExportJob.objects.get()))
     assert [row for page in pages for row in page.context["review"].rows] == delivered
-    assert reviewer.post(START, fields | {"page": "0"}).status_code == 400
 
 
 def test_review_of_a_delta_shows_the_real_changes(german_partner: GermanPartner, reviewer: RoleClient) -> None:

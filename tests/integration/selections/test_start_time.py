@@ -21,7 +21,7 @@ from exports.queue.holds import run_once
 from exports.queue.policy import Decision, evaluate_contract
 from exports.states import Status
 from tests.support.audit import find_violations
-from tests.support.console.pages import EXPORTS, fields_of, start_export, submit_form, text_of
+from tests.support.console.pages import EVERYONE, EXPORTS, fields_of, start_export, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, DestinationFactory, HoldFactory, ScheduleFactory
 from tests.support.roles import RoleClient, run_as
@@ -177,7 +177,7 @@ def test_console_interprets_the_start_time_in_the_current_time_zone(operator: Ro
     operator.cookies["timezone"] = "Asia/Tokyo"
     review = submit_form(operator, START, not_before=f"{TOMORROW:%Y-%m-%dT%H:%M}")
 
-    operator.post(START, fields_of(review) | {"confirmed": "yes"})
+    operator.post(START, fields_of(review) | {"confirmed": "yes"} | EVERYONE)
 
     assert Hold.objects.get().until == TOMORROW - timedelta(hours=9)
 

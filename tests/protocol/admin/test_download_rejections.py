@@ -15,7 +15,15 @@ from exports.models import ExportAttemptEvent, ExportJob, Schedule
 from exports.states import Status
 from reconciliation.actions import DecisionResult
 from tests.support import decisions
-from tests.support.console.pages import EXPORTS, fields_of, get_choices, sign_in_as, sign_in_with_all_roles, text_of
+from tests.support.console.pages import (
+    EVERYONE,
+    EXPORTS,
+    fields_of,
+    get_choices,
+    sign_in_as,
+    sign_in_with_all_roles,
+    text_of,
+)
 from tests.support.constants import EXPORTS_URL
 from tests.support.downloads import PrintShop
 from tests.support.factories import ApiTestClientFactory, DestinationFactory, ExportFactory, ScheduleFactory
@@ -34,7 +42,7 @@ def shop() -> PrintShop:
 
 
 def submit(client: RoleClient, path: str, **values: object) -> Any:
-    return client.post(path, fields_of(client.get(path)) | {"confirmed": "yes"} | values)
+    return client.post(path, fields_of(client.get(path)) | {"confirmed": "yes"} | EVERYONE | values)
 
 
 def call_api(shop: PrintShop, path: str, **body: object) -> Any:

@@ -9,7 +9,7 @@ from django.urls import reverse
 
 from exports.models import Destination, ExportJob
 from exports.queue.policy import NO_CONTRACT
-from tests.support.console.pages import fields_of, get_choices, sign_in_as, submit_form, text_of
+from tests.support.console.pages import EVERYONE, fields_of, get_choices, sign_in_as, submit_form, text_of
 from tests.support.factories import ContactFactory, ContractFactory, DestinationFactory, ExportFactory, HoldFactory
 from tests.support.roles import RoleClient
 
@@ -67,7 +67,7 @@ def test_confirming_twice_creates_one_export(operator: RoleClient, approved_dest
     assert "This contact is fictitious." in shown
     assert not ExportJob.objects.exists()
 
-    sent = {**fields_of(review_page), "confirmed": "yes"}
+    sent = {**fields_of(review_page), "confirmed": "yes", **EVERYONE}
     responses = [operator.post(START, sent) for _ in range(2)]
 
     job = ExportJob.objects.get()
@@ -75,15 +75,15 @@ def test_confirming_twice_creates_one_export(operator: RoleClient, approved_dest
     assert (job.destination_id, job.created_by) == (approved_destination.id, "user:olga")
 
 
-def test_resubmitting_the_form_for_another_partner_creates_another_export(
+def test_resubmitting_the_form_for_another_partner_creates_no_second_export(
     operator: RoleClient, approved_destination: Destination
 ) -> None:
     other = DestinationFactory.create(tenant=approved_destination.tenant)
-    sent = {**fields_of(operator.get(START)), "confirmed": "yes"}
-    for destination in (approved_destination, other):
-        assert operator.post(START, {**sent, "destination": str(destination.id)}).status_code == 302
+    sent = {**fields_of(operator.get(START)), "confirmed": "yes", **EVERYONE}
+    for destination, status in ((approved_destination, 302), (other, 409)):
+        assert operator.post(START, {**sent, "destination": str(destination.id)}).status_code == status
 
-    assert set(ExportJob.objects.values_list("destination_id", flat=True)) == {approved_destination.id, other.id}
+    assert set(ExportJob.objects.values_list("destination_id", flat=True)) == {approved_destination.id}
 
 
 def test_previewing_real_contacts_requires_permission(operator: RoleClient, approved_destination: Destination) -> None:
@@ -117,7 +117,7 @@ def test_preview_failure_does_not_block_the_export(operator: RoleClient, approve
     with connections["default"].cursor() as cursor:
         cursor.execute("REVOKE SELECT ON contacts FROM exports_api")
         try:
-            shown = submit_form(operator, START, confirmed="yes", destination=str(approved_destination.id))
+            shown = submit_form(operator, START, confirmed="yes", destination=str(approved_destination.id), **EVERYONE)
             assert "cannot read" in text_of(submit_form(operator, START, destination=str(approved_destination.id)))
         finally:
             cursor.execute("GRANT SELECT ON contacts TO exports_api")
@@ -132,7 +132,10 @@ def test_user_cannot_choose_a_disabled_or_inaccessible_partner(
 
     assert get_choices(operator.get(START), "destination") == ["", str(approved_destination.id)]
     for destination in (disabled, inaccessible):
-        assert submit_form(operator, START, destination=str(destination.id), confirmed="yes").status_code == 400
+        assert (
+            submit_form(operator, START, destination=str(destination.id), confirmed="yes", **EVERYONE).status_code
+            == 400
+        )
     assert not ExportJob.objects.exists()
 
 
@@ -170,6 +173,6 @@ def test_rerun_page_suggests_a_replacement_if_the_export_failed(
 
 
 def test_start_time_tooltip_contains_no_html(operator: RoleClient, approved_destination: Destination) -> None:
-    submit_form(operator, START, destination=str(approved_destination.id), confirmed="yes")
+    submit_form(operator, START, destination=str(approved_destination.id), confirmed="yes", **EVERYONE)
 
     assert re.search(r'title="Starts at [^<"]+"', operator.get("/admin/exports/exportjob/").text)

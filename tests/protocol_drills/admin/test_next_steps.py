@@ -35,6 +35,7 @@ from tests.support import valid_histories as histories
 from tests.support.console.pages import (
     EXPORTS,
     REPLACEMENT_ANSWERS,
+    SOME,
     fields_of,
     find_suggested,
     list_export_ids,
@@ -345,7 +346,7 @@ def test_contacts_of_a_failure_are_chosen_again_only_once(
     url = find_suggested(operator.get(export_url(job.id)))["Choose the contacts again"]
 
     condition = {"filters-0-field": "city", "filters-0-operator": "is", "filters-0-value": "Ulm"}
-    assert submit_form(operator, url, confirmed="yes", **condition).status_code == 302
+    assert submit_form(operator, url, confirmed="yes", **condition, **SOME).status_code == 302
 
     assert find_suggested(operator.get(EXPORTS)) == {}
 
@@ -487,7 +488,7 @@ def test_contacts_of_a_rejected_export_are_chosen_again_only_once(
     url = find_suggested(operator.get(export_url(job.id)))["Choose the contacts again"]
 
     condition = {"filters-0-field": "city", "filters-0-operator": "is", "filters-0-value": "Ulm"}
-    submit_form(operator, url, confirmed="yes", **condition)
+    submit_form(operator, url, confirmed="yes", **condition, **SOME)
     assert find_suggested(operator.get(export_url(job.id))) == {}
 
     submit_form(operator, export_url(job.id, "dismiss"), undo="yes", reason="That was another mailing.")

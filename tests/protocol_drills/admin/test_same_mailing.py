@@ -34,6 +34,7 @@ from exports.states import FailureReason, Status
 from tests.support import transitions
 from tests.support import valid_histories as histories
 from tests.support.console.pages import (
+    EVERYONE,
     EXPORTS,
     REPLACEMENT_ANSWERS,
     fields_of,
@@ -66,7 +67,7 @@ from tests.support.worker import LocalWorker
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 START = f"{EXPORTS}start/"
-CONFIRMED = {"confirmed": "yes"}
+CONFIRMED = {"confirmed": "yes"} | EVERYONE
 TICKED = CONFIRMED | {"send_again": "on"}
 
 
@@ -191,7 +192,7 @@ def test_new_export_asks_on_submission_and_keeps_the_input(
     page = operator.get(START)
     assert "Start the export" in text_of(page)
     assert b"notice amber" not in page.content
-    entered = fields_of(page) | {"name": "Raffle"}
+    entered = fields_of(page) | {"name": "Raffle"} | EVERYONE
 
     question = operator.post(START, entered | CONFIRMED)
     assert "“Magazine” is for the same people as “Raffle”." in text_of(question)
@@ -415,14 +416,14 @@ def test_new_export_previews_the_name_and_rows_that_are_sent(
     ContactFactory.create_batch(3, tenant=recipient.tenant, city="Ulm")
     local_worker.run(histories.queued(recipient.destination))
     operator = sign_in_as("Export operators", recipient.tenant)
-    page = operator.get(START)
+    page = submit_form(operator, START, **EVERYONE)
 
     start_export(operator)
     send_queued(operator, local_worker)
 
     _header, *rows = (recipient.inbox / "list_002.csv").read_text().splitlines()
     assert "Preview · list_002.csv" in text_of(page)
-    assert f"The file will have {len(rows)} row" in text_of(page)
+    assert f"Send {len(rows)} row" in text_of(page)
 
 
 def test_failed_export_is_a_repeat_while_the_partner_reports_its_file(

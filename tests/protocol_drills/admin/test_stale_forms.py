@@ -37,7 +37,9 @@ from tests.support import valid_histories as histories
 from tests.support.console.crawler import list_pages, resolve_url
 from tests.support.console.page_data import PageData
 from tests.support.console.pages import (
+    EVERYONE,
     EXPORTS,
+    SOME,
     fields_of,
     find_suggested,
     run_bulk_actions,
@@ -66,8 +68,14 @@ from tests.support.worker import LocalWorker
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 ADD_SCHEDULE = "/admin/exports/schedule/add/"
-WEEKLY = {"days": "* * 1", "at": "06:30", "time_zone": "Europe/Berlin"}
-ONLY_ULM = {"filters-TOTAL_FORMS": "1", "filters-0-field": "city", "filters-0-operator": "is", "filters-0-value": "Ulm"}
+WEEKLY = {"days": "* * 1", "at": "06:30", "time_zone": "Europe/Berlin", **EVERYONE}
+ONLY_ULM = {
+    "filters-TOTAL_FORMS": "1",
+    "filters-0-field": "city",
+    "filters-0-operator": "is",
+    "filters-0-value": "Ulm",
+    **SOME,
+}
 CONFIRMED = {"confirmed": "yes"}
 
 

@@ -15,7 +15,7 @@ from playwright.sync_api import Browser, Locator, Page, expect
 from config.dev.demo.partners import SILENT_PARTNER
 from tests.support.browser.camera import find_card, save
 from tests.support.browser.contract_editor import set_up_partner
-from tests.support.browser.steps import approve_contract, navigate, press, send_second_file
+from tests.support.browser.steps import approve_contract, choose_everyone, navigate, press, send_rows, send_second_file
 from tests.support.constants import PASSWORD
 from tests.support.demo import Demo
 from tests.support.docs.pages import DOCS
@@ -157,7 +157,7 @@ def send_mailing(page: Page) -> None:
     add_condition(page, "Tags", "has any of", "donor")
     expect(page.locator("#file")).to_contain_text("of 5")
     save(page, "mailing", find_top(page), page.locator("#file"))
-    submit(page, "Start the export")
+    send_rows(page)
     press(page, "Send now")
     page.get_by_text("Ready to download.").wait_for()
     page.reload()
@@ -221,6 +221,7 @@ def schedule_calls(page: Page) -> None:
     page.get_by_label("Days").select_option(label="Monday")
     page.get_by_label("Time", exact=True).fill("06:00")
     page.get_by_label("Time zone").select_option("Europe/London")
+    choose_everyone(page)
     submit(page, "Save")
     save(page, "schedule", page.locator("#action-form .card").first, find_card(page, "Summary"))
 
@@ -228,7 +229,8 @@ def schedule_calls(page: Page) -> None:
 def start_calls(page: Page) -> None:
     navigate(page, "Exports", "New export")
     choose_call_centre(page)
-    submit(page, "Start the export")
+    choose_everyone(page)
+    send_rows(page)
 
 
 def cancel_export(page: Page) -> None:

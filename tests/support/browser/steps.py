@@ -1,5 +1,7 @@
 """Common steps in the console. They need only a browser, so they also work outside pytest."""
 
+import re
+
 from playwright.sync_api import Page
 
 
@@ -25,6 +27,15 @@ def run_again(page: Page) -> None:
     page.get_by_role("link", name="Run again").click()
 
 
+def choose_everyone(page: Page) -> None:
+    page.get_by_label("Everyone whom the contract selects").check()
+
+
+def send_rows(page: Page) -> None:
+    """Start the export on "New export", once its button names the number of rows."""
+    page.get_by_role("button", name=re.compile(r"^Send .+ rows?$")).click()
+
+
 def send_second_file(page: Page) -> None:
-    press(page, "Start the export")
+    send_rows(page)
     press(page, "Send a second file")

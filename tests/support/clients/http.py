@@ -100,6 +100,8 @@ def send_with_retries(client: Client, operation: Operation, history: list[Respon
             return
 
 
+CONSOLE_USER = "carla"
+"""The name of the user as whom the console's client must be signed in."""
 JUSTIFICATION = {"reason": "it is missing"}
 QUESTIONS = {
     "may_still_upload": "original_may_still_upload",
@@ -164,7 +166,7 @@ def call_console(endpoint: Endpoint, operation: Operation) -> ParsedResponse:
         | {"request_id": operation.request, "destination": operation.target, "confirmed": "yes"}
     )
     if operation.action == "create":
-        form |= {"filters-TOTAL_FORMS": "0", "filters-INITIAL_FORMS": "0"}
+        form |= {"audience": "everyone", "filters-TOTAL_FORMS": "0", "filters-INITIAL_FORMS": "0"}
     if operation.action == "edit":
         form |= {"expected_version": str(operation.version), "reason": operation.request}
     path = PAGES + page.get(operation.action, f"{operation.job}/cancel/")

@@ -15,7 +15,7 @@ from threading import Lock
 from exports.models import CancellationRequest, CreationRequest, ExportJob, TermsChange
 from tests.support.clients.checker import CHANGED, CREATED, Observation, Response, Row, Snapshot
 from tests.support.clients.deployment import Deployment
-from tests.support.clients.http import Client, Operation, send_with_retries
+from tests.support.clients.http import CONSOLE_USER, Client, Operation, send_with_retries
 
 CONCURRENCY = 5
 """The number of concurrent test clients, chosen to keep the four web threads busy.
@@ -57,10 +57,8 @@ def make_plan(seed: int, count: int, destinations: Sequence[str]) -> list[Step]:
             destination = rng.choice(destinations)
             version = rng.choice((1, 1, 2))
             request = str(uuid.UUID(int=rng.getrandbits(128), version=4))
-            if action == "create":  # The console derives the export's ID from the form's request ID.
-                job = (
-                    request if client == API else str(uuid.uuid5(uuid.UUID(request), f"{destination} None None  {{}}"))
-                )
+            if action == "create":  # The console derives the export's ID from the form's request ID and its user.
+                job = request if client == API else str(uuid.uuid5(uuid.UUID(request), f"user:{CONSOLE_USER}"))
             operation = Operation(action, job, request if action != "read" else "", destination, version)
             if action == "replace":
                 operation = Operation(action, request, request, job)

@@ -15,6 +15,9 @@ from tests.support.factories import UserFactory
 from tests.support.roles import RoleClient, run_as
 
 EXPORTS = "/admin/exports/exportjob/"
+EVERYONE = {"audience": "everyone"}
+"""Form data for an export or a schedule that sends all whom the contract selects."""
+SOME = {"audience": "some"}
 REPLACEMENT_ANSWERS = {
     "reason": "the partner lost it",
     "may_still_upload": "no",
@@ -156,9 +159,9 @@ def submit_and_confirm(web_client: RoleClient, path: str, **values: object) -> A
 
 
 def start_export(web_client: RoleClient, **values: object) -> Any:
-    """Submit "New export", and agree if it asks about another export for the same people."""
+    """Submit "New export" for everyone, and agree if it asks about another export for the same people."""
     path = f"{EXPORTS}start/"
-    response = submit_form(web_client, path, confirmed="yes", **values)
+    response = submit_form(web_client, path, confirmed="yes", **EVERYONE | values)
     if response.status_code == 409:
         response = web_client.post(path, fields_of(response) | {"send_again": "on"})
     assert response.status_code == 302, text_of(response)

@@ -18,6 +18,7 @@ DEFAULTS: dict[str, Any] = {
     "name": "",
     "selection_id": None,
     "column_values": "{}",
+    "counted_rows": None,
     "not_before": None,
     "window_seconds": 0,
     "web_request_id": None,

@@ -156,7 +156,8 @@ class Simulation:
 
     def _begin_mailing(self) -> None:
         operator, campaign = self.orders.pop()
-        operator.open_form(f"{EXPORTS}start/?destination={self.partner.recipient.destination.id}", name=campaign)
+        url = f"{EXPORTS}start/?destination={self.partner.recipient.destination.id}"
+        operator.open_form(url, name=campaign, audience="everyone")
 
     def _attempt(self, job: ExportJob) -> None:
         fault = self.faults.pop(0) if self.faults else None
