@@ -50,7 +50,7 @@ from exports.admin.system.records import (
     OutboxMessageAdmin,
 )
 from exports.admin.system.rewinds import RewindReviewView, may_review
-from exports.admin.team.account_events import audit_account_events
+from exports.admin.team.account_events import connect_account_events
 from exports.admin.team.authentication import has_second_factor
 from exports.admin.team.clients import ClientAdmin
 from exports.admin.team.tenants import TenantAdmin
@@ -122,7 +122,7 @@ class ConsoleSite(AdminSite):
 
     def __init__(self, name: str = "admin") -> None:
         super().__init__(name)
-        audit_account_events()
+        connect_account_events()
         for action in EXPORT_ACTIONS:
             register_action(action)
         for kind in TransportKind:

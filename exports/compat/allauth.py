@@ -9,6 +9,7 @@
 - `is_mfa_enabled()` checks whether a user has a second factor.
 - `UserSession.end()` ends a tracked session.
 - `ReauthenticationRequired` tells that a user has not confirmed their identity recently.
+- `record_authentication()` is the only way to record such a confirmation outside allauth's own prompts.
 
 These tests check that the APIs still behave as expected:
 
@@ -25,10 +26,12 @@ from collections.abc import Sequence
 from typing import Any
 
 from allauth.account.adapter import DefaultAccountAdapter
+from allauth.account.internal.flows.login import record_authentication
 from allauth.account.utils import perform_login
 from allauth.core.exceptions import ReauthenticationRequired
 from allauth.decorators import rate_limit
 from allauth.mfa.adapter import get_adapter as get_mfa_adapter
+from allauth.mfa.models import Authenticator
 from allauth.usersessions.models import UserSession
 from django.contrib.auth.base_user import AbstractBaseUser
 from django.contrib.auth.models import User
@@ -41,6 +44,7 @@ __all__ = [
     "is_mfa_enabled",
     "perform_login",
     "rate_limit",
+    "record_reauthentication",
 ]
 
 
@@ -62,6 +66,12 @@ class LockoutAdapter(DefaultAccountAdapter):
 
 def is_mfa_enabled(user: AbstractBaseUser, types: Sequence[str]) -> bool:
     return bool(get_mfa_adapter().is_mfa_enabled(user, types))
+
+
+def record_reauthentication(request: HttpRequest, authenticator: Authenticator) -> None:
+    """Record in the session what allauth records when a user confirms their identity with `authenticator`."""
+    details = {"id": authenticator.pk, "type": authenticator.type, "reauthenticated": True}
+    record_authentication(request, authenticator.user, "mfa", **details)
 
 
 def end_sessions(user: User, *, except_key: str | None) -> None:

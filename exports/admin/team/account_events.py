@@ -1,4 +1,4 @@
-"""Records sign-ins and changes of second factors in the audit log.
+"""Records sign-ins and changes of second factors in the audit log, and a new second factor in the session.
 
 Failed sign-ins are only logged, because anonymous visitors must not be able to fill a permanent table.
 """
@@ -16,6 +16,7 @@ from django.contrib.auth.models import User
 from django.http import HttpRequest
 
 from exports.access import actor_name
+from exports.compat.allauth import record_reauthentication
 from exports.models import AuditEntry
 
 
@@ -31,6 +32,15 @@ def _record_authenticator(action: str, user: User, authenticator: Authenticator,
     _record(action, user, f"{authenticator.get_type_display()}.")
 
 
+def _confirm_identity(request: HttpRequest, authenticator: Authenticator, **_: Any) -> None:
+    """Count an activation as a confirmation of identity: the prompt would ask for the proof that was just given.
+
+    This admits nobody new, because only a user who has just signed up or confirmed their identity can add a factor.
+    """
+    if authenticator.type != Authenticator.Type.RECOVERY_CODES:  # These are generated, and prove nothing.
+        record_reauthentication(request, authenticator)
+
+
 def _record_unlinking(socialaccount: SocialAccount, **_: Any) -> None:
     _record("Unlinked single sign-on", socialaccount.user)
 
@@ -38,13 +48,14 @@ def _record_unlinking(socialaccount: SocialAccount, **_: Any) -> None:
 _RECEIVERS: Final = (
     (user_logged_in, _record_sign_in),
     (authenticator_added, partial(_record_authenticator, "Added second factor")),
+    (authenticator_added, _confirm_identity),
     (authenticator_removed, partial(_record_authenticator, "Removed second factor")),
     (authenticator_reset, partial(_record_authenticator, "Renewed second factor")),
     (social_account_removed, _record_unlinking),
 )
 
 
-def audit_account_events() -> None:
+def connect_account_events() -> None:
     """Connect the receivers to django-allauth's signals. Idempotent."""
     for signal, receiver in _RECEIVERS:
         signal.connect(receiver)

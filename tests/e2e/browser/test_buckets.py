@@ -11,14 +11,13 @@ from playwright.sync_api import Browser
 
 from config.embedded.directory import find_free_port
 from tests.support.browser.contract_editor import set_up_bucket_partner
-from tests.support.browser.installation import approve_own_contract, create_first_user
+from tests.support.browser.installation import approve_own_contract, confirm_identity_if_asked, create_first_user
 from tests.support.browser.steps import choose_everyone, navigate, press, send_rows
 from tests.support.browser.tab import BrowserTab
 from tests.support.installation import make_run, manage
 from tests.support.s3.partner import Server
 from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import run_openssh
-from tests.support.totp import generate_totp_code
 
 pytestmark = [pytest.mark.processes, pytest.mark.soak]
 
@@ -37,8 +36,7 @@ def fetch_contacts(tab: BrowserTab, crm: TestPartner, totp_secret: str) -> None:
     for label, value in (server | {"Name": "CRM", "File name": "contacts-*.csv", "Cron expression": schedule}).items():
         page.get_by_label(re.compile(rf"^\s*{label}")).fill(value)
     press(page, "Save")
-    page.get_by_role("textbox", name="Code").fill(generate_totp_code(totp_secret))
-    press(page, "Confirm")
+    confirm_identity_if_asked(page, totp_secret)
 
     page.get_by_text("Verify the server's host key.").wait_for()
     tab.check_accessibility("host key")

@@ -15,11 +15,16 @@ from playwright.sync_api import Browser, Page, expect
 
 from config.embedded.directory import find_free_port
 from tests.support.browser.contract_editor import finish_step, select_contacts
-from tests.support.browser.installation import ActionCounter, approve_own_contract, create_first_user, import_contacts
+from tests.support.browser.installation import (
+    ActionCounter,
+    approve_own_contract,
+    confirm_identity_if_asked,
+    create_first_user,
+    import_contacts,
+)
 from tests.support.browser.steps import choose_everyone, navigate, press, send_rows, send_second_file
 from tests.support.browser.tab import BrowserTab
 from tests.support.installation import make_run, manage
-from tests.support.totp import generate_totp_code
 
 pytestmark = [pytest.mark.processes, pytest.mark.soak]
 
@@ -120,8 +125,7 @@ def test_charity_downloads_a_file_for_its_print_shop(
             send_now(page)
             tab.check_accessibility("ready")
             page.get_by_role("link", name="Download", exact=True).click()
-            page.get_by_role("textbox", name="Code").fill(generate_totp_code(secret))
-            press(page, "Confirm")
+            confirm_identity_if_asked(page, secret)
             page.get_by_role("heading", name="Before you download").wait_for()
             tab.check_accessibility("file-page")
             assert download(page) == ("letters.csv", write_letters(donors))

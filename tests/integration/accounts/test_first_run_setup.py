@@ -21,6 +21,7 @@ from exports.admin.team.authentication import SIGNED_UP_AT, SIGNUP_GRACE_SECONDS
 from exports.models import AuditEntry, Tenant
 from tests.support.constants import PASSWORD
 from tests.support.roles import RoleClient
+from tests.support.totp import generate_totp_code
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
@@ -73,6 +74,25 @@ def test_new_owner_can_add_a_second_factor_without_reauthenticating(
     session[SIGNED_UP_AT] -= SIGNUP_GRACE_SECONDS
     session.save()
     assert "reauthenticate" in web_client.get(reverse("mfa_activate_totp"))["Location"]
+
+
+def test_activating_an_authenticator_confirms_the_identity_for_the_usual_time(
+    web_client: RoleClient, settings: Any
+) -> None:
+    activate = reverse("mfa_activate_totp")
+
+    def is_asked() -> bool:
+        return "reauthenticate" in web_client.post("/admin/team/invite/").get("Location", "")
+
+    web_client.post(setup_link(), FORM)
+    web_client.post(activate, {"code": "wrong"})
+    assert is_asked()
+
+    web_client.post(activate, {"code": generate_totp_code(web_client.get(activate).context["form"].secret)})
+    assert not is_asked()
+
+    settings.ACCOUNT_REAUTHENTICATION_TIMEOUT = 0
+    assert is_asked()
 
 
 def test_enabling_self_approval_during_setup_is_audited(web_client: RoleClient) -> None:

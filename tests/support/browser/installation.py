@@ -51,6 +51,14 @@ def create_first_user(page: Page) -> str:
     return secret
 
 
+def confirm_identity_if_asked(page: Page, secret: str) -> None:
+    """Enter a code if more than five minutes have passed since the authenticator was added, as on a slow machine."""
+    page.wait_for_load_state()
+    if "reauthenticate" in page.url:
+        page.get_by_role("textbox", name="Code").fill(generate_totp_code(secret))
+        press(page, "Confirm")
+
+
 def import_contacts(page: Page, content: str, id_column: str = "") -> None:
     navigate(page, "Imports", "Import contacts")
     page.locator("input[type=file]").set_input_files(
