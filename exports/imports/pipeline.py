@@ -31,7 +31,7 @@ from exports.imports.lease import Progress
 from exports.imports.reading.phone_columns import join_split_phones
 from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
 from exports.imports.reading.tables import Table
-from exports.imports.report import MAX_PROBLEM_ROWS, ColumnReport, Report
+from exports.imports.report import MAX_LISTED_LINES, MAX_PROBLEM_ROWS, ColumnReport, Report, format_lines
 from exports.imports.row_hashes import HASH_BYTES, RowHashes, hash_rows
 from exports.models import Contact
 from exports.sql import execute
@@ -161,10 +161,7 @@ class Pipeline:
                 self._write_batch(previous, writer, checks)
 
         if self._repeats:
-            raise MappingError(
-                f"Line {self._repeats[0]} repeats the ID of another row with different values. "
-                f"Rows that do so: {len(self._repeats):,}. Remove them, or choose another ID column."
-            )
+            raise MappingError(_describe_repeats(self._repeats))
         execute("SET CONSTRAINTS ALL DEFERRED", prepare=False)
         self._delete_missing(writer, newer)
         self._report.risks += checks.find_risks(self._report, self._total, self._imported)
@@ -459,6 +456,14 @@ class Pipeline:
             self._report.deleted_numbers += numbers[: MAX_PROBLEM_ROWS - len(self._report.deleted_numbers)]
             self._report.counts["deleted"] += writer.delete(numbers)
             self.report_progress()
+
+
+def _describe_repeats(lines: list[int]) -> str:
+    fault = "the ID of another row with different values"
+    if len(lines) == 1:
+        return f"Line {lines[0]} repeats {fault}. Remove it, or choose another ID column."
+    listed = format_lines(sorted(lines)[:MAX_LISTED_LINES])
+    return f"{len(lines):,} rows repeat {fault}: {listed}. Remove them, or choose another ID column."
 
 
 def _read_spool(spool: IO[bytes]) -> Iterator[tuple[list[_Row], int]]:

@@ -408,7 +408,8 @@ def test_repeated_ids_are_counted_and_lead_back_to_the_mapping(manager: RoleClie
     run_imports()
 
     assert "Map columns" in text_of(manager.get(url))
-    assert "Rows that do so: 4." in text_of(manager.get(f"{url}mapping/"))
+    text = text_of(manager.get(f"{url}mapping/"))
+    assert "4 rows repeat the ID of another row with different values: lines 3\N{EN DASH}4, 6\N{EN DASH}7." in text
     preview_and_confirm(manager, url, id_column="email", column_0="")
 
     assert len(read_values(tenant, "email")) == 6

@@ -30,6 +30,7 @@ from exports.database import sessions
 from exports.imports.lease import Progress
 from exports.imports.lifecycle import cancel_import, confirm_import
 from exports.imports.pipeline import Pipeline
+from exports.imports.report import MAX_LISTED_LINES
 from exports.imports.row_hashes import RowHashes
 from exports.imports.runner import import_file
 from exports.management import import_command
@@ -337,6 +338,16 @@ def test_unchanged_row_does_not_hide_a_duplicate_id(tenant: Tenant, rows: tuple[
         import_text(tenant, "id,notes\n1,{}\n1,{}\n".format(*rows))
 
     assert read_values(tenant, "notes") == {"1": "old"}
+
+
+@pytest.mark.parametrize("count", [10, MAX_LISTED_LINES + 1])
+def test_lines_of_repeated_ids_are_listed_up_to_a_limit(tenant: Tenant, count: int) -> None:
+    rows = "".join(f"{number},first\n{number},second\n" for number in range(count))
+    lines = [str(3 + 2 * number) for number in range(count)]
+    listed = ", ".join(lines[:MAX_LISTED_LINES])
+
+    with pytest.raises(CommandError, match=rf"{count} rows repeat the ID .* lines {listed}\. Remove them"):
+        import_text(tenant, f"id,notes\n{rows}")
 
 
 def test_repeated_id_is_judged_by_the_file_even_if_its_contact_changes_after_the_scan(tenant: Tenant) -> None:
