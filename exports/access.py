@@ -14,7 +14,7 @@ from django.apps import AppConfig
 from django.contrib.auth.models import AnonymousUser, Group, Permission, User
 from django.db.models import QuerySet
 
-from exports.models import ClientScope, Membership, UnconfirmedAccount
+from exports.models import ClientScope, ImportTarget, Membership, UnconfirmedAccount
 
 Rows = TypeVar("Rows", bound=QuerySet[Any])
 
@@ -62,8 +62,8 @@ UNCONFIRMED_ALIAS = (
 )
 
 
-def find_possible_aliases(actor: str) -> set[str]:
-    """Return `actor` and every other user name that the same person might control, as `actor_name()` spells them.
+def find_possible_aliases(*actors: str) -> set[str]:
+    """Return `actors` and every other user name that the same people might control, as `actor_name()` spells them.
 
     An inviter can open a copied invitation link themselves. Until an owner confirms the new account, the two-person
     rule therefore counts it as its inviter, and so on along a chain of such invitations.
@@ -76,8 +76,8 @@ def find_possible_aliases(actor: str) -> set[str]:
             name = inviters[name]
         return name
 
-    controller = find_controller(actor)
-    return {controller, *(name for name in inviters if find_controller(name) == controller)}
+    controllers = {find_controller(actor) for actor in actors}
+    return controllers | {name for name in inviters if find_controller(name) in controllers}
 
 
 APPROVERS = "Export replacement approvers"
@@ -159,6 +159,13 @@ ROLE_SUMMARIES = {
     "Export administrators": "manage partners, schedules, API clients and the team",
 }
 
+IMPORT_PERMISSIONS: dict[str, str] = {
+    ImportTarget.CONTACTS: "add_contactimport",
+    ImportTarget.LIST: "change_identifierlist",
+    ImportTarget.OBJECTIONS: "add_privacyrequest",
+}
+"""The permission to confirm, cancel or dismiss an import of each target."""
+
 SCOPE_PERMISSIONS: dict[ClientScope, str] = {
     ClientScope.PRIVACY: "exports.add_privacyrequest",
     ClientScope.IMPORT: "exports.add_contactimport",
@@ -218,7 +225,11 @@ def may_replace_unsent(user: User | AnonymousUser) -> bool:
 
 def describe_required_role(activity: str, permission: str) -> str:
     """Return a sentence such as "Dismissing it requires the role “Export operators”."."""
-    roles = [f"“{name}”" for name, permissions in GROUPS.items() if permission in permissions]
-    if not roles:
-        return f"{activity} requires an owner."
-    return f"{activity} requires the role {' or '.join(roles)}."
+    if roles := name_roles(permission):
+        return f"{activity} requires the role {roles}."
+    return f"{activity} requires an owner."
+
+
+def name_roles(permission: str) -> str:
+    """Return a phrase that names the built-in roles with a permission. It is empty if only owners have it."""
+    return " or ".join(f"“{name}”" for name, permissions in GROUPS.items() if permission in permissions)

@@ -13,7 +13,7 @@ PAGES: Final = {
     "contract": "exports/destination/{destination_id}/change/",
     "database": "rewind/",
     "backup": "health/",
-    "notice": "privacy-requests/",
+    "notice": "attention/",  # Administrators get these messages, and may not see privacy requests.
     "import": "imports/",
     "schedule": "exports/schedule/",
     "webhook": "exports/subscription/",

@@ -23,8 +23,17 @@ from exports.contracts.columns import derive_columns
 from exports.contracts.contract import Contract
 from exports.contracts.versions import Versions, get_decision, load_versions, read_contract
 from exports.files.baseline import apply_contract_change, list_choices
-from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, DestinationSecret, Hold
+from exports.models import (
+    ConnectionTest,
+    ContractDecision,
+    Destination,
+    DestinationContract,
+    DestinationSecret,
+    Hold,
+    PrivacyNotice,
+)
 from exports.models.base import ClockTimestamp
+from exports.privacy.notices import retry_notices
 from exports.queue.holds import request_wake_ups
 from exports.sql import execute
 from exports.support.credentials import Credential, encrypt
@@ -343,4 +352,6 @@ def _activate(confirmed: ContractDecision, *, is_first: bool) -> None:
     Hold.objects.filter(destination=destination, cause=HoldCause.UNREACHABLE, ended_at=None).update(
         ended_at=ClockTimestamp(), ended_by="contract approval", ended_reason=confirmed.reason
     )
+    # The version may also add or correct the address for notices.
+    retry_notices(PrivacyNotice.objects.filter(destination=destination))
     Destination.objects.filter(id=destination.id).update(active_contract=confirmed.contract)

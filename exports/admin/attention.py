@@ -1,6 +1,7 @@
 """Collects the items that need a user's attention.
 
-They appear in the sidebar, in the overview and on the "Needs attention" page.
+They appear in the sidebar, in the overview and on the "Needs attention" page. Every role sees the exports that do
+not go out, and what stops them. Any other item is shown only to those who can act on it.
 """
 
 from collections.abc import Callable, Iterable, Iterator
@@ -11,7 +12,7 @@ from django.core.cache import cache
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 
-from exports.access import TenantScope
+from exports.access import TenantScope, actor_name
 from exports.admin.base import navigation
 from exports.admin.base.access import TENANT_FIELD, may, per_request, selected_scope
 from exports.admin.base.formats import format_count
@@ -20,6 +21,7 @@ from exports.admin.contacts.imports import list_import_problems
 from exports.admin.exports.action_page import export_url
 from exports.admin.exports.next_steps import NextSteps, Step, list_next_steps
 from exports.admin.privacy.decisions import list_waiting_requests
+from exports.admin.privacy.notices import list_missing_addresses
 from exports.admin.status_text import label_hold
 from exports.admin.system.health import get_stalls, list_outages, list_stalls
 from exports.admin.system.holds import find_remedy_link, freeze_links, list_active_holds
@@ -51,11 +53,15 @@ def _list_blocked_partners(request: HttpRequest, scope: TenantScope) -> Iterator
         return
 
     queues = {stall.item.destination.id: stall for stall in get_stalls(request) if stall.work is Work.EXPORTS}
-    action = "Review" if may(request, "confirm_destinationcontract") else "Open"
+    proposals = find_proposals(scope) if may(request, "confirm_destinationcontract") else ()
 
-    for version in find_proposals(scope):
+    for version in proposals:
         partner = version.destination
+        action = "Review"
         summary = f"Contract version {version.version} needs approval."
+        if version.created_by == actor_name(request.user) and not partner.tenant.allows_self_approval:
+            action = "Open"
+            summary += " You wrote it, so you cannot approve it."
         if partner.active_contract_id is None and partner.id in queues:
             # Its exports wait for this approval, so one item covers both.
             summary += f" {_count_waiting(queues.pop(partner.id).item)}"
@@ -101,7 +107,7 @@ def _choose_waiting_action(request: HttpRequest, partner: Destination, held: Act
 
 
 def _list_expiring_keys(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
-    if not may(request, "view_destination"):
+    if not may(request, "add_destinationcontract"):
         return
     for partner, expiry in find_expiring_keys(scope):
         summary = f"Valid until {format_day(expiry)}. Later exports are held. Ask the partner for a new key."
@@ -118,11 +124,12 @@ PROVIDERS: Final[list[Provider]] = [
     _list_blocked_partners,
     _list_expiring_keys,
     list_waiting_requests,
+    list_missing_addresses,
     list_import_problems,
 ]
 """The functions that build the "Needs attention" list.
 
-Each function checks the user's permission. The functions run whenever the sidebar's count is refreshed,
+Each function checks that an item is for this user. The functions run whenever the sidebar's count is refreshed,
 so their queries must use an index and a row limit.
 """
 

@@ -11,11 +11,11 @@ from django.shortcuts import redirect
 from django.urls import reverse
 from pydantic import ValidationError
 
+from exports.access import IMPORT_PERMISSIONS
 from exports.admin.base import navigation
 from exports.admin.base.access import may
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Notice
-from exports.admin.contacts.imports import PERMISSIONS
 from exports.admin.contacts.syncs import SYNC, ScheduledForm, SyncFormView
 from exports.admin.partners.forms import make_input
 from exports.admin.schedules.forms import TimesForm
@@ -289,9 +289,9 @@ class FileSyncView(SyncFormView):
     def get_form_kwargs(self) -> dict[str, Any]:
         targets: dict[str, str] = {}
         for target in (ImportTarget.CONTACTS, ImportTarget.OBJECTIONS):
-            if may(self.request, PERMISSIONS[target]):
+            if may(self.request, IMPORT_PERMISSIONS[target]):
                 targets[target] = target.capitalize()
-        if may(self.request, PERMISSIONS[ImportTarget.LIST]):
+        if may(self.request, IMPORT_PERMISSIONS[ImportTarget.LIST]):
             lists = IdentifierList.objects.filter(tenant_id=self.sync.tenant_id)
             for target_list in lists.order_by("name"):
                 targets[str(target_list.id)] = f"List: {target_list.name}"

@@ -3,27 +3,44 @@
 It shows a setup checklist, items that need attention, statistics, and each partner's recent exports.
 """
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import timedelta
 from typing import Any, Final
+from uuid import UUID
 
 from django.conf import settings
 from django.contrib.postgres.expressions import ArraySubquery
-from django.db.models import OuterRef, Subquery
+from django.db.models import OuterRef, QuerySet, Subquery
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.urls import reverse
 from django.utils import timezone
 
 from exports.access import TenantScope
+from exports.actions.change_contract import is_tested
 from exports.admin.attention import count_items, list_items, refresh_item_count
 from exports.admin.base import navigation
-from exports.admin.base.access import TENANT_FIELD, may, selected_scope, selected_tenant
+from exports.admin.base.access import (
+    TENANT_FIELD,
+    TenantRequiredError,
+    current_tenant,
+    current_user,
+    has_many_tenants,
+    may,
+    selected_scope,
+    selected_tenant,
+)
+from exports.admin.base.colleagues import OWNER, advise, name_colleagues
 from exports.admin.base.stale_forms import StaleGuard
-from exports.admin.base.views import Page
+from exports.admin.base.views import Notice, Page
+from exports.admin.notifications.forms import MANAGE_WEBHOOKS
+from exports.admin.partners.approval import advise_on_approval
+from exports.admin.partners.base import destination_url, get_start_permission, version_url
 from exports.compat.redirects import is_local_url
 from exports.contacts.search import count_contacts
-from exports.models import AuthorizedFile, ContactStore, Destination, ExportJob, Schedule, Tenant
+from exports.contracts.versions import load_versions
+from exports.models import AuthorizedFile, ContactStore, Destination, DestinationContract, ExportJob, Schedule, Tenant
 from exports.notifications.sending import find_unreachable
+from exports.queries.attention import find_proposals
 from exports.states import UNFINISHED, Status
 
 MAX_ITEMS: Final = 6
@@ -33,12 +50,14 @@ MAX_RECENT_EXPORTS: Final = 30
 
 @dataclass(frozen=True, slots=True)
 class SetupStep:
-    """One line of the setup checklist. `url` is empty if the user lacks permission or must do an earlier step."""
+    """One line of the setup checklist. `url` is empty if the step is not for this user, or an earlier one is due."""
 
     label: str
     hint: str
     url: str
     is_done: bool
+    button: str = ""
+    """The label of the button, if it differs from that of the step."""
 
 
 class OverviewView(Page[Any]):
@@ -47,8 +66,19 @@ class OverviewView(Page[Any]):
     template_name = "admin/index.html"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        summary = _build_overview_context(self.request) if may(self.request, "view_exportjob") else {}
-        return super().get_context_data(**summary, **kwargs)
+        request = self.request
+        if may(request, "view_exportjob"):
+            return super().get_context_data(**_build_overview_context(request), **kwargs)
+        role_advice = advise(request, _find_only_tenant_id(request), "add_membership", "give you one")
+        return super().get_context_data(role_advice=role_advice, **kwargs)
+
+
+def _find_only_tenant_id(request: HttpRequest) -> UUID | None:
+    """Return the tenant that the overview is about, or None if there is not exactly one."""
+    try:
+        return current_tenant(request).id
+    except TenantRequiredError:
+        return None
 
 
 class SwitchTenantView(Page[Any]):
@@ -85,8 +115,7 @@ def _build_overview_context(request: HttpRequest) -> dict[str, Any]:
 
     return {
         "checklist": [] if is_set_up else _build_checklist(request, partners, contacts),
-        "unreachable": list(find_unreachable(tenants)[:MAX_ITEMS]),
-        "has_mail_server": settings.HAS_MAIL_SERVER,
+        "unreachable": _warn_if_unreachable(request, tenants),
         "items": list_items(request, MAX_ITEMS)[:MAX_ITEMS],
         "attention_count": refresh_item_count(request),
         "has_more_items": count_items(request) > MAX_ITEMS,
@@ -97,6 +126,24 @@ def _build_overview_context(request: HttpRequest) -> dict[str, Any]:
         "partners": partners[:MAX_PARTNERS],
         "has_more_partners": len(partners) > MAX_PARTNERS,
     }
+
+
+def _warn_if_unreachable(request: HttpRequest, tenants: QuerySet[Tenant]) -> Notice | None:
+    """Warn a user who can change it that nobody would be notified of the problems of `tenants`."""
+    may_subscribe = settings.HAS_MAIL_SERVER and bool(current_user(request).email)
+    if not (may_subscribe or may(request, MANAGE_WEBHOOKS)):
+        return None
+    names = [tenant.name for tenant in find_unreachable(tenants)[:MAX_ITEMS]]
+    if not names:
+        return None
+
+    subject = f"an export of {', '.join(names)}" if has_many_tenants(request) else "an export"
+    sentence = f"Nobody is told when {subject} needs a person."
+    if settings.HAS_MAIL_SERVER:
+        return Notice("amber", sentence, links=(("Add or repair a notification", navigation.NOTIFICATIONS.url),))
+    notes = ("For emails, set MAIL_URL.",) if may(request, OWNER) else ()
+    link = ("Add a chat channel or webhook", reverse("admin:exports_subscription_add"))
+    return Notice("amber", sentence, notes, (link,))
 
 
 def _load_partners(scope: TenantScope) -> list[Any]:
@@ -117,40 +164,52 @@ def _load_partners(scope: TenantScope) -> list[Any]:
 
 
 def _build_checklist(request: HttpRequest, partners: list[Destination], contacts: int) -> list[SetupStep]:
-    def link(permission: str, url_name: str, *args: object) -> str:
-        return reverse(f"admin:{url_name}", args=args) if may(request, permission) else ""
+    def address(step: SetupStep, permission: str) -> SetupStep:
+        """Replace the button of a step that this user may not take by the names of those who may."""
+        if step.is_done or not step.url or may(request, permission):
+            return step
+        if names := name_colleagues(request, _find_only_tenant_id(request), permission):
+            return replace(step, hint=f"Ask {names} to do this.", url="")
+        return replace(step, url="")
 
-    is_approved = any(partner.active_contract_id for partner in partners)
-    approval_url = ""
-    if partners:
-        approval_url = link("confirm_destinationcontract", "exports_destination_change", partners[0].id)
-    export_url = ""
-    if is_approved:
-        export_url = link("add_exportjob", "exports_exportjob_start")
+    approved = [partner for partner in partners if partner.active_contract_id]
+    importing = SetupStep(
+        "Import contacts",
+        "Upload a CSV file or an Excel workbook from your CRM.",
+        reverse("admin:import_new"),
+        is_done=contacts > 0,
+    )
+    adding = SetupStep(
+        "Add a partner",
+        "Choose how it gets its files, and the contacts and columns that it receives.",
+        reverse("admin:exports_destination_new"),
+        is_done=bool(partners),
+    )
+    approving = SetupStep(
+        "Approve the contract",
+        "Nothing is sent to a partner until its contract is approved.",
+        "",
+        is_done=bool(approved),
+    )
+    sending = SetupStep("Send the first export", "Start it by hand. A schedule can repeat it later.", "", is_done=False)
 
-    return [
-        SetupStep(
-            "Import contacts",
-            "Upload a CSV file or an Excel workbook from your CRM.",
-            link("add_contactimport", "import_new"),
-            is_done=contacts > 0,
-        ),
-        SetupStep(
-            "Add a partner",
-            "Choose how it gets its files, and the contacts and columns that it receives.",
-            link("add_destination", "exports_destination_new"),
-            is_done=bool(partners),
-        ),
-        SetupStep(
-            "Approve the contract",
-            "Nothing is sent to a partner until its contract is approved.",
-            approval_url,
-            is_done=is_approved,
-        ),
-        SetupStep(
-            "Send the first export",
-            "Start it now. Afterwards, add a schedule to repeat it.",
-            export_url,
-            is_done=False,
-        ),
-    ]
+    if approved:
+        partner = min(approved, key=lambda partner: not may(request, get_start_permission(partner)))
+        sending = replace(sending, url=reverse("admin:exports_exportjob_start"))
+        sending = address(sending, get_start_permission(partner))
+    elif proposal := find_proposals(selected_scope(request)).first():
+        approving = _point_to_proposal(request, approving, proposal)
+    elif partners:
+        approving = replace(approving, url=destination_url(partners[0], "contract"), button="Edit contract")
+        approving = address(approving, "add_destinationcontract")
+    return [address(importing, "add_contactimport"), address(adding, "add_destination"), approving, sending]
+
+
+def _point_to_proposal(request: HttpRequest, step: SetupStep, proposal: DestinationContract) -> SetupStep:
+    step = replace(step, url=version_url(proposal))
+    versions = load_versions(proposal.destination)
+    if not (versions.redirects_credential(proposal.terms) or is_tested(proposal)):
+        return replace(step, hint="Its connection test must pass first.", button="Open")
+    if advice := advise_on_approval(request, proposal.destination.tenant, versions):
+        return replace(step, hint=advice.sentence, button="Open")
+    return step

@@ -6,6 +6,7 @@ from uuid import UUID
 
 from exports.contacts.fields import get_fields
 from exports.imports.mapping import MAX_EARLIER_IMPORTS
+from exports.imports.reading.charsets import find_guess
 from exports.imports.reading.import_settings import REMEMBERED_SETTINGS, ImportSettings
 from exports.models import ContactImport, ImportSource, ImportStatus, ImportTarget
 from exports.models.imports import ContactImportQuerySet
@@ -32,13 +33,34 @@ def inherit_choices(record: ContactImport, header: Sequence[str]) -> None:
     record.settings = settings.as_json()
 
 
+def list_earlier_guesses(record: ContactImport) -> list[str]:
+    """Return `find_guess()` for each earlier upload that this one may repeat."""
+    if record.source != ImportSource.CONSOLE:
+        return []
+    if record.target == ImportTarget.CONTACTS:
+        header = record.sample[0] if record.sample else ()
+        repeated = _list_repeated(record, header)
+    else:
+        uploads = ContactImport.objects.filter(
+            tenant_id=record.tenant_id,
+            source=ImportSource.CONSOLE,
+            status=ImportStatus.COMPLETED,
+            target=record.target,
+            target_list=record.target_list_id,
+            created_at__lt=record.created_at,
+        )
+        repeated = list(uploads.only("notes").order_by("-created_at")[:1])
+    return [find_guess(upload.notes) for upload in repeated]
+
+
 def _list_repeated(record: ContactImport, header: Sequence[str]) -> list[ContactImport]:
     """Return the uploads that this one may repeat, newest first. It has all of their imported columns.
 
     A similar name settles it, and so tells `members-0104.csv` from `new-members.csv` with the same columns.
     """
     candidates = []
-    for upload in find_uploads(record.tenant_id).only("tenant_id", "name", "mode", "settings")[:MAX_EARLIER_IMPORTS]:
+    uploads = find_uploads(record.tenant_id).only("tenant_id", "name", "mode", "settings", "notes")
+    for upload in uploads[:MAX_EARLIER_IMPORTS]:
         settings = ImportSettings.model_validate(upload.settings)
         imported = {name for name, key in settings.columns.items() if key}
         if {*imported, settings.id_column} <= set(header):

@@ -143,7 +143,7 @@ class Stall:
     subject: str
     since: datetime
     cause: str = Cause.UNKNOWN
-    reason: str = "No process has been able to start it. Check the logs."
+    reason: str = "No process has been able to start it. Whoever runs this installation should check the logs."
 
 
 @dataclass(frozen=True, slots=True)
@@ -312,8 +312,10 @@ def _find_schedules(scope: TenantScope) -> Iterator[Stall]:
     # A missed run is reported until the partner's next export, whoever starts it.
     latest = enabled.annotate(outcome=Subquery(runs.values("outcome")[:1]), due=Subquery(runs.values("due_at")[:1]))
     later = ExportJob.objects.filter(destination=OuterRef("destination"), created_at__gt=OuterRef("due"))
-    reason = "A run was missed, because it could not start within its maximum delay. Start an export to catch up."
-    for schedule in latest.filter(~Exists(later), outcome=RunOutcome.MISSED)[:MAX_STALLS]:
+    reason = "A run was missed, because it could not start within its maximum delay."
+    missed = latest.filter(~Exists(later), outcome=RunOutcome.MISSED)
+    # No export could follow while the partner or its organization is switched off.
+    for schedule in missed.filter(destination__is_enabled=True, destination__tenant__is_active=True)[:MAX_STALLS]:
         yield Stall(Work.SCHEDULES, schedule, schedule.destination.name, schedule.due, Cause.MISSED, reason)
 
 

@@ -25,7 +25,7 @@ from exports.contracts.versions import load_versions, read_contract
 from exports.errors import ExportError, describe_internal_error, redact
 from exports.files.baseline import resend_keys
 from exports.files.packing import pack
-from exports.models import Channel, PrivacyNotice, PrivacyRequest, RequestKind, Subscription
+from exports.models import Channel, DestinationContract, PrivacyNotice, PrivacyRequest, RequestKind, Subscription
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import post
 from exports.notifications.sending import sign
@@ -50,6 +50,10 @@ NOTICES: Final = Backlog(PrivacyNotice.objects.filter(closed_at=None), F("due_at
 
 class NoticeError(ExportError):
     """A privacy notice cannot be sent. The error message is shown to operators."""
+
+
+class NoAddressError(NoticeError):
+    """This partner has no address for notices."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -182,8 +186,22 @@ def _redact(message: str, content: Content) -> str:
     return make_printable(message)
 
 
-def _send(notice: PrivacyNotice, content: Content) -> str:
-    """Send a privacy notice to the partner, and return the address or folder to which it was sent."""
+def retry_notices(notices: QuerySet[PrivacyNotice]) -> None:
+    """Make the failed ones of `notices` due now."""
+    notices.filter(closed_at=None).exclude(problem="").update(problem="", due_at=ClockTimestamp())
+
+
+def find_obstacle(notice: PrivacyNotice, content: Content) -> NoticeError | None:
+    """Return the error with which a try would end, if the records already show that it cannot succeed."""
+    try:
+        _check_content(notice, content)
+        find_contract(notice)
+    except NoticeError as error:
+        return error
+    return None
+
+
+def _check_content(notice: PrivacyNotice, content: Content) -> None:
     if not notice.export_ids:
         raise NoticeError("A file found after a database rewind may contain the person. Contact the partner.")
     if not content.files:
@@ -191,7 +209,11 @@ def _send(notice: PrivacyNotice, content: Content) -> str:
     if not content.identifiers:
         raise NoticeError("No stored value identifies the person to this partner. Contact the partner.")
 
-    contract = _find_contract(notice)
+
+def _send(notice: PrivacyNotice, content: Content) -> str:
+    """Send a privacy notice to the partner, and return the address or folder to which it was sent."""
+    _check_content(notice, content)
+    contract = find_contract(notice)
     name = f"person-{notice.id}.json"
     body = _serialize(notice, {"identifiers": content.identifiers, "files": content.files})
     if contract.pgp_keys:
@@ -203,8 +225,6 @@ def _send(notice: PrivacyNotice, content: Content) -> str:
 
     # The address is a folder, a URL or an email address.
     if contract.notices_to.startswith("/"):
-        if notice.destination.archived_at:
-            raise NoticeError("The partner is archived, so the notice cannot be uploaded. Contact the partner.")
         get_transport(contract, notice.destination).put_notice(name, body)
     elif "://" in contract.notices_to:
         _post(notice, contract, body)
@@ -218,24 +238,39 @@ def _send(notice: PrivacyNotice, content: Content) -> str:
     return contract.notices_to
 
 
-def _find_contract(notice: PrivacyNotice) -> Contract:
+def find_contract(notice: PrivacyNotice) -> Contract:
     """Return the latest approved contract with the account that received the files.
 
     A later account may belong to someone who never had the person, so its terms are not used (invariant I11).
+
+    Raises:
+        NoAddressError: A new version of the contract could give the notice an address.
+        NoticeError: None could.
     """
     approved = load_versions(notice.destination).approved  # newest first
     for version in approved:
         contract = read_contract(version.id)
         if contract is None or contract.connection.account != notice.account:
             continue
+        if contract.notices_to.startswith("/") and notice.destination.archived_at:
+            raise NoticeError("The partner is archived, so the notice cannot be uploaded. Contact the partner.")
         if contract.notices_to:
             return contract
         if version != approved[0]:
             break
         if notice.destination.archived_at:
-            raise NoticeError("The contract has no address for notices. Contact the partner.")
-        raise NoticeError("The contract has no address for notices. Add one, or contact the partner.")
+            raise NoticeError("This archived partner has no address for notices. Contact the partner.")
+        raise NoAddressError
     raise NoticeError(f"The former account {notice.account} had no address for notices. Contact the partner.")
+
+
+def find_proposed_address(notice: PrivacyNotice) -> DestinationContract | None:
+    """Return the contract version that awaits approval, if it would give a notice its address."""
+    proposed = load_versions(notice.destination).proposed
+    contract = read_contract(proposed.id) if proposed else None
+    if contract and contract.notices_to and contract.connection.account == notice.account:
+        return proposed
+    return None
 
 
 def _serialize(notice: PrivacyNotice, data: dict[str, Any]) -> bytes:

@@ -249,7 +249,7 @@ def find_proposals(scope: TenantScope) -> QuerySet[DestinationContract]:
     versions = DestinationContract.objects.all()
     newer = versions.filter(destination_id=OuterRef("destination_id"), version__gt=OuterRef("version"))
     active = Destination.objects.filter(active_contract_id=OuterRef("id"))
-    proposed = versions.filter(~Exists(newer), ~Exists(active), decision=None).select_related("destination")
+    proposed = versions.filter(~Exists(newer), ~Exists(active), decision=None).select_related("destination__tenant")
     return scope.narrow(proposed, "destination__tenant_id").defer("terms").order_by("created_at")
 
 

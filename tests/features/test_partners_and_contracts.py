@@ -27,7 +27,7 @@ def test_new_partner_gets_the_file_of_its_approved_contract(
 ) -> None:
     import_text(tenant, "id,email,country\n1,ann@example.org,Germany\n2,bob@example.org,France\n")
     author = sign_in_as("Export administrators", tenant)
-    approver = sign_in_as("Export administrators", tenant)
+    approver = sign_in_as("Export administrators", tenant, username="bob")
     operator = sign_in_as("Export operators", tenant)
 
     submit_form(author, "/admin/exports/destination/add-partner/", name="Post", host=partner.host, port=partner.port)
@@ -44,7 +44,7 @@ def test_new_partner_gets_the_file_of_its_approved_contract(
 
     assert "Connection test In progress" in text_of(author.get(version))
     run_as("acknowledger", call_command, "poll_partners", "--once")
-    assert "Ask a second person to approve" in text_of(author.get(version))
+    assert "Ask bob to approve this version." in text_of(author.get(version))
     submit_form(approver, version, do="approve", reason="It matches the letter.")
     send_from_console(operator, destination, local_worker)
 

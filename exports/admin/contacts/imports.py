@@ -10,9 +10,10 @@ from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
 
-from exports.access import TenantScope, actor_name
+from exports.access import IMPORT_PERMISSIONS, TenantScope, actor_name
 from exports.admin.base import navigation
 from exports.admin.base.access import authorize_preview, may, require_permission, selected_scope
+from exports.admin.base.colleagues import advise
 from exports.admin.base.lists import paginate
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import (
@@ -34,8 +35,9 @@ from exports.imports.lifecycle import (
     request_preview,
     submit_import,
 )
+from exports.imports.reading.charsets import GUESSED, find_guess
 from exports.imports.reading.import_settings import ImportSettings
-from exports.imports.repeats import find_uploads, inherit_choices
+from exports.imports.repeats import find_uploads, inherit_choices, list_earlier_guesses
 from exports.imports.uploads import find_problem_rows
 from exports.models import AuditEntry, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget, Sync
 from exports.models.imports import ACTIVE_STATUSES, PAUSED_STATUSES
@@ -54,12 +56,6 @@ TONES: Final[dict[str, str]] = {
     ImportStatus.FAILED: "red",
     ImportStatus.CANCELED: "grey",
 }
-PERMISSIONS: Final[dict[str, str]] = {
-    ImportTarget.CONTACTS: "add_contactimport",
-    ImportTarget.LIST: "change_identifierlist",
-    ImportTarget.OBJECTIONS: "add_privacyrequest",
-}
-"""The permission to confirm, cancel or dismiss an import."""
 _MODES: Final[dict[tuple[str, str], str]] = {
     (ImportTarget.LIST, ImportMode.MERGE): "Add to the list",
     (ImportTarget.LIST, ImportMode.FULL): "Replace the list",
@@ -99,10 +95,35 @@ class ImportSummary:
         return "this import is dismissed"
 
 
+def _find_guess_page(record: ContactImport) -> str:
+    """Return the URL name of the one page that says that the encoding was guessed. Empty if that would be no news."""
+    guess = find_guess(record.notes)
+    if not guess or record.confirmed_by:
+        return ""
+    earlier = list_earlier_guesses(record)
+    if guess in earlier:
+        return ""
+    # Its examples show the letters, but only the first upload of a file of contacts is sure to pass that page.
+    if record.source == ImportSource.CONSOLE and record.target == ImportTarget.CONTACTS and not earlier:
+        return "import_mapping"
+    return "import"
+
+
+def _choose_notes(record: ContactImport, notes: list[str], page: str) -> list[str]:
+    if page == _find_guess_page(record):
+        return notes
+    return [note for note in notes if not note.startswith(GUESSED)]
+
+
+def _list_own_targets(request: HttpRequest) -> list[str]:
+    return [target for target, permission in IMPORT_PERMISSIONS.items() if may(request, permission)]
+
+
 def list_import_problems(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
     if not may(request, "view_contactimport"):
         return
     records = ContactImport.objects.filter(status__in=(ImportStatus.FAILED, *PAUSED_STATUSES), is_dismissed=False)
+    records = records.filter(target__in=_list_own_targets(request))
     records = records.exclude(source=ImportSource.SYNC, status=ImportStatus.FAILED)  # listed as stalled work
     for record in scope.narrow(records).defer("sample", "problems").order_by("-created_at")[:MAX_ATTENTION_ITEMS]:
         item = ImportSummary(record)
@@ -124,6 +145,7 @@ class ImportListView(Page[Any]):
             page=page,
             items=[ImportSummary(record) for record in page.rows],
             syncs=scope.narrow(Sync.objects.select_related("tenant").order_by("name")),
+            own_targets=_list_own_targets(self.request),
             **kwargs,
         )
 
@@ -207,7 +229,7 @@ class MappingView(FormPage[ContactImport]):
 
     def check_access(self) -> None:
         super().check_access()
-        require_permission(self.request, PERMISSIONS[self.record.target])
+        require_permission(self.request, IMPORT_PERMISSIONS[self.record.target])
 
     def get_form_class(self) -> type[ColumnsForm]:
         if self.record.target == ImportTarget.CONTACTS:
@@ -233,6 +255,10 @@ class MappingView(FormPage[ContactImport]):
         authorize_preview(self.request, self.record.tenant_id, str(self.record))
         return {**super().get_form_kwargs(), "record": self.record}
 
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        context = super().get_context_data(**kwargs)
+        return context | {"notes": _choose_notes(self.record, context["form"].notes, "import_mapping")}
+
     def act(self, form: ColumnsForm) -> HttpResponse | None:
         if not request_preview(self.record, form.settings, form.cleaned_data.get("mode")):
             return self._refuse()
@@ -248,7 +274,7 @@ class ProblemRowsView(Page[ContactImport]):
     def get(self, request: HttpRequest, *_args: Any, **_kwargs: Any) -> HttpResponse:
         record = self.record
         if record.target != ImportTarget.CONTACTS:  # its rows are not contacts
-            require_permission(request, PERMISSIONS[record.target])
+            require_permission(request, IMPORT_PERMISSIONS[record.target])
         if (chunk := find_problem_rows(record.id).first()) is None:
             return self.render_notice(Notice("grey", "This import has no problem rows, or its file has been deleted."))
         AuditEntry.objects.record_contact_access(self.actor, "Downloaded problem rows", record.tenant_id, str(record))
@@ -276,13 +302,23 @@ class ImportView(Page[ContactImport]):
         elif record.status == ImportStatus.QUEUED:
             kwargs["wait"] = describe_wait(record)
             kwargs["is_postponed"] = record.queued_at > timezone.now()
-        kwargs["has_stalled_source"] = STALLED_SOURCES.find_due().filter(id=record.id).exists()
-        may_decide = may(self.request, PERMISSIONS[record.target])
-        return super().get_context_data(item=item, record=record, may_decide=may_decide, **kwargs)
+        if STALLED_SOURCES.find_due().filter(id=record.id).exists():
+            kwargs["has_stalled_source"] = True
+            kwargs["source_advice"] = self._advise("dismiss this warning if the source has been retired")
+
+        may_decide = may(self.request, IMPORT_PERMISSIONS[record.target])
+        is_open_failure = record.status == ImportStatus.FAILED and not record.is_dismissed
+        if not may_decide and (record.status in PAUSED_STATUSES or is_open_failure):
+            kwargs["who_decides"] = self._advise("review this import")
+        notes = _choose_notes(record, record.notes, "import")
+        return super().get_context_data(item=item, record=record, notes=notes, may_decide=may_decide, **kwargs)
+
+    def _advise(self, step: str) -> str:
+        return advise(self.request, self.record.tenant_id, IMPORT_PERMISSIONS[self.record.target], step)
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
         record = self.record
-        require_permission(request, PERMISSIONS[record.target])
+        require_permission(request, IMPORT_PERMISSIONS[record.target])
         reject_null_characters(request.POST)
         match request.POST.get("action"):
             case "confirm":

@@ -14,6 +14,7 @@ from django.utils import timezone
 
 from exports.admin.base import navigation
 from exports.admin.base.access import audit, may, require_permission
+from exports.admin.base.colleagues import advise
 from exports.admin.base.lists import paginate
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import REFRESH_HEADER, FormPage, Page, RecordType
@@ -207,6 +208,10 @@ class ListView(Page[IdentifierList]):
         matched = self._count_matches()
         if matched is not None and ListKind(self.record.kind).is_postal:
             kwargs |= self._count_doubtful_matches()
+        if self.record.is_outdated:
+            kwargs["age_advice"] = self._advise("import it again")
+        if kwargs.get("large_buildings"):
+            kwargs["flats_advice"] = self._advise("add the flats to the file, and replace the list")
         return super().get_context_data(
             target=self.record,
             incomplete=self._list_incomplete(),
@@ -219,6 +224,9 @@ class ListView(Page[IdentifierList]):
             unused_columns=unused_columns,
             **kwargs,
         )
+
+    def _advise(self, step: str) -> str:
+        return advise(self.request, self.record.tenant_id, "change_identifierlist", step)
 
     def _list_incomplete(self) -> list[ImportSummary]:
         """Return the latest imports with unusable rows. Those people stay off the list until it is replaced."""

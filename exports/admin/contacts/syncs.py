@@ -11,11 +11,11 @@ from django.utils import timezone
 from django.utils.decorators import method_decorator
 from django.views.decorators.debug import sensitive_post_parameters
 
+from exports.access import IMPORT_PERMISSIONS
 from exports.admin.base import navigation
 from exports.admin.base.access import audit, require_permission
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, RecordType
-from exports.admin.contacts.imports import PERMISSIONS
 from exports.admin.schedules.forms import DAYS, TimesForm, find_first_run, get_initial_times
 from exports.conf import get_settings
 from exports.imports.lifecycle import start_sync
@@ -160,7 +160,7 @@ class SyncPage(FormPage[Sync]):
     def check_access(self) -> None:
         super().check_access()
         if self.parent is SYNC:
-            require_permission(self.request, PERMISSIONS[self.record.target])
+            require_permission(self.request, IMPORT_PERMISSIONS[self.record.target])
 
 
 @method_decorator(sensitive_post_parameters(), name="dispatch")

@@ -14,13 +14,14 @@ from django.urls import reverse
 
 from exports.access import describe_required_role
 from exports.admin.base.access import may
+from exports.admin.base.colleagues import ADD_AN_OWNER, ask_second_person, name_colleagues
 from exports.admin.exports.action_page import ACTIONS, export_url
 from exports.admin.exports.situations import Situation, load_situations
 from exports.admin.same_mailing import label_other
 from exports.admin.system.holds import end_links, find_remedy_link
 from exports.choices import HoldCause
 from exports.models import ExportJob, Hold
-from exports.states import TERMINAL, FailureReason, Status
+from exports.states import TERMINAL, EventKind, FailureReason, Status
 
 MAX_BUTTONS = 3
 CANNOT_CORRECT = "You cannot correct the record. If no colleague can either, an operator can dismiss this export."
@@ -41,10 +42,14 @@ class Step(NamedTuple):
 
 
 class Advice(NamedTuple):
-    """The suggested step, if there is one for this user, and a sentence about what comes next."""
+    """The suggested step, if there is one for this user, and a sentence about what comes next.
+
+    `permission` is set if that is a step for someone else, who needs it.
+    """
 
     step: Step | None = None
     note: str = ""
+    permission: str = ""
 
 
 @dataclass
@@ -67,6 +72,26 @@ class NextSteps:
 
     @cached_property
     def advice(self) -> Advice:
+        advice = self._unaddressed_advice
+        if not advice.permission:
+            return advice
+        return advice._replace(note=f"{advice.note} {self._say_whom_to_ask(advice.permission)}")
+
+    def _say_whom_to_ask(self, permission: str) -> str:
+        tenant = self.situation.job.tenant
+        disputed = self.situation if self.situation.is_disputed else self.situation.original
+        reconciled = disputed.history.find_event(EventKind.RECONCILED)
+        if permission == "correct_exportjob" and reconciled:
+            reconcilers = [str(reconciled.observed_by)]
+            notice = ask_second_person(self.request, tenant, permission, "correct it", first_persons=reconcilers)
+            return " ".join((notice.sentence, *notice.notes))
+        if names := name_colleagues(self.request, tenant.id, permission):
+            return f"Ask {names}."
+        return f"Nobody in the team can do that. {ADD_AN_OWNER}"
+
+    @cached_property
+    def _unaddressed_advice(self) -> Advice:
+        """The advice without the names of colleagues, which would cost a list one query for each row."""
         situation = self.situation
         original = situation.original
         if situation.job.status not in TERMINAL:
@@ -149,7 +174,8 @@ class NextSteps:
         if remedy := situation.remedy:
             for permission in remedy.permissions:
                 if not may(self.request, permission):
-                    return Advice(note=f"{remedy.explanation} {describe_required_role('The next step', permission)}")
+                    role = describe_required_role("The next step", permission)
+                    return Advice(note=f"{remedy.explanation} {role}", permission=permission)
             return Advice(Step(remedy.label, remedy.url), remedy.explanation)
         if situation.is_replaceable and situation.may_have_arrived:
             return _suggest(self.offer("replace"), "The file may have arrived, so replacing it", "replace_exportjob")
@@ -167,7 +193,7 @@ class NextSteps:
 
     @property
     def suggested(self) -> Step | None:
-        return self.advice.step
+        return self._unaddressed_advice.step
 
     @cached_property
     def shortcut(self) -> Step | None:
@@ -243,7 +269,7 @@ class NextSteps:
 def _suggest(step: Step | None, activity: str, permission: str) -> Advice:
     """Suggest a step, or say which role `activity` requires if the user is not offered it."""
     if step is None:
-        return Advice(note=describe_required_role(activity, permission))
+        return Advice(note=describe_required_role(activity, permission), permission=permission)
     return Advice(step)
 
 

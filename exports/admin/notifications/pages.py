@@ -19,11 +19,12 @@ from django.views.decorators.csrf import csrf_exempt
 from django.views.decorators.http import require_http_methods
 
 from exports.admin.base import navigation
-from exports.admin.base.access import audit, may
+from exports.admin.base.access import audit, current_user, may
+from exports.admin.base.colleagues import OWNER, advise
 from exports.admin.base.formats import time_tag
 from exports.admin.base.lists import ConsoleAdmin
 from exports.admin.base.stale_forms import StaleGuard
-from exports.admin.base.views import FormPage, RecordType
+from exports.admin.base.views import FormPage, Notice, RecordType
 from exports.admin.notifications.forms import MANAGE_WEBHOOKS, SubscriptionForm
 from exports.feed_kinds import FeedKind
 from exports.models import AuditEntry, Channel, FeedEvent, Subscription, SubscriptionSecret
@@ -57,6 +58,12 @@ class AddSubscriptionView(FormPage[Any]):
     stale_guard = StaleGuard.NONE
     form_class = SubscriptionForm
     title = "Add a notification"
+
+    def intercept(self) -> HttpResponse | None:
+        if current_user(self.request).email or may(self.request, MANAGE_WEBHOOKS):
+            return None
+        advice = advise(self.request, None, OWNER, "add one on the Team page")
+        return self.render_notice(Notice("amber", "Your account has no email address.", (advice,)))
 
     def get_form_kwargs(self) -> dict[str, Any]:
         return super().get_form_kwargs() | {"request": self.request}
@@ -165,7 +172,7 @@ class SubscriptionAdmin(ConsoleAdmin):
     keyset = Keyset(("id",))
     fields = list_display = ("receiver", "tenant_name", "about", "state")
     list_select_related = ("tenant", "destination")
-    empty_text = "No notifications yet. Add one to learn about problems without opening the console."
+    empty_text = "No notifications yet. A notification tells you about problems while the console is closed."
     routes = (
         ("add/", AddSubscriptionView, "add"),
         ("<int:pk>/change/", SubscriptionView, "change"),

@@ -4,6 +4,7 @@ It shows what the version changes, and the result of its connection test.
 """
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import timedelta
 from functools import cached_property
 from itertools import chain
@@ -17,7 +18,7 @@ from django.shortcuts import redirect
 from django.utils import timezone
 from pydantic import ValidationError
 
-from exports.access import UNCONFIRMED_ALIAS
+from exports.access import UNCONFIRMED_ALIAS, actor_name, find_possible_aliases
 from exports.actions.change_contract import (
     ApprovalResult,
     decide_contract,
@@ -28,10 +29,10 @@ from exports.actions.change_contract import (
     propose_contract,
     request_connection_test,
 )
-from exports.actions.partner_files import NEEDS_CREDENTIAL
 from exports.actions.proposed_schedules import get_meaning, list_changed, list_portable, read_proposed
 from exports.admin.base import navigation
-from exports.admin.base.access import require_permission
+from exports.admin.base.access import may, require_permission
+from exports.admin.base.colleagues import advise, ask_second_person
 from exports.admin.base.forms import ActionForm, long_text, radio_choice
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Breadcrumbs, Notice, RecordType
@@ -43,8 +44,8 @@ from exports.admin.partners.forms import get_connection_form
 from exports.choices import Approval, BaselineChoice
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract, list_problems
-from exports.contracts.versions import get_decision, load_versions, read_contract
-from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, Schedule
+from exports.contracts.versions import Versions, get_decision, load_versions, read_contract
+from exports.models import ConnectionTest, ContractDecision, Destination, DestinationContract, Schedule, Tenant
 from exports.queries.evidence_text import format_actor
 from exports.transports.base import get_transport, get_transport_class
 
@@ -53,6 +54,7 @@ VERSION: Final = RecordType(
     "destination__tenant_id",
     navigation.PARTNERS,
 )
+APPROVE: Final = "confirm_destinationcontract"
 REFRESH_SECONDS: Final = 2
 MAX_TEST_START_DELAY: Final = timedelta(seconds=30)
 """How soon a connection test is expected to start.
@@ -295,7 +297,7 @@ class VersionView(PartnerFormPage):
                 require_permission(request, "add_destinationcontract")
                 return self._adapt_to_server()
             case "approve" | "decline":
-                require_permission(request, "confirm_destinationcontract")
+                require_permission(request, APPROVE)
                 return super().post(request, *args, **kwargs)
         raise BadRequest("Unknown action.")
 
@@ -354,15 +356,29 @@ class VersionView(PartnerFormPage):
         if not self.is_ready:
             contract = read_contract(self.record.id)
             if contract and contract.connection.lacks_credential:
-                return Notice("amber", NEEDS_CREDENTIAL)
+                step = "edit the contract and enter one, so that it can be approved"
+                advice = advise(self.request, self.destination.tenant_id, "add_destinationcontract", step)
+                return Notice("amber", f"No password or key is stored. {advice}")
             return Notice("amber", "The connection test must pass before this version can be approved.")
         if self.overlap:
             return Notice("amber", "This version cannot be approved.", (self.overlap,))
-        if self.needs_other_approver:
-            is_author = self.actor in self.versions.authors
-            note = "It is on their overview." if is_author else UNCONFIRMED_ALIAS
-            return Notice("blue", "Ask a second person to approve this version.", (note,))
-        return Notice("blue", "This version is waiting for approval.")
+        advice = advise_on_approval(self.request, self.destination.tenant, self.versions)
+        return advice or Notice("blue", "This version is waiting for approval.")
+
+
+def advise_on_approval(request: HttpRequest, tenant: Tenant, versions: Versions) -> Notice | None:
+    """Say who can approve the proposed version, or what to do if nobody can. Return None if this user can."""
+    authors = versions.authors
+    barred: set[str] = set()
+    if not tenant.allows_self_approval:
+        barred = find_possible_aliases(*authors)
+    if may(request, APPROVE) and actor_name(request.user) not in barred:
+        return None
+
+    notice = ask_second_person(request, tenant, APPROVE, "approve this version", first_persons=authors)
+    if barred.difference(authors):  # It would otherwise seem that an administrator has been overlooked.
+        return replace(notice, notes=(*notice.notes, UNCONFIRMED_ALIAS))
+    return notice
 
 
 def _describe_decision(decision: ContractDecision) -> Notice:

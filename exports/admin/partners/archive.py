@@ -17,6 +17,7 @@ from django.utils import timezone
 
 from exports.actions.archive_destination import archive_destination, find_cancellable, find_delivering
 from exports.admin.base.access import audit, current_user
+from exports.admin.base.colleagues import OWNER, advise
 from exports.admin.base.formats import counted
 from exports.admin.base.forms import ActionForm, long_text
 from exports.admin.base.stale_forms import StaleGuard
@@ -148,5 +149,6 @@ class DeletionRequestView(PartnerFormPage):
             EmailMessage(SUBJECT, self.letter, to=[address], reply_to=[sender] if sender else None).send()
         except OSError as error:
             logger.warning("deletion_request_not_sent", extra={"error": type(error).__name__})
-            raise ValidationError("The email could not be sent. Copy the text, or check MAIL_URL.") from error
+            advice = advise(self.request, None, OWNER, "check MAIL_URL")
+            raise ValidationError(f"The email could not be sent, so copy the text. {advice}") from error
         audit(self.request, "Sent deletion request", self.destination, f"To {address}.")

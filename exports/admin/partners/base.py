@@ -33,6 +33,11 @@ def destination_url(destination: Destination, page: str = "change") -> str:
     return reverse(f"admin:exports_destination_{page}", args=[destination.id])
 
 
+def get_start_permission(destination: Destination) -> str:
+    """Return the permission that tells whether a user can start an export to this partner."""
+    return "download_exportjob" if destination.traits.needs_user else "add_exportjob"
+
+
 def version_url(version: DestinationContract) -> str:
     return reverse("admin:exports_destinationcontract_change", args=[version.id])
 

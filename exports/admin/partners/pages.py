@@ -15,13 +15,14 @@ from django.utils.html import format_html, format_html_join
 from django.utils.text import capfirst
 
 from exports.admin.base.access import may, tenant_scope
+from exports.admin.base.colleagues import advise
 from exports.admin.base.formats import counted, time_tag
 from exports.admin.base.lists import ConsoleAdmin, KeysetChangeList
 from exports.admin.base.views import Route, build_urls
 from exports.admin.exports.situations import load_situations
 from exports.admin.partners.approval import VersionView
 from exports.admin.partners.archive import ArchiveView, DeletionRequestView, may_hold_data
-from exports.admin.partners.base import PartnerPage, destination_url, find_public_key
+from exports.admin.partners.base import PartnerPage, destination_url, find_public_key, get_start_permission
 from exports.admin.partners.editor import ConnectionStep, DiscardDraftView, FileStep, ReviewStep, SelectionStep
 from exports.admin.partners.files import ApplyFileView, CopyPartnerView, DownloadFileView
 from exports.admin.partners.forms import get_connection_form
@@ -90,6 +91,7 @@ class PartnerView(PartnerPage):
             holds=[(hold, end_links(request, [hold])) for hold in holds],
             more=list(self._list_further_actions(contract, holds)),
             may_edit=may(request, "add_destinationcontract") and not is_archived,
+            may_start=may(request, "add_exportjob", get_start_permission(destination)),
             offers_deletion_request=offers_deletion_request,
             versions=versions,
             other_versions=[version for version in versions.all if version != versions.active],
@@ -106,7 +108,10 @@ class PartnerView(PartnerPage):
             context["test"] = ConnectionTest.objects.filter(contract=versions.active).order_by("-requested_at").first()
             context["public_key"] = find_public_key(contract.connection.credential)
             if not is_archived:
-                context["pgp_expiry"] = find_expiry(contract.pgp_keys)
+                if expiry := find_expiry(contract.pgp_keys):
+                    step = "get a new key from the partner"
+                    context["pgp_expiry"] = expiry
+                    context["pgp_advice"] = advise(request, destination.tenant_id, "add_destinationcontract", step)
                 context["handouts"] = get_connection_form(destination.kind).list_handouts(contract, destination)
         elif versions.active:
             context["unreadable"] = evaluate_contract(versions.active.id)

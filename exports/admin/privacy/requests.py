@@ -2,7 +2,7 @@
 
 from functools import cached_property
 from operator import attrgetter
-from typing import Any, Final, NamedTuple
+from typing import Any, Final
 
 from django import forms
 from django.contrib import messages
@@ -13,6 +13,7 @@ from django.shortcuts import get_object_or_404, redirect
 
 from exports.admin.base import navigation
 from exports.admin.base.access import audit, require_permission, selected_scope
+from exports.admin.base.colleagues import advise
 from exports.admin.base.lists import paginate
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import (
@@ -30,6 +31,7 @@ from exports.admin.privacy.matches import (
     describe_origin,
     preselect,
 )
+from exports.admin.privacy.notices import NoticeRow, describe_notice
 from exports.admin.privacy.search import BUSY
 from exports.admin.privacy.summary import summarize
 from exports.choices import LinkState
@@ -41,24 +43,16 @@ from exports.models import (
     PrivacyRequest,
     RequestKind,
 )
-from exports.models.base import ClockTimestamp
 from exports.privacy import requests
 from exports.privacy.disclosures import find_confirmed_disclosures
 from exports.privacy.erasure import find_pending_removals
-from exports.privacy.notices import Content, get_content
+from exports.privacy.notices import retry_notices
 from exports.privacy.subjects import SubjectError, find_similar
 from exports.queries.keyset import Keyset
 
 REQUEST: Final = RecordType(
     PrivacyRequest.objects.all(), "tenant_id", navigation.PRIVACY, "privacy_request", attrgetter("title")
 )
-
-
-class NoticeRow(NamedTuple):
-    """A notice. If it could not be sent, its `content` lets the user inform the partner in another way."""
-
-    notice: PrivacyNotice
-    content: Content | None
 
 
 class RequestListView(Page[Any]):
@@ -95,8 +89,9 @@ class RequestView(Page[PrivacyRequest]):
             origin=describe_origin(shown),
             erasure=PrivacyRequest.objects.filter(id=requests.get_erasure_id(shown)).first(),
             mentions=mentions.select_related("destination").order_by("destination__name", "version"),
+            mention_advice=self._advise_on_mentions(),
             notices=notices,
-            has_failed_notices=any(row.notice.status == "NeedsAttention" for row in notices),
+            can_retry=any(row.can_retry for row in notices),
             removals=removals,
             is_preparing=is_unfinished and not notices and not removals,
             **self._get_contacts_context(similar),
@@ -124,14 +119,15 @@ class RequestView(Page[PrivacyRequest]):
         }
 
     def _list_notices(self) -> list[NoticeRow]:
-        notices = self.record.notices.select_related("destination")
-        rows = []
-        for notice in notices.order_by("destination__name", "created_at"):
-            content = None
-            if notice.status == "NeedsAttention":
-                content = get_content(notice)
-            rows.append(NoticeRow(notice, content))
-        return rows
+        notices = self.record.notices.select_related("destination").order_by("destination__name", "created_at")
+        return [describe_notice(self.request, notice) for notice in notices]
+
+    def _advise_on_mentions(self) -> str:
+        shown = self.record
+        if not shown.mentioned_in or not Destination.objects.filter(active_contract__in=shown.mentioned_in).exists():
+            return ""
+        step = "remove the value from each active contract by proposing a new version"
+        return advise(self.request, shown.tenant_id, "add_destinationcontract", step)
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
         shown = self.record
@@ -149,8 +145,8 @@ class RequestView(Page[PrivacyRequest]):
                 raise BadRequest("Invalid decision.")
             form.apply(request, shown)
         else:  # "Retry now"
-            failed = shown.notices.filter(closed_at=None).exclude(problem="")
-            failed.update(problem="", due_at=ClockTimestamp())
+            ids = [row.notice.id for row in self._list_notices() if row.can_retry]
+            retry_notices(shown.notices.filter(id__in=ids))
         return redirect(request.path)
 
 

@@ -16,10 +16,11 @@ from django.utils.html import format_html
 
 from exports.admin.base import navigation
 from exports.admin.base.access import audit, require_permission
+from exports.admin.base.colleagues import advise
 from exports.admin.base.lists import ConsoleAdmin
 from exports.admin.base.navigation import MenuEntry
 from exports.admin.base.stale_forms import StaleGuard
-from exports.admin.base.views import RecordType
+from exports.admin.base.views import Notice, RecordType
 from exports.admin.schedules.forms import ScheduleForm, get_initial_values
 from exports.admin.selections import SelectionFormView, describe_selection, get_audience
 from exports.contracts.versions import read_contract
@@ -129,9 +130,11 @@ class ScheduleView(AddScheduleView):
 
         runs = schedule.runs.order_by("-due_at")[:MAX_RECENT_RUNS]
         contract = read_contract(schedule.destination.active_contract_id)
+        if contract and (conflict := contract.find_value_conflict(schedule.column_values)):
+            advice = advise(self.request, schedule.destination.tenant_id, "change_schedule", "save it again")
+            kwargs["conflict"] = Notice("red", f"This schedule's exports are rejected. {advice}", (conflict,))
         return super().get_context_data(
             schedule=schedule,
-            conflict=contract.find_value_conflict(schedule.column_values) if contract else "",
             narrowed_by=describe_selection(schedule.selection) if schedule.selection else [],
             upcoming=upcoming,
             runs=[(run, RunOutcome(run.outcome).label) for run in runs],
@@ -158,7 +161,7 @@ class ScheduleAdmin(ConsoleAdmin):
     fields = list_display = ("times", "partner", "tenant_name", "contacts", "next_run", "last_run")
     search_fields = ("name", "destination__name")
     list_select_related = ("destination__tenant",)
-    empty_text = "No schedules yet. Add one to export to a partner automatically."
+    empty_text = "No schedules yet. A schedule exports to a partner automatically."
     routes = (("add/", AddScheduleView, "add"), ("<uuid:pk>/change/", ScheduleView, "change"))
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Schedule]:

@@ -8,9 +8,10 @@ from django.http import HttpRequest
 from django.urls import reverse
 
 from exports import models
-from exports.access import TenantScope, describe_required_role
+from exports.access import IMPORT_PERMISSIONS, TenantScope
 from exports.admin.base import navigation
 from exports.admin.base.access import may, per_request, selected_scope
+from exports.admin.base.colleagues import ADMINISTRATOR, advise
 from exports.admin.base.navigation import MenuEntry
 from exports.admin.base.views import AttentionItem, Page
 from exports.admin.system.records import CANCELLATION_REQUESTS, DELIVERY_KEYS
@@ -52,6 +53,19 @@ PAGES: Final[dict[type, ItemPage]] = {
 }
 
 
+SHOWN_TO_ALL: Final = frozenset(
+    {
+        health.Work.UPLOADS,
+        health.Work.SOURCE_WAITS,
+        health.Work.COLLECTION,
+        health.Work.RECOVERY,
+        health.Work.SCHEDULES,
+        health.Work.BULK_ACTIONS,
+    }
+)
+"""The work that exports wait for. Every role may have to tell a partner, or may hold the remedy."""
+
+
 @per_request
 def _get_components(_request: HttpRequest) -> list[ComponentStatus]:
     return health.check_components()
@@ -81,19 +95,36 @@ def list_stalls(request: HttpRequest, _scope: TenantScope) -> Iterator[Attention
     if not may(request, "view_exportjob"):
         return
     for stall in get_stalls(request):
-        if stall.work is not health.Work.EXPORTS:
+        if stall.work is not health.Work.EXPORTS and _concerns_user(request, stall):
             yield _describe(request, stall)
+
+
+def _concerns_user(request: HttpRequest, stall: health.Stall) -> bool:
+    if stall.work in SHOWN_TO_ALL:
+        return True
+    is_installations_fault = stall.cause == health.Cause.UNKNOWN or stall.cause in health.OUTAGES
+    if is_installations_fault and may(request, ADMINISTRATOR):
+        return True
+
+    match stall.item:
+        case models.ContactImport() | models.Sync():
+            return may(request, IMPORT_PERMISSIONS[stall.item.target])
+        case models.PrivacyRequest() | models.PrivacyNotice() | models.Subscription():
+            # The reason may quote what only this page's readers may see.
+            return may(request, PAGES[type(stall.item)].permission)
+        case _:
+            return may(request, ADMINISTRATOR)
 
 
 def _describe(request: HttpRequest, stall: health.Stall) -> AttentionItem:
     item = AttentionItem("amber", stall.work.label, stall.subject, stall.reason, stall.since, action="", url="")
+    if stall.work is health.Work.SCHEDULES and stall.cause == health.Cause.MISSED:
+        advice = advise(request, stall.item.destination.tenant_id, "add_exportjob", "start an export to catch up")
+        item = replace(item, summary=f"{stall.reason} {advice}")
+
     page = PAGES.get(type(stall.item))
     if page and may(request, page.permission):
         return replace(item, action="Open", url=page.get_url(stall.item))
-    if page and stall.cause == health.Cause.FAILED:
-        # The error may quote what this user must not see, and Health says nothing about it.
-        who_can = describe_required_role("Seeing why", page.permission)
-        return replace(item, summary=f"The last try failed. {who_can}")
     return replace(item, action="Check health", url=reverse("admin:health"))
 
 
@@ -149,6 +180,10 @@ class HealthView(Page[Any]):
             _summarize_job(self.request, "reconciliation.recover", "Recovery", "Takes over when a worker dies."),
             _summarize_job(self.request, "exports.sweep", "Sweeper", "Replaces messages that may have been lost."),
         ]
+        overdue_backup = _find_backup_stall(self.request)
+        backup_warning = ""
+        if overdue_backup and _concerns_user(self.request, overdue_backup):
+            backup_warning = overdue_backup.reason
         return super().get_context_data(
             components=_build_component_rows(self.request),
             processes=processes,
@@ -157,6 +192,7 @@ class HealthView(Page[Any]):
             job_obstacle=health.find_obstacle(health.Work.RECOVERY, _get_outages(self.request)),
             records=[entry for entry in RAW_RECORDS if may(self.request, entry.permission)],
             last_backup=find_last_backup(),
-            overdue_backup=_find_backup_stall(self.request),
+            overdue_backup=overdue_backup,
+            backup_warning=backup_warning,
             **kwargs,
         )

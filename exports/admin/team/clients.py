@@ -16,9 +16,10 @@ from django.shortcuts import get_object_or_404, redirect
 from django.urls import reverse
 from django.utils.safestring import SafeString
 
-from exports.access import can_approve, get_grantable_scopes
+from exports.access import APPROVERS, can_approve, get_grantable_scopes
 from exports.admin.base import navigation
 from exports.admin.base.access import audit, current_user, has_many_tenants, may, tenant_scope
+from exports.admin.base.colleagues import OWNER, advise
 from exports.admin.base.formats import render_active_badge, time_tag
 from exports.admin.base.forms import ActionForm, hidden_uuid, hide_only_tenant
 from exports.admin.base.lists import ConsoleAdmin
@@ -236,7 +237,8 @@ class IssueTokenView(FormPage[Client]):
         user = current_user(self.request)
         tenant_ids = list(self.record.tenants.values_list("id", flat=True))
         if not can_approve(user, tenant_ids):
-            message = "You are not a replacement approver. An approver must issue this token."
+            advice = advise(self.request, None, OWNER, f"give the role “{APPROVERS}” to the token's issuer")
+            message = f"You are not a replacement approver. {advice}"
             raise ValidationError({"may_replace": message})
         return user
 
@@ -275,7 +277,7 @@ class ClientAdmin(ConsoleAdmin):
     keyset = Keyset(("name",), descending=False)
     tenant_path = CLIENT.tenant_path
     fields = list_display = ("name", "status", "scope_list", "last_request")
-    empty_text = "No API clients yet. Add one to let another system use the REST API."
+    empty_text = "No API clients yet. A client lets another system use the REST API."
     routes = (
         ("add/", AddClientView, "add"),
         ("<int:pk>/change/", ClientView, "change"),

@@ -17,6 +17,7 @@ from exports.access import TenantScope
 from exports.actions import team
 from exports.admin.base import navigation
 from exports.admin.base.access import current_user, public_url, tenant_scope
+from exports.admin.base.colleagues import OWNER, advise
 from exports.admin.base.reauthentication import has_reauthenticated, require_reauthentication
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Page, RecordType
@@ -67,7 +68,8 @@ class InviteView(FormPage[Any]):
             send_mail("You are invited to Contact exports", body, None, [invitation.email])
         except OSError as error:
             logger.warning("invitation_not_sent", extra={"error": type(error).__name__})
-            messages.warning(self.request, "The email could not be sent. Copy the link below, or check MAIL_URL.")
+            advice = advise(self.request, None, OWNER, "check MAIL_URL")
+            messages.warning(self.request, f"The email could not be sent, so copy the link below. {advice}")
         else:
             messages.success(self.request, f"Sent the invitation to {invitation.email}.")
 

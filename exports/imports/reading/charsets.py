@@ -2,6 +2,7 @@
 
 import codecs
 import re
+from collections.abc import Iterable
 from contextlib import suppress
 from itertools import filterfalse
 from typing import IO, Final, NamedTuple
@@ -51,6 +52,9 @@ ENCODINGS: Final = {
     "ascii": "English",
 }
 """The encodings that can be declared, each with a description of its use."""
+
+GUESSED: Final = "The encoding was guessed"
+"""The start of the note that names a guess."""
 
 _MAX_GUESSED_CELLS: Final = 2_000
 _MAX_GUESSED_BYTES: Final = 64 * 1024
@@ -118,7 +122,12 @@ def detect_encoding(file: IO[bytes], declared: str | None) -> Detection:
 
     guess = _guess_encoding(block)
     advice = "If letters look wrong, import the file again and set the encoding in the format options."
-    return Detection(guess, f"The encoding was guessed: {guess} ({ENCODINGS[guess]}). {advice}")
+    return Detection(guess, f"{GUESSED}: {guess} ({ENCODINGS[guess]}). {advice}")
+
+
+def find_guess(notes: Iterable[str]) -> str:
+    """Return the one of an import's notes that names the guessed encoding, or an empty string."""
+    return next((note for note in notes if note.startswith(GUESSED)), "")
 
 
 def _read_non_ascii_block(file: IO[bytes]) -> bytes:

@@ -69,7 +69,7 @@ def test_new_partner_receives_an_export_after_setup_and_approval(
     page.get_by_text("The connection is being tested.").wait_for()
     destination = Destination.objects.get()
     run_in_thread(partial(run_as, "acknowledger", poll_destination, destination.id))
-    page.get_by_text("Ask a second person to approve this version.").wait_for()
+    page.get_by_text("Nobody else can approve this version.").wait_for()
     ann.check_accessibility("partner-tested")
 
     user = UserFactory.create(tenants=[tenant], role=ADMINISTRATORS, username="bob")

@@ -12,7 +12,7 @@ from django.utils import timezone
 
 from exports.choices import HoldCause
 from exports.models import Destination, ExportJob, ProcessHeartbeat, Tenant
-from tests.support.console.pages import list_export_ids, signed_in, text_of
+from tests.support.console.pages import list_export_ids, sign_in_as, signed_in, text_of
 from tests.support.constants import ALIASES
 from tests.support.contracts import approve, propose
 from tests.support.factories import (
@@ -33,7 +33,8 @@ pytestmark = [
     pytest.mark.usefixtures("healthy_processes"),
 ]
 
-ALL_CLEAR = "Nothing needs attention."
+ALL_CLEAR = "Nothing needs your attention."
+NOT_STARTED = "No process has been able to start it. Whoever runs this installation should check the logs."
 
 
 def overview(web_client: RoleClient) -> str:
@@ -60,7 +61,7 @@ def test_overview_reports_failed_exports_but_not_healthy_ones(
         ({"reason": "The partner moves."}, "The partner moves. 2 h ago Open partner"),
         ({"cause": HoldCause.UNREACHABLE, "reason": "No route to host."}, "No route to host. 2 h ago Open partner"),
         ({"cause": HoldCause.FULL, "reason": "Full."}, "The partner's limit of concurrent exports is reached."),
-        (None, "No process has been able to start it. Check the logs. 2 h ago Check health"),
+        (None, f"{NOT_STARTED} 2 h ago Check health"),
     ],
 )
 def test_overview_shows_why_exports_to_a_partner_are_delayed(
@@ -147,14 +148,15 @@ def test_overview_shows_the_setup_checklist_until_the_first_delivery(viewer: Rol
     assert "Get started" not in overview(viewer)
 
 
-def test_proposed_contract_is_listed_until_it_is_approved(viewer: RoleClient, destination: Destination) -> None:
+def test_proposed_contract_is_listed_until_it_is_approved(destination: Destination) -> None:
+    administrator = sign_in_as("Export administrators", destination.tenant)
     version = propose(destination)
     backdate_creation(ExportFactory.create(destination=destination), seconds=60)
-    assert "Contract version 1 needs approval. 1 export is waiting." in overview(viewer)
+    assert "Contract version 1 needs approval. 1 export is waiting." in overview(administrator)
 
     approve(version)
 
-    assert "needs approval" not in overview(viewer)
+    assert "needs approval" not in overview(administrator)
 
 
 def test_overview_flags_an_upload_that_makes_no_progress(viewer: RoleClient, approved_destination: Destination) -> None:
@@ -171,11 +173,13 @@ def test_overview_flags_an_upload_that_makes_no_progress(viewer: RoleClient, app
 def test_overview_shows_a_warning_30_days_before_a_pgp_key_expires(
     viewer: RoleClient, approved_destination: Destination
 ) -> None:
+    administrator = sign_in_as("Export administrators", approved_destination.tenant)
     with run_gnupg() as partner:
         keys = [partner.make_key(f"{lifetime}@partner.example", lifetime) for lifetime in ("31d", "29d")]
     for key, is_announced in zip(keys, (False, True), strict=True):
         ContractFactory.create(destination=approved_destination, terms={"pgp_keys": key}, active=True)
-        assert ("Ask the partner for a new key. Open partner" in overview(viewer)) is is_announced
+        assert ("Ask the partner for a new key. Open partner" in overview(administrator)) is is_announced
+    assert "PGP key" not in overview(viewer)
 
 
 def test_viewer_sees_a_banner_while_exports_are_frozen(viewer: RoleClient) -> None:

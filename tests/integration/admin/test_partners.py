@@ -53,7 +53,7 @@ def test_contract_approval_requires_connection_test_and_second_user(
     assert page["Refresh"] == "2"
     assert "Your decision" not in text_of(page)
     finish_test(version)
-    assert "Ask a second person to approve this version." in text_of(ann.get(version_url(version)))
+    assert "Ask bob to approve this version." in text_of(ann.get(version_url(version)))
 
     for web_client, status in ((ann, 409), (bob, 302)):
         response = web_client.post(version_url(version), {"do": "approve", "reason": "as in their letter"})

@@ -130,7 +130,27 @@ def test_guessed_encoding_is_shown(manager: RoleClient, tenant: Tenant, text: st
     assert f"The encoding was guessed: {encoding}" in text_of(manager.get(f"{url}mapping/"))
     preview_and_confirm(manager, url)
     assert read_values(tenant, "city") == {"1": text}
-    assert f"The encoding was guessed: {encoding}" in text_of(manager.get(url))
+    assert encoding.upper() in text_of(manager.get(url))
+
+
+def test_guessed_encoding_is_shown_once_and_again_only_if_it_changes(manager: RoleClient) -> None:
+    def count_notes(content: bytes, *, is_first: bool = False) -> int:
+        """Take an upload through its pages, and count those that mention a guess."""
+        url = upload(manager, content)
+        pages = []
+        if is_first:
+            pages.append(manager.get(f"{url}mapping/"))
+            submit_form(manager, f"{url}mapping/")
+        run_imports()
+        pages.append(manager.get(url))
+        assert submit_form(manager, url, action="confirm").status_code == 302
+        run_imports()
+        pages.append(manager.get(url))
+        return sum("The encoding was guessed" in text_of(page) for page in pages)
+
+    assert count_notes("id,city\n1,Köln São Tomé\n".encode("windows-1252"), is_first=True) == 1
+    assert count_notes("id,city\n2,Köln São Tomé\n".encode("windows-1252")) == 0
+    assert count_notes("id,city\n3,Москва\n".encode("windows-1251")) == 1
 
 
 @pytest.mark.parametrize(

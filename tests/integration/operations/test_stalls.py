@@ -183,8 +183,8 @@ def test_exception_of_a_notice_is_recorded_on_it_without_its_message(
     assert PrivacyNotice.objects.get().status == "NeedsAttention"
     assert INTERNAL_ERROR in read_overview(recipient.tenant)
     seen_by_viewer = text_of(sign_in_as("Export viewers", recipient.tenant).get("/admin/"))
-    assert "Notice not sent" in seen_by_viewer
-    assert "Seeing why requires the role “Privacy officers”" in seen_by_viewer
+    assert "Notice not sent" not in seen_by_viewer
+    assert INTERNAL_ERROR in text_of(sign_in_as("Privacy officers", recipient.tenant).get("/admin/"))
     assert "Check health" not in seen_by_viewer
     assert SECRET not in read_tracebacks(caplog)
     assert read_stalls() == {("failed", "notices")}

@@ -255,7 +255,7 @@ def handle_letter(page: Page) -> None:
     save(page, "privacy-search", find_card(page, "Enter what you know"), find_card(page, "Who received the data"))
     fill(page, {"Reference": "Letter 114"})
     submit(page, "Record objection")
-    reload_until(page, "The contract has no address for notices.", "privacy@inkwell.example")
+    reload_until(page, "This partner has no address for notices.", "privacy@inkwell.example")
     save(page, "privacy-request", find_top(page), find_card(page, "Notices and removal rows"))
 
 

@@ -1,0 +1,80 @@
+"""Words advice for its reader: the step itself, the name of someone who may take it, or else the way out."""
+
+from collections.abc import Collection
+from typing import Final
+from uuid import UUID
+
+from django.contrib.auth.models import User
+from django.db.models import Q
+from django.http import HttpRequest
+from django.urls import reverse
+from django.utils.text import capfirst, get_text_list
+
+from exports.access import actor_name, find_possible_aliases, name_roles
+from exports.admin.base.access import may
+from exports.admin.base.views import Notice
+from exports.models import Membership, Tenant
+from exports.notifications.subscribe import AUTH_BACKEND
+
+MAX_NAMES: Final = 3
+OWNER: Final = "change_tenant"
+"""A permission that no built-in role has. It also stands for access to the installation's settings."""
+ADMINISTRATOR: Final = "change_destination"
+"""The permission of those who are told about the installation's own problems, as they are by email."""
+ADD_AN_OWNER: Final = "Whoever runs this installation can add an owner with “manage.py createsuperuser”."
+
+
+def advise(request: HttpRequest, tenant_id: UUID | None, permission: str, step: str) -> str:
+    """Return a step such as "import it again" as a sentence: "Import it again." or "Ask carla to import it again."."""
+    if may(request, permission):
+        return f"{capfirst(step)}."
+    if names := name_colleagues(request, tenant_id, permission):
+        return f"Ask {names} to {step}."
+    return f"Nobody in the team can {step}. {ADD_AN_OWNER}"
+
+
+def name_colleagues(
+    request: HttpRequest, tenant_id: UUID | None, permission: str, *, other_than: Collection[str] = ()
+) -> str:
+    """Return a phrase such as "ann or bob" for the other active users who have a permission in a tenant.
+
+    It is empty if there are none. Owners come last, because the work is rarely theirs.
+
+    Args:
+        tenant_id: None finds only owners.
+        other_than: The actors whom the two-person rule bars. Accounts that count as one of them are left out too.
+    """
+    barred = {actor_name(request.user)}
+    if other_than:
+        barred |= find_possible_aliases(*other_than)
+
+    members = Membership.objects.filter(tenant_id=tenant_id).values("user_id")
+    users = User.objects.with_perm(f"exports.{permission}", backend=AUTH_BACKEND)
+    users = users.filter(Q(is_superuser=True) | Q(id__in=members), is_staff=True).order_by("is_superuser", "username")
+    names = [user.get_username() for user in users if actor_name(user) not in barred]
+    return str(get_text_list(names[:MAX_NAMES], "or"))
+
+
+def ask_second_person(
+    request: HttpRequest, tenant: Tenant, permission: str, step: str, *, first_persons: Collection[str]
+) -> Notice:
+    """Say who may take a step, such as "approve this version", that `first_persons` may take only as self-approval."""
+    barred = () if tenant.allows_self_approval else first_persons
+    if names := name_colleagues(request, tenant.id, permission, other_than=barred):
+        return Notice("blue", f"Ask {names} to {step}.")
+
+    nobody = "Nobody else" if may(request, permission) else "Nobody in the team"
+    sentence = f"{nobody} can {step}."
+    way_out = f"invite a colleague with the role {name_roles(permission)}"
+    if barred:
+        way_out += ", or allow self-approval"
+    # An account from anyone else's copied link would count as its inviter.
+    if request.user.is_superuser:
+        links = (
+            ("Invite a colleague", reverse("admin:team_invite")),
+            ("Allow self-approval", reverse("admin:tenant_edit", args=[tenant.id])),
+        )
+        return Notice("amber", sentence, (f"{capfirst(way_out)}.",), links)
+    if owners := name_colleagues(request, None, OWNER):
+        return Notice("amber", sentence, (f"Ask {owners} to {way_out}.",))
+    return Notice("amber", sentence, (f"An owner could {way_out}, but there is none.", ADD_AN_OWNER))
