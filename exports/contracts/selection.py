@@ -107,8 +107,11 @@ class Column(ContractPart):
         """
         if self.has_contact_data and not self.field:
             raise ValueError("Choose a field.")
-        if not self.has_contact_data and (self.field or not self.header):
-            raise ValueError("Fixed text, entered text and a change marker need a header and no field.")
+        if not self.has_contact_data and self.field:
+            label = FORMATS[self.format].label
+            raise ValueError(f"“{label}” uses no contact data. Remove the field, or choose another format.")
+        if not self.title:
+            raise ValueError("Enter a header, which names this column in the file.")
         return self
 
     @model_validator(mode="after")

@@ -177,6 +177,17 @@ def test_editor_validates_filters_and_columns_against_field_types(ann: RoleClien
     assert ann.post(url(destination, "selection"), {"goto": "change"}).status_code == 400
 
 
+@pytest.mark.parametrize("choice", [":constant", ":per_export", ":change"])
+def test_column_without_a_field_asks_only_for_its_header(
+    ann: RoleClient, destination: Destination, choice: str
+) -> None:
+    data = rows("columns", {"field": choice})
+
+    text = text_of(submit_form(ann, url(destination, "selection"), **data))
+
+    assert "Enter a header, which names this column in the file." in text
+
+
 def test_contract_editor_preserves_unedited_terms(ann: RoleClient, destination: Destination) -> None:
     ContactFieldFactory.create(tenant=destination.tenant, key="consent", type="boolean")
     contract = activate(
