@@ -6,6 +6,7 @@ from django import forms
 from django.http import HttpRequest, HttpResponse
 
 from exports.access import UNCONFIRMED_ALIAS, actor_name, find_possible_aliases
+from exports.admin.base.colleagues import ask_second_person
 from exports.admin.base.forms import INCOMPLETE_FORM, conditional, long_text, radio_choice
 from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import export_url
@@ -109,7 +110,7 @@ class CorrectView(AnswerPage):
         if corrected := history.find_event(EventKind.CORRECTED):
             notes = (describe_earlier_decision(corrected), "A record can be corrected only once.")
             return Notice("grey", "This record has already been corrected.", notes)
-        if obstacle := _find_personal_obstacle(actor_name(request.user), history):
+        if obstacle := _find_personal_obstacle(request, history):
             return obstacle
         if job.status == Status.COMPLETED:
             return None
@@ -180,14 +181,19 @@ def _find_status_obstacle(job: ExportJob) -> Notice | None:
     return None
 
 
-def _find_personal_obstacle(actor: str, history: History) -> Notice | None:
+def _find_personal_obstacle(request: HttpRequest, history: History) -> Notice | None:
     """Apply the two-person rule: whoever reconciled an export does not correct it."""
     reconciled = history.find_event(EventKind.RECONCILED)
     if reconciled is None or history.job.tenant.allows_self_approval:
         return None
-    if reconciled.observed_by == actor:
-        advice = "For a one-person team, an owner can allow self-approval in the organization's settings."
-        return Notice("amber", "You reconciled this export, so another user has to correct it.", (advice,))
-    if reconciled.observed_by in find_possible_aliases(actor):
-        return Notice("amber", "Another person has to correct this export.", (UNCONFIRMED_ALIAS,))
-    return None
+    actor = actor_name(request.user)
+    reconciler = str(reconciled.observed_by)
+    if reconciler not in find_possible_aliases(actor):
+        return None
+
+    tenant = history.job.tenant
+    advice = ask_second_person(request, tenant, "correct_exportjob", "correct it", first_persons=[reconciler])
+    notes = (advice.sentence, *advice.notes)
+    if reconciler == actor:
+        return Notice("amber", "You reconciled this export, so another user has to correct it.", notes, advice.links)
+    return Notice("amber", "Another person has to correct this export.", (*notes, UNCONFIRMED_ALIAS), advice.links)

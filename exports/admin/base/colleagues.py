@@ -48,9 +48,11 @@ def name_colleagues(
     if other_than:
         barred |= find_possible_aliases(*other_than)
 
-    members = Membership.objects.filter(tenant_id=tenant_id).values("user_id")
+    has_access = Q(is_superuser=True)
+    if tenant_id:
+        has_access |= Q(id__in=Membership.objects.filter(tenant_id=tenant_id).values("user_id"))
     users = User.objects.with_perm(f"exports.{permission}", backend=AUTH_BACKEND)
-    users = users.filter(Q(is_superuser=True) | Q(id__in=members), is_staff=True).order_by("is_superuser", "username")
+    users = users.filter(has_access, is_staff=True).order_by("is_superuser", "username")
     names = [user.get_username() for user in users if actor_name(user) not in barred]
     return str(get_text_list(names[:MAX_NAMES], "or"))
 

@@ -362,8 +362,8 @@ class VersionView(PartnerFormPage):
             return Notice("amber", "The connection test must pass before this version can be approved.")
         if self.overlap:
             return Notice("amber", "This version cannot be approved.", (self.overlap,))
-        advice = advise_on_approval(self.request, self.destination.tenant, self.versions)
-        return advice or Notice("blue", "This version is waiting for approval.")
+        for_others = advise_on_approval(self.request, self.destination.tenant, self.versions)
+        return for_others or Notice("blue", "This version is waiting for approval.")
 
 
 def advise_on_approval(request: HttpRequest, tenant: Tenant, versions: Versions) -> Notice | None:

@@ -270,6 +270,7 @@ def test_reconciler_is_not_named_as_the_one_to_correct(viewer: RoleClient, appro
     second = add_member("Reconciliation staff", tenant)
 
     assert f"Ask {second} to correct it." in text_of(viewer.get(url))
+    assert f"Ask {second} to correct it." in text_of(signed_in(reconciler).get(f"{EXPORTS}{job.id}/correct/"))
 
 
 # A partner without an address for notices

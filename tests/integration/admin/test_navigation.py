@@ -6,7 +6,6 @@ from exports.admin.base.access import current_tenant
 from exports.models import Destination, Membership
 from tests.support.console.pages import EXPORTS, fields_of, list_export_ids, sign_in_as, text_of
 from tests.support.constants import ALIASES
-from tests.support.contracts import propose
 from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory, TenantFactory
 from tests.support.roles import RoleClient
 
@@ -62,7 +61,7 @@ def test_switching_tenants_does_not_affect_an_open_form() -> None:
 
 @pytest.mark.usefixtures("healthy_processes")
 def test_sidebar_caches_the_number_of_items_needing_attention(viewer: RoleClient, destination: Destination) -> None:
-    propose(destination)
+    ExportFactory.create(destination=destination, failed=True)
     assert b'data-load="/admin/attention/count/"' in viewer.get(EXPORTS).content
 
     assert viewer.get("/admin/attention/count/").content == b"1"
