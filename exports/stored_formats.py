@@ -59,11 +59,17 @@ def _use_date_patterns(terms: Document) -> Document:
     return terms | {"columns": [expand_date_format(column) for column in terms["columns"]]}
 
 
+def _mark_undecided_answer(record: Document) -> Document:
+    if record.get("kind") == "document" and record.get("note") == "The partner cannot tell whether the file arrived.":
+        return record | {"is_partner_answer": True}
+    return record
+
+
 CONTRACT: Final = Format("contract", version=3, upgrades={3: _use_date_patterns})
 DRAFT: Final = Format("draft", version=3, upgrades={3: _use_date_patterns})
 """Some of a contract's terms, in the flat shape that forms use. The values may be invalid."""
 SELECTION: Final = Format("selection", version=3)
-EVIDENCE: Final = Format("delivery evidence", version=3)
+EVIDENCE: Final = Format("delivery evidence", version=4, upgrades={4: _mark_undecided_answer})
 """Database functions also read some keys, through `exports_evidence()`. Those must keep their meaning."""
 IMPORT_SETTINGS: Final = Format("import", version=2)
 

@@ -25,7 +25,7 @@ from exports.queries.delivery_case import load_case_for_user
 from exports.states import UNDELIVERED, EventKind, FailureReason, Status, WriteResult
 from exports.support.failpoints import failpoint
 from reconciliation.conf import ALIAS
-from reconciliation.corrections import accepts_name_and_size, confirms_name_and_size
+from reconciliation.corrections import accepts_unproved_answer, is_confirmed
 from reconciliation.managers import outcomes
 
 logger = logging.getLogger(__name__)
@@ -140,7 +140,7 @@ def _may_mark_delivered(job: ExportJob) -> bool:
         return False
     if evaluate(case, Evaluator.USER).conclusion is Conclusion.COMPLETED:
         return True
-    return confirms_name_and_size(case.evidence, case.files[0]) and accepts_name_and_size(job, case)
+    return is_confirmed(case.evidence, case.files[0]) and accepts_unproved_answer(job, case)
 
 
 def list_failure_reasons(job: ExportJob, status: Status) -> tuple[FailureReason | None, ...]:

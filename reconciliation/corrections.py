@@ -1,6 +1,6 @@
 """When a person may correct a failed export to delivered, although nothing proves it (invariant I6).
 
-Many partners cannot compute a checksum. Their word on the file's name and size is enough for a decision, provided
+Many partners cannot compute a checksum. Their word that they have the file is enough for a decision, provided
 that a file of that name can only be this attempt's. A file that only a replacement saw is not.
 """
 
@@ -16,16 +16,16 @@ from exports.queries.replacements import find_rewound
 from exports.states import Status
 
 
-def confirms_name_and_size(evidence: Sequence[Evidence], sent: ExpectedFile) -> bool:
-    """Return whether the partner's latest answer is that it has the whole delivery, with our name and size."""
+def is_confirmed(evidence: Sequence[Evidence], sent: ExpectedFile) -> bool:
+    """Return whether the partner's latest answer is that it has the whole delivery, and differs in nothing."""
     statement = find_current_statement(evidence)
-    if statement is None or statement.lacks_control_files or disputes_delivery(statement, sent):
+    if statement is None or statement.lacks_control_files:
         return False
-    return statement.name is not None and statement.size is not None
+    return not disputes_delivery(statement, sent)
 
 
-def accepts_name_and_size(job: ExportJob, case: Case | None) -> bool:
-    """Return whether the records leave a person free to mark `job` as delivered on its name and size."""
+def accepts_unproved_answer(job: ExportJob, case: Case | None) -> bool:
+    """Return whether the records leave a person free to mark `job` as delivered on the partner's word."""
     if case is None or not _may_have_published(case):
         return False
     if any(not response.accepted for response in find_acknowledgments(case, Binding.ATTEMPT)):

@@ -60,6 +60,7 @@ NEEDS_APPROVER = "NeedsApprover"
 SAME_MAILING = "SameMailing"
 GIVEN_UP = "GivenUp"
 DISPUTED = "Disputed"
+NAME_TAKEN = "NameTaken"
 _ANSWERS: TypeAdapter[Answers | None] = TypeAdapter(Answers | None)
 BATCH_SIZE = 200
 MAX_BATCH_SECONDS = 5.0

@@ -251,7 +251,7 @@ def list_objections(original: ExportJob, answers: Answers) -> tuple[str, ...]:
     if not answers.reconciliation_was_tried.yes:
         objections.append("The partner was not asked whether it arrived.")
     if not answers.partner_deduplicates.yes:
-        objections.append("The partner does not recognise a repeated delivery.")
+        objections.append("The partner would process both copies.")
     return tuple(objections)
 
 
@@ -362,21 +362,36 @@ class _PlannedReplacement:
 def _format_reason(request: ReplacementRequest) -> str:
     """Format the reason for a replacement, followed by the approver's answers.
 
-    Each answer is one line, with "yes" or "no" and the cited source, if any.
+    Each answer is a sentence on its own line, with the cited source, if any.
     """
     answers = request.answers
     if answers is None:
-        return f"{request.reason.strip()}\nThe records prove that nothing was sent."
-    statements = (
-        ("the original may still upload", answers.original_may_still_upload),
-        ("reconciliation was tried", answers.reconciliation_was_tried),
-        ("the partner deduplicates on the key", answers.partner_deduplicates),
-    )
-    lines = []
-    for text, answer in statements:
-        source = f" ({answer.source})" if answer.source else ""
-        lines.append(f"{text}: {'yes' if answer.yes else 'no'}{source}")
+        return f"{request.reason.strip()}\nThe records prove that nothing was delivered."
+    lines = [
+        _format_answer(
+            answers.original_may_still_upload,
+            yes="The first attempt may still deliver its file",
+            no="The first attempt can no longer deliver its file",
+        ),
+        _format_answer(
+            answers.reconciliation_was_tried,
+            yes="The partner was asked whether the file arrived",
+            no="The partner was not asked whether the file arrived",
+        ),
+        _format_answer(
+            answers.partner_deduplicates,
+            yes="The partner would process only one of two copies",
+            no="The partner would process both copies",
+        ),
+    ]
     justification = answers.why_nevertheless.strip()
     if justification and justification != request.reason.strip():
-        lines.append(f"nevertheless, because: {justification}")
+        lines.append(f"The risk is accepted: {justification}")
     return "\n".join([request.reason.strip(), *lines])
+
+
+def _format_answer(answer: Answer, *, yes: str, no: str) -> str:
+    sentence = yes if answer.yes else no
+    if answer.source:
+        return f"{sentence}: {answer.source}"
+    return f"{sentence}."

@@ -15,7 +15,6 @@ from exports.admin.base.formats import moment_tag, render_component
 from exports.admin.base.views import Notice
 from exports.choices import HoldCause
 from exports.contracts.versions import read_contract
-from exports.delivery.proof_rules import STATUS_BY_CONCLUSION, Conclusion
 from exports.delivery.statements import describe_differences, find_current_statement
 from exports.models import (
     AttemptProgress,
@@ -30,7 +29,10 @@ from exports.models import (
 from exports.operations import health
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.evidence_text import (
+    NOTHING_DELIVERED,
+    NOTHING_SENT,
     describe_contradiction,
+    describe_grounds,
     describe_proof,
     failure_detail,
     format_actor,
@@ -39,12 +41,11 @@ from exports.queries.evidence_text import (
 )
 from exports.queries.history import History
 from exports.queries.holds import ActiveHold, Scope, scope_of
-from exports.states import CancellationOutcome, EventKind, Status
+from exports.states import TERMINAL, CancellationOutcome, EventKind, Status
 from exports.support.printable import make_printable
 
 MAX_COUNTDOWN_SECONDS = 300
 """The longest wait that is shown as a countdown. For a longer wait, the start time is shown."""
-MAX_DECISION_LENGTH = 2_500
 
 
 @dataclass(frozen=True, slots=True)
@@ -137,13 +138,16 @@ def describe_page_status(history: History, held: ActiveHold | None) -> StatusTex
         return status
     if held:
         warning = f"{held.reason} {warning}"
+    elif history.job.status in (Status.REJECTED, Status.FAILED):
+        cause = status.detail.removesuffix(NOTHING_SENT).removesuffix(NOTHING_DELIVERED).strip()
+        warning = f"{cause} {warning}"
     return replace(status, detail=warning)
 
 
 def _describe_lost_delivery(history: History) -> str:
     """Return a warning if this export may have been sent even though no delivery is recorded."""
     job = history.job
-    if job.status not in (Status.QUEUED, Status.RUNNING, Status.CANCELED, Status.STOPPED):
+    if job.delivery_authorized_at is not None:
         return ""
     rewinds = list(DatabaseRewind.objects.all())
     scans = RewindScan.objects.filter(rewind__in=rewinds, destination_id=job.destination_id)
@@ -151,6 +155,8 @@ def _describe_lost_delivery(history: History) -> str:
         return "A file with its delivery key was found at the partner after a database rewind."
     if cancellation := history.cancellation or history.stop_request:
         rewinds = [rewind for rewind in rewinds if rewind.detected_at < cancellation.recorded_at]
+    elif job.status in TERMINAL:
+        rewinds = [rewind for rewind in rewinds if rewind.detected_at < history.since]
     if any(rewind.detected_at >= job.created_at for rewind in rewinds):
         return "It may have been sent in the period that a database rewind lost."
     return ""
@@ -489,24 +495,4 @@ def describe_decision(event: ExportAttemptEvent, by: str = "") -> str:
     """Describe a reconciliation or correction in one sentence. `by` follows the verb, as in " by rosa"."""
     verb = "Corrected to" if event.kind == EventKind.CORRECTED else "Marked as"
     outcome = BADGES[str(event.outcome)].label.lower()
-    text = f"{verb} {outcome}{by}"
-    if event.explanation:
-        text += f": “{event.explanation.rstrip('.')}”"
-
-    remarks = []
-    if event.evidence_ref:
-        remarks.append(f"reference: {event.evidence_ref}")
-    if event.is_self_approved:
-        remarks.append("self-approved")
-    elif event.justification and not _was_proved(event):
-        remarks.append("not proven by the records")
-    if remarks:
-        text += f" ({', '.join(remarks)})"
-    return make_printable(text, MAX_DECISION_LENGTH)
-
-
-def _was_proved(reconciled: ExportAttemptEvent) -> bool:
-    """Return whether the evidence proved a reconciliation's outcome when it was recorded."""
-    if reconciled.evidence_conclusion is None:
-        return False
-    return STATUS_BY_CONCLUSION.get(Conclusion(reconciled.evidence_conclusion)) == reconciled.outcome
+    return f"{verb} {outcome}{make_printable(by)}{describe_grounds(event)}"

@@ -179,6 +179,16 @@ class Published(EvidenceRecord):
     """
 
 
+class NameTaken(EvidenceRecord):
+    """What an attempt found under its final names, when a file there kept it from publishing.
+
+    It says nothing about whose file that was, so no proof rule reads it.
+    """
+
+    kind: Literal["name_taken"] = "name_taken"
+    files: dict[str, StatResult]
+
+
 class NotPublished(EvidenceRecord):
     kind: Literal["not_published"] = "not_published"
     reason: NotPublishedReason
@@ -306,10 +316,12 @@ class AccessRevoked(ManualRecord):
 class Document(ManualRecord):
     """An evidence record that refers to a ticket or document.
 
-    Such a record alone does not prove whether the file was delivered.
+    Such a record alone does not prove whether the file was delivered. `is_partner_answer` means that the partner was
+    asked, and could not tell.
     """
 
     kind: Literal["document"] = "document"
+    is_partner_answer: bool = False
 
 
 class Unreadable(EvidenceRecord):
@@ -326,6 +338,7 @@ Evidence = (
     UploadStarted
     | AboutToPublish
     | Published
+    | NameTaken
     | NotPublished
     | Interrupted
     | CleanedUp

@@ -149,7 +149,7 @@ RULES: Final = (
     _completed(
         "same content",
         Proof.CONTENT,
-        "The file is in the partner's folder with the right content.",
+        "The file was seen in the partner's folder with the right content.",
         lambda facts: facts.after is After.OURS_BY_CONTENT and facts.before is not Before.UNKNOWN,
     ),
     _completed(
@@ -167,19 +167,19 @@ RULES: Final = (
     _completed(
         "same size",
         Proof.SIZE,
-        "The file is in the partner's folder with the right size.",
+        "The file was seen in the partner's folder with the right size.",
         lambda facts: facts.after is After.OURS_BY_SIZE and facts.before is Before.FREE and not _is_refused(facts),
     ),
     _completed(
         "accepted and collected",
         Proof.TAKEN,
-        "The server accepted the file, and the partner has collected it.",
+        "The server accepted the file, which then left the partner's folder.",
         lambda facts: facts.reply is Reply.ACCEPTED and _is_missing_under_both_names(facts),
     ),
     _completed(
         "immediate pickup",
         Proof.TAKEN,
-        "The file was renamed and is gone: this partner collects files immediately.",
+        "The file was gone after its rename, and the contract says that the partner collects files immediately.",
         lambda facts: (
             _is_missing_under_both_names(facts)
             and facts.immediate_pickup
@@ -288,7 +288,7 @@ def _explain_not_delivered(case: Case, verdict: Verdict) -> Verdict:
         reason = "The original export had already delivered this file. Nothing was sent."
         return Verdict(Conclusion.ORIGINAL_DELIVERED, verdict.proof, reason)
     if NotPublishedReason.NAME_TAKEN in obstacles:
-        reason = "The partner's folder already has a file of this name. Nothing was sent."
+        reason = "The partner's folder already had a file of this name. Nothing was delivered."
         return Verdict(Conclusion.FINAL_NAME_OCCUPIED, verdict.proof, reason)
     for record in reversed(case.evidence):
         if isinstance(record, NotPublished | Interrupted) and record.text:
@@ -362,7 +362,7 @@ def _evaluate_denial(case: Case, observed: Verdict) -> Verdict:
         return Verdict(
             Conclusion.NOT_DELIVERED,
             Proof.STATEMENT,
-            "The partner has no file, and this attempt can no longer publish.",
+            "The partner says that it has no file, and this attempt's access was blocked.",
         )
     return observed
 

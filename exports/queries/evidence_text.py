@@ -5,7 +5,7 @@ They are shown in the console, in API responses and in notifications.
 
 from collections.abc import Mapping, Sequence
 from enum import StrEnum
-from typing import assert_never
+from typing import Final, assert_never
 
 from django.template.defaultfilters import filesizeformat
 
@@ -13,13 +13,18 @@ from exports.choices import Proof
 from exports.contracts.connection import ProofTerms
 from exports.delivery import evidence
 from exports.delivery.facts import ExpectedFile, is_same_file
-from exports.delivery.proof_rules import Conclusion
+from exports.delivery.proof_rules import STATUS_BY_CONCLUSION, Conclusion
 from exports.delivery.statements import describe_differences, find_differences
 from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.history import History, load_history
 from exports.states import RETURNED, EventKind, FailureReason, Status
 from exports.support.printable import make_printable
+
+MAX_REASON_LENGTH: Final = 2_000
+NOTHING_SENT: Final = "Nothing was sent."
+NOTHING_DELIVERED: Final = "Nothing was delivered."
+NOT_PROVED: Final = "not proved by the records"
 
 
 def format_actor(actor: str | None) -> str:
@@ -55,8 +60,12 @@ def describe_evidence(record: evidence.Evidence, sent: ExpectedFile | None = Non
             if directly:
                 return f"Started writing {names}."
             return f"Uploaded {names} under a temporary name."
+        case evidence.Published(collected_as=str(name)):
+            return f"{name} disappeared from the server before it could be renamed."
         case evidence.Published(files=files):
             return " ".join(map(_describe_published, files))
+        case evidence.NameTaken(files=stats):
+            return f"Checked the server before publishing: {_describe_check(stats)}."
         case evidence.NotPublished(text=text):
             return f"The file was not published{_quote(text)}."
         case evidence.CleanedUp():
@@ -78,7 +87,9 @@ def describe_evidence(record: evidence.Evidence, sent: ExpectedFile | None = Non
         case evidence.PartnerStatement():
             return _describe_statement(record, sent)
         case evidence.AccessRevoked(reference=reference):
-            return f"This attempt can no longer write to the partner ({reference})."
+            return f"The password or key that this attempt used was reported as blocked ({reference})."
+        case evidence.Document(is_partner_answer=True, reference=reference):
+            return f"The partner could not tell whether the file arrived ({reference})."
         case evidence.Document(reference=reference, note=note):
             return f"Noted {reference}{_quote(note)}."
         case evidence.Unreadable(text=text) if text:
@@ -161,8 +172,7 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
 
     transition = history.last_transition
     if transition is not None and is_user_decision(transition):
-        actor = format_actor(transition.observed_by)
-        return f"{actor} recorded that it did not arrive: {get_decision_reference(transition)}."
+        return describe_user_decision(transition)
 
     match FailureReason(str(job.failure_reason)):
         case FailureReason.BUILD_FAILED:
@@ -170,20 +180,47 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
         case FailureReason.ATTEMPTS_EXHAUSTED:
             return _describe_exhaustion(job, history)
         case FailureReason.NOT_DELIVERED:
-            return f"{cause} The partner did not get the file."
+            return f"{cause} The file was not delivered."
         case FailureReason.FINAL_NAME_OCCUPIED:
-            return "The partner already has another file of this name. Nothing was sent. Ask whose file it is."
+            return f"{describe_taken_name(history)} {NOTHING_DELIVERED}"
         case FailureReason.ORIGINAL_DELIVERED:
-            return "The original export had arrived after all, so nothing was sent again."
+            return _describe_needless_replacement(history)
         case reason:
             assert_never(reason)
+
+
+def describe_taken_name(history: History) -> str:
+    """Say what an export found under its file's name. Whose file that was is not known."""
+    files = history.name_taken.files if history.name_taken else {}
+    present = [name for name, stat in files.items() if stat.found is evidence.Found.PRESENT]
+    if not present:
+        return "The partner's folder already had a file of this name."
+
+    name = present[0]  # The data file comes before its control files.
+    found = files[name]
+    original = next((read_expected_file(job) for job in history.related if job.replaces_job_id is None), None)
+    if original is None or name != original.name or found.size is None:
+        return f"The partner's folder already had a file named {name}."
+    if found.size != original.size:
+        difference = f"name, but {found.size:,} bytes instead of {original.size:,}"
+    elif found.sha256:
+        difference = "name and size, but other content"
+    else:
+        difference = "name and size"
+    return f"The partner's folder already had a file with the original's {difference}."
+
+
+def _describe_needless_replacement(history: History) -> str:
+    if any(isinstance(record, evidence.NotPublished) for record in history.attempt_evidence):
+        return "The original export had arrived after all, so nothing was delivered again."
+    return "The original export was recorded as delivered, so nothing was sent again."
 
 
 def _describe_build_failure(transition: ExportAttemptEvent | None) -> str:
     cause = ""
     if transition is not None and transition.kind == EventKind.FAILED:
         cause = make_printable(transition.detail or "")
-    return f"The file could not be built{_quote(cause)}. Nothing was sent."
+    return f"The file could not be built{_quote(cause)}. {NOTHING_SENT}"
 
 
 def _describe_exhaustion(job: ExportJob, history: History) -> str:
@@ -193,9 +230,9 @@ def _describe_exhaustion(job: ExportJob, history: History) -> str:
     deliberately (for example, because of a hold), return a general message instead.
     """
     if any(event.kind == EventKind.REQUEUED_BY_RECOVERY and event.detail == RETURNED for event in history.events):
-        return f"None of its {job.attempt_count} attempts reached delivery. Nothing was sent."
+        return f"None of its {job.attempt_count} attempts reached delivery. {NOTHING_SENT}"
     times = "once" if job.attempt_count == 1 else f"{job.attempt_count} times"
-    return f"Our worker was lost {times} while preparing the file. Nothing was sent."
+    return f"Our worker was lost {times} while preparing the file. {NOTHING_SENT}"
 
 
 def summarize_failure(history: History) -> str:
@@ -222,7 +259,7 @@ def describe_contradiction(history: History) -> str:
 
 def find_cause(history: History) -> str:
     """Say why a delivery failed, or why its outcome is unknown."""
-    records = [history.evidence[event.id] for event in history.attempt_events if event.id in history.evidence]
+    records = history.attempt_evidence
     was_recovered = history.find_event(EventKind.RESOLVED_BY_RECOVERY) is not None
     has_result = any(isinstance(record, evidence.Published | evidence.NotPublished) for record in records)
     if was_recovered and not has_result:
@@ -232,12 +269,12 @@ def find_cause(history: History) -> str:
         match record:
             case evidence.NotPublished(text=text) | evidence.Interrupted(text=text) if text:
                 return f"{text.rstrip('.')}."
+            case evidence.Published(collected_as=str()):
+                return "The file disappeared before it was renamed. The partner may have collected it."
             case evidence.Published(files=(data, *_others)) if data.response.reply is evidence.Reply.NO_RESPONSE:
                 if data.response.code:
                     return f"The partner's server did not confirm the file. {data.response.text}"
                 return f"The partner's server did not respond when the file was published{_quote(data.response.text)}."
-            case evidence.Published(collected_as=str()):
-                return "The partner collected the file before it was renamed."
             case evidence.Published(files=(data,)) if data.response.reply is evidence.Reply.ACCEPTED:
                 return "The server accepted the file, but its arrival could not be verified."
             case evidence.Acknowledged(accepted=False) | evidence.Published():
@@ -251,9 +288,7 @@ def describe_proof(history: History) -> str:
     if transition is None:
         return ""
     if is_user_decision(transition):
-        return f"{format_actor(transition.observed_by)} confirmed it: {get_decision_reference(transition)}."
-    if transition.kind == EventKind.RECONCILED:
-        return "The partner acknowledged it."
+        return describe_user_decision(transition)
     return make_printable(transition.explanation or "")
 
 
@@ -264,9 +299,43 @@ def is_user_decision(event: ExportAttemptEvent) -> bool:
     return event.observed_by is not None and event.observed_by.startswith("user:")
 
 
-def get_decision_reference(event: ExportAttemptEvent) -> str:
-    """Return the reference (such as a ticket number) that a user cited in a reconciliation or correction."""
-    return make_printable(event.evidence_ref or "")
+def describe_user_decision(event: ExportAttemptEvent) -> str:
+    """Say who reconciled or corrected an export, and why."""
+    outcome = "delivered" if event.outcome == Status.COMPLETED else "not delivered"
+    return f"{format_actor(event.observed_by)} marked it as {outcome}{describe_grounds(event)}."
+
+
+def describe_grounds(decision: ExportAttemptEvent) -> str:
+    """Return what follows the verb of a reconciliation or correction, such as `: “They found it” (reference: 7)`."""
+    reason = make_printable(decision.explanation or "", MAX_REASON_LENGTH)
+    remarks = []
+    if decision.evidence_ref:
+        remarks.append(f"reference: {make_printable(decision.evidence_ref)}")
+    if decision.is_self_approved:
+        remarks.append("self-approved")
+    elif decision.justification and not _was_proved(decision):
+        remarks.append(NOT_PROVED)
+    if remarks:
+        return f"{_quote(reason)} ({', '.join(remarks)})"
+    return _quote(reason)
+
+
+def _was_proved(reconciled: ExportAttemptEvent) -> bool:
+    """Return whether the evidence proved a reconciliation's outcome when it was recorded."""
+    if reconciled.evidence_conclusion is None:
+        return False
+    return STATUS_BY_CONCLUSION.get(Conclusion(reconciled.evidence_conclusion)) == reconciled.outcome
+
+
+def find_partner_answer(history: History) -> evidence.Evidence | None:
+    """Return the latest answer that someone has got from the partner about the current attempt's file."""
+    return next(filter(is_partner_answer, reversed(history.attempt_evidence)), None)
+
+
+def is_partner_answer(record: evidence.Evidence) -> bool:
+    if isinstance(record, evidence.Document):
+        return record.is_partner_answer
+    return isinstance(record, evidence.PartnerStatement)
 
 
 def format_detail(event: ExportAttemptEvent) -> str:

@@ -10,7 +10,7 @@ from uuid import UUID
 from django.db.models import Model, Q, QuerySet, Window
 from django.db.models.functions import RowNumber
 
-from exports.delivery.evidence import Evidence, Published, decode
+from exports.delivery.evidence import Evidence, NameTaken, Published, decode
 from exports.models import (
     AttemptProgress,
     AuthorizedFile,
@@ -73,6 +73,15 @@ class History:
             if event.kind != EventKind.DELIVERY_EVIDENCE:
                 return event
         return None
+
+    @property
+    def attempt_evidence(self) -> list[Evidence]:
+        return [self.evidence[event.id] for event in self.attempt_events if event.id in self.evidence]
+
+    @property
+    def name_taken(self) -> NameTaken | None:
+        """What kept the current attempt from publishing. Releases before 2.0 did not record it."""
+        return next((record for record in self.attempt_evidence if isinstance(record, NameTaken)), None)
 
     @property
     def late_events(self) -> list[ExportAttemptEvent]:

@@ -20,11 +20,11 @@ MOVED: Final = "The partner's server or folder has changed since this file was f
 REPACKAGED: Final = "The compression or encryption has changed since this file was first sent. Start a new export."
 OVERWRITES_CONTROL_FILES: Final = (
     "A file that has control files cannot be overwritten. Ask the partner to remove the files, "
-    "and replace the export without an overwrite agreement."
+    "and then replace the export without overwriting."
 )
 CANNOT_OVERWRITE: Final = (
     "We may not read the partner's files, so none can be overwritten. Ask the partner to remove the file, "
-    "and replace the export without an overwrite agreement."
+    "and then replace the export without overwriting."
 )
 UNREADABLE: Final = "The contract under which this file was first sent is damaged. Start a new export."
 

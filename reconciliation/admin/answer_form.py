@@ -24,6 +24,7 @@ from reconciliation.actions import UserEvidence
 from reconciliation.admin.case import AttemptCase
 from reconciliation.partner_list import get_base_name, parse_size
 
+ANSWER_REFERENCE: Final = "the partner's answer"
 COMPARED: Final = ("name", "size", "sha256")
 SAME: Final = Badge("✓", "green", "Same")
 DIFFERS: Final = Badge("✕", "red", "Differs")
@@ -44,6 +45,11 @@ class ComparisonRow(NamedTuple):
     field: forms.BoundField
     ours: str
     badge: Badge | None
+
+
+class Grounds(NamedTuple):
+    reference: str
+    reason: str
 
 
 class AnswerForm(ActionForm):
@@ -70,13 +76,15 @@ class AnswerForm(ActionForm):
         strip=True,
         error_messages={"invalid": "A SHA-256 has 64 characters: digits, and letters from a to f."},
     )
-    evidence_ref = conditional(short_text("Reference", help_text="The ticket or email that has their answer."))
-    is_revoked = forms.BooleanField(
-        label="The credential that this attempt used has been revoked",
-        required=False,
-        help_text="A stalled worker can then no longer deliver the file.",
+    evidence_ref = conditional(
+        short_text("Note", help_text="Who told you, or where it is kept, such as “Pia by phone”. Name no contact.")
     )
-    note = long_text("Note", required=False, rows=2, help_text="Do not include personal data of contacts.")
+    is_revoked = forms.BooleanField(
+        label="The partner has blocked the password or key that this delivery used",
+        required=False,
+        help_text="The file can then no longer arrive late.",
+    )
+    note = long_text("Details", required=False, rows=2, help_text="Do not include personal data of contacts.")
 
     def __init__(self, data: QueryDict | None, *, case: AttemptCase, actor: str, reason: str = "") -> None:
         super().__init__(data, initial={"attempt_id": case.job.attempt_id, "reason": reason})
@@ -85,6 +93,7 @@ class AnswerForm(ActionForm):
         if case.open_answer:
             self.initial.update(_fill_in(case.open_answer))
 
+        self.fields["statement"].label = f"What did the partner say about {case.history.name_at_partner}?"
         for name in COMPARED:
             self.fields[name].widget.attrs.update(placeholder="Not given", autocomplete="off", spellcheck="false")
         if not (case.delivery and case.delivery.terms.control_files):
@@ -100,13 +109,19 @@ class AnswerForm(ActionForm):
         """Check the fields that a subclass adds. Called only if `is_deciding`."""
 
     @property
-    def decision_reference(self) -> str:
-        """What a decision cites. Like its reason, it may be left out only if the records prove the outcome."""
-        return self.cleaned_data["evidence_ref"] or "the recorded evidence"
+    def says_yes(self) -> bool:
+        """Whether the selected answer is that the partner has the file, with no value that differs from ours."""
+        return self["statement"].value() == Answer.RECEIVED and not self.difference
 
-    @property
-    def decision_reason(self) -> str:
-        return self.cleaned_data["reason"] or self.answered_case.verdict.reason
+    def get_grounds(self, *, is_proven: bool) -> Grounds:
+        """Return what a decision cites. One without a reason rests on proof, or else on the partner's yes."""
+        note = self.cleaned_data["evidence_ref"]
+        reason = self.cleaned_data.get("reason")
+        if is_proven:
+            return Grounds(note or "the recorded evidence", reason or self.answered_case.verdict.reason)
+        if reason:
+            return Grounds(note, reason)
+        return Grounds(ANSWER_REFERENCE, note)
 
     def clean_name(self) -> str | None:
         name = get_base_name(self.cleaned_data["name"])
@@ -172,7 +187,7 @@ class AnswerForm(ActionForm):
         elif answer == Answer.MISSING:
             records.append(PartnerStatement(received=False, **source))
         elif answer == Answer.UNSURE:
-            records.append(Document(note="The partner cannot tell whether the file arrived.", **source))
+            records.append(Document(is_partner_answer=True, **source))
 
         if values.get("is_revoked"):
             records.append(AccessRevoked(**source))

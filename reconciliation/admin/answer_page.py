@@ -67,6 +67,7 @@ class AnswerPage(ExportAction):
         context = super().get_context_data(
             case=self.case, history=self.history, contract=contract, explains_status=True, **kwargs
         )
+        context["name_conflict"] = self.situation.describe_name_conflict()
         context["partner_message"] = render_to_string("admin/exports/partner_message.txt", context)
         return context
 

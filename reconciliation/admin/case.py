@@ -22,9 +22,9 @@ from exports.models import ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import load_case_for_user, load_evidence, read_expected_file
 from exports.queries.evidence_text import EvidenceSide, classify_evidence, describe_evidence, format_actor
 from exports.queries.history import History, load_history
-from exports.states import Status
+from exports.states import TERMINAL, Status
 from reconciliation.actions import UserEvidence
-from reconciliation.corrections import accepts_name_and_size, confirms_name_and_size
+from reconciliation.corrections import accepts_unproved_answer, is_confirmed
 
 SIDE_TITLES: Final = {
     EvidenceSide.FOR: "For delivery",
@@ -37,6 +37,9 @@ CONCLUSIONS: Final = {
     None: "The records prove neither outcome.",
 }
 CHECK_LOGS: Final = "Their software may have collected the file and moved it. Ask them to check their logs too."
+SHARED_NAME: Final = (
+    "Another export used the same file name. Ask when the partner got its copy, to be sure that it is this one."
+)
 AFTER_DENIAL: Final[dict[str, str]] = {
     Status.OUTCOME_UNKNOWN: f"{CHECK_LOGS} If they are sure, select “It did not arrive”.",
     Status.COMPLETED: CHECK_LOGS,
@@ -54,13 +57,13 @@ class AttemptCase:
     """An export's current attempt, with all of its evidence.
 
     `delivery` is the input of the proof rules. It is None if the attempt's contract cannot be read.
-    `accepts_name_and_size` says whether the export has failed, and can be corrected without a checksum.
+    `accepts_unproved_answer` says whether the partner's yes is enough to mark the export as delivered.
     """
 
     history: History
     evidence: tuple[Evidence, ...]
     delivery: Case | None
-    accepts_name_and_size: bool
+    accepts_unproved_answer: bool
 
     @property
     def job(self) -> ExportJob:
@@ -90,7 +93,7 @@ class AttemptCase:
     def may_be_marked_delivered(self) -> bool:
         if self.proven_status is Status.COMPLETED:
             return True
-        return self.accepts_name_and_size and confirms_name_and_size(self.evidence, self.sent)
+        return self.accepts_unproved_answer and is_confirmed(self.evidence, self.sent)
 
     @property
     def was_delivery_proved(self) -> bool:
@@ -106,7 +109,8 @@ class AttemptCase:
         # Retention deletes the evidence, but keeps what was concluded from it.
         if self.delivery is None or self.delivery.is_incomplete:
             for event in self.history.attempt_events:
-                if event.outcome == Status.COMPLETED and event.evidence_conclusion in {None, Conclusion.COMPLETED}:
+                is_proved = event.evidence_conclusion == Conclusion.COMPLETED or not event.justification
+                if event.outcome == Status.COMPLETED and is_proved:
                     return True
         return False
 
@@ -114,6 +118,8 @@ class AttemptCase:
     def open_answer(self) -> PartnerStatement | None:
         """The partner's answer that is saved, and that nobody has acted on yet."""
         events = [event for event in self.history.late_events if event.attempt_id == self.job.attempt_id]
+        for other in self.history.related:  # To replace the export is to act on the answer.
+            events = [event for event in events if event.recorded_at > other.created_at]
         statement = find_current_statement([self.history.evidence[event.id] for event in events])
         if statement and statement.lacks_control_files and not are_control_files_missing(self.delivery):
             return None  # They have been delivered since, so the answer is out of date.
@@ -133,44 +139,57 @@ class AttemptCase:
             values = [difference.text for difference in self.differences]
             advice = "Check what you entered, or ask whether they renamed, converted or unpacked it."
             return Notice("amber", "This is not the file that we sent.", (*values, advice))
-        if self.proven_status is None and self.may_be_marked_delivered:
-            advice = "No other export can have sent a file of that name. With a reason, it can be marked as delivered."
-            return Notice("blue", "Their file has our name and size.", (advice,))
 
         notes = []
         if self.verdict.reason != UNPROVEN.reason:
             notes.append(self.verdict.reason)
+        if self.proven_status is None and self.may_be_marked_delivered:
+            return self._describe_unproved_yes(notes)
         if self.proven_status is None:
             notes.append(self._describe_next_step())
         tone = "green" if self.proven_status is Status.COMPLETED else "grey"
         return Notice(tone, CONCLUSIONS[self.proven_status], tuple(notes))
 
+    def _describe_unproved_yes(self, doubts: list[str]) -> Notice:
+        # A correction has ruled this out.
+        if self.job.status == Status.OUTCOME_UNKNOWN and self._shares_its_name:
+            doubts = [*doubts, SHARED_NAME]
+        notes = [*doubts, "That is enough to mark it as delivered. The record will say that it is not proved."]
+        if needed_proof := self._describe_needed_proof():
+            notes.append(needed_proof)
+        return Notice("amber" if doubts else "blue", "The partner says that it has the file.", tuple(notes))
+
+    @property
+    def _shares_its_name(self) -> bool:
+        return self.delivery is not None and bool(self.delivery.original or self.delivery.namesakes)
+
     def _describe_next_step(self) -> str:
         statement = find_current_statement(self.evidence)
         if statement and statement.lacks_control_files:
-            return "Save the answer without deciding, and the control file is delivered."
+            return self._describe_missing_control_file(statement)
         if statement and not statement.received:
             return AFTER_DENIAL[self.job.status]
-        if self.accepts_name_and_size:
-            return "To mark it as delivered, the partner must confirm the file's name, and its size or SHA-256."
-        if needed_proof := describe_needed_proof(self.delivery):
-            has_name = statement is not None and statement.name is not None
-            if self.delivery and self.delivery.lookalikes and not has_name:
-                needed_proof += " They must also confirm the file's name, because another export's file looks the same."
-            if self.job.status == Status.OUTCOME_UNKNOWN:
-                needed_proof += " If they cannot, decide with a reason."
-            return needed_proof
-        return self._describe_unprovable()
+        if self.accepts_unproved_answer:
+            return "If the partner says that it has the file, that is enough to mark it as delivered."
 
-    def _describe_unprovable(self) -> str:
-        if self.job.status != Status.OUTCOME_UNKNOWN:
-            return "No answer can prove that this export's file arrived."
-        if self.delivery and self.sent in (self.delivery.original, *self.delivery.namesakes):
-            return (
-                "Another export had the same name and content, so a checksum cannot tell them apart. "
-                "Ask when the partner got its copy. If that was when this one was sent, select “It arrived”."
-            )
-        return "No answer can prove it. Ask whether the partner could use the file, and decide with a reason."
+        needed_proof = self._describe_needed_proof() or "No answer can prove that this export's file arrived."
+        if self.job.status == Status.FAILED:
+            return f"For this export, the partner's yes is not enough. {needed_proof}"
+        return needed_proof
+
+    def _describe_missing_control_file(self, statement: PartnerStatement) -> str:
+        case = self.delivery.with_evidence(statement) if self.delivery else None
+        if self.job.status == Status.OUTCOME_UNKNOWN and are_control_files_missing(case):
+            return "If you save the answer without deciding, we try to deliver the control file."
+        return "The control file can no longer be delivered."
+
+    def _describe_needed_proof(self) -> str:
+        needed_proof = describe_needed_proof(self.delivery)
+        statement = find_current_statement(self.evidence)
+        has_name = statement is not None and statement.name is not None
+        if needed_proof and self.delivery and self.delivery.lookalikes and not has_name:
+            needed_proof += " They must also confirm the file's name, because another export's file looks the same."
+        return needed_proof
 
     @property
     def sides(self) -> dict[str, list[EvidenceLine]]:
@@ -191,8 +210,11 @@ def load_attempt_case(job_id: UUID) -> AttemptCase:
     evidence = load_evidence(job)
     history = load_history(job)
     delivery = load_case_for_user(job)
-    has_failed = job.status == Status.FAILED
-    return AttemptCase(history, evidence, delivery, has_failed and accepts_name_and_size(job, delivery))
+    if job.status == Status.FAILED:
+        is_yes_enough = accepts_unproved_answer(job, delivery)
+    else:
+        is_yes_enough = job.status == Status.OUTCOME_UNKNOWN
+    return AttemptCase(history, evidence, delivery, is_yes_enough)
 
 
 def describe_needed_proof(case: Case | None) -> str:
@@ -227,6 +249,8 @@ def describe_earlier_decision(event: ExportAttemptEvent) -> SafeString:
 def describe_consequences(job: ExportJob, new_status: Status) -> str:
     """Say what changing an export's status means for it and for its replacements. The result may be safe HTML."""
     if new_status is Status.FAILED:
+        if ExportJob.objects.filter(replaces_job_id=job.id).exclude(status__in=TERMINAL).exists():
+            return "This does not stop its replacement."
         return "Nothing is resent automatically."
     if job.replaces_job_id is not None:
         return "The original export can then no longer be replaced."
@@ -235,7 +259,7 @@ def describe_consequences(job: ExportJob, new_status: Status) -> str:
         Status.QUEUED: "is waiting. It will not be sent.",
         Status.RUNNING: "is being prepared. It will not be sent.",
         Status.DELIVERING: "is being sent now and cannot be stopped: the partner may get the file twice.",
-        Status.COMPLETED: "was delivered as well: the partner has the file twice.",
+        Status.COMPLETED: "is recorded as delivered too: the partner may have got the file twice.",
         Status.OUTCOME_UNKNOWN: "may also have arrived: its outcome is unknown.",
     }
     replacement = ExportJob.objects.filter(replaces_job_id=job.id, status__in=fates).first()

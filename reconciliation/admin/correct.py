@@ -5,22 +5,24 @@ from typing import Any, Final
 from django import forms
 from django.http import HttpRequest, HttpResponse
 
-from exports.access import UNCONFIRMED_ALIAS, actor_name, find_possible_aliases
+from exports.access import UNCONFIRMED_ALIAS, actor_name, describe_required_role, find_possible_aliases
 from exports.admin.base.colleagues import ask_second_person
 from exports.admin.base.forms import INCOMPLETE_FORM, conditional, long_text, radio_choice
 from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import export_url
+from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.situations import Situation
 from exports.admin.status_text import BADGES
 from exports.models import ExportJob
 from exports.queries.delivery_case import load_case
+from exports.queries.evidence_text import NOT_PROVED
 from exports.queries.history import History
 from exports.states import EventKind, FailureReason, Status
 from reconciliation.actions import Decision, correct_outcome, find_other_replacement
-from reconciliation.admin.answer_form import Answer, AnswerForm
+from reconciliation.admin.answer_form import AnswerForm
 from reconciliation.admin.answer_page import AnswerPage
 from reconciliation.admin.case import describe_consequences, describe_earlier_decision, describe_needed_proof
-from reconciliation.corrections import accepts_name_and_size
+from reconciliation.corrections import accepts_unproved_answer
 
 OPPOSITE: Final[dict[str, Status]] = {Status.COMPLETED: Status.FAILED, Status.FAILED: Status.COMPLETED}
 LABELS: Final[dict[str, str]] = {Status.COMPLETED: "Mark as not delivered", Status.FAILED: "Mark as delivered"}
@@ -52,6 +54,7 @@ class CorrectForm(AnswerForm):
         # Only a replacement can have failed in two ways.
         if self.new_status is Status.COMPLETED:
             del self.fields["failure_reason"]
+            del self.fields["reason"]  # Only proof or the partner's yes allows this correction.
         elif job.replaces_job_id is None:
             self.fields["failure_reason"] = forms.ChoiceField(choices=FAILURES[:1], widget=forms.HiddenInput())
             self.initial["failure_reason"] = FailureReason.NOT_DELIVERED
@@ -69,20 +72,22 @@ class CorrectForm(AnswerForm):
         return self.new_status is Status.FAILED and self.answered_case.was_delivery_proved
 
     @property
-    def suggests_correction(self) -> bool:
+    def suggests_deciding(self) -> bool:
         """Whether the primary button corrects the record, instead of only saving the answer."""
         if self.new_status is Status.FAILED:
             return self.is_proven
-        # This one is refused without evidence, so it can be the default while the answer is still being entered.
-        return self["statement"].value() in {None, Answer.RECEIVED} and not self.difference
+        if self["statement"].value() is None:
+            return True  # It is refused without evidence, so it can be the default until an answer is entered.
+        return self.says_yes and self.answered_case.may_be_marked_delivered
 
     def clean_decision(self) -> None:
         if self.new_status is Status.COMPLETED and not self.answered_case.may_be_marked_delivered:
-            self.add_error(None, "Nothing shows that this export's file arrived. You can still save the answer.")
+            self.add_error(None, "The evidence is not enough to mark it as delivered. You can still save the answer.")
             return
 
         if not self.is_proven:
             self.require("evidence_ref")
+        if not self.is_proven and self.new_status is Status.FAILED:
             self.require("reason")
         if self.is_against_proof:
             self.require("against_proof")
@@ -116,24 +121,44 @@ class CorrectView(AnswerPage):
             return None
 
         case = load_case(job)
-        if not describe_needed_proof(case) and not accepts_name_and_size(job, case):
+        if not describe_needed_proof(case) and not accepts_unproved_answer(job, case):
             note = "Given the other records, no answer of the partner can prove that this export's file arrived."
             return Notice("grey", "This export cannot be marked as delivered.", (note,))
         if job.replaces_job_id and (other := find_other_replacement(job)):
-            sentence = "Another replacement is in progress or was sent, so this one cannot be marked as delivered."
+            sentence = (
+                "Another replacement is in progress or may have arrived, so this one cannot be marked as delivered."
+            )
             return Notice("amber", sentence, links=(("Open that replacement", export_url(other.id)),))
         return None
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         job = self.case.job
         consequences = describe_consequences(job, OPPOSITE[job.status])
-        return super().get_context_data(button=LABELS[job.status], consequences=consequences, **kwargs)
+        context = super().get_context_data(button=LABELS[job.status], consequences=consequences, **kwargs)
+        if context["form"].is_against_proof:
+            context["notice"] = self._warn_of_proof()
+        return context
+
+    def _warn_of_proof(self) -> Notice:
+        sentence = "The records prove that this file arrived."
+        advice = "If the partner has lost it, the record is right, and the file needs to be sent again."
+        if step := NextSteps(self.request, self.situation).offer("again"):
+            return Notice("amber", sentence, (advice,), (("Run this export again", step.url),))
+        if self.record.tenant.is_active and self.record.destination.is_enabled:
+            obstacle = describe_required_role("“Run again”", "add_exportjob")
+        else:
+            obstacle = "Nothing can be sent to this partner at present."
+        return Notice("amber", sentence, (f"{advice} {obstacle}",))
 
     def decide(self, form: CorrectForm) -> HttpResponse:
         values = form.cleaned_data
         failure_reason = None
         if form.new_status is Status.FAILED:
             failure_reason = FailureReason(values["failure_reason"])
+
+        reference, reason = form.get_grounds(is_proven=form.is_proven)
+        if form.new_status is Status.COMPLETED and not form.is_proven:
+            reference += f", {NOT_PROVED}"  # Only a reconciliation has a column for what the evidence proved.
 
         decision = Decision(
             tenant_id=self.record.tenant_id,
@@ -144,8 +169,8 @@ class CorrectView(AnswerPage):
             failure_reason=failure_reason,
             evidence_count=len(form.answered_case.evidence),
             decided_by=self.actor,
-            evidence_ref=form.decision_reference,
-            reason=form.decision_reason,
+            evidence_ref=reference,
+            reason=reason,
         )
         return self.respond(correct_outcome(decision), f"The record was corrected to: {BADGES[form.new_status].label}.")
 
@@ -177,7 +202,7 @@ def _find_status_obstacle(job: ExportJob) -> Notice | None:
     if job.status not in OPPOSITE:
         return Notice("grey", "Only the record of an export that was delivered or failed can be corrected.")
     if job.delivery_authorized_at is None:
-        return Notice("grey", "It was never sent, so there is nothing to correct.")
+        return Notice("grey", "No delivery of it is recorded, so there is nothing to correct.")
     return None
 
 

@@ -20,17 +20,20 @@ BY_EVIDENCE: Final = "evidence"
 
 
 class ReconcileForm(AnswerForm):
-    """Records the outcome that the evidence proves, if there is one. Any other needs a reason and a reference."""
+    """Records the outcome that the evidence proves, or that the partner's yes gives. Any other needs a reason."""
 
     resolution = radio_choice("Did the file arrive?", [], required=False)
-    reason = conditional(long_text("Reason", rows=2, help_text="Needed unless the records prove this outcome."))
+    reason = conditional(long_text("Reason", rows=2, help_text="Needed unless you go by the evidence."))
 
     def __init__(self, **kwargs: Any) -> None:
         super().__init__(**kwargs)
         job = self.case.job
         self.initial["resolution"] = BY_EVIDENCE
         self.fields["resolution"].choices = [  # type: ignore[attr-defined] # declared above
-            (BY_EVIDENCE, _label("Go by the evidence", "A proved outcome is recorded. Otherwise, it stays unknown.")),
+            (
+                BY_EVIDENCE,
+                _label("Go by the evidence", "Proof or the partner's yes decides. Otherwise, it stays unknown."),
+            ),
             (Status.COMPLETED, _label("It arrived", describe_consequences(job, Status.COMPLETED))),
             (Status.FAILED, _label("It did not arrive", describe_consequences(job, Status.FAILED))),
         ]
@@ -39,6 +42,8 @@ class ReconcileForm(AnswerForm):
     def outcome_by_evidence(self) -> Status | None:
         if self["statement"].value() == Answer.INCOMPLETE:
             return None  # The partner is still waiting for the control file.
+        if self.says_yes:
+            return Status.COMPLETED
         return self.answered_case.proven_status
 
     @property
@@ -50,7 +55,12 @@ class ReconcileForm(AnswerForm):
 
     @property
     def is_deciding(self) -> bool:
-        return self.new_status is not None
+        return self.new_status is not None and "save" not in self.data
+
+    @property
+    def suggests_deciding(self) -> bool:
+        """Whether the primary button decides. It does on an empty form, where the answer may yet be a yes."""
+        return self.new_status is not None or not self["statement"].value()
 
     @property
     def is_proven(self) -> bool:
@@ -62,7 +72,8 @@ class ReconcileForm(AnswerForm):
             self.data = dict(self.data.items()) | {"resolution": BY_EVIDENCE}
         elif not self.is_proven:
             self.require("evidence_ref")
-            self.require("reason")
+            if not (self.says_yes and self.new_status is Status.COMPLETED):
+                self.require("reason")
 
 
 def _label(choice: str, consequence: str) -> str:
@@ -83,19 +94,21 @@ class ReconcileView(AnswerPage):
         notes: tuple[str, ...] = ()
         if reconciled := history.find_event(EventKind.RECONCILED):
             # A colleague may have been quicker, with an older answer than the one that this user has entered.
-            advice = "If the partner has told you otherwise, open the export and enter that answer under “More”."
-            notes = (describe_earlier_decision(reconciled), advice)
+            notes = (describe_earlier_decision(reconciled),)
+            if not history.job.destination.traits.stores_files:
+                notes += ("If the partner has told you otherwise, open the export and enter that answer under “More”.",)
         return Notice("grey", "Only an unknown outcome can be reconciled.", notes)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         subject = f"“{self.history.name}”" if self.history.name else f"the export to {self.record.destination.name}"
         title = f"Did {subject} arrive?"
-        return super().get_context_data(title=title, cause=find_cause(self.history), **kwargs)
+        return super().get_context_data(title=title, cause=find_cause(self.history), button=self.label, **kwargs)
 
     def decide(self, form: ReconcileForm) -> HttpResponse:
         job = self.record
         status = form.new_status
         assert status is not None  # noqa: S101 - the form is deciding
+        grounds = form.get_grounds(is_proven=form.is_proven)
         decision = Decision(
             tenant_id=job.tenant_id,
             job_id=job.id,
@@ -105,8 +118,8 @@ class ReconcileView(AnswerPage):
             decided_by=self.actor,
             attempt_id=form.cleaned_data["attempt_id"],
             evidence_count=len(form.answered_case.evidence),
-            evidence_ref=form.decision_reference,
-            reason=form.decision_reason,
+            evidence_ref=grounds.reference,
+            reason=grounds.reason,
         )
         justification = "" if form.is_proven else "Decided for the reason given."
         return self.respond(reconcile_outcome(decision, justification), f"Recorded: {BADGES[status].label}.")

@@ -51,6 +51,12 @@ def build_partner_statement(job: ExportJob) -> PartnerStatement:
     )
 
 
+def build_denial(job: ExportJob) -> PartnerStatement:
+    return PartnerStatement(
+        received=False, reference="mail of 2 May", observed_by=RECONCILER, observed_at=job.created_at
+    )
+
+
 def build_decision(job: ExportJob, status: Status = Status.COMPLETED, **changes: Any) -> Decision:
     """Build a `Decision` that sets an export's outcome to `status`.
 

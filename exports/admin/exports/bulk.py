@@ -22,6 +22,7 @@ from exports.actions.bulk_action import (
     ERROR,
     GIVEN_UP,
     MAX_EXPORTS,
+    NAME_TAKEN,
     NEEDS_APPROVER,
     NOT_ALLOWED,
     NOT_REPLACEABLE,
@@ -97,6 +98,7 @@ RESULTS: dict[str, str] = {
     SAME_MAILING: "Skipped, because another export is for the same people",
     GIVEN_UP: "Skipped, because it was dismissed. Its own page says why",
     DISPUTED: "Skipped, because evidence disputes its record. Review it individually",
+    NAME_TAKEN: "Skipped, because its last replacement found a file of its name. Review it individually",
 }
 SUCCESSFUL_OUTCOMES = (CancellationOutcome.CANCELED_WHILE_QUEUED, DISMISSED, REPLACED)
 """The outcomes that count as successful. A bulk action's page lists them last."""
@@ -303,7 +305,9 @@ def _find_refusal(kind: str, steps: NextSteps) -> str | None:
         return DISPUTED if situation.is_disputed else None
 
     if steps.is_offered(kind):
-        return GIVEN_UP if situation.is_given_up else None
+        if situation.is_given_up:
+            return GIVEN_UP
+        return NAME_TAKEN if situation.name_conflict else None
     if situation.replacement:
         return ALREADY_REPLACED
     if situation.is_replaceable and not situation.remedy:

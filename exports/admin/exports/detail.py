@@ -57,6 +57,7 @@ class ExportView(ExportPage):
             "next": describe_next(job, held, rejections),
             "steps": NextSteps(self.request, self.situation),
             "counted_rows": _describe_counted_rows(self.request, history),
+            "name_conflict": self.situation.describe_name_conflict(),
             "size_change": _compare_with_previous(history),
             "stages": build_stages(history, self.state),
             "timeline": build_timeline(history),

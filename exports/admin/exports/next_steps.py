@@ -16,7 +16,7 @@ from exports.access import describe_required_role
 from exports.admin.base.access import may
 from exports.admin.base.colleagues import ADD_AN_OWNER, ask_second_person, name_colleagues
 from exports.admin.exports.action_page import ACTIONS, export_url
-from exports.admin.exports.situations import Situation, load_situations
+from exports.admin.exports.situations import NameConflict, Situation, load_situations
 from exports.admin.same_mailing import label_other
 from exports.admin.system.holds import end_links, find_remedy_link
 from exports.choices import HoldCause
@@ -26,6 +26,7 @@ from exports.states import TERMINAL, EventKind, FailureReason, Status
 MAX_BUTTONS = 3
 CANNOT_CORRECT = "You cannot correct the record. If no colleague can either, an operator can dismiss this export."
 ASK_FIRST = "The file may have arrived. Ask the partner before you run this export again."
+ASK_TO_REMOVE = "Ask the partner to remove it before the export is replaced again."
 RECONCILE_FIRST = "An earlier export of this mailing may have arrived. Have it reconciled before you send another."
 ASK_AFTER_REWIND = (
     "The database has been restored, so a delivery may be missing from these records. "
@@ -147,9 +148,24 @@ class NextSteps:
             return Advice(self.offer("dismiss"), "The partner is archived, so nothing can be sent to it.")
         if doubt := self._describe_doubt():
             return Advice(note=doubt)
+        if (conflict := situation.name_conflict) and situation.is_replaceable:
+            return self._advise_on_name_conflict(conflict)
         if unknown := situation.unknown_export:
             return Advice(Step("Open the earlier export", export_url(unknown.id)), RECONCILE_FIRST)
         return self._suggest_remedy_or_resend()
+
+    def _advise_on_name_conflict(self, conflict: NameConflict) -> Advice:
+        """Never suggest "Replace" here: no record shows when the partner has removed the file."""
+        sender = conflict.possible_sender
+        if sender is None:
+            return Advice(note=ASK_TO_REMOVE)
+
+        steps = NextSteps(self.request, sender)
+        step = steps.offer("correct") or steps.offer("answer")
+        if step:
+            subject = "the original" if sender is self.situation.original else "the earlier replacement"
+            step = Step(f"Ask the partner about {subject}", step.url)
+        return _suggest(step, "The partner must be asked first. Recording its answer", "reconcile_exportjob")
 
     def _describe_doubt(self) -> str:
         """Say why the partner must be asked first, if the next step could send a second file without a warning."""
@@ -227,7 +243,7 @@ class NextSteps:
         # While a doubt keeps the remedy from being suggested, it is still the only way on.
         remedy = self.situation.remedy
         is_in_doubt = self.situation.original.is_undelivered and (
-            self._describe_doubt() or self.situation.unknown_export
+            self._describe_doubt() or self.situation.unknown_export or self.situation.name_conflict
         )
         if remedy and is_in_doubt and may(self.request, *remedy.permissions):
             steps.append(Step(remedy.label, remedy.url))

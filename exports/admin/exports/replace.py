@@ -3,6 +3,7 @@
 See invariant I8.
 """
 
+from collections.abc import Iterator
 from typing import Any, assert_never
 from urllib.parse import urlencode
 from uuid import UUID
@@ -34,7 +35,10 @@ from exports.admin.exports.situations import Situation
 from exports.admin.same_mailing import build_warning, read_check
 from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED
 from exports.models import ExportJob
+from exports.queries.delivery_case import read_expected_file
+from exports.queries.evidence_text import describe_evidence, find_partner_answer
 from exports.queries.exports import as_uuid
+from exports.states import Status
 
 
 def _describe_obstacle(request: HttpRequest, situation: Situation) -> Notice:
@@ -61,6 +65,46 @@ def _describe_obstacle(request: HttpRequest, situation: Situation) -> Notice:
     return Notice("amber", reason, notes, steps.links)
 
 
+def _list_records(steps: NextSteps, form: ReplaceForm) -> Iterator[str]:
+    """Yield what the user must know before replacing an export, one paragraph for each fact."""
+    situation = steps.situation
+    conflict = situation.name_conflict
+    if form.is_unsent:
+        yield situation.state.text
+    else:
+        for delivery in situation.unproved_deliveries:
+            yield _describe_delivery(delivery, is_only_export=len(situation.same_key) == 1)
+        if not situation.unproved_deliveries:
+            yield "The records no longer prove that nothing was delivered."
+        if ended := form.known.get("may_still_upload"):
+            yield ended.source
+        if conflict and conflict.blocked is situation:
+            yield situation.state.text
+
+    if conflict:
+        yield situation.describe_name_conflict()
+    if (conflict or situation.is_rewound) and steps.advice.note:
+        yield steps.advice.note
+
+
+def _describe_delivery(delivery: Situation, *, is_only_export: bool) -> str:
+    """Say how an export's outcome came about, and what the partner has said about its file."""
+    subject = ""
+    if not is_only_export:
+        subject = "A replacement: " if delivery.job.replaces_job_id else "The original: "
+
+    outcome = delivery.state.detail
+    if delivery.job.status == Status.OUTCOME_UNKNOWN:
+        outcome = "Its outcome is unknown. If you can, have it reconciled first."
+
+    answer = "No answer from the partner is recorded."
+    if record := find_partner_answer(delivery.history):
+        answer = describe_evidence(record, read_expected_file(delivery.job))
+    if answer in outcome:  # It disputes the outcome.
+        return f"{subject}{outcome}"
+    return f"{subject}{answer} {outcome}"
+
+
 class AgreementForm(ActionForm):
     ref = short_text("Reference", help_text="For example, a ticket number.")
     agreed_by = short_text("Who at the partner agreed?", help_text="Name and role.")
@@ -72,9 +116,9 @@ class AgreementView(ExportPage, FormPage[ExportJob]):
     permission = "replace_exportjob"
     stale_guard = StaleGuard.NONE
     form_class = AgreementForm
-    title = "Record an overwrite agreement"
+    title = "Record that the partner allows overwriting"
     submit_label = "Record agreement"
-    effects = ("The agreement is saved permanently. Only a replacement that selects it may overwrite a file.",)
+    effects = ("The agreement is saved permanently. Each replacement still asks whether to overwrite a file.",)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         return super().get_context_data(back=export_url(self.record.id, "replace"), **kwargs)
@@ -132,7 +176,8 @@ class ReplaceView(ExportAction):
         return may(self.request, "replace_exportjob")
 
     def read_state(self) -> object:
-        return self.situation.is_given_up
+        conflict = self.situation.name_conflict
+        return self.situation.is_given_up, conflict.blocked.job.id if conflict else None
 
     def get_form(self, _form_class: object = None) -> ReplaceForm:
         original = self.situation.original.history
@@ -143,16 +188,24 @@ class ReplaceView(ExportAction):
         }
         return build_form(posted_data(self.request), self.situation, initial, is_approver=self.is_approver)
 
-    def render(self, *, status: int = 200, **context: Any) -> HttpResponse:
+    def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         situation = self.situation
-        return super().render(
-            status=status,
-            is_risky=situation.may_have_arrived,
-            steps=NextSteps(self.request, situation),
-            repeat=build_warning(self.request, situation.mailing, self.record),
-            explains_status=True,
-            **context,
-        )
+        steps = NextSteps(self.request, situation)
+        repeat = build_warning(self.request, situation.mailing, self.record)
+
+        better_step = None
+        is_warning_first = repeat is not None and repeat.other.is_same_mailing  # It has its own button.
+        if situation.may_have_arrived and not is_warning_first and steps.suggested != steps.offer(self.name):
+            better_step = steps.suggested
+
+        context = super().get_context_data(**kwargs)
+        return context | {
+            "is_risky": situation.may_have_arrived or situation.name_conflict is not None,
+            "records": list(_list_records(steps, context["form"])),
+            "better_step": better_step,
+            "repeat": repeat,
+            "explains_status": True,
+        }
 
     def _open_replacement(self, job_id: UUID) -> HttpResponse:
         messages.success(self.request, "The replacement was created.")

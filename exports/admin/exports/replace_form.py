@@ -13,9 +13,10 @@ from django.http import QueryDict
 from exports.actions.create_replacement import Answer, Answers, find_refusal
 from exports.admin.base.forms import ActionForm, hidden_uuid, long_text, radio_choice
 from exports.admin.exports.situations import Situation
-from exports.delivery.evidence import AccessRevoked, PartnerStatement
+from exports.delivery.evidence import AccessRevoked
 from exports.models import BulkAction, ExportJob, OverwriteAgreement
-from exports.queries.evidence_text import describe_evidence, format_actor, get_decision_reference, is_user_decision
+from exports.queries.delivery_case import read_expected_file
+from exports.queries.evidence_text import describe_evidence, find_partner_answer
 from exports.queries.history import History
 from exports.queries.replacements import find_proven_unsent
 from exports.states import EventKind, FailureReason
@@ -42,14 +43,16 @@ class ReplaceForm(ActionForm):
         "Can the first attempt still deliver its file?",
         "Answer yes unless its worker has ended or can no longer reach the partner.",
     )
-    was_tried = _question("Was the partner asked whether the file arrived?", "If it arrived, do not replace it.")
+    was_tried = _question(
+        "Was the partner asked whether the file arrived?", "If not, ask first. If it arrived, do not replace it."
+    )
     deduplicates = _question(
         "Does the partner ignore duplicates?",
         "Answer no unless you know that it would process only one of two copies.",
     )
     reason = long_text("Reason", rows=2)
     agreement = forms.ChoiceField(
-        label="Overwrite agreement",
+        label="If the partner already has a file of this name",
         required=False,
         error_messages={"invalid_choice": "That agreement is not on record for this partner."},
     )
@@ -69,7 +72,6 @@ class ReplaceForm(ActionForm):
         self.is_unsent = is_unsent
         self.may_overwrite = may_overwrite
         self.known = known
-        self.known_answers = [(self.fields[name].label, answer) for name, answer in known.items()]
         self._omit_answered_questions()
         self._offer_agreements()
         if not is_unsent:
@@ -85,8 +87,11 @@ class ReplaceForm(ActionForm):
             tenant_id=self.original.tenant_id, destination_id=self.original.destination_id
         )
         newest = recorded.order_by("-recorded_at")[:MAX_AGREEMENTS]
-        choices = [(agreement.ref, f"{agreement.ref} ({agreement.agreed_by})") for agreement in newest]
-        self.fields["agreement"].choices = [("", "None: never overwrite"), *choices]  # type: ignore[attr-defined] # declared above
+        choices = [
+            (agreement.ref, f"Overwrite it, as agreed with {agreement.agreed_by} ({agreement.ref})")
+            for agreement in newest
+        ]
+        self.fields["agreement"].choices = [("", "Leave it, and deliver nothing"), *choices]  # type: ignore[attr-defined] # declared above
         # An agreement that is selected must be in view, even where none is asked for.
         if not (choices and self.may_overwrite) and not self["agreement"].value():
             self.fields["agreement"].widget = forms.HiddenInput()
@@ -147,7 +152,8 @@ def _may_find_a_file(original: History) -> bool:
 def _find_known_answers(situation: Situation) -> dict[str, Answer]:
     """Return the answers to the form's risk questions that the original's records already give, by input name.
 
-    `may_still_upload` asks whether its worker could still send it, and `was_tried` whether reconciling it was tried.
+    `may_still_upload` asks whether its worker could still send it, and `was_tried` whether the partner was asked.
+    A decision about the outcome answers neither, because it can be made without asking.
     """
     original = situation.original.history
     # Those records are not enough if a replacement may have uploaded too, or if a database restore may have lost some.
@@ -161,11 +167,8 @@ def _find_known_answers(situation: Situation) -> dict[str, Answer]:
             known["may_still_upload"] = Answer(yes=False, source="Its worker recorded the end of the attempt.")
         elif isinstance(record, AccessRevoked):
             known["may_still_upload"] = Answer(yes=False, source=describe_evidence(record))
-        elif isinstance(record, PartnerStatement):
-            known["was_tried"] = Answer(yes=True, source=describe_evidence(record))
-        elif is_user_decision(event):
-            source = f"{event.kind} by {format_actor(event.observed_by)}: {get_decision_reference(event)}"
-            known["was_tried"] = Answer(yes=True, source=source)
+    if answer := find_partner_answer(original):
+        known["was_tried"] = Answer(yes=True, source=describe_evidence(answer, read_expected_file(original.job)))
     return known
 
 
@@ -195,6 +198,9 @@ def build_bulk_form(
         initial={"request_id": action.id},
     )
 
+    if "was_tried" in form.fields:
+        form.fields["was_tried"].help_text += _count_missing_answers(situations)
+
     may_repeat_each_other = len(partners) < len(situations)
     if may_repeat_each_other or any(situation.repeats for situation in situations):
         form.fields["send_again"] = forms.BooleanField(
@@ -203,3 +209,13 @@ def build_bulk_form(
             required=False,
         )
     return form
+
+
+def _count_missing_answers(situations: Sequence[Situation]) -> str:
+    unanswered = 0
+    for situation in situations:
+        if any(find_partner_answer(other.history) is None for other in situation.unproved_deliveries):
+            unanswered += 1
+    if not unanswered:
+        return ""
+    return f" For {unanswered:,} of these exports, no answer from the partner is recorded."

@@ -3,6 +3,7 @@
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from typing import NamedTuple
 from uuid import UUID
 
 from django.db.models import Q
@@ -11,13 +12,32 @@ from exports.actions.create_replacement import find_refusals
 from exports.admin.exports.remedies import Remedy, find_remedies
 from exports.admin.same_mailing import choose_export
 from exports.admin.status_text import DISPUTED, NEVER_DOWNLOADED, OBJECTED_TO, StatusText, describe_status
+from exports.contracts import name_patterns
+from exports.contracts.versions import read_contract
+from exports.delivery.evidence import Found
+from exports.delivery.facts import is_same_file
+from exports.delivery.statements import find_current_statement
 from exports.models import ExportJob
 from exports.queries.attention import is_dismissed
+from exports.queries.delivery_case import read_expected_file
+from exports.queries.evidence_text import describe_taken_name, is_user_decision
 from exports.queries.history import History, load_histories, prefetch_attempts, prefetch_decisions, prefetch_requests
 from exports.queries.holds import ActiveHold, find_holds
 from exports.queries.mailings import DROPPED, Mailing, build_mailing, find_other_exports
 from exports.queries.replacements import find_proven_unsent, find_rewound
-from exports.states import REPLACEABLE_FAILURES, UNDELIVERED, EventKind, Status
+from exports.states import REPLACEABLE_FAILURES, UNDELIVERED, EventKind, FailureReason, Status
+
+
+class NameConflict(NamedTuple):
+    """A file that kept a replacement from publishing, and that nothing ties to an export.
+
+    Attributes:
+        blocked: The replacement that found it.
+        possible_sender: The earlier export that may have left it there, unless the partner has denied that since.
+    """
+
+    blocked: "Situation"
+    possible_sender: "Situation | None"
 
 
 @dataclass(slots=True, eq=False)
@@ -117,6 +137,57 @@ class Situation:
         return self.has_replaceable_status and self.replacement is None and not self.refusal
 
     @property
+    def unproved_deliveries(self) -> list["Situation"]:
+        """The exports with this delivery key whose outcome is unknown, disputed, or a failure on a person's word."""
+        unproved = []
+        for situation in self.same_key:
+            transition = situation.history.last_transition
+            is_decided = transition is not None and is_user_decision(transition)
+            if is_decided or situation.is_disputed or situation.job.status == Status.OUTCOME_UNKNOWN:
+                unproved.append(situation)
+        return unproved
+
+    @property
+    def name_conflict(self) -> NameConflict | None:
+        """What the next replacement would run into, going by the last look at the partner's folder."""
+        if self.replacement or not self.has_replaceable_status:
+            return None
+        for situation in reversed(self.same_key):
+            if situation.job.failure_reason == FailureReason.FINAL_NAME_OCCUPIED and self._keeps_its_name:
+                senders = [
+                    other
+                    for other in self.unproved_deliveries
+                    if _may_have_left_the_file(other.history, situation.history)
+                ]
+                return NameConflict(situation, senders[-1] if senders else None)
+            if situation.job.delivery_authorized_at:
+                return None
+        return None
+
+    @property
+    def _keeps_its_name(self) -> bool:
+        """Whether the next replacement gets the name of the last. A numbered name is fixed only by an authorization."""
+        if any(situation.job.delivery_authorized_at for situation in self.same_key):
+            return True
+        contract = read_contract(self.job.destination.active_contract_id)
+        return contract is not None and name_patterns.is_predictable(contract.file_name)
+
+    def describe_name_conflict(self) -> str:
+        """Say what `name_conflict` means, apart from what this export's status already says."""
+        conflict = self.name_conflict
+        if conflict is None:
+            return ""
+        sentences = []
+        if conflict.blocked is not self:
+            sentences.append(f"A replacement has failed. {describe_taken_name(conflict.blocked.history)}")
+        if conflict.possible_sender is self.original:
+            sentences.append("The original may have arrived.")
+        elif conflict.possible_sender:
+            sentences.append("An earlier replacement may have arrived.")
+        sentences.append("While that file is there, another replacement fails in the same way.")
+        return " ".join(sentences)
+
+    @property
     def later_export(self) -> ExportJob | None:
         """An export of the same people that is still to be sent, or was sent after this one was asked for."""
         later = []
@@ -143,6 +214,22 @@ class Situation:
             if other.status == Status.OUTCOME_UNKNOWN and other.is_same_mailing and not self.mailing.is_delta:
                 return other
         return None
+
+
+def _may_have_left_the_file(earlier: History, blocked: History) -> bool:
+    """Return whether the partner should be asked if the file that `blocked` found is that of `earlier`."""
+    sent = read_expected_file(earlier.job)
+    if sent is None:
+        return False
+    since = [earlier.evidence[event.id] for event in earlier.late_events if event.recorded_at > blocked.since]
+    answer = find_current_statement(since)
+    if answer and not answer.received:
+        return False
+
+    found = blocked.name_taken.files.get(sent.name) if blocked.name_taken else None
+    if found is None or found.found is not Found.PRESENT or found.size is None:
+        return True  # For example, the partner has collected the data file, and left its control file.
+    return is_same_file(found, sent, size_identifies=True)
 
 
 def load_situation(job: ExportJob) -> Situation:

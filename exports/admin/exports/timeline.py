@@ -244,6 +244,8 @@ def build_stages(history: History, state: StatusText) -> list[Stage]:
         passed.append(Stage("Prepared", _measure(times.get(EventKind.CLAIMED), job.delivery_authorized_at), "green"))
     if job.status in {Status.COMPLETED, Status.OUTCOME_UNKNOWN}:
         label = "Stored" if job.destination.traits.stores_files else "Sent"
+        if job.status == Status.OUTCOME_UNKNOWN:
+            label = "Sending began"
         passed.append(Stage(label, _measure(job.delivery_authorized_at, times.get(EventKind.FINISHED)), "green"))
 
     current = Stage(state.badge.label, clock_tag(history.since, job.created_at), state.badge.tone)

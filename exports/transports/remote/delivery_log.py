@@ -9,6 +9,7 @@ from exports.delivery.evidence import (
     Evidence,
     FoundByReplacement,
     Interrupted,
+    NameTaken,
     NotPublished,
     NotPublishedReason,
     StatResult,
@@ -81,9 +82,11 @@ class DeliveryLog:
     def find_obstacle(self, observed: dict[str, StatResult]) -> NotPublishedReason | None:
         """Return the reason not to publish, or None.
 
-        If the reason is that the original export was delivered, also store that as evidence about the original.
+        What was found is stored: as evidence about the original if it identifies that delivery, or else about this one.
         """
         reason = find_obstacle(self.case, observed)
         if reason is NotPublishedReason.ORIGINAL_DELIVERED:
             self._recorder.append_to_original(FoundByReplacement(files=observed))
+        elif reason is NotPublishedReason.NAME_TAKEN:
+            self.record(NameTaken(files=observed))
         return reason

@@ -366,8 +366,8 @@ class Publisher:
         """
         collected_as = self._unpublished[0].temporary
         message = (
-            f"The partner collected the file under its temporary name, {collected_as}. "
-            "Change the contract to write files directly."
+            f"The file disappeared under its temporary name, {collected_as}. "
+            "If the partner collects files that early, change the contract to write files directly."
         )
         before = {file.expected.name: NOT_OBSERVED for file in self._unpublished}
         try:

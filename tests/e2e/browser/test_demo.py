@@ -30,7 +30,7 @@ def start(page: Page, demo: Demo, scenario: str, action: str = "") -> None:
 def submit(page: Page, expected: str, **values: str) -> None:
     for label, value in values.items():
         page.get_by_label(label).fill(value)
-    page.locator("#action-form button[type=submit]").click()
+    page.locator("#action-form button[type=submit]").first.click()
     page.locator(".notice", has_text=expected).first.wait_for(timeout=60_000)
 
 
@@ -55,19 +55,19 @@ def follow_scenarios(page: Page, demo: Demo) -> None:
 
     start(page, demo, "Replace a failure", "Replace")
     page.get_by_label("Reason").fill("The contract is fixed.")
-    page.locator("#action-form button[type=submit]").click()
+    page.locator("#action-form button[type=submit]").first.click()
     page.get_by_role("button", name="Send now").click()
     page.locator(".notice", has_text="Delivered.").first.wait_for(timeout=60_000)
     assert len(list(demo.directory.glob("partner/evergreen/*.csv"))) == 1
 
     start(page, demo, "Reconcile an outcome")
     page.get_by_label("It arrived").check()
-    submit(page, "root confirmed it", reference="Ticket 7", reason="Confirmed by phone.")
+    submit(page, "root marked it as delivered", note="Ticket 7", reason="Confirmed by phone.")
 
     start(page, demo, "Correct a record")
     enter_true_answer(page, demo, "Ticket 8")
     page.get_by_role("button", name="Mark as delivered").click()
-    page.locator(".notice", has_text="root confirmed it: Ticket 8").wait_for()
+    page.locator(".notice", has_text="reference: Ticket 8").wait_for()
 
 
 def test_every_demo_scenario_ends_with_the_expected_outcome(chromium: Browser, demo: Demo) -> None:

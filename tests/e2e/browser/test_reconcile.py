@@ -34,7 +34,7 @@ def test_answer_is_compared_while_it_is_typed_and_withdraws_the_chosen_outcome(
 
     page.get_by_label("Size in bytes").fill(str(job.expected_file_bytes))
     page.get_by_text("The records prove that it arrived.").wait_for()
-    page.get_by_label("Reference").fill("Ticket 4711")
+    page.get_by_label("Note").fill("Ticket 4711")
     page.get_by_role("button", name="Reconcile", exact=True).click()
     page.wait_for_url("**/change/")
     assert reload(job).status == Status.COMPLETED
@@ -53,7 +53,7 @@ def test_primary_button_of_a_correction_follows_the_answer(
 
     page.get_by_label("They have the file").check()
     page.get_by_label("SHA-256").fill(SHA256.hex())
-    page.get_by_label("Reference").fill("Ticket 4712")
+    page.get_by_label("Note").fill("Ticket 4712")
     primary.filter(has_text="Mark as delivered").click()
     page.wait_for_url("**/change/")
     assert reload(job).status == Status.COMPLETED

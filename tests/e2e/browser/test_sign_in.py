@@ -146,7 +146,7 @@ def fill_in(tab: BrowserTab, path: str, action: str) -> None:
         page.get_by_role("radio", name="It did not arrive").check()
     else:
         page.get_by_label("The proof is wrong").check()
-    page.get_by_label("Reference").fill("ticket 9")
+    page.get_by_label("Note").fill("ticket 9")
     page.get_by_label("Reason").fill("The partner never had it.")
 
 

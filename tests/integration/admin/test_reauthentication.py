@@ -20,7 +20,7 @@ def test_only_the_decision_asks_for_the_password_and_its_form_is_kept(
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     url = f"{EXPORTS}{job.id}/reconcile/"
     expire_reauthentication(staff)
-    assert submit_form(staff, url, statement="received", evidence_ref="Ticket 1").url == url
+    assert submit_form(staff, url, statement="received", evidence_ref="Ticket 1", save="yes").url == url
 
     prompt = submit_form(staff, f"{url}?from=email", sha256=SHA256.hex(), reason="Größe & Prüfsumme").url
     staff.post(prompt, {"password": "mistyped"})

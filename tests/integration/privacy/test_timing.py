@@ -106,9 +106,7 @@ def test_privacy_request_after_authorization_stops_the_publication(
         job = run_until_ended(ExportFactory.create(destination=recipient.destination), local_worker)
 
     assert (job.failure_reason, job.attempt_count) == (FailureReason.NOT_DELIVERED, 1)
-    assert (
-        failure_detail(job) == "A privacy request now excludes someone in the file. The partner did not get the file."
-    )
+    assert failure_detail(job) == "A privacy request now excludes someone in the file. The file was not delivered."
     assert recipient.list_files() == []
     assert collect_notices(recipient) == []
 

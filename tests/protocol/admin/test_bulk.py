@@ -254,7 +254,7 @@ def test_resumed_bulk_replacement_creates_no_duplicates(destination: Destination
 
     created = ExportJob.objects.exclude(replaces_job_id=None)
     assert {job.created_by for job in created} == {"user:ruth"}
-    assert all("reconciliation was tried: yes" in str(job.replacement_reason) for job in created)
+    assert all("The partner was asked" in str(job.replacement_reason) for job in created)
     assert Counter(row["outcome"] for row in download_results(ruth, path)) == {
         "Replacement created": 3,
         "Cannot be replaced; nothing was changed": 1,

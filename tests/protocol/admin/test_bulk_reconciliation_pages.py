@@ -76,7 +76,7 @@ def test_bulk_reconciliation_completes_exports_confirmed_by_the_partner(
     results = text_of(staff.get(path))
     assert f"{listed.expected_file_name} {listed.destination.name} Recorded as delivered" in results
     assert "not proven" not in text_of(staff.get(export_url(listed.id)))
-    assert "not proven" in text_of(staff.get(export_url(named.id)))
+    assert "not proved" in text_of(staff.get(export_url(named.id)))
 
 
 def test_file_listed_with_zero_bytes_does_not_count_as_delivered(

@@ -93,7 +93,7 @@ def _refused(destination: Destination) -> ExportJob:
     return transitions.finish(export, Status.FAILED, FailureReason.NOT_DELIVERED, evidence=[])
 
 
-FAILED_ADVICE = "Ask the partner to allow it. The partner did not get the file. It will not be resent automatically."
+FAILED_ADVICE = "Ask the partner to allow it. The file was not delivered. It will not be resent automatically."
 UNKNOWN_ADVICE = "Ask the partner whether contacts-{}.csv arrived. It will not be resent automatically."
 STATUS_MESSAGES: Mapping[str, tuple[Callable[[Destination], ExportJob], str]] = {
     "Queued": (
@@ -118,7 +118,7 @@ STATUS_MESSAGES: Mapping[str, tuple[Callable[[Destination], ExportJob], str]] = 
     ),
     "Completed": (
         lambda destination: ExportFactory.create(destination=destination, completed=True),
-        "Delivered. The file is in the partner's folder with the right content.",
+        "Delivered. The file was seen in the partner's folder with the right content.",
     ),
     "Canceled": (_canceled, "Cancelled before it started. Nothing was sent."),
     "Stopped": (_stopped, "Stopped before delivery. Nothing was sent."),
@@ -155,8 +155,8 @@ def test_status_message_states_whether_anything_was_sent(
     [
         (FailureReason.BUILD_FAILED, "The file could not be built. Nothing was sent."),
         (FailureReason.ATTEMPTS_EXHAUSTED, "Our worker was lost once while preparing the file. Nothing was sent."),
-        (FailureReason.FINAL_NAME_OCCUPIED, "The partner already has another file of this name. Nothing was sent."),
-        (FailureReason.ORIGINAL_DELIVERED, "The original export had arrived after all, so nothing was sent again."),
+        (FailureReason.FINAL_NAME_OCCUPIED, "The partner's folder already had a file of this name."),
+        (FailureReason.ORIGINAL_DELIVERED, "The original export was recorded as delivered, so nothing was sent again."),
     ],
 )
 def test_failure_message_starts_with_the_cause(reason: FailureReason, message: str, destination: Destination) -> None:
@@ -440,7 +440,7 @@ def test_page_shows_the_stages_that_an_export_reached(viewer: RoleClient, destin
         ExportFactory.create(destination=destination, publish_timed_out=True): [
             "Queued",
             "Prepared",
-            "Sent",
+            "Sending began",
             "Outcome unknown",
         ],
     }

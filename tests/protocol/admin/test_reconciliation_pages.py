@@ -84,7 +84,7 @@ def test_reconciliation_page_shows_and_explains_the_evidence(
     assert "under a temporary name." in neither
     assert "The records prove that it arrived." in shown
     assert f'<a href="{get_url(waiting, "change")}">replacement</a> is waiting.' in page.content.decode()
-    assert "Nothing is resent automatically." in shown
+    assert "This does not stop its replacement." in shown
 
 
 def test_reconciliation_is_recorded_once_with_user_and_reason(
@@ -102,7 +102,8 @@ def test_reconciliation_is_recorded_once_with_user_and_reason(
     assert (event.outcome, event.evidence_conclusion, event.justification) == ("Completed", "Completed", None)
     assert "Only an unknown outcome can be reconciled." in text_of(second)
     assert "Marked as delivered by rita: “the partner found the file” (reference: ticket 7), now." in text_of(second)
-    assert "Delivered. rita confirmed it: ticket 7." in text_of(staff.get(get_url(job, "change")))
+    headline = "Delivered. rita marked it as delivered: “the partner found the file” (reference: ticket 7)."
+    assert headline in text_of(staff.get(get_url(job, "change")))
 
 
 def test_evidence_references_are_not_truncated_at_semicolons(
@@ -112,9 +113,9 @@ def test_evidence_references_are_not_truncated_at_semicolons(
     reference = "ticket 7; mail: Ann to Bob"
 
     submit_form(staff, get_url(job), **ARRIVED | {"evidence_ref": reference})
-    assert f"rita confirmed it: {reference}." in text_of(staff.get(get_url(job, "change")))
+    assert f"(reference: {reference})." in text_of(staff.get(get_url(job, "change")))
     decisions.correct(reload(job), evidence_ref="ticket 9; ticket 10", reason="the partner never had it")
-    assert "recorded that it did not arrive: ticket 9; ticket 10." in text_of(staff.get(get_url(job, "change")))
+    assert "(reference: ticket 9; ticket 10)." in text_of(staff.get(get_url(job, "change")))
 
     administrator = signed_in(UserFactory.create(tenants=[job.tenant], role="Export administrators"))
     for url in (get_url(job, "change"), get_url(job, "receipt"), "/admin/audit-log/"):
@@ -150,28 +151,29 @@ def test_reconciliation_requires_an_evidence_reference_if_the_outcome_is_unprove
     response = submit_form(staff, get_url(job), resolution="Completed")
 
     assert response.context["form"].errors.keys() == {"evidence_ref", "reason"}
-    assert not re.search(r"(Reference|Reason) \(optional\)", text_of(response))
+    assert not re.search(r"(Note|Reason) \(optional\)", text_of(response))
     assert status_of(job) == Status.OUTCOME_UNKNOWN
     assert submit_form(staff, get_url(job), **ARRIVED).status_code == 302
     assert status_of(job) == Status.COMPLETED
 
 
 @pytest.mark.parametrize("size_identifies", [True, False])
-def test_size_without_a_name_corrects_a_record_only_if_the_contract_says_so(
+def test_size_proves_a_correction_only_if_the_contract_says_so(
     staff: RoleClient, tenant: Tenant, *, size_identifies: bool
 ) -> None:
     job = ExportFactory.create(
         destination=DestinationFactory.create(approved=True, tenant=tenant, terms={"size_identifies": size_identifies}),
         reconciled_to_failed=True,
     )
-    assert "name, and its size or SHA-256" in text_of(staff.get(get_url(job, "correct")))
+    assert "that is enough to mark it as delivered" in text_of(staff.get(get_url(job, "correct")))
 
     submit_form(staff, get_url(job, "correct"), **STATEMENT, size=str(job.expected_file_bytes), save="yes")
 
     record = seen.decode(ExportAttemptEvent.objects.latest("id").detail)
     assert isinstance(record, seen.PartnerStatement)
     assert abs(record.observed_at - job.created_at) < timedelta(hours=1)
-    assert submit_form(staff, get_url(job, "correct"), **CORRECTION).status_code == (302 if size_identifies else 400)
+    assert submit_form(staff, get_url(job, "correct"), **CORRECTION).status_code == 302
+    assert ("not proved" in str(ExportAttemptEvent.objects.get(kind=EventKind.CORRECTED).detail)) is not size_identifies
 
 
 def test_pages_show_the_old_and_new_status_of_a_corrected_export(
@@ -237,7 +239,7 @@ def test_cannot_change_a_failed_export_to_delivered_without_proof(
     waiting = replacement_of(job)
     refused = submit_form(staff, get_url(job, "correct"), **CORRECTION)
     assert refused.status_code == 400
-    assert "Nothing shows that this export's file arrived." in text_of(refused)
+    assert "The evidence is not enough to mark it as delivered." in text_of(refused)
     transitions.append_evidence(job, decisions.build_partner_statement(job))
     with session("default") as holder:  # the page must open while both rows are locked
         holder.execute("BEGIN")
@@ -411,12 +413,12 @@ def test_checksum_proves_nothing_without_the_name_if_another_file_had_the_same_c
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     answer = {"statement": "received", "sha256": SHA256.hex(), "evidence_ref": "ticket 7", "resolution": "Completed"}
 
-    refused = submit_form(staff, get_url(job), **answer)
-    assert status_of(job) == Status.OUTCOME_UNKNOWN
-    assert "must also confirm the file's name" in text_of(refused)
+    preview = submit_form(staff, get_url(job), **answer, preview="yes")
+    assert "The records prove that it arrived." not in text_of(preview)
+    assert "must also confirm the file's name" in text_of(preview)
 
     submit_form(staff, get_url(job), name=job.expected_file_name, **answer)
-    assert status_of(job) == Status.COMPLETED
+    assert ExportAttemptEvent.objects.get(kind=EventKind.RECONCILED).evidence_conclusion == "Completed"
 
 
 def test_export_shows_a_differing_answer_until_it_is_put_right(
@@ -428,7 +430,7 @@ def test_export_shows_a_differing_answer_until_it_is_put_right(
     assert "has 40,000 bytes" in staff.get(get_url(job, "change")).context["state"].text
     assert "The partner describes another file" in text_of(staff.get("/admin/attention/"))
 
-    submit_form(staff, get_url(job), size=str(len(CONTENT)))
+    submit_form(staff, get_url(job), size=str(len(CONTENT)), save="yes")
     assert "another file" not in staff.get(get_url(job, "change")).context["state"].text
 
 

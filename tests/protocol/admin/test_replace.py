@@ -62,7 +62,7 @@ def test_replacing_an_unsent_export_requires_just_a_reason(approver: RoleClient,
         Status.QUEUED,
     )
     assert created.overwrite_agreement_ref is None
-    assert created.replacement_reason == "disk fixed\nThe records prove that nothing was sent."
+    assert created.replacement_reason == "disk fixed\nThe records prove that nothing was delivered."
     assert "This export already has a replacement." in text_of(approver.get(get_url(failed)))
 
 
@@ -77,7 +77,7 @@ def test_replacement_form_warns_of_duplicates_if_the_delivery_evidence_changes(
         evidence=[],
     )
     page = approver.get(get_url(attempt))
-    assert "This export was not sent." in text_of(page)
+    assert "No file of this export was delivered." in text_of(page)
     transitions.append_evidence(
         attempt, encode(decisions.build_partner_statement(attempt)) if later == "statement" else ""
     )
@@ -93,14 +93,15 @@ def test_replacement_form_fills_in_its_duplicate_risk_answers_from_the_evidence(
     approver: RoleClient, destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=destination, publish_timed_out=True)
+    transitions.append_evidence(job, decisions.build_denial(job))
     decisions.reconcile(job, Status.FAILED)
 
     response = submit_form(approver, get_url(job), reason="lost", deduplicates="yes")
 
     assert response.status_code == 302
     reason = str(replacements_of(job)[0].replacement_reason)
-    assert "may still upload: no (Its worker recorded the end of the attempt.)" in reason
-    assert "reconciliation was tried: yes (Reconciled by" in reason
+    assert "can no longer deliver its file: Its worker recorded the end of the attempt." in reason
+    assert "was asked whether the file arrived: The partner said that the file is not there" in reason
 
 
 @pytest.fixture
@@ -137,9 +138,9 @@ def test_risky_replacement_asks_three_conditions_and_one_reason(approver: RoleCl
     _first, created = replacements_of(doubtful)
     assert str(created.replacement_reason).splitlines() == [
         "nobody can settle it",
-        "the original may still upload: yes",
-        "reconciliation was tried: no",
-        "the partner deduplicates on the key: no",
+        "The first attempt may still deliver its file.",
+        "The partner was not asked whether the file arrived.",
+        "The partner would process both copies.",
     ]
 
 

@@ -88,7 +88,7 @@ def test_replacement_is_attributed_to_the_issuer_of_the_token(api_client: ApiTes
     )
     assert created["delivery_key"] == failed.delivery_key
     assert f"Requested through API client {api_client.name}" in created["replacement_reason"]
-    assert "the original may still upload: no (its access was revoked)" in created["replacement_reason"]
+    assert "can no longer deliver its file: its access was revoked" in created["replacement_reason"]
 
 
 def test_repeated_request_returns_same_replacement(api_client: ApiTestClient, failed: ExportJob) -> None:
@@ -238,6 +238,6 @@ def test_replacement_requires_a_risk_questionnaire_if_the_original_may_have_arri
     proven = api_client.post({"reason": "Fixed."}, f"{failed.id}/replacements/")
     unproven = api_client.post({"reason": "Fixed."}, f"{unknown.id}/replacements/")
 
-    assert "The records prove that nothing was sent." in proven.json()["replacement_reason"]
+    assert "The records prove that nothing was delivered." in proven.json()["replacement_reason"]
     assert "This field is required." in assert_error(unproven, 400, "Invalid")["fields"]["answers"]
     assert count_replacements() == 1

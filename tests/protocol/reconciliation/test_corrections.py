@@ -145,9 +145,8 @@ def test_acknowledgment_that_predates_the_original_does_not_stop_a_replacement(s
     assert series.path(series.deliver(replace(original))).name == "c_001.csv"
 
 
-def submit_name_and_size(job: ExportJob, **changes: str) -> Any:
-    answer = {"statement": "received", "name": job.expected_file_name, "size": job.expected_file_bytes}
-    values = answer | {"evidence_ref": "ticket 8", "reason": "They found it."} | changes
+def submit_yes(job: ExportJob, **changes: str) -> Any:
+    values = {"statement": "received", "evidence_ref": "They found it."} | changes
     return submit_form(sign_in_as(STAFF, job.tenant), f"{EXPORTS}{job.id}/correct/", **values)
 
 
@@ -157,13 +156,13 @@ def correct_by_name_and_size(job: ExportJob, **changes: object) -> DecisionResul
     return decisions.correct(reload(job), Status.COMPLETED)
 
 
-def test_name_and_size_correct_a_record_with_a_reason_and_stop_its_replacement(series: ExportSeries) -> None:
+def test_yes_and_a_note_correct_a_record_and_stop_its_replacement(series: ExportSeries) -> None:
     original, replacement = fail_and_replace(series)
 
-    refused = submit_name_and_size(original, reason="")
-    assert refused.context["form"].errors.keys() == {"reason"}
-    assert "Their file has our name and size." in text_of(refused)
-    submit_name_and_size(original)
+    refused = submit_yes(original, evidence_ref="")
+    assert refused.context["form"].errors.keys() == {"evidence_ref"}
+    assert "The partner says that it has the file." in text_of(refused)
+    submit_yes(original)
 
     assert reload(original).status == Status.COMPLETED
     assert "Disputed" not in text_of(sign_in_as(STAFF, original.tenant).get(f"{EXPORTS}{original.id}/change/"))
@@ -171,12 +170,10 @@ def test_name_and_size_correct_a_record_with_a_reason_and_stop_its_replacement(s
     assert not series.path(original).exists()
 
 
-def test_correction_without_a_checksum_needs_both_our_name_and_our_size() -> None:
+def test_correction_without_a_checksum_needs_a_yes_that_differs_in_nothing() -> None:
     job = ExportFactory.create(reconciled_to_failed=True)
     flaws = [
-        ("name", None),
         ("name", "other.csv"),
-        ("size", None),
         ("size", 1),
         ("sha256", "5" * 64),
         ("received", False),
@@ -185,7 +182,7 @@ def test_correction_without_a_checksum_needs_both_our_name_and_our_size() -> Non
 
     for attribute, value in flaws:
         assert correct_by_name_and_size(job, **{attribute: value}) is DecisionResult.NOT_PROVED, attribute
-    assert correct_by_name_and_size(job) is DecisionResult.RECORDED
+    assert correct_by_name_and_size(job, name=None, size=None) is DecisionResult.RECORDED
 
 
 @pytest.mark.parametrize("point", ["build.before", "authorize.after"])
@@ -210,7 +207,7 @@ def test_name_and_size_are_refused_if_a_replacement_may_have_written_that_name(s
     original = ExportFactory.create(reconciled_to_failed=True)
     ExportFactory.create(original=original, sha256=bytes(32), **{state: True})
 
-    assert "must confirm the file's SHA-256" in text_of(submit_name_and_size(original))
+    assert "must confirm the file's SHA-256" in text_of(submit_yes(original))
     assert correct_by_name_and_size(original) is DecisionResult.NOT_PROVED
 
 

@@ -62,7 +62,8 @@ def test_matching_answer_and_decision_take_one_submission(staff: RoleClient, unk
 
     submit_form(staff, get_url(unknown), **RIGHT, name=path)
 
-    assert "Delivered. rita confirmed it: Ticket 4711." in text_of(staff.get(get_url(unknown, "change")))
+    grounds = "“The partner confirmed that it has this file” (reference: Ticket 4711)"
+    assert f"Delivered. rita marked it as delivered: {grounds}." in text_of(staff.get(get_url(unknown, "change")))
     assert [(answer.name, answer.reference) for answer in list_answers(unknown)] == [
         (unknown.expected_file_name, "Ticket 4711")
     ]
@@ -98,14 +99,14 @@ def test_outcome_is_not_recorded_before_the_user_has_seen_a_difference(staff: Ro
     informed = fields_of(refused) | {"resolution": "Completed"}
     assert staff.post(get_url(unknown), informed | {"reason": ""}).status_code == 400
     staff.post(get_url(unknown), informed)
-    assert "not proven by the records" in text_of(staff.get(get_url(unknown, "change")))
+    assert "not proved by the records" in text_of(staff.get(get_url(unknown, "change")))
 
 
 def test_preview_and_unusable_answers_save_nothing(staff: RoleClient, unknown: ExportJob) -> None:
     for values, message in (
         (RIGHT | {"preview": "yes", "resolution": "Completed"}, "The records prove that it arrived."),
         (RIGHT | {"size": "79.6 KB"}, "Enter the exact number of bytes"),
-        (RIGHT | {"evidence_ref": ""}, "Fill in “Reference”."),
+        (RIGHT | {"evidence_ref": ""}, "Fill in “Note”."),
         (RIGHT | {"statement": "missing"}, "or clear its name, size and SHA-256"),
         ({}, "Select what the partner said."),
     ):
@@ -161,7 +162,8 @@ def test_name_is_not_asked_for_again(staff: RoleClient, unknown: ExportJob) -> N
 
     shown = text_of(submit_form(staff, get_url(unknown), **answer, preview="yes"))
 
-    assert "Its size alone is not enough. If they cannot, decide with a reason." in shown
+    assert "Its size alone is not enough." in shown
+    assert "confirm the file's name" not in shown
 
 
 def test_file_that_the_partner_finds_after_denying_it_is_corrected_by_a_colleague(
@@ -250,7 +252,8 @@ def test_proof_against_a_used_correction_is_shown_and_can_be_dismissed(
 
     for page in ("change", "receipt"):
         shown = text_of(staff.get(get_url(job, page)))
-        assert "rudi recorded that it did not arrive: ticket 7. But later: A replacement found" in shown
+        assert "rudi marked it as not delivered" in shown
+        assert "(reference: ticket 7). But later: A replacement found" in shown
         assert "its correction is final" in shown
     for url in (get_url(job, "change"), get_url(created.job, "change"), ATTENTION):
         assert get_url(job, "correct") not in staff.get(url).content.decode()

@@ -310,7 +310,7 @@ def test_partners_list_does_not_override_a_saved_answer_by_omission(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     answered, listed, unlisted = ExportFactory.create_batch(3, destination=approved_destination, unknown=True)
-    submit_form(staff, export_url(answered.id, "reconcile"), statement="received", evidence_ref="Call")
+    submit_form(staff, export_url(answered.id, "reconcile"), statement="received", evidence_ref="Call", save="yes")
     url = plan_bulk_action(staff, "reconcile", answered, listed, unlisted)
     submit_form(staff, url, answer="list", lines=listed.expected_file_name, reference="T-1")
 

@@ -325,7 +325,7 @@ def enter_true_answer(page: Page, demo: Demo, reference: str) -> None:
     content = file.read_bytes()
     page.get_by_label("They have the file").check()
     fill(page, {"Name": name})
-    fill(page, {"Size in bytes": f"{len(content):,}", "SHA-256": sha256(content).hexdigest(), "Reference": reference})
+    fill(page, {"Size in bytes": f"{len(content):,}", "SHA-256": sha256(content).hexdigest(), "Note": reference})
     page.locator("#compared-sha256", has_text="Same").wait_for()
 
 

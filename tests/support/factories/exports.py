@@ -165,7 +165,7 @@ def _finish_delivery(job: ExportJob, target: _Target) -> None:
     if not target.has_publish_result:
         transitions.finish(job, target.status)
     elif target.status is Status.COMPLETED:
-        summary = "The file is in the partner's folder with the right content."
+        summary = "The file was seen in the partner's folder with the right content."
         transitions.finish(job, evidence=[transitions.published(job)], summary=summary)
     else:
         timeout = transitions.published(job, Reply.NO_RESPONSE, StatResult(found=Found.NO_RESPONSE))

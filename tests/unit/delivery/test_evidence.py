@@ -1,5 +1,6 @@
 """Tests for serializing evidence records and for escaping untrusted text."""
 
+import json
 from datetime import UTC, datetime
 from typing import get_args
 from uuid import UUID
@@ -24,6 +25,7 @@ from exports.delivery.evidence import (
     HistoryLost,
     Interrupted,
     LaterCheck,
+    NameTaken,
     NotPublished,
     NotPublishedReason,
     PartnerStatement,
@@ -53,6 +55,7 @@ RECORDS = [
     Interrupted(step="write", text="Größe"),
     LaterCheck(files={"a": STAT_RESULT}),
     FoundByReplacement(files={"a": STAT_RESULT}),
+    NameTaken(files={"a": STAT_RESULT}),
     CleanedUp(),
     HistoryLost(),
     Fenced(by_job_id=UUID(int=1)),
@@ -67,6 +70,15 @@ RECORDS = [
 @pytest.mark.parametrize("record", RECORDS, ids=lambda each: each.kind)
 def test_evidence_record_survives_a_serialization_round_trip(record: Evidence) -> None:
     assert decode(encode(record)) == record
+
+
+@pytest.mark.parametrize("note", ["The partner cannot tell whether the file arrived.", "see page 2"])
+def test_undecided_answer_of_an_earlier_release_is_told_from_a_note(note: str) -> None:
+    stored = Document(**MANUAL_FIELDS, note=note).model_dump(mode="json", exclude={"is_partner_answer"})
+
+    record = decode(json.dumps(stored | {"schema_version": 3}))
+
+    assert record == Document(**MANUAL_FIELDS, note=note, is_partner_answer="cannot tell" in note)
 
 
 def test_every_evidence_type_has_an_example() -> None:

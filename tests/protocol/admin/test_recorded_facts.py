@@ -1,0 +1,226 @@
+"""Tests that the pages on which an outcome is decided, or an export replaced, say only what the records show."""
+
+from typing import Any
+
+import pytest
+
+from config.dev.partner import PartnerAccount
+from exports.access import APPROVERS
+from exports.actions.create_export import Created
+from exports.admin.exports.action_page import export_url
+from exports.models import Destination, ExportAttemptEvent, ExportJob
+from exports.states import EventKind, FailureReason, Status
+from tests.support import decisions, transitions
+from tests.support.console.pages import (
+    EXPORTS,
+    REPLACEMENT_ANSWERS,
+    fields_of,
+    find_suggested,
+    get_choices,
+    run_bulk_actions,
+    sign_in_as,
+    sign_in_with_all_roles,
+    submit_form,
+    text_of,
+)
+from tests.support.export_series import ExportSeries
+from tests.support.factories import ExportFactory
+from tests.support.queries import reload
+from tests.support.rewinds import rewind_database
+from tests.support.roles import RoleClient
+from tests.support.worker import LocalWorker
+
+pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
+
+STAFF = "Reconciliation staff"
+NO_ANSWER = "No answer from the partner is recorded."
+GIVE_UP = {"resolution": "Failed", "evidence_ref": "Ticket 12", "reason": "It looks lost"}
+YES = {"statement": "received", "evidence_ref": "Pia by phone"}
+UNPROVED_YES = "marked it as delivered: “Pia by phone” (reference: the partner's answer, not proved by the records)."
+
+
+def read(web_client: RoleClient, job: ExportJob, page: str = "change") -> str:
+    return text_of(web_client.get(export_url(job.id, page)))
+
+
+def plan_bulk_replacement(web_client: RoleClient, *jobs: ExportJob) -> str:
+    return str(web_client.post(f"{EXPORTS}many/?kind=replace", {"job": [job.id for job in jobs]})["Location"])
+
+
+@pytest.fixture
+def unknown(approved_destination: Destination) -> ExportJob:
+    return ExportFactory.create(destination=approved_destination, unknown=True)
+
+
+@pytest.fixture
+def series(partner: PartnerAccount, local_worker: LocalWorker) -> ExportSeries:
+    return ExportSeries(partner, local_worker, may_read=False, console_cancellation_seconds=0)
+
+
+@pytest.mark.parametrize(
+    ("statement", "answer"),
+    [
+        ("", NO_ANSWER),
+        ("missing", "The partner said that the file is not there (Ticket 12)."),
+        ("unsure", "The partner could not tell whether the file arrived (Ticket 12)."),
+    ],
+)
+def test_replace_shows_the_partners_answer_and_the_reason_of_the_decision(
+    staff: RoleClient, unknown: ExportJob, statement: str, answer: str
+) -> None:
+    submit_form(staff, export_url(unknown.id, "reconcile"), statement=statement, **GIVE_UP)
+    approver = sign_in_as(APPROVERS, unknown.tenant)
+
+    page = approver.get(export_url(unknown.id, "replace"))
+
+    assert f"{answer} rita marked it as not delivered: “It looks lost”" in text_of(page)
+    assert bool(get_choices(page, "was_tried")) is (answer == NO_ANSWER)
+    bulk = text_of(approver.get(plan_bulk_replacement(approver, unknown)))
+    assert ("For 1 of these exports, no answer from the partner is recorded." in bulk) is (answer == NO_ANSWER)
+
+    submit_form(approver, export_url(unknown.id, "replace"), **REPLACEMENT_ANSWERS | {"was_tried": "no"})
+    recorded = str(ExportJob.objects.get(replaces_job_id=unknown.id).replacement_reason)
+    assert ("The partner was not asked" in recorded) is (answer == NO_ANSWER)
+
+
+def test_answer_about_the_original_does_not_stand_for_its_replacement(staff: RoleClient, unknown: ExportJob) -> None:
+    submit_form(staff, export_url(unknown.id, "reconcile"), statement="missing", **GIVE_UP)
+    ExportFactory.create(original=unknown, reconciled_to_failed=True)
+
+    page = sign_in_as(APPROVERS, unknown.tenant).get(export_url(unknown.id, "replace"))
+
+    assert "The original: The partner said that the file is not there" in text_of(page)
+    assert f"A replacement: {NO_ANSWER}" in text_of(page)
+    assert get_choices(page, "was_tried")
+
+
+def block_replacement(series: ExportSeries, *, extra_bytes: int = 0) -> tuple[ExportJob, ExportJob]:
+    """Return an export that was marked as not delivered, and its replacement, which found a file of its name."""
+    original = series.run_and_lose_file()
+    transitions.append_evidence(original, decisions.build_denial(original))
+    decisions.reconcile(original, Status.FAILED)
+    series.path(original).write_bytes(bytes((original.expected_file_bytes or 0) + extra_bytes))
+
+    created = decisions.request_replacement(reload(original))
+    assert isinstance(created, Created)
+    replacement = series.run(created.job)
+    assert replacement.failure_reason == FailureReason.FINAL_NAME_OCCUPIED
+    return reload(original), replacement
+
+
+@pytest.mark.usefixtures("check_invariants")
+def test_file_of_the_originals_name_and_size_leads_to_asking_the_partner(series: ExportSeries) -> None:
+    original, replacement = block_replacement(series)
+    staff = sign_in_as(STAFF, original.tenant)
+    approver = sign_in_as(APPROVERS, original.tenant)
+    correct = export_url(original.id, "correct")
+
+    for job in (original, replacement):
+        for page in (approver.get(export_url(job.id)), approver.get(export_url(job.id, "replace"))):
+            assert "already had a file with the original's name and size." in text_of(page)
+            assert "The original may have arrived." in text_of(page)
+            assert find_suggested(page) == {}
+        assert find_suggested(staff.get(export_url(job.id))) == {"Ask the partner about the original": correct}
+    assert list(find_suggested(staff.get("/admin/attention/")).values()) == [correct]
+    assert "Disputed" not in read(staff, original)
+
+    assert submit_form(staff, correct, evidence_ref="The replacement saw it").status_code == 400
+    assert reload(original).status == Status.FAILED
+    submit_form(staff, correct, **YES)
+    assert UNPROVED_YES in read(staff, original)
+    assert list(find_suggested(approver.get(export_url(replacement.id)))) == ["Open the original"]
+
+
+@pytest.mark.usefixtures("check_invariants")
+@pytest.mark.parametrize("extra_bytes", [0, 7], ids=["denied", "another size"])
+def test_file_that_is_not_the_originals_must_be_removed_first(series: ExportSeries, extra_bytes: int) -> None:
+    original, replacement = block_replacement(series, extra_bytes=extra_bytes)
+    user = sign_in_with_all_roles(original.tenant)
+    size = original.expected_file_bytes or 0
+    if extra_bytes:
+        assert f"but {size + extra_bytes:,} bytes instead of {size:,}." in read(user, replacement)
+    else:
+        submit_form(user, export_url(original.id, "correct"), statement="missing", evidence_ref="Pia", save="yes")
+
+    page = user.get(export_url(replacement.id))
+    assert find_suggested(page) == {}
+    assert "Ask the partner to remove it" in text_of(page)
+    assert "The original may have arrived." not in text_of(page)
+
+    plan = plan_bulk_replacement(user, replacement)
+    submit_form(user, plan, **REPLACEMENT_ANSWERS)
+    run_bulk_actions()
+    assert "Skipped, because its last replacement found a file of its name." in text_of(user.get(plan))
+
+    series.path(original).unlink()
+    submit_form(user, export_url(replacement.id, "replace"), **REPLACEMENT_ANSWERS)
+    delivered = series.deliver(ExportJob.objects.get(status=Status.QUEUED))
+    assert series.path(delivered).stat().st_size == delivered.expected_file_bytes
+
+
+def test_name_conflict_of_an_earlier_release_may_be_the_original(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    original = ExportFactory.create(destination=approved_destination, reconciled_to_failed=True)
+    approver = sign_in_as(APPROVERS, original.tenant)
+    stale_tab = fields_of(approver.get(export_url(original.id, "replace")))
+    replacement = ExportFactory.create(original=original, failed=True, failure_reason=FailureReason.FINAL_NAME_OCCUPIED)
+
+    assert "had a file of this name. Nothing was delivered." in read(staff, replacement)
+    assert list(find_suggested(staff.get(export_url(replacement.id)))) == ["Ask the partner about the original"]
+    approver.post(export_url(original.id, "replace"), stale_tab | REPLACEMENT_ANSWERS)
+    assert list(ExportJob.objects.filter(replaces_job_id=original.id)) == [replacement]
+
+
+@pytest.mark.parametrize("has_replacement", [False, True])
+@pytest.mark.parametrize("resolution", ["evidence", "Completed"])
+def test_yes_and_a_note_reconcile_an_export(
+    staff: RoleClient, unknown: ExportJob, resolution: str, *, has_replacement: bool
+) -> None:
+    url = export_url(unknown.id, "reconcile")
+    if has_replacement:
+        ExportFactory.create(original=unknown, completed=True)
+    preview = text_of(submit_form(staff, url, **YES, preview="yes"))
+    assert f"What did the partner say about {unknown.expected_file_name}?" in preview
+    assert ("Another export used the same file name." in preview) is has_replacement
+
+    assert submit_form(staff, url, statement="received").context["form"].errors.keys() == {"evidence_ref"}
+    submit_form(staff, url, **YES, resolution=resolution)
+
+    assert f"Delivered. rita {UNPROVED_YES}" in read(staff, unknown)
+    assert ExportAttemptEvent.objects.get(kind=EventKind.RECONCILED).evidence_conclusion == "OutcomeUnknown"
+
+
+def test_yes_can_be_saved_without_deciding_and_is_not_applied_to_another_answer(
+    staff: RoleClient, unknown: ExportJob
+) -> None:
+    url = export_url(unknown.id, "reconcile")
+
+    submit_form(staff, url, **YES, save="yes")
+    submit_form(staff, url, statement="unsure")
+
+    assert reload(unknown).status == Status.OUTCOME_UNKNOWN
+
+
+def test_correction_that_a_yes_cannot_make_is_not_the_primary_button(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    original = ExportFactory.create(destination=approved_destination, reconciled_to_failed=True)
+    ExportFactory.create(original=original, completed=True, sha256=bytes(32))
+
+    preview = submit_form(staff, export_url(original.id, "correct"), **YES, preview="yes")
+
+    assert "For this export, the partner's yes is not enough." in text_of(preview)
+    assert "Save the answer Mark as delivered" in text_of(preview)
+
+
+@pytest.mark.parametrize("end", [transitions.reject, transitions.fail])
+def test_export_that_ends_after_a_restore_does_not_claim_that_nothing_was_sent(
+    viewer: RoleClient, approved_destination: Destination, end: Any
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, running=end is transitions.fail)
+    rewind_database()
+    end(job)
+
+    assert "It may have been sent in the period that a database rewind lost." in read(viewer, job)
+    assert "Nothing was sent." not in read(viewer, job)
