@@ -7,6 +7,7 @@ import pytest
 from config.dev.stack import Stack
 from tests.support.faults.wire_proxy import WireProxy
 from tests.support.obedient_users.simulation import CAMPAIGNS, Fault, Servers, simulate
+from tests.support.obedient_users.truth import ASKING, OWNERSHIP, SENDING, STARTING
 from tests.support.scale import SCALE, SEED
 from tests.support.worker import LocalWorker
 
@@ -46,10 +47,34 @@ def test_obedient_users_send_each_campaign_for_one_audience_exactly_once(servers
     simulate(servers, SEED, faults, campaigns=CAMPAIGNS)
 
 
+@pytest.mark.parametrize(
+    ("fault", "subject"),
+    [
+        (Fault.NOBODY_ASKS, ASKING),
+        (Fault.FILE_LANDS_LATE, OWNERSHIP),
+        (Fault.STRANGER_TAKES_NAME, OWNERSHIP),
+        (Fault.BUILD_FAILS, SENDING),
+        (Fault.HELD, STARTING),
+    ],
+    ids=lambda value: value.name.lower() if isinstance(value, Fault) else "",
+)
+def test_obedient_users_read_nothing_false_and_need_only_a_plain_yes(
+    servers: Servers, fault: Fault, subject: str
+) -> None:
+    truth = simulate(servers, SEED, [fault], describes_files=False, may_read=False)
+
+    assert subject in truth.checked, "No page made such a claim. Has its wording changed?"
+
+
 @pytest.mark.soak
 def test_obedient_users_send_every_mailing_exactly_once_in_a_long_run(servers: Servers) -> None:
     for seed in range(SEED, SEED + 25 * SCALE):
         rng = random.Random(seed)  # noqa: S311 - reproducible test data
         faults = rng.choices(list(Fault), k=rng.randint(1, 4))
         campaigns = CAMPAIGNS[: rng.randint(1, len(CAMPAIGNS))]
-        simulate(servers, seed, faults, campaigns=campaigns, moves_files=rng.random() < 0.7)
+        habits = {
+            "moves_files": rng.random() < 0.7,
+            "describes_files": rng.random() < 0.5,
+            "may_read": rng.random() < 0.5,
+        }
+        simulate(servers, seed, faults, campaigns=campaigns, **habits)

@@ -18,20 +18,28 @@ class Partner:
 
     Attributes:
         moves_files: Whether it empties its folder. Neither recovery nor a replacement can then see what arrived.
+        describes_files: Whether it gives a file's name, size and checksum without being pressed for them.
         damaged: Files that it got only in part, and cannot use.
         overlooked: The name of a file that it has, but denies for now.
+        left_in_folder: The names of files that it does not move, even if it moves the others.
+        strangers: The names of files in its folder that someone else has put there.
     """
 
     recipient: Recipient
     moves_files: bool
+    describes_files: bool
     mailed: list[ReceivedFile] = field(default_factory=list)
     damaged: list[ReceivedFile] = field(default_factory=list)
     overlooked: str = ""
+    left_in_folder: set[str] = field(default_factory=set)
+    strangers: set[str] = field(default_factory=set)
 
     def collect(self, *, truncates: bool = False) -> None:
         for path in self.recipient.inbox.glob("mailing-*.csv"):
+            if path.name in self.strangers:
+                continue
             file = ReceivedFile(path.name, path.read_bytes())
-            if not self.moves_files:
+            if not self.moves_files or path.name in self.left_in_folder:
                 if file not in self.mailed:
                     self.mailed.append(file)
                 continue
@@ -42,11 +50,15 @@ class Partner:
                 self.mailed.append(file)
             path.unlink()
 
-    def answer(self, name: str) -> dict[str, str]:
+    def remove(self, name: str) -> None:
+        (self.recipient.inbox / name).unlink()
+        self.strangers.discard(name)
+
+    def answer(self, name: str, *, is_pressed: bool = False) -> dict[str, str]:
         """Return what the partner says about a file, as the values of the console's form."""
         for file in self.mailed:
             if file.name == name and name != self.overlooked:
-                return _describe(file)
+                return _describe(file) if self.describes_files or is_pressed else _say("received")
 
         for file in self.damaged:
             if file.name == name:
@@ -54,7 +66,11 @@ class Partner:
                 self.damaged.remove(file)
                 return _describe(file)
 
-        return {"statement": "missing", "name": "", "size": "", "sha256": ""}
+        return _say("missing")
+
+
+def _say(statement: str) -> dict[str, str]:
+    return {"statement": statement, "name": "", "size": "", "sha256": ""}
 
 
 def _describe(file: ReceivedFile) -> dict[str, str]:

@@ -3,6 +3,8 @@
 from html.parser import HTMLParser
 from typing import Any
 
+from tests.support.console.pages import text_of
+
 
 class Screen(HTMLParser):
     """A loaded page.
@@ -20,6 +22,7 @@ class Screen(HTMLParser):
         super().__init__()
         self.url = url
         self.response = response
+        self.text = text_of(response)
         self.offers: list[str] = []
         self.suggestions: list[str] = []
         self.forms: dict[str, str] = {}

@@ -18,13 +18,14 @@ from exports.models import CreationRequest, ExportJob
 from exports.queries.attention import find_undecided_exports
 from exports.queries.holds import find_holds
 from exports.queue.holds import hold_for_review
-from exports.states import TERMINAL, Status
+from exports.states import TERMINAL, FailureReason, Status
 from tests.support import transitions
-from tests.support.console.pages import EXPORTS, sign_in_as
+from tests.support.console.pages import EXPORTS, fields_of, sign_in_as
 from tests.support.factories import RecipientFactory
 from tests.support.faults import wire_proxy
 from tests.support.faults.child_processes import run_in_child
 from tests.support.obedient_users.partner import Partner
+from tests.support.obedient_users.truth import FolderFile, Truth
 from tests.support.obedient_users.user import User
 from tests.support.queries import reload
 from tests.support.recovery import recover
@@ -52,6 +53,9 @@ class Fault(Enum):
     DIES_AFTER_PUBLISHING = "the worker dies just after publishing"
     FILE_TRUNCATED = "the worker dies, and the partner gets only a part of the file"
     FILE_OVERLOOKED = "the worker dies, and the partner overlooks the file at first"
+    NOBODY_ASKS = "the worker dies just after publishing, and a colleague gives the file up without asking"
+    FILE_LANDS_LATE = "the worker dies, and the server publishes the file after the partner has denied it"
+    STRANGER_TAKES_NAME = "the worker dies, and someone else leaves a file of the same name and size"
     CANCELLED = "an operator cancels it by mistake"
     HELD = "a safety check holds it"
 
@@ -63,7 +67,11 @@ KILL_POINTS: Final = {
     Fault.DIES_AFTER_PUBLISHING: "delivery.after_publish",
     Fault.FILE_OVERLOOKED: "delivery.after_publish",
     Fault.FILE_TRUNCATED: "delivery.after_publish",
+    Fault.NOBODY_ASKS: "delivery.after_publish",
+    Fault.FILE_LANDS_LATE: "delivery.before_publish",
+    Fault.STRANGER_TAKES_NAME: "delivery.before_publish",
 }
+WITH_AFTERMATH: Final = {Fault.NOBODY_ASKS, Fault.FILE_LANDS_LATE, Fault.STRANGER_TAKES_NAME}
 
 
 @dataclass(frozen=True)
@@ -87,12 +95,14 @@ class Simulation:
         faults: What goes wrong in the next attempts. Later attempts succeed.
         orders: Who was asked to send which campaign, and has not begun. No operator knows of the other's orders.
         read_pages: Who has read which page since the last change. Reading it again would show nothing new.
-        misled: The exports that were recorded as failed because the partner overlooked their file.
+        misled: The exports that were recorded as failed although their file arrived.
+        aftermaths: The faults that have a second part, which waits for the export's outcome.
     """
 
     servers: Servers
     rng: random.Random
     partner: Partner
+    truth: Truth
     users: list[User]
     campaigns: Sequence[str]
     orders: list[Order]
@@ -100,6 +110,7 @@ class Simulation:
     log: Callable[[str], None]
     read_pages: set[tuple[User, str]] = field(default_factory=set)
     misled: set[ExportJob] = field(default_factory=set)
+    aftermaths: dict[ExportJob, Fault] = field(default_factory=dict)
 
     def run(self) -> None:
         for _ in range(MAX_STEPS_PER_CAMPAIGN * len(self.campaigns)):
@@ -107,11 +118,15 @@ class Simulation:
             assert steps, "A failure is unresolved, and no step is suggested to anyone"
             self.rng.choice(steps)()
             self._withdraw_denial()
+            self._continue_faults()
+            if not self.read_pages:
+                self._proofread()
             self._judge()
             if self._is_over():
                 missing = self._list_missing_campaigns()
                 assert not missing, f"Nothing needs attention, but the partner never got {missing}"
                 self.misled.clear()
+                self._test_promises()
                 self._judge()
                 return
         raise AssertionError("The suggested steps did not resolve every failure")
@@ -150,9 +165,19 @@ class Simulation:
         self.read_pages.add((user, url))
         user.look_at(url)
 
+    def _proofread(self) -> None:
+        """Check every export's page after each change, instead of leaving to chance which ones are read."""
+        approver = self._choose_user(APPROVERS)
+        for job in self._list_exports():
+            for offer in approver.load(export_url(job.id)).offers:
+                if offer.endswith("/replace/"):
+                    approver.load(offer)
+
     def _submit(self, user: User) -> None:
         self.read_pages.clear()
         user.submit_tab()
+        while user.news:
+            self._choose_user("Reconciliation staff").save_late_answer(user.news.pop())
 
     def _begin_mailing(self) -> None:
         operator, campaign = self.orders.pop()
@@ -163,6 +188,10 @@ class Simulation:
         fault = self.faults.pop(0) if self.faults else None
         self.log(f"{job.id} runs, and {fault.value if fault else 'nothing goes wrong'}")
         self.read_pages.clear()
+        assert job.id not in self.truth.promised, f"A page has said that {job.id} will not be sent"
+        obstacle = self.truth.find_in_folder(job)
+        assert obstacle not in self.truth.list_found(job), f"A suggested step must fail: {obstacle} was found before"
+
         worker = self.servers.worker
         if fault is None:
             worker.run(job)
@@ -180,11 +209,66 @@ class Simulation:
         else:
             with run_in_child("deliver", job.id, f"{KILL_POINTS[fault]}=kill") as child:
                 child.wait()
+        self._observe_attempt(job, fault, obstacle)
         self.partner.collect(truncates=fault is Fault.FILE_TRUNCATED)
 
         # A replacement can have the same bytes as its original, and no answer could then correct its record.
         if fault is Fault.FILE_OVERLOOKED and job.replaces_job_id is None:
             self.partner.overlooked = str(reload(job).expected_file_name)
+        if fault in WITH_AFTERMATH:
+            self._plan_aftermath(job, fault)
+
+    def _observe_attempt(self, job: ExportJob, fault: Fault | None, obstacle: FolderFile | None) -> None:
+        if fault not in {Fault.HELD, Fault.DIES_PREPARING, Fault.RESPONSE_LOST}:
+            self.truth.started.add(job.id)
+        if obstacle is None:
+            if published := self.truth.find_in_folder(job):
+                self.truth.sent[job.id] = published.name
+                self.truth.started.add(job.id)
+        elif reload(job).failure_reason == FailureReason.FINAL_NAME_OCCUPIED:
+            self.truth.found[job.id] = obstacle
+
+    def _plan_aftermath(self, job: ExportJob, fault: Fault) -> None:
+        """Make `job` its campaign's only export. While its record is wrong, no page can warn of a second one."""
+        campaign = CreationRequest.objects.get(job_id=job.id).name
+        if CreationRequest.objects.filter(tenant_id=job.tenant_id, name=campaign).count() > 1:
+            return
+        self.aftermaths[job] = fault
+        self.orders = [order for order in self.orders if order.campaign != campaign]
+        for user in self.users:
+            user.tabs = [tab for tab in user.tabs if (fields_of(tab.response) | tab.typed).get("name") != campaign]
+
+    def _continue_faults(self) -> None:
+        for job, fault in list(self.aftermaths.items()):
+            job.refresh_from_db()
+            if fault is Fault.NOBODY_ASKS and job.status == Status.OUTCOME_UNKNOWN:
+                self._choose_user("Reconciliation staff").give_up_without_asking(export_url(job.id))
+                self.misled.add(job)
+            elif fault is not Fault.NOBODY_ASKS and job.status == Status.FAILED:
+                self._take_name(job, is_own_file=fault is Fault.FILE_LANDS_LATE)
+            else:
+                continue
+            del self.aftermaths[job]
+
+    def _take_name(self, job: ExportJob, *, is_own_file: bool) -> None:
+        name = str(job.expected_file_name)
+        self.log(f"{'its own' if is_own_file else 'another'} file appears as {name}")
+        (upload,) = self.truth.inbox.glob(f".*{job.attempt_id}*")
+        if is_own_file:
+            self.truth.sent[job.id] = name
+            self.partner.left_in_folder.add(name)
+            self.misled.add(job)
+        else:
+            upload.write_bytes(bytes(upload.stat().st_size))
+            self.partner.strangers.add(name)
+        upload.rename(self.truth.inbox / name)
+        self.partner.collect()
+
+    def _test_promises(self) -> None:
+        """Wake each export that, according to a page, will not be sent. The partner must get nothing more."""
+        for job in ExportJob.objects.filter(id__in=self.truth.promised):
+            self.servers.worker.run(job)
+        self.partner.collect()
 
     def _choose_user(self, role: str) -> User:
         return self.rng.choice([user for user in self.users if ROLES[user.name] == role])
@@ -246,24 +330,28 @@ def simulate(
     *,
     campaigns: Sequence[str] = CAMPAIGNS[:1],
     moves_files: bool = True,
-) -> None:
+    describes_files: bool = True,
+    may_read: bool = True,
+) -> Truth:
     """Run one history for a new organization. A failure tells the history, and gives its seed."""
     rng = random.Random(seed)  # noqa: S311 - reproducible test data
     story: list[str] = []
     account = servers.stack.partner.add_account(f"obedient-{uuid.uuid4().hex}")
     # The check of default file names would report the right replacement of a truncated file as a second write.
-    terms = {"console_cancellation_seconds": 0, "file_name": "mailing-{export}-{key}.csv"}
+    terms = {"console_cancellation_seconds": 0, "file_name": "mailing-{export}-{key}.csv", "may_read": may_read}
     recipient = RecipientFactory.create(account=account, contacts=3, terms=terms)
-    partner = Partner(recipient, moves_files)
+    partner = Partner(recipient, moves_files, describes_files)
+    truth = Truth(recipient.inbox)
 
     users = []
     for name, role in ROLES.items():
-        users.append(User(name, sign_in_as(role, recipient.tenant), partner, rng, story.append))
+        users.append(User(name, sign_in_as(role, recipient.tenant), partner, truth, rng, story.append))
     operators = [user for user in users if ROLES[user.name] == "Export operators"]
     orders = [Order(operator, campaign) for operator, campaign in product(operators, campaigns)]
 
     try:
-        Simulation(servers, rng, partner, users, campaigns, orders, list(faults), story.append).run()
+        Simulation(servers, rng, partner, truth, users, campaigns, orders, list(faults), story.append).run()
     except AssertionError as error:
         error.add_note("\n".join([*story, f"EXPORT_TEST_SEED={seed}"]))
         raise
+    return truth

@@ -3,36 +3,53 @@
 import random
 import re
 from collections.abc import Callable
+from dataclasses import dataclass, field
 from http import HTTPStatus
-from typing import Final
+from typing import Any, Final
 
-from tests.support.console.pages import fields_of, get_choices, text_of
+from exports.admin.exports.action_page import export_url
+from tests.support.console.pages import fields_of, get_choices
 from tests.support.obedient_users.partner import Partner
 from tests.support.obedient_users.screen import Screen
+from tests.support.obedient_users.truth import Truth, find_export
 from tests.support.roles import RoleClient
 
 MAX_SUBMISSIONS: Final = 3
 LOST_RESPONSE_SHARE: Final = 0.2
 CURIOUS_SHARE: Final = 0.5
 TRUE_ANSWERS: Final = {"may_still_upload": "no", "was_tried": "yes", "deduplicates": "no"}
-"""The answers to the questions of "Replace". A worker that is lost here is dead, and no partner ignores duplicates."""
+"""The answers to the questions of "Replace". A worker that is lost here is dead, and no partner ignores duplicates.
+
+Someone who cannot answer "was_tried" with yes asks the partner first, as the page says.
+"""
 
 
+@dataclass(eq=False)
 class User:
-    def __init__(
-        self, name: str, client: RoleClient, partner: Partner, rng: random.Random, log: Callable[[str], None]
-    ) -> None:
-        self.name = name
-        self.client = client
-        self.partner = partner
-        self.rng = rng
-        self.log = log
-        self.tabs: list[Screen] = []
+    """Every page that a user reads is checked against `truth`.
+
+    Attributes:
+        news: The pages of exports whose file the partner has admitted to this user, who cannot record that.
+    """
+
+    name: str
+    client: RoleClient
+    partner: Partner
+    truth: Truth
+    rng: random.Random
+    log: Callable[[str], None]
+    tabs: list[Screen] = field(default_factory=list)
+    news: list[str] = field(default_factory=list)
 
     def load(self, url: str) -> Screen:
         response = self.client.get(url, follow=True)
         assert response.status_code == HTTPStatus.OK, f"Dead end: {self.name} got {response.status_code} at {url}"
-        return Screen(url, response)
+        return self._read(url, response)
+
+    def _read(self, url: str, response: Any) -> Screen:
+        screen = Screen(url, response)
+        self.truth.check(url, screen.text)
+        return screen
 
     def open_form(self, url: str, **typed: str) -> None:
         """Open a page in a new tab. By the time that its form is submitted, the page may be stale."""
@@ -56,6 +73,24 @@ class User:
                 self.load(suggestion)
             else:
                 self.open_form(suggestion)
+        elif "Ask the partner to remove it" in screen.text:
+            self._have_file_removed(screen)
+
+    def _have_file_removed(self, screen: Screen) -> None:
+        job = find_export(screen.url)
+        if job and (file := self.truth.find_in_folder(job)):
+            assert file.sender is None, f"{screen.url} has the partner remove a file that it may use: {screen.text}"
+            self.log(f"{self.name} has the partner remove {file.name}")
+            self.partner.remove(file.name)
+        for offer in screen.offers:
+            if offer.endswith("/replace/"):
+                self.open_form(offer)
+
+    def give_up_without_asking(self, url: str) -> None:
+        """Record that the file of the export whose page is at `url` did not arrive, although nobody knows."""
+        screen = self._load_offer(url, "/reconcile/")
+        guess = {"resolution": "Failed", "evidence_ref": "Ticket 12", "reason": "It looks lost"}
+        self._post(screen.forms["action-form"], fields_of(screen.response) | guess)
 
     def cancel(self, url: str) -> None:
         """Cancel the export whose page is at `url`."""
@@ -75,21 +110,40 @@ class User:
     def submit_tab(self) -> None:
         """Submit one of the open forms, and then fill in any text that the page asks for."""
         screen = self.tabs.pop(self.rng.randrange(len(self.tabs)))
+        if get_choices(screen.response, "was_tried") and self._learn_of_arrival(screen):
+            return
         for _ in range(MAX_SUBMISSIONS):
             screen = self._submit(screen)
             if screen.empty_texts:
                 continue
+            is_refused = screen.response.status_code == HTTPStatus.BAD_REQUEST
+            assert not is_refused or "New evidence" in screen.text, f"A suggested step must fail: {screen.text}"
             if screen.asks_about_another_campaign:
                 self.tabs.append(screen)  # The question can become stale too.
             return
-        raise AssertionError(f"Dead end: {screen.url} accepts no answer: {text_of(screen.response)}")
+        raise AssertionError(f"Dead end: {screen.url} accepts no answer: {screen.text}")
+
+    def _learn_of_arrival(self, screen: Screen) -> bool:
+        """Ask the partner before replacing an export, unless someone has. Return whether it has the file."""
+        job = find_export(screen.url)
+        if job is None or self.truth.was_asked(job):
+            return False
+        self.truth.asked.add(job.delivery_key)
+        sender = self.truth.find_sender(job)
+        if sender:
+            self.news.append(export_url(sender))
+        return sender is not None
 
     def _load_form(self, url: str) -> Screen:
         screen = self.load(url)
-        assert "action-form" in screen.forms, f"Dead end: {self.name} was offered {url}: {text_of(screen.response)}"
+        assert "action-form" in screen.forms, f"Dead end: {self.name} was offered {url}: {screen.text}"
         return screen
 
     def _submit(self, screen: Screen) -> Screen:
+        if get_choices(screen.response, "statement") and not screen.empty_texts:
+            screen = self._enter_answer(screen)
+            if "action-form" not in screen.forms:  # A colleague was quicker.
+                return screen
         assert screen.button is not None, f"Dead end: {screen.url} has no button"
 
         values = fields_of(screen.response) | screen.typed | screen.button
@@ -100,19 +154,28 @@ class User:
         for name, answer in TRUE_ANSWERS.items():
             if get_choices(screen.response, name):
                 values[name] = answer
-        if get_choices(screen.response, "statement") and not screen.empty_texts:
-            values |= self._ask_partner(screen)
         return self._post(screen.forms["action-form"], values)
 
-    def _ask_partner(self, screen: Screen) -> dict[str, str]:
-        name = re.findall(r"mailing-[\w-]+\.csv", text_of(screen.response))[0]
-        answer = self.partner.answer(name)
+    def _enter_answer(self, screen: Screen) -> Screen:
+        """Type what the partner says, and return the page as its script updates it, with the button to press."""
+        answer = self._ask_partner(screen)
+        updated = self._preview(screen, answer)
+        if answer["statement"] == "received" and "yes is not enough" in updated.text:
+            return self._preview(screen, self._ask_partner(screen, is_pressed=True))
+        return updated
+
+    def _preview(self, screen: Screen, answer: dict[str, str]) -> Screen:
+        url = screen.forms["action-form"]
+        return self._read(url, self.client.post(url, fields_of(screen.response) | answer | {"preview": "yes"}))
+
+    def _ask_partner(self, screen: Screen, *, is_pressed: bool = False) -> dict[str, str]:
+        name = re.findall(r"mailing-[\w-]+\.csv", screen.text)[0]
+        self.truth.asked.add(name)
+        answer = self.partner.answer(name, is_pressed=is_pressed)
         self.log(f"the partner says {answer}")
         if answer["statement"] == "missing":
             # A denial proves nothing, so the page leaves this outcome to the user. It records a proved one.
             return answer | {"resolution": "Failed"}
-        if "select “It arrived”" in text_of(screen.response):
-            return answer | {"resolution": "Completed"}
         return answer
 
     def _post(self, url: str, values: dict[str, str]) -> Screen:
@@ -123,7 +186,7 @@ class User:
             self.log(f"{self.name} gets no response, and reloads: {response.status_code}")
 
         assert response.status_code < HTTPStatus.INTERNAL_SERVER_ERROR
-        return Screen(url, response)
+        return self._read(url, response)
 
 
 def _is_for_reading(url: str) -> bool:
