@@ -10,6 +10,7 @@ class Screen(HTMLParser):
     """A loaded page.
 
     Attributes:
+        fixed_text: The text that a script does not keep current while the page is open.
         offers: The links among an export's actions.
         suggestions: The links that are marked as the next step, or that look like it.
         forms: The URL to which each form posts, by the form's ID.
@@ -23,6 +24,7 @@ class Screen(HTMLParser):
         self.url = url
         self.response = response
         self.text = text_of(response)
+        self.fixed_text = ""
         self.offers: list[str] = []
         self.suggestions: list[str] = []
         self.forms: dict[str, str] = {}
@@ -31,6 +33,7 @@ class Screen(HTMLParser):
         self.typed: dict[str, str] = {}
         self._form_id = ""
         self._is_in_actions = False
+        self._live_tags: list[str] = []
         self.feed(response.content.decode())
 
     @property
@@ -41,6 +44,8 @@ class Screen(HTMLParser):
         attributes = {name: value or "" for name, value in attrs}
         if attributes.get("id") == "actions":
             self._is_in_actions = True
+        if "data-live" in attributes or tag in self._live_tags:
+            self._live_tags.append(tag)
 
         if tag == "a":
             self._read_link(attributes)
@@ -52,7 +57,13 @@ class Screen(HTMLParser):
         elif "aria-invalid" in attributes and (tag == "textarea" or attributes.get("type") == "text"):
             self.empty_texts.append(attributes["name"])
 
+    def handle_data(self, data: str) -> None:
+        if not self._live_tags:
+            self.fixed_text += data
+
     def handle_endtag(self, tag: str) -> None:
+        if self._live_tags[-1:] == [tag]:
+            self._live_tags.pop()
         if tag == "div":
             self._is_in_actions = False
         elif tag == "form":

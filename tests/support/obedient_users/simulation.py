@@ -25,6 +25,7 @@ from tests.support.factories import RecipientFactory
 from tests.support.faults import wire_proxy
 from tests.support.faults.child_processes import run_in_child
 from tests.support.obedient_users.partner import Partner
+from tests.support.obedient_users.screen import Screen
 from tests.support.obedient_users.truth import FolderFile, Truth
 from tests.support.obedient_users.user import User
 from tests.support.queries import reload
@@ -96,6 +97,7 @@ class Simulation:
         orders: Who was asked to send which campaign, and has not begun. No operator knows of the other's orders.
         read_pages: Who has read which page since the last change. Reading it again would show nothing new.
         misled: The exports that were recorded as failed although their file arrived.
+        left_open: Pages that nobody submits or reloads, by URL.
         aftermaths: The faults that have a second part, which waits for the export's outcome.
     """
 
@@ -110,6 +112,7 @@ class Simulation:
     log: Callable[[str], None]
     read_pages: set[tuple[User, str]] = field(default_factory=set)
     misled: set[ExportJob] = field(default_factory=set)
+    left_open: dict[str, Screen] = field(default_factory=dict)
     aftermaths: dict[ExportJob, Fault] = field(default_factory=dict)
 
     def run(self) -> None:
@@ -167,11 +170,14 @@ class Simulation:
 
     def _proofread(self) -> None:
         """Check every export's page after each change, instead of leaving to chance which ones are read."""
-        approver = self._choose_user(APPROVERS)
+        for screen in self.left_open.values():
+            self.truth.check_open_page(screen.url, screen.fixed_text)
+
         for job in self._list_exports():
-            for offer in approver.load(export_url(job.id)).offers:
-                if offer.endswith("/replace/"):
-                    approver.load(offer)
+            reader = self._choose_user(APPROVERS if job.status in TERMINAL else "Export operators")
+            for offer in reader.load(export_url(job.id)).offers:
+                if offer.endswith(("/replace/", "/cancel/")):
+                    self.left_open.setdefault(offer, reader.load(offer))
 
     def _submit(self, user: User) -> None:
         self.read_pages.clear()

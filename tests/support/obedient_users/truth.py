@@ -54,6 +54,10 @@ class Truth:
         same_key = ExportJob.objects.filter(delivery_key=job.delivery_key).values_list("id", flat=True)
         return [self.found[job_id] for job_id in same_key if job_id in self.found]
 
+    def check_open_page(self, url: str, fixed_text: str) -> None:
+        """Fail if a page that was left open still makes a claim about the present that has become false."""
+        self.check(url, " ".join(re.findall(PRESENT, fixed_text)))
+
     def check(self, url: str, text: str) -> None:
         """Fail if the text of a page about an export contradicts what happened."""
         job = find_export(url)
@@ -84,6 +88,9 @@ SENDING: Final = "what was sent"
 OWNERSHIP: Final = "whose file lies there"
 STARTING: Final = "whether it can start"
 
+WILL_START: Final = (
+    r"It starts (?:as soon as|by itself|when|once)|Starts in|It can still be cancelled|If you cancel it now"
+)
 CLAIMS: Final = (
     Claim(
         ASKING,
@@ -117,10 +124,11 @@ CLAIMS: Final = (
     Claim(OWNERSHIP, r"The file is in the partner's folder", lambda truth, job: truth.find_in_folder(job) is not None),
     Claim(
         STARTING,
-        r"It starts (as soon as|by itself|when|once)|Starts in|It can still be cancelled|If you cancel it now",
+        WILL_START,
         lambda truth, job: job.id not in truth.started,
     ),
 )
 """The patterns also have the wordings that were false in earlier releases, so that those cannot return."""
 
+PRESENT: Final = rf"Nothing has been sent\.|{WILL_START}"
 PROMISE: Final = r"It will not be resent automatically|Nothing will be sent|Cancelled (while waiting|before it started)"
