@@ -4,8 +4,9 @@ DO $$
 DECLARE
     problems text;
 BEGIN
-    IF NOT EXISTS (SELECT FROM pg_attribute
-                   WHERE attrelid = to_regclass('public.contact_stores') AND attname = 'has_legacy_hashes') THEN
+    -- Unlike to_regclass(), this needs no right to the schema, which the owner may not have been given yet.
+    IF NOT EXISTS (SELECT FROM information_schema.columns
+                   WHERE (table_schema, table_name, column_name) = ('public', 'contact_stores', 'has_legacy_hashes')) THEN
         RETURN;  -- The database is empty, or upgraded.
     END IF;
 
