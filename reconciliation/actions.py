@@ -131,6 +131,8 @@ def correct_outcome(decision: Decision) -> DecisionResult:
         if not job.tenant.allows_self_approval:
             return DecisionResult.SAME_USER
         decision = replace(decision, is_self_approved=True)
+    if verdict := evaluate_for_user(job):
+        decision = replace(decision, evidence_conclusion=verdict.conclusion)
     return _record_decision(decision, EventKind.CORRECTED)
 
 
@@ -268,6 +270,7 @@ def _write_correction(decision: Decision) -> WriteResult:
         evidence_ref=decision.evidence_ref,
         reason=decision.reason,
         allow_same_user=Tenant.objects.using(ALIAS).get(id=decision.tenant_id).allows_self_approval,
+        evidence_conclusion=decision.evidence_conclusion,
         is_self_approved=decision.is_self_approved,
     )
 

@@ -130,6 +130,7 @@ class OutcomeManager(StatementManager[ExportJob]):
         evidence_ref: str,
         reason: str,
         allow_same_user: bool,
+        evidence_conclusion: Conclusion | None = None,
         is_self_approved: bool = False,
     ) -> WriteResult:
         """Correct an export's status from `Completed` to `Failed`, or the reverse.
@@ -153,6 +154,7 @@ class OutcomeManager(StatementManager[ExportJob]):
             evidence_ref=evidence_ref,
             reason=reason,
             allow_same_user=allow_same_user,
+            evidence_conclusion=evidence_conclusion.value if evidence_conclusion else None,
             is_self_approved=is_self_approved,
         )
 

@@ -19,20 +19,19 @@ from exports.delivery.statements import describe_differences, find_current_state
 from exports.models import (
     AttemptProgress,
     CancellationRequest,
-    DatabaseRewind,
     Download,
     ExportAttemptEvent,
     ExportJob,
     Hold,
-    RewindScan,
 )
 from exports.operations import health
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.evidence_text import (
-    NOTHING_DELIVERED,
     NOTHING_SENT,
     describe_contradiction,
+    describe_failure,
     describe_grounds,
+    describe_lost_delivery,
     describe_proof,
     failure_detail,
     format_actor,
@@ -97,7 +96,8 @@ class StatusText:
         return format_html("{} {}", self.headline, self.detail)
 
 
-def describe_status(history: History, held: ActiveHold | None = None) -> StatusText:
+def describe_status(history: History, held: ActiveHold | None = None, doubt: str = "") -> StatusText:
+    """Put an export's status into words. If it has ended, a `doubt` replaces the claim that nothing was sent."""
     status = Status(history.job.status)
     badge = BADGES[history.job.status]
     match status:
@@ -111,17 +111,17 @@ def describe_status(history: History, held: ActiveHold | None = None) -> StatusT
             return _describe_completed(history)
         case Status.CANCELED:
             headline = "Cancelled while waiting." if history.events else "Cancelled before it started."
-            return StatusText(badge, headline, "Nothing was sent.", _summarize_request(history.cancellation))
+            return StatusText(badge, headline, doubt or NOTHING_SENT, _summarize_request(history.cancellation))
         case Status.STOPPED:
             summary = _summarize_request(history.stop_request)
-            return StatusText(badge, "Stopped before delivery.", "Nothing was sent.", summary)
+            return StatusText(badge, "Stopped before delivery.", doubt or NOTHING_SENT, summary)
         case Status.REJECTED:
             reasons = " ".join(map(str, history.rejections[-1].reasons)) if history.rejections else ""
-            return StatusText(badge, "Rejected:", f"{reasons} Nothing was sent.", reasons)
+            return StatusText(badge, "Rejected:", f"{reasons} {doubt or NOTHING_SENT}", reasons)
         case Status.OUTCOME_UNKNOWN:
             return _add_contradiction(_describe_unknown(history), history)
         case Status.FAILED:
-            text = StatusText(badge, "Failed.", failure_detail(history.job, history), summarize_failure(history))
+            text = StatusText(badge, "Failed.", describe_failure(history, doubt), summarize_failure(history))
             return _add_contradiction(text, history)
     assert_never(status)
 
@@ -132,34 +132,11 @@ def describe_page_status(history: History, held: ActiveHold | None) -> StatusTex
     Add a warning to the result of `describe_status()` if a database rewind (such as a restore from
     backup) may have erased the record of a delivery.
     """
-    status = describe_status(history, held)
-    warning = _describe_lost_delivery(history)
-    if not warning:
+    doubt = describe_lost_delivery(history)
+    status = describe_status(history, held, doubt)
+    if not doubt or history.job.status in TERMINAL:
         return status
-    if held:
-        warning = f"{held.reason} {warning}"
-    elif history.job.status in (Status.REJECTED, Status.FAILED):
-        cause = status.detail.removesuffix(NOTHING_SENT).removesuffix(NOTHING_DELIVERED).strip()
-        warning = f"{cause} {warning}"
-    return replace(status, detail=warning)
-
-
-def _describe_lost_delivery(history: History) -> str:
-    """Return a warning if this export may have been sent even though no delivery is recorded."""
-    job = history.job
-    if job.delivery_authorized_at is not None:
-        return ""
-    rewinds = list(DatabaseRewind.objects.all())
-    scans = RewindScan.objects.filter(rewind__in=rewinds, destination_id=job.destination_id)
-    if any(scan.find_file(job.delivery_key) for scan in scans):
-        return "A file with its delivery key was found at the partner after a database rewind."
-    if cancellation := history.cancellation or history.stop_request:
-        rewinds = [rewind for rewind in rewinds if rewind.detected_at < cancellation.recorded_at]
-    elif job.status in TERMINAL:
-        rewinds = [rewind for rewind in rewinds if rewind.detected_at < history.since]
-    if any(rewind.detected_at >= job.created_at for rewind in rewinds):
-        return "It may have been sent in the period that a database rewind lost."
-    return ""
+    return replace(status, detail=f"{held.reason} {doubt}" if held else doubt)
 
 
 def _describe_unknown(history: History) -> StatusText:
@@ -375,7 +352,7 @@ REQUEST_ID_REUSED = "This request ID was already used for another request. Nothi
 
 def describe_cancellation(request: CancellationRequest, history: History) -> Notice | None:
     """Return what a cancellation request's outcome adds to the export's status, if anything (invariant I9)."""
-    may_have_been_sent = bool(_describe_lost_delivery(history))
+    may_have_been_sent = bool(describe_lost_delivery(history))
     match CancellationOutcome(request.outcome):
         case CancellationOutcome.CANCELED_WHILE_QUEUED | CancellationOutcome.STOP_REQUESTED if may_have_been_sent:
             return Notice("amber", "Your request was recorded. The export will not be sent now.")

@@ -174,9 +174,9 @@ class ExportAttemptEvent(StatementOwned):
     evidence_ref = models.TextField(null=True)
     """A reference to the evidence for a reconciliation or correction, such as a ticket number."""
     evidence_conclusion = models.TextField(null=True)
-    """What the delivery evidence showed at the time of the reconciliation.
+    """What the delivery evidence showed at the time of the reconciliation or correction.
 
-    None if the evidence could not be evaluated.
+    None if the evidence could not be evaluated, and for a correction from before release 2.0.
     """
     justification = models.TextField(null=True)
     """The reason that the user gave for a reconciliation. Required unless the evidence proved the outcome."""

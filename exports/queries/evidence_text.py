@@ -15,16 +15,19 @@ from exports.delivery import evidence
 from exports.delivery.facts import ExpectedFile, is_same_file
 from exports.delivery.proof_rules import STATUS_BY_CONCLUSION, Conclusion
 from exports.delivery.statements import describe_differences, find_differences
-from exports.models import ExportAttemptEvent, ExportJob
+from exports.models import DatabaseRewind, ExportAttemptEvent, ExportJob, RewindScan
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.history import History, load_history
-from exports.states import RETURNED, EventKind, FailureReason, Status
+from exports.states import RETURNED, TERMINAL, EventKind, FailureReason, Status
 from exports.support.printable import make_printable
 
 MAX_REASON_LENGTH: Final = 2_000
 NOTHING_SENT: Final = "Nothing was sent."
-NOTHING_DELIVERED: Final = "Nothing was delivered."
-NOT_PROVED: Final = "not proved by the records"
+_CONSEQUENCES: Final[Mapping[str, str]] = {
+    FailureReason.BUILD_FAILED: NOTHING_SENT,
+    FailureReason.ATTEMPTS_EXHAUSTED: NOTHING_SENT,
+    FailureReason.FINAL_NAME_OCCUPIED: "Nothing was delivered.",
+}
 
 
 def format_actor(actor: str | None) -> str:
@@ -166,10 +169,37 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
         return ""
 
     history = history or load_history(job)
-    cause = find_cause(history)
     if job.status == Status.OUTCOME_UNKNOWN:
-        return f"{cause} Ask the partner whether {history.name_at_partner} arrived."
+        return f"{find_cause(history)} Ask the partner whether {history.name_at_partner} arrived."
+    return describe_failure(history, describe_lost_delivery(history))
 
+
+def describe_failure(history: History, doubt: str = "") -> str:
+    """Say why an export failed, and what was sent. A `doubt` from `describe_lost_delivery()` replaces the latter."""
+    consequence = doubt or _CONSEQUENCES.get(str(history.job.failure_reason), "")
+    return f"{_describe_cause_of_failure(history)} {consequence}".rstrip()
+
+
+def describe_lost_delivery(history: History) -> str:
+    """Return a warning if this export may have been sent even though no delivery is recorded."""
+    job = history.job
+    if job.delivery_authorized_at is not None:
+        return ""
+    rewinds = list(DatabaseRewind.objects.all())
+    scans = RewindScan.objects.filter(rewind__in=rewinds, destination_id=job.destination_id)
+    if any(scan.find_file(job.delivery_key) for scan in scans):
+        return "A file with its delivery key was found at the partner after a database rewind."
+    if cancellation := history.cancellation or history.stop_request:
+        rewinds = [rewind for rewind in rewinds if rewind.detected_at < cancellation.recorded_at]
+    elif job.status in TERMINAL:
+        rewinds = [rewind for rewind in rewinds if rewind.detected_at < history.since]
+    if any(rewind.detected_at >= job.created_at for rewind in rewinds):
+        return "It may have been sent in the period that a database rewind lost."
+    return ""
+
+
+def _describe_cause_of_failure(history: History) -> str:
+    job = history.job
     transition = history.last_transition
     if transition is not None and is_user_decision(transition):
         return describe_user_decision(transition)
@@ -180,9 +210,9 @@ def failure_detail(job: ExportJob, history: History | None = None) -> str:
         case FailureReason.ATTEMPTS_EXHAUSTED:
             return _describe_exhaustion(job, history)
         case FailureReason.NOT_DELIVERED:
-            return f"{cause} The file was not delivered."
+            return f"{find_cause(history)} The file was not delivered."
         case FailureReason.FINAL_NAME_OCCUPIED:
-            return f"{describe_taken_name(history)} {NOTHING_DELIVERED}"
+            return describe_taken_name(history)
         case FailureReason.ORIGINAL_DELIVERED:
             return _describe_needless_replacement(history)
         case reason:
@@ -220,7 +250,7 @@ def _describe_build_failure(transition: ExportAttemptEvent | None) -> str:
     cause = ""
     if transition is not None and transition.kind == EventKind.FAILED:
         cause = make_printable(transition.detail or "")
-    return f"The file could not be built{_quote(cause)}. {NOTHING_SENT}"
+    return f"The file could not be built{_quote(cause)}."
 
 
 def _describe_exhaustion(job: ExportJob, history: History) -> str:
@@ -230,20 +260,20 @@ def _describe_exhaustion(job: ExportJob, history: History) -> str:
     deliberately (for example, because of a hold), return a general message instead.
     """
     if any(event.kind == EventKind.REQUEUED_BY_RECOVERY and event.detail == RETURNED for event in history.events):
-        return f"None of its {job.attempt_count} attempts reached delivery. {NOTHING_SENT}"
+        return f"None of its {job.attempt_count} attempts reached delivery."
     times = "once" if job.attempt_count == 1 else f"{job.attempt_count} times"
-    return f"Our worker was lost {times} while preparing the file. {NOTHING_SENT}"
+    return f"Our worker was lost {times} while preparing the file."
 
 
 def summarize_failure(history: History) -> str:
-    """Return a shorter form of `failure_detail()`, for lists of exports."""
+    """Return only the cause from `failure_detail()`, for lists of exports."""
     job = history.job
     transition = history.last_transition
     if job.status == Status.OUTCOME_UNKNOWN:
         return find_cause(history)
     if job.failure_reason == FailureReason.BUILD_FAILED and transition is not None and transition.detail:
         return make_printable(transition.explanation or transition.detail)
-    return failure_detail(job, history)
+    return _describe_cause_of_failure(history)
 
 
 def describe_contradiction(history: History) -> str:
@@ -313,18 +343,18 @@ def describe_grounds(decision: ExportAttemptEvent) -> str:
         remarks.append(f"reference: {make_printable(decision.evidence_ref)}")
     if decision.is_self_approved:
         remarks.append("self-approved")
-    elif decision.justification and not _was_proved(decision):
-        remarks.append(NOT_PROVED)
+    if _is_unproved(decision):
+        remarks.append("not proved by the records")
     if remarks:
         return f"{_quote(reason)} ({', '.join(remarks)})"
     return _quote(reason)
 
 
-def _was_proved(reconciled: ExportAttemptEvent) -> bool:
-    """Return whether the evidence proved a reconciliation's outcome when it was recorded."""
-    if reconciled.evidence_conclusion is None:
-        return False
-    return STATUS_BY_CONCLUSION.get(Conclusion(reconciled.evidence_conclusion)) == reconciled.outcome
+def _is_unproved(decision: ExportAttemptEvent) -> bool:
+    """Return whether a reconciliation or correction records that the evidence did not prove its outcome."""
+    if decision.evidence_conclusion is None:
+        return bool(decision.justification)
+    return STATUS_BY_CONCLUSION.get(Conclusion(decision.evidence_conclusion)) != decision.outcome
 
 
 def find_partner_answer(history: History) -> evidence.Evidence | None:
@@ -341,13 +371,12 @@ def is_partner_answer(record: evidence.Evidence) -> bool:
 def format_detail(event: ExportAttemptEvent) -> str:
     """Return an event's detail. For a user's decision, add what the evidence proved and the user's justification."""
     detail = event.detail or ""
-    remarks = " ".join(filter(None, (_describe_basis(event), event.justification)))
+    approval = "Self-approved by the person who reconciled it." if event.is_self_approved else ""
+    remarks = " ".join(filter(None, (approval, _describe_basis(event), event.justification)))
     return f"{detail} ({remarks})" if remarks else detail
 
 
 def _describe_basis(event: ExportAttemptEvent) -> str:
-    if event.is_self_approved:
-        return "Self-approved by the person who reconciled it."
     match event.evidence_conclusion:
         case None if event.justification:
             return "The evidence cannot be evaluated."

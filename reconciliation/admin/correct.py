@@ -5,8 +5,9 @@ from typing import Any, Final
 from django import forms
 from django.http import HttpRequest, HttpResponse
 
-from exports.access import UNCONFIRMED_ALIAS, actor_name, describe_required_role, find_possible_aliases
-from exports.admin.base.colleagues import ask_second_person
+from exports.access import UNCONFIRMED_ALIAS, actor_name, find_possible_aliases
+from exports.admin.base.access import may
+from exports.admin.base.colleagues import advise, ask_second_person
 from exports.admin.base.forms import INCOMPLETE_FORM, conditional, long_text, radio_choice
 from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import export_url
@@ -15,7 +16,6 @@ from exports.admin.exports.situations import Situation
 from exports.admin.status_text import BADGES
 from exports.models import ExportJob
 from exports.queries.delivery_case import load_case
-from exports.queries.evidence_text import NOT_PROVED
 from exports.queries.history import History
 from exports.states import EventKind, FailureReason, Status
 from reconciliation.actions import Decision, correct_outcome, find_other_replacement
@@ -144,11 +144,11 @@ class CorrectView(AnswerPage):
         advice = "If the partner has lost it, the record is right, and the file needs to be sent again."
         if step := NextSteps(self.request, self.situation).offer("again"):
             return Notice("amber", sentence, (advice,), (("Run this export again", step.url),))
-        if self.record.tenant.is_active and self.record.destination.is_enabled:
-            obstacle = describe_required_role("“Run again”", "add_exportjob")
-        else:
-            obstacle = "Nothing can be sent to this partner at present."
-        return Notice("amber", sentence, (f"{advice} {obstacle}",))
+        if not (self.record.tenant.is_active and self.record.destination.is_enabled):
+            advice += " Nothing can be sent to this partner at present."
+        elif not may(self.request, "add_exportjob"):
+            advice += " " + advise(self.request, self.record.tenant_id, "add_exportjob", "run this export again")
+        return Notice("amber", sentence, (advice,))
 
     def decide(self, form: CorrectForm) -> HttpResponse:
         values = form.cleaned_data
@@ -157,9 +157,6 @@ class CorrectView(AnswerPage):
             failure_reason = FailureReason(values["failure_reason"])
 
         reference, reason = form.get_grounds(is_proven=form.is_proven)
-        if form.new_status is Status.COMPLETED and not form.is_proven:
-            reference += f", {NOT_PROVED}"  # Only a reconciliation has a column for what the evidence proved.
-
         decision = Decision(
             tenant_id=self.record.tenant_id,
             job_id=self.record.id,

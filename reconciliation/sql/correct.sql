@@ -29,9 +29,9 @@ corrected AS (
     WHERE j.id = evaluated.id
     RETURNING j.id, j.attempt_id, j.status)
 INSERT INTO export_attempt_events (job_id, attempt_id, kind, observed_by, outcome, evidence_ref, explanation,
-                                   is_self_approved, detail, recorded_at)
+                                   evidence_conclusion, is_self_approved, detail, recorded_at)
 SELECT id, attempt_id, 'Corrected', %(corrected_by)s::text, status, %(evidence_ref)s::text, %(reason)s::text,
-       %(is_self_approved)s::boolean,
+       %(evidence_conclusion)s::text, %(is_self_approved)s::boolean,
        %(recorded_status)s::text || ' to ' || status || ': ' || %(evidence_ref)s::text || '; ' || %(reason)s::text,
        clock_timestamp()
 FROM corrected

@@ -36,7 +36,7 @@ from exports.admin.same_mailing import build_warning, read_check
 from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED
 from exports.models import ExportJob
 from exports.queries.delivery_case import read_expected_file
-from exports.queries.evidence_text import describe_evidence, find_partner_answer
+from exports.queries.evidence_text import describe_evidence, find_contradiction, find_partner_answer
 from exports.queries.exports import as_uuid
 from exports.states import Status
 
@@ -93,15 +93,16 @@ def _describe_delivery(delivery: Situation, *, is_only_export: bool) -> str:
     if not is_only_export:
         subject = "A replacement: " if delivery.job.replaces_job_id else "The original: "
 
+    record = find_partner_answer(delivery.history)
+    answer = "No answer from the partner is recorded."
+    if record:
+        answer = describe_evidence(record, read_expected_file(delivery.job))
+
     outcome = delivery.state.detail
     if delivery.job.status == Status.OUTCOME_UNKNOWN:
         outcome = "Its outcome is unknown. If you can, have it reconciled first."
-
-    answer = "No answer from the partner is recorded."
-    if record := find_partner_answer(delivery.history):
-        answer = describe_evidence(record, read_expected_file(delivery.job))
-    if answer in outcome:  # It disputes the outcome.
-        return f"{subject}{outcome}"
+    elif record and record == find_contradiction(delivery.job, delivery.history.late_events):
+        return f"{subject}{outcome}"  # A disputed outcome quotes the answer.
     return f"{subject}{answer} {outcome}"
 
 

@@ -115,7 +115,7 @@ def test_evidence_references_are_not_truncated_at_semicolons(
     submit_form(staff, get_url(job), **ARRIVED | {"evidence_ref": reference})
     assert f"(reference: {reference})." in text_of(staff.get(get_url(job, "change")))
     decisions.correct(reload(job), evidence_ref="ticket 9; ticket 10", reason="the partner never had it")
-    assert "(reference: ticket 9; ticket 10)." in text_of(staff.get(get_url(job, "change")))
+    assert "(reference: ticket 9; ticket 10, not proved by the records)." in text_of(staff.get(get_url(job, "change")))
 
     administrator = signed_in(UserFactory.create(tenants=[job.tenant], role="Export administrators"))
     for url in (get_url(job, "change"), get_url(job, "receipt"), "/admin/audit-log/"):
@@ -173,7 +173,8 @@ def test_size_proves_a_correction_only_if_the_contract_says_so(
     assert isinstance(record, seen.PartnerStatement)
     assert abs(record.observed_at - job.created_at) < timedelta(hours=1)
     assert submit_form(staff, get_url(job, "correct"), **CORRECTION).status_code == 302
-    assert ("not proved" in str(ExportAttemptEvent.objects.get(kind=EventKind.CORRECTED).detail)) is not size_identifies
+    correction = ExportAttemptEvent.objects.get(kind=EventKind.CORRECTED)
+    assert correction.evidence_conclusion == ("Completed" if size_identifies else "OutcomeUnknown")
 
 
 def test_pages_show_the_old_and_new_status_of_a_corrected_export(

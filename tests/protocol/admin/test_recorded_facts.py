@@ -24,7 +24,7 @@ from tests.support.console.pages import (
     text_of,
 )
 from tests.support.export_series import ExportSeries
-from tests.support.factories import ExportFactory
+from tests.support.factories import ApiTestClient, ExportFactory
 from tests.support.queries import reload
 from tests.support.rewinds import rewind_database
 from tests.support.roles import RoleClient
@@ -202,6 +202,17 @@ def test_yes_can_be_saved_without_deciding_and_is_not_applied_to_another_answer(
     assert reload(unknown).status == Status.OUTCOME_UNKNOWN
 
 
+def test_correction_to_not_delivered_is_labelled_unless_the_records_prove_it(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, completed=True)
+    values = {"statement": "missing", "evidence_ref": "Ticket 12", "reason": "They lack it", "against_proof": "on"}
+
+    submit_form(staff, export_url(job.id, "correct"), **values)
+
+    assert "not delivered: “They lack it” (reference: Ticket 12, not proved by the records)" in read(staff, job)
+
+
 def test_correction_that_a_yes_cannot_make_is_not_the_primary_button(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
@@ -216,7 +227,7 @@ def test_correction_that_a_yes_cannot_make_is_not_the_primary_button(
 
 @pytest.mark.parametrize("end", [transitions.reject, transitions.fail])
 def test_export_that_ends_after_a_restore_does_not_claim_that_nothing_was_sent(
-    viewer: RoleClient, approved_destination: Destination, end: Any
+    viewer: RoleClient, api_client: ApiTestClient, approved_destination: Destination, end: Any
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, running=end is transitions.fail)
     rewind_database()
@@ -224,3 +235,6 @@ def test_export_that_ends_after_a_restore_does_not_claim_that_nothing_was_sent(
 
     assert "It may have been sent in the period that a database rewind lost." in read(viewer, job)
     assert "Nothing was sent." not in read(viewer, job)
+    for path in (EXPORTS, "/admin/attention/", export_url(job.id, "receipt")):
+        assert "Nothing was sent" not in text_of(viewer.get(path))
+    assert b"Nothing was sent" not in api_client.get(f"{job.id}/").content

@@ -275,7 +275,7 @@ def test_requests_stay_within_query_budget(api_client: ApiTestClient, tenant: Te
     failed = ExportFactory.create(destination=destination, failed=True)
 
     assert count_queries(lambda: api_client.get(f"{waiting.id}/")) <= 6  # includes updating the token's last use
-    assert count_queries(lambda: api_client.get(f"{failed.id}/")) <= 6
+    assert count_queries(lambda: api_client.get(f"{failed.id}/")) <= 7  # and whether a rewind may hide a delivery
     ClientToken.objects.update(used_at=None)
     assert count_queries(lambda: api_client.post({"destination_id": str(destination.id)})) <= 8  # with the access check
 

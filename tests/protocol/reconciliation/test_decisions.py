@@ -192,7 +192,7 @@ def test_correcting_your_own_reconciliation_requires_the_self_approval_setting()
     job.tenant.save()
     assert decisions.correct(completed, decided_by=decisions.RECONCILER) is DecisionResult.RECORDED
     detail = format_detail(get_event(job, EventKind.CORRECTED))
-    assert detail.endswith("(Self-approved by the person who reconciled it.)")
+    assert detail.endswith("(Self-approved by the person who reconciled it. The evidence proves neither outcome.)")
 
 
 def test_correcting_a_failed_export_requires_proof_of_delivery() -> None:
