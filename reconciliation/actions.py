@@ -25,7 +25,7 @@ from exports.queries.delivery_case import load_case_for_user
 from exports.states import UNDELIVERED, EventKind, FailureReason, Status, WriteResult
 from exports.support.failpoints import failpoint
 from reconciliation.conf import ALIAS
-from reconciliation.corrections import accepts_unproved_answer, is_confirmed
+from reconciliation.corrections import accepts_unproved_answer, is_confirmed, list_other_files
 from reconciliation.managers import outcomes
 
 logger = logging.getLogger(__name__)
@@ -142,7 +142,8 @@ def _may_mark_delivered(job: ExportJob) -> bool:
         return False
     if evaluate(case, Evaluator.USER).conclusion is Conclusion.COMPLETED:
         return True
-    return is_confirmed(case.evidence, case.files[0]) and accepts_unproved_answer(job, case)
+    sent = case.files[0]
+    return is_confirmed(case.evidence, sent, list_other_files(job, sent)) and accepts_unproved_answer(job, case)
 
 
 def list_failure_reasons(job: ExportJob, status: Status) -> tuple[FailureReason | None, ...]:

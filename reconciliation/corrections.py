@@ -6,22 +6,46 @@ that a file of that name can only be this attempt's. A file that only a replacem
 
 from collections.abc import Sequence
 
-from exports.delivery.evidence import Binding, Evidence
-from exports.delivery.facts import After, Before, Case, ExpectedFile, find_acknowledgments, read_facts
+from exports.delivery.evidence import Binding, Evidence, Found, LaterCheck, NameTaken, Published, StatResult
+from exports.delivery.facts import After, Before, Case, ExpectedFile, find_acknowledgments, is_same_file, read_facts
 from exports.delivery.proof_rules import Conclusion, evaluate_files
 from exports.delivery.statements import disputes_delivery, find_current_statement
 from exports.models import ExportJob
-from exports.queries.delivery_case import find_same_name_exports, load_cases, load_contract
+from exports.queries.delivery_case import find_same_name_exports, load_cases, load_contract, load_evidence
 from exports.queries.replacements import find_rewound
-from exports.states import Status
+from exports.states import FailureReason, Status
 
 
-def is_confirmed(evidence: Sequence[Evidence], sent: ExpectedFile) -> bool:
-    """Return whether the partner's latest answer is that it has the whole delivery, and differs in nothing."""
+def is_confirmed(evidence: Sequence[Evidence], sent: ExpectedFile, other_files: Sequence[StatResult]) -> bool:
+    """Return whether the partner's latest answer is that it has the whole delivery, and differs in nothing.
+
+    The answer must give a size that rules out each of `other_files`.
+    """
     statement = find_current_statement(evidence)
     if statement is None or statement.lacks_control_files:
         return False
+    if any(statement.size in {None, other.size} for other in other_files):
+        return False
     return not disputes_delivery(statement, sent)
+
+
+def list_other_files(job: ExportJob, sent: ExpectedFile) -> list[StatResult]:
+    """Return what `job` or a replacement saw under the name of `sent`, if it was another file or an incomplete one."""
+    records = list(load_evidence(job))
+    blocked = ExportJob.objects.filter(
+        replaces_job_id=job.original_id, failure_reason=FailureReason.FINAL_NAME_OCCUPIED
+    )
+    for replacement in blocked.order_by("created_at"):
+        records += load_evidence(replacement)
+
+    checks = []
+    for record in records:
+        if isinstance(record, Published):
+            checks += [file.after for file in record.files if file.final == sent.name]
+        elif isinstance(record, LaterCheck | NameTaken) and sent.name in record.files:
+            checks.append(record.files[sent.name])
+    seen = [check for check in checks if check.found is Found.PRESENT and check.size is not None]
+    return [check for check in seen if not is_same_file(check, sent, size_identifies=True)]
 
 
 def accepts_unproved_answer(job: ExportJob, case: Case | None) -> bool:

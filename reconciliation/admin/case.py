@@ -14,7 +14,7 @@ from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import export_url
 from exports.admin.status_text import describe_decision
 from exports.delivery.control_files import are_control_files_missing
-from exports.delivery.evidence import Evidence, PartnerStatement
+from exports.delivery.evidence import Evidence, PartnerStatement, StatResult
 from exports.delivery.facts import Case, ExpectedFile
 from exports.delivery.proof_rules import STATUS_BY_CONCLUSION, UNPROVEN, Conclusion, Evaluator, Verdict, evaluate
 from exports.delivery.statements import Difference, disputes_delivery, find_current_statement, find_differences
@@ -24,7 +24,7 @@ from exports.queries.evidence_text import EvidenceSide, classify_evidence, descr
 from exports.queries.history import History, load_history
 from exports.states import TERMINAL, Status
 from reconciliation.actions import UserEvidence
-from reconciliation.corrections import accepts_unproved_answer, is_confirmed
+from reconciliation.corrections import accepts_unproved_answer, is_confirmed, list_other_files
 
 SIDE_TITLES: Final = {
     EvidenceSide.FOR: "For delivery",
@@ -58,12 +58,14 @@ class AttemptCase:
 
     `delivery` is the input of the proof rules. It is None if the attempt's contract cannot be read.
     `accepts_unproved_answer` says whether the partner's yes is enough to mark the export as delivered.
+    `other_files` are those that were seen under its name. A yes may be about one of them.
     """
 
     history: History
     evidence: tuple[Evidence, ...]
     delivery: Case | None
     accepts_unproved_answer: bool
+    other_files: list[StatResult]
 
     @property
     def job(self) -> ExportJob:
@@ -93,7 +95,9 @@ class AttemptCase:
     def may_be_marked_delivered(self) -> bool:
         if self.proven_status is Status.COMPLETED:
             return True
-        return self.accepts_unproved_answer and is_confirmed(self.evidence, self.sent)
+        # A reconciliation only warns of other files.
+        to_rule_out = self.other_files if self.job.status == Status.FAILED else []
+        return self.accepts_unproved_answer and is_confirmed(self.evidence, self.sent, to_rule_out)
 
     @property
     def was_delivery_proved(self) -> bool:
@@ -154,6 +158,8 @@ class AttemptCase:
         # A correction has ruled this out.
         if self.job.status == Status.OUTCOME_UNKNOWN and self._shares_its_name:
             doubts = [*doubts, SHARED_NAME]
+        if not is_confirmed(self.evidence, self.sent, self.other_files):
+            doubts = [*doubts, self._describe_other_file()]
         notes = [*doubts, "That is enough to mark it as delivered. The record will say that it is not proved."]
         if needed_proof := self._describe_needed_proof():
             notes.append(needed_proof)
@@ -163,12 +169,22 @@ class AttemptCase:
     def _shares_its_name(self) -> bool:
         return self.delivery is not None and bool(self.delivery.original or self.delivery.namesakes)
 
+    def _describe_other_file(self) -> str:
+        if any(other.size == self.sent.size for other in self.other_files):
+            return "A file of this name and size was seen with other content. Ask for the SHA-256 of their copy."
+        return (
+            f"A file of this name was seen with {self.other_files[-1].size:,} bytes instead of {self.sent.size:,}, "
+            "so a yes may be about another file, or an incomplete one. Ask for the size of their copy."
+        )
+
     def _describe_next_step(self) -> str:
         statement = find_current_statement(self.evidence)
         if statement and statement.lacks_control_files:
             return self._describe_missing_control_file(statement)
         if statement and not statement.received:
             return AFTER_DENIAL[self.job.status]
+        if self.accepts_unproved_answer and self.other_files:
+            return self._describe_other_file()
         if self.accepts_unproved_answer:
             return "If the partner says that it has the file, that is enough to mark it as delivered."
 
@@ -214,7 +230,8 @@ def load_attempt_case(job_id: UUID) -> AttemptCase:
         is_yes_enough = accepts_unproved_answer(job, delivery)
     else:
         is_yes_enough = job.status == Status.OUTCOME_UNKNOWN
-    return AttemptCase(history, evidence, delivery, is_yes_enough)
+    other_files = list_other_files(job, delivery.files[0]) if delivery else []
+    return AttemptCase(history, evidence, delivery, is_yes_enough, other_files)
 
 
 def describe_needed_proof(case: Case | None) -> str:

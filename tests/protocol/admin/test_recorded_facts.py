@@ -8,8 +8,10 @@ from config.dev.partner import PartnerAccount
 from exports.access import APPROVERS
 from exports.actions.create_export import Created
 from exports.admin.exports.action_page import export_url
+from exports.delivery.evidence import Found, LaterCheck, StatResult
 from exports.models import Destination, ExportAttemptEvent, ExportJob
 from exports.states import EventKind, FailureReason, Status
+from reconciliation.actions import DecisionResult
 from tests.support import decisions, transitions
 from tests.support.console.pages import (
     EXPORTS,
@@ -211,6 +213,36 @@ def test_correction_to_not_delivered_is_labelled_unless_the_records_prove_it(
     submit_form(staff, export_url(job.id, "correct"), **values)
 
     assert "not delivered: “They lack it” (reference: Ticket 12, not proved by the records)" in read(staff, job)
+
+
+def test_yes_about_another_file_that_a_replacement_saw_corrects_nothing(series: ExportSeries) -> None:
+    original, _ = block_replacement(series, extra_bytes=7)
+    staff = sign_in_as(STAFF, original.tenant)
+    url = export_url(original.id, "correct")
+
+    assert "Ask for the size of their copy." in text_of(submit_form(staff, url, **YES))
+    submit_form(staff, url, **YES, save="yes")
+    assert decisions.correct(original, Status.COMPLETED) is DecisionResult.NOT_PROVED
+
+    submit_form(staff, url, **YES, size=original.expected_file_bytes)
+    assert reload(original).status == Status.COMPLETED
+
+
+def test_yes_about_an_incomplete_upload_is_doubted_and_corrects_nothing(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, delivering=True)
+    intent = transitions.about_to_publish(job).model_copy(update={"directly": True})
+    check = LaterCheck(files={str(job.expected_file_name): StatResult(found=Found.PRESENT, size=3)})
+    job = transitions.finish(job, Status.OUTCOME_UNKNOWN, evidence=[intent, check])
+    warning = "A file of this name was seen with 3 bytes"
+
+    assert warning in read(staff, job, "reconcile")
+    assert warning in text_of(submit_form(staff, export_url(job.id, "reconcile"), **YES, preview="yes"))
+
+    decisions.reconcile(job, Status.FAILED)
+    assert warning in text_of(submit_form(staff, export_url(job.id, "correct"), **YES))
+    assert reload(job).status == Status.FAILED
 
 
 def test_correction_that_a_yes_cannot_make_is_not_the_primary_button(
