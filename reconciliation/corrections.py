@@ -6,12 +6,13 @@ that a file of that name can only be this attempt's. A file that only a replacem
 
 from collections.abc import Sequence
 
-from exports.delivery.evidence import Binding, Evidence, Found, LaterCheck, NameTaken, Published, StatResult
+from exports.delivery.evidence import Binding, Document, Evidence, Found, LaterCheck, NameTaken, Published, StatResult
 from exports.delivery.facts import After, Before, Case, ExpectedFile, find_acknowledgments, is_same_file, read_facts
 from exports.delivery.proof_rules import Conclusion, evaluate_files
 from exports.delivery.statements import disputes_delivery, find_current_statement
 from exports.models import ExportJob
 from exports.queries.delivery_case import find_same_name_exports, load_cases, load_contract, load_evidence
+from exports.queries.evidence_text import is_partner_answer
 from exports.queries.replacements import find_rewound
 from exports.states import FailureReason, Status
 
@@ -22,11 +23,16 @@ def is_confirmed(evidence: Sequence[Evidence], sent: ExpectedFile, other_files: 
     The answer must give a size that rules out each of `other_files`.
     """
     statement = find_current_statement(evidence)
-    if statement is None or statement.lacks_control_files:
+    if statement is None or statement.lacks_control_files or is_undecided(evidence):
         return False
     if any(statement.size in {None, other.size} for other in other_files):
         return False
     return not disputes_delivery(statement, sent)
+
+
+def is_undecided(evidence: Sequence[Evidence]) -> bool:
+    """Return whether the partner's latest answer is that it cannot tell, which takes back an earlier yes or no."""
+    return isinstance(next(filter(is_partner_answer, reversed(evidence)), None), Document)
 
 
 def list_other_files(job: ExportJob, sent: ExpectedFile) -> list[StatResult]:

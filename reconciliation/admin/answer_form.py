@@ -20,6 +20,7 @@ from exports.admin.base.forms import (
 from exports.admin.status_text import Badge
 from exports.delivery.evidence import AccessRevoked, Document, Evidence, PartnerStatement
 from exports.delivery.statements import describe_differences, find_current_statement, find_differences
+from exports.queries.evidence_text import find_partner_answer, is_partner_answer
 from reconciliation.actions import UserEvidence
 from reconciliation.admin.case import AttemptCase
 from reconciliation.partner_list import get_base_name, parse_size
@@ -198,7 +199,9 @@ class AnswerForm(ActionForm):
     @cached_property
     def new_records(self) -> list[UserEvidence]:
         """The records that are not saved yet. An earlier answer can be given again, and is then the latest."""
-        saved = [_get_content(record) for record in self.case.evidence if not isinstance(record, PartnerStatement)]
+        saved = [_get_content(record) for record in self.case.evidence if not is_partner_answer(record)]
+        if isinstance(latest := find_partner_answer(self.case.history), Document):
+            saved.append(_get_content(latest))
         if self.case.open_answer:
             saved.append(_get_content(self.case.open_answer))
         return [record for record in self.records if _get_content(record) not in saved]

@@ -24,7 +24,7 @@ from exports.queries.evidence_text import EvidenceSide, classify_evidence, descr
 from exports.queries.history import History, load_history
 from exports.states import TERMINAL, Status
 from reconciliation.actions import UserEvidence
-from reconciliation.corrections import accepts_unproved_answer, is_confirmed, list_other_files
+from reconciliation.corrections import accepts_unproved_answer, is_confirmed, is_undecided, list_other_files
 
 SIDE_TITLES: Final = {
     EvidenceSide.FOR: "For delivery",
@@ -121,6 +121,8 @@ class AttemptCase:
     @property
     def open_answer(self) -> PartnerStatement | None:
         """The partner's answer that is saved, and that nobody has acted on yet."""
+        if is_undecided(self.evidence):
+            return None
         events = [event for event in self.history.late_events if event.attempt_id == self.job.attempt_id]
         for other in self.history.related:  # To replace the export is to act on the answer.
             events = [event for event in events if event.recorded_at > other.created_at]

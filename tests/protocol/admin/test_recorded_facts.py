@@ -245,6 +245,24 @@ def test_yes_about_an_incomplete_upload_is_doubted_and_corrects_nothing(
     assert reload(job).status == Status.FAILED
 
 
+def test_yes_that_the_partner_has_taken_back_corrects_nothing(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, reconciled_to_failed=True)
+    url = export_url(job.id, "correct")
+    for statement in ("unsure", "received", "unsure"):
+        submit_form(staff, url, statement=statement, evidence_ref="Pia by phone", save="yes")
+
+    page = staff.get(url)
+    assert "statement" not in fields_of(page)
+    assert "The partner says that it has the file." not in text_of(page)
+    assert submit_form(staff, url, statement="unsure", evidence_ref="Pia by phone").status_code == 400
+    assert decisions.correct(job, Status.COMPLETED) is DecisionResult.NOT_PROVED
+
+    submit_form(staff, url, **YES)
+    assert reload(job).status == Status.COMPLETED
+
+
 def test_correction_that_a_yes_cannot_make_is_not_the_primary_button(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
