@@ -114,10 +114,14 @@ class AnswerForm(ActionForm):
         """Whether the selected answer is that the partner has the file, with no value that differs from ours."""
         return self["statement"].value() == Answer.RECEIVED and not self.difference
 
+    @property
+    def given_reason(self) -> str:
+        return str(self.cleaned_data.get("reason", ""))
+
     def get_grounds(self, *, is_proven: bool) -> Grounds:
         """Return what a decision cites. One without a reason rests on proof, or else on the partner's yes."""
         note = self.cleaned_data["evidence_ref"]
-        reason = self.cleaned_data.get("reason")
+        reason = self.given_reason
         if is_proven:
             return Grounds(note or "the recorded evidence", reason or self.answered_case.verdict.reason)
         if reason:

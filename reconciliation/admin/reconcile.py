@@ -66,6 +66,13 @@ class ReconcileForm(AnswerForm):
     def is_proven(self) -> bool:
         return self.new_status is self.answered_case.proven_status
 
+    @property
+    def given_reason(self) -> str:
+        """The page hides the reason unless an outcome is selected. What it still holds was meant for another one."""
+        if self["resolution"].value() == BY_EVIDENCE:
+            return ""
+        return super().given_reason
+
     def clean_decision(self) -> None:
         if self.has_unseen_difference:
             # The outcome was chosen without knowing this, so the form comes back without it.

@@ -263,6 +263,15 @@ def test_yes_that_the_partner_has_taken_back_corrects_nothing(
     assert reload(job).status == Status.COMPLETED
 
 
+def test_hidden_reason_for_another_outcome_is_not_recorded(staff: RoleClient, unknown: ExportJob) -> None:
+    url = export_url(unknown.id, "reconcile")
+    submit_form(staff, url, statement="missing", **GIVE_UP, save="yes")
+
+    submit_form(staff, url, **YES)
+
+    assert UNPROVED_YES in read(staff, unknown)
+
+
 def test_correction_that_a_yes_cannot_make_is_not_the_primary_button(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
