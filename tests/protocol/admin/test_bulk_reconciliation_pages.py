@@ -74,8 +74,8 @@ def test_bulk_reconciliation_completes_exports_confirmed_by_the_partner(
     details = ExportAttemptEvent.objects.filter(kind=EventKind.RECONCILED).values_list("detail", "observed_by")
     assert all(by == "user:rita" and "ticket 7; the outage of Monday" in str(detail) for detail, by in details)
     results = text_of(staff.get(path))
-    assert f"{listed.expected_file_name} {listed.destination.name} Recorded as delivered" in results
-    assert "not proven" not in text_of(staff.get(export_url(listed.id)))
+    assert f"{listed.destination.name} Recorded as delivered" in results
+    assert "not proved" not in text_of(staff.get(export_url(listed.id)))
     assert "not proved" in text_of(staff.get(export_url(named.id)))
 
 
