@@ -223,10 +223,10 @@ def _describe_recipients(partner: Destination) -> str:
     if contract is None:
         return f"{partner.name} has no approved contract yet."
     if not contract.filters:
-        return f"{partner.name} gets all contacts."
+        return f"The contract with {partner.name} allows all contacts."
     fields = get_fields(partner.tenant_id)
     conditions = [describe_condition(condition, fields) for condition in contract.filters]
-    return f"{partner.name} gets the contacts where {' and '.join(conditions)}."
+    return f"The contract with {partner.name} allows the contacts where {' and '.join(conditions)}."
 
 
 def _find_partners(job: ExportJob) -> QuerySet[Destination]:

@@ -56,6 +56,17 @@ def test_partner_change_is_recorded_once_even_if_submitted_twice(
     assert OutboxMessage.objects.filter(job_id=job.id).count() == 2
 
 
+def test_review_says_what_a_contract_allows_and_not_what_is_sent(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
+    other = DestinationFactory.create(tenant=approved_destination.tenant, name="Agency", approved=True)
+    job = ExportFactory.create(destination=approved_destination)
+
+    review_page = submit_form(operator, get_url(job), destination=str(other.id), reason="the partner moved")
+
+    assert "The contract with Agency allows all contacts." in text_of(review_page)
+
+
 def test_user_cannot_choose_a_disabled_or_inaccessible_partner(
     operator: RoleClient, destination: Destination, other_destination: Destination, tenant: Tenant
 ) -> None:
