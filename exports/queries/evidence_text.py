@@ -26,7 +26,7 @@ NOTHING_SENT: Final = "Nothing was sent."
 _CONSEQUENCES: Final[Mapping[str, str]] = {
     FailureReason.BUILD_FAILED: NOTHING_SENT,
     FailureReason.ATTEMPTS_EXHAUSTED: NOTHING_SENT,
-    FailureReason.FINAL_NAME_OCCUPIED: "Nothing was delivered.",
+    FailureReason.FINAL_NAME_OCCUPIED: "This export delivered nothing.",
 }
 
 

@@ -124,6 +124,7 @@ def test_file_of_the_originals_name_and_size_leads_to_asking_the_partner(series:
             assert find_suggested(page) == {}
         assert find_suggested(staff.get(export_url(job.id))) == {"Ask the partner about the original": correct}
     assert list(find_suggested(staff.get("/admin/attention/")).values()) == [correct]
+    assert "name and size. This export delivered nothing." in text_of(staff.get("/admin/attention/"))
     assert "Disputed" not in read(staff, original)
 
     assert submit_form(staff, correct, evidence_ref="The replacement saw it").status_code == 400
@@ -168,7 +169,7 @@ def test_name_conflict_of_an_earlier_release_may_be_the_original(
     stale_tab = fields_of(approver.get(export_url(original.id, "replace")))
     replacement = ExportFactory.create(original=original, failed=True, failure_reason=FailureReason.FINAL_NAME_OCCUPIED)
 
-    assert "had a file of this name. Nothing was delivered." in read(staff, replacement)
+    assert "had a file of this name. This export delivered nothing." in read(staff, replacement)
     assert list(find_suggested(staff.get(export_url(replacement.id)))) == ["Ask the partner about the original"]
     approver.post(export_url(original.id, "replace"), stale_tab | REPLACEMENT_ANSWERS)
     assert list(ExportJob.objects.filter(replaces_job_id=original.id)) == [replacement]

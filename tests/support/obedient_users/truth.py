@@ -100,7 +100,8 @@ CLAIMS: Final = (
     Claim(ASKING, r"The partner was not asked", lambda truth, job: not truth.was_asked(job)),
     Claim(
         SENDING,
-        r"Nothing (was|has been) (sent|delivered)\.|The file was not delivered|The partner did not get the file"
+        r"Nothing (was|has been) (sent|delivered)\.|This export delivered nothing|The file was not delivered"
+        r"|The partner did not get the file"
         r"|The records prove that it did not arrive",
         lambda truth, job: job.id not in truth.sent,
     ),
