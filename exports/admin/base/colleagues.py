@@ -79,4 +79,4 @@ def ask_second_person(
         return Notice("amber", sentence, (f"{capfirst(way_out)}.",), links)
     if owners := name_colleagues(request, None, OWNER):
         return Notice("amber", sentence, (f"Ask {owners} to {way_out}.",))
-    return Notice("amber", sentence, (f"An owner could {way_out}, but there is none.", ADD_AN_OWNER))
+    return Notice("amber", sentence, (f"An owner could {way_out}, but the team has no owner.", ADD_AN_OWNER))

@@ -236,6 +236,14 @@ def test_only_administrator_is_shown_a_way_out_that_works(destination: Destinati
     assert get_active_version_id(destination) is not None
 
 
+def test_only_administrator_is_told_that_the_team_lacks_an_owner(destination: Destination) -> None:
+    author = add_member(ADMINISTRATORS, destination.tenant)
+
+    text = text_of(signed_in(author).get(version_url(propose(destination, f"user:{author}"))))
+
+    assert "or allow self-approval, but the team has no owner. Whoever runs this installation can add" in text
+
+
 def test_second_person_is_neither_an_author_nor_an_account_that_counts_as_one(destination: Destination) -> None:
     tenant = destination.tenant
     author, invited = add_member(ADMINISTRATORS, tenant), add_member(ADMINISTRATORS, tenant)
