@@ -12,7 +12,7 @@ from typing import NamedTuple
 from django.http import HttpRequest
 from django.urls import reverse
 
-from exports.access import describe_required_role
+from exports.access import actor_name, describe_required_role
 from exports.admin.base.access import may
 from exports.admin.base.colleagues import ADD_AN_OWNER, ask_second_person, name_colleagues
 from exports.admin.exports.action_page import ACTIONS, export_url
@@ -25,6 +25,7 @@ from exports.states import TERMINAL, EventKind, FailureReason, Status
 
 MAX_BUTTONS = 3
 CANNOT_CORRECT = "You cannot correct the record. If no colleague can either, an operator can dismiss this export."
+OWN_DECISION = "You reconciled it, so you cannot correct the record."
 ASK_FIRST = "The file may have arrived. Ask the partner before you run this export again."
 ASK_TO_REMOVE = "Ask the partner to remove it before the export is replaced again."
 RECONCILE_FIRST = "An earlier export of this mailing may have arrived. Have it reconciled before you send another."
@@ -131,6 +132,10 @@ class NextSteps:
         if disputed.is_corrected:
             return _suggest(self.offer("dismiss"), "Dismissing it", "dismiss_exportjob")
         if correction is None and may(self.request, "correct_exportjob"):
+            reconciled = disputed.history.find_event(EventKind.RECONCILED)
+            is_own = reconciled is not None and reconciled.observed_by == actor_name(self.request.user)
+            if is_own and not disputed.job.tenant.allows_self_approval:
+                return Advice(note=OWN_DECISION, permission="correct_exportjob")
             return Advice(note=CANNOT_CORRECT)
         return _suggest(correction, "Correcting the record", "correct_exportjob")
 

@@ -79,7 +79,7 @@ def _list_records(steps: NextSteps, form: ReplaceForm) -> Iterator[str]:
         if ended := form.known.get("may_still_upload"):
             yield ended.source
         if conflict and conflict.blocked is situation:
-            yield situation.state.text
+            yield f"This replacement failed. {situation.state.detail}"
 
     if conflict:
         yield situation.describe_name_conflict()

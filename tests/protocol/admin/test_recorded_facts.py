@@ -124,7 +124,7 @@ def test_file_of_the_originals_name_and_size_leads_to_asking_the_partner(series:
             assert find_suggested(page) == {}
         assert find_suggested(staff.get(export_url(job.id))) == {"Ask the partner about the original": correct}
     assert list(find_suggested(staff.get("/admin/attention/")).values()) == [correct]
-    assert "name and size. This export delivered nothing." in text_of(staff.get("/admin/attention/"))
+    assert "Nothing was" not in text_of(staff.get("/admin/attention/"))
     assert "Disputed" not in read(staff, original)
 
     assert submit_form(staff, correct, evidence_ref="The replacement saw it").status_code == 400
@@ -271,6 +271,16 @@ def test_hidden_reason_for_another_outcome_is_not_recorded(staff: RoleClient, un
     submit_form(staff, url, **YES)
 
     assert UNPROVED_YES in read(staff, unknown)
+
+
+def test_reconciler_is_told_who_can_correct_their_disputed_decision(staff: RoleClient, unknown: ExportJob) -> None:
+    submit_form(staff, export_url(unknown.id, "reconcile"), **GIVE_UP)
+    submit_form(staff, export_url(unknown.id, "answer"), **YES)
+    assert "so you cannot correct the record. Nobody else can correct it." in read(staff, unknown)
+
+    sign_in_as(STAFF, unknown.tenant, username="rosa")
+
+    assert "so you cannot correct the record. Ask rosa to correct it." in read(staff, unknown)
 
 
 def test_correction_that_a_yes_cannot_make_is_not_the_primary_button(

@@ -253,7 +253,7 @@ def test_proof_against_a_used_correction_is_shown_and_can_be_dismissed(
     for page in ("change", "receipt"):
         shown = text_of(staff.get(get_url(job, page)))
         assert "rudi marked it as not delivered" in shown
-        assert "(reference: ticket 7). But later: A replacement found" in shown
+        assert "(reference: ticket 7, not proved by the records). But later: A replacement found" in shown
         assert "its correction is final" in shown
     for url in (get_url(job, "change"), get_url(created.job, "change"), ATTENTION):
         assert get_url(job, "correct") not in staff.get(url).content.decode()
