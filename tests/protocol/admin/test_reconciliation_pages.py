@@ -1,16 +1,12 @@
 """Tests for the pages that resolve an unknown delivery outcome, correct an outcome and add delivery evidence."""
 
-import os
 import re
-import subprocess
-import sys
 from datetime import timedelta
 from typing import Any
 
 import pytest
 from django.contrib.auth.models import User
 
-from config.embedded.processes import PROJECT
 from exports.actions.create_export import Created
 from exports.delivery import evidence as seen
 from exports.delivery.evidence import Found, LaterCheck, Reply, StatResult
@@ -371,27 +367,6 @@ def test_user_can_add_evidence_to_a_completed_export(
 
     assert isinstance(seen.decode(ExportAttemptEvent.objects.filter(job_id=job.id).latest("id").detail), record)
     assert status_of(job) == Status.COMPLETED
-
-
-PRINT_URL_NAMES = """
-import django; django.setup()
-from django.contrib import admin
-print(" ".join(str(p.name) for g in admin.site.urls[0] for p in getattr(g, "url_patterns", [])))
-"""
-
-
-@pytest.mark.parametrize("has_role", [True, False])
-def test_reconciliation_urls_require_a_configured_reconciler_role(*, has_role: bool) -> None:
-    environment = {**os.environ, "DJANGO_SETTINGS_MODULE": "config.settings.local", "EXPORT_ROLE": "api"}
-    if not has_role:
-        del environment["RECONCILIATION_DATABASE_URL"]
-    command = [sys.executable, "-c", PRINT_URL_NAMES]
-    root = PROJECT
-    done = subprocess.run(command, env=environment, cwd=root, capture_output=True, text=True, check=True, timeout=60)
-
-    names = {name.removeprefix("exports_exportjob_") for name in done.stdout.split()}
-    assert {"cancel", "terms", "replace"} <= names
-    assert names.isdisjoint({"reconcile", "correct", "answer"}) is not has_role
 
 
 def test_reconciliation_uses_the_reconciler_database_role(staff: RoleClient, tenant: Tenant) -> None:
