@@ -82,9 +82,11 @@ def paused_partners(root: Path, partners: int, each: int) -> Iterator[list[Expor
         jobs = [ExportFactory.create(destination=destination) for destination in destinations for _ in range(each)]
         exports = ExportJob.objects.filter(tenant=tenant)
         uploading = exports.filter(status=Status.DELIVERING).values("destination").distinct()
-        wait_until(lambda: uploading.count() == partners, 120)
-        yield jobs
-        released.set()
+        try:
+            wait_until(lambda: uploading.count() == partners, 120)
+            yield jobs
+        finally:
+            released.set()
         wait_until(lambda: not exports.exclude(status__in=TERMINAL).exists(), 120)
 
 

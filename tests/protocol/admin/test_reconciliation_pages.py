@@ -117,10 +117,10 @@ def test_evidence_references_are_not_truncated_at_semicolons(
     for url in (get_url(job, "change"), get_url(job, "receipt"), "/admin/audit-log/"):
         shown = text_of(administrator.get(url))
         assert f": “the partner found the file” (reference: {reference})" in shown, url
-        assert ": “the partner never had it” (reference: ticket 9; ticket 10)" in shown, url
+        assert ": “the partner never had it” (reference: ticket 9; ticket 10, not proved by the records)" in shown, url
     details = [
         f"Completed: {reference}; the partner found the file (The evidence proves Completed.)",
-        "Completed to Failed: ticket 9; ticket 10; the partner never had it",
+        "Completed to Failed: ticket 9; ticket 10; the partner never had it (The evidence proves Completed.)",
     ]
     receipt = staff.get(get_url(job, "receipt"), {"format": "json"}).json()
     assert [each["description"] for each in receipt["decisions"]] == details
