@@ -99,7 +99,8 @@ def _run_stalling_server(root: Path) -> Iterator[tuple[dict[str, Any], threading
             await asyncio.sleep(0.1)
 
     released = threading.Event()
-    with run_flaky_server(root, Behaviour(before=stall)) as server:
+    # It stands for many partners' servers. By default, it would drop connections while ten are signing in.
+    with run_flaky_server(root, Behaviour(before=stall), max_startups=None) as server:
         yield {"port": server.terms.port, "host_keys": server.terms.host_keys, "timeout_seconds": 300}, released
 
 

@@ -148,12 +148,14 @@ def run_asyncssh(login: type[asyncssh.SSHServer] = PasswordServer, **options: An
 
 
 @contextmanager
-def run_flaky_server(root: Path, behaviour: Behaviour, server: type[FlakyFiles] = FlakyFiles) -> Iterator[TestPartner]:
-    """Serve `root` over SFTP with the given faults."""
+def run_flaky_server(
+    root: Path, behaviour: Behaviour, server: type[FlakyFiles] = FlakyFiles, **options: Any
+) -> Iterator[TestPartner]:
+    """Serve `root` over SFTP with the given faults. `options` are those of AsyncSSH's server."""
     root.mkdir(parents=True, exist_ok=True)
     key = make_key()
     files: dict[str, Any] = {"sftp_factory": lambda chan: server(chan, root, behaviour), "sftp_version": 3}
-    with run_asyncssh(server_host_keys=[key], **files) as port:
+    with run_asyncssh(server_host_keys=[key], **files, **options) as port:
         contract = make_contract(port, "anybody", public_line(key), Path("/"))
         yield TestPartner("flaky", root, contract, Secret(password=PASSWORD))
     for each in behaviour.opened:
