@@ -268,6 +268,7 @@ def hold_export(manager: Page, operator: Page) -> None:
     manager.get_by_text("version 2").wait_for()
     navigate(operator, "Exports", "New export")
     choose_call_centre(operator)
+    choose_everyone(operator)
     send_second_file(operator)
     press(operator, "Send now")
     operator.get_by_role("link", name="Review").wait_for()
