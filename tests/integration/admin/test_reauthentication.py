@@ -22,7 +22,9 @@ def test_only_the_decision_asks_for_the_password_and_its_form_is_kept(
     expire_reauthentication(staff)
     assert submit_form(staff, url, statement="received", evidence_ref="Ticket 1", save="yes").url == url
 
-    prompt = submit_form(staff, f"{url}?from=email", sha256=SHA256.hex(), reason="Größe & Prüfsumme").url
+    prompt = submit_form(
+        staff, f"{url}?from=email", sha256=SHA256.hex(), resolution="Completed", reason="Größe & Prüfsumme"
+    ).url
     staff.post(prompt, {"password": "mistyped"})
     assert reload(job).status == Status.OUTCOME_UNKNOWN
 
