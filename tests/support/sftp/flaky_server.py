@@ -167,10 +167,15 @@ async def _stop(server: Any, accepted: list[asyncssh.SSHServerConnection]) -> No
     for connection in accepted:  # A worker may still have them in its pool.
         connection.abort()
         await connection.wait_closed()
-    tasks = asyncio.all_tasks() - {asyncio.current_task()}
-    for task in tasks:
-        task.cancel()
-    await asyncio.gather(*tasks, return_exceptions=True)
+    while True:
+        await asyncio.sleep(0)  # A connection that is still signing in may have data, which starts a task.
+        tasks = asyncio.all_tasks() - {asyncio.current_task()}
+        if not tasks:
+            return
+        await asyncio.sleep(0)  # A task that is cancelled before it starts leaves a coroutine that was never awaited.
+        for task in tasks:
+            task.cancel()
+        await asyncio.gather(*tasks, return_exceptions=True)
 
 
 @contextmanager
