@@ -96,6 +96,7 @@ def configure() -> dict[str, Any]:
         # Acknowledging right after the confirmed claim needs the request object in the thread that runs the task.
         "worker_pool": "threads",
         "worker_prefetch_multiplier": 1,
+        "worker_enable_remote_control": settings.WORKER_REMOTE_CONTROL,
         "worker_cancel_long_running_tasks_on_connection_loss": False,  # never interrupt a running delivery
         # close_stale_connections() closes only expired or broken connections, as Django does for requests.
         **PERSISTENT_CONNECTION_SETTINGS,

@@ -190,6 +190,8 @@ DEFAULT_FROM_EMAIL = ENVIRONMENT.mail_from
 
 CELERY_BROKER_URL = ENVIRONMENT.broker_url
 BROKER_MASTER = ENVIRONMENT.broker_master
+# Celery's remote control needs Pub/Sub channels, which Redis 7 does not grant to a new user.
+WORKER_REMOTE_CONTROL = False
 BACKGROUND_JOBS = get_jobs(EXPORTS)
 
 # Logging the user would query the database, and logging must work during a database outage.

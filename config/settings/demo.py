@@ -12,3 +12,4 @@ ROOT_URLCONF = "config.dev.demo.urls"
 _engine: dict[str, Any] = TEMPLATES[0]
 _engine["DIRS"].insert(0, Path(__file__).parent.parent / "dev" / "demo" / "templates")
 _engine["OPTIONS"]["context_processors"].append("config.dev.demo.scenarios.list_scenarios")
+WORKER_REMOTE_CONTROL = True  # The scenario in which the broker loses its messages pauses the worker.

@@ -160,17 +160,22 @@ def running_beat(environment: Mapping[str, str], log: Path) -> AbstractContextMa
     return _running_celery(environment, log, "beat", "--pidfile=", ready="beat_started")
 
 
-def running_celery_worker(environment: Mapping[str, str], log: Path, *options: str) -> AbstractContextManager[Process]:
+def running_celery_worker(
+    environment: Mapping[str, str], log: Path, *options: str, app: str = "config"
+) -> AbstractContextManager[Process]:
     """Run a Celery worker during the `with` block.
 
     By default, the worker consumes from all the queues assigned to its role.
     """
-    return _running_celery(environment, log, "worker", "--without-gossip", "--without-mingle", *options, ready="ready.")
+    arguments = ("worker", "--without-gossip", "--without-mingle", *options)
+    return _running_celery(environment, log, *arguments, ready="ready.", app=app)
 
 
 @contextmanager
-def _running_celery(environment: Mapping[str, str], log: Path, *arguments: str, ready: str) -> Iterator[Process]:
-    process = Process([sys.executable, "-m", "celery", "-A", "config", "--quiet", *arguments], environment, log)
+def _running_celery(
+    environment: Mapping[str, str], log: Path, *arguments: str, ready: str, app: str = "config"
+) -> Iterator[Process]:
+    process = Process([sys.executable, "-m", "celery", "-A", app, "--quiet", *arguments], environment, log)
     try:
         process.wait_for(ready)
         yield process

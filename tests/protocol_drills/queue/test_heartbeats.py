@@ -29,6 +29,7 @@ pytestmark = pytest.mark.django_db(
 
 
 WORKER_NAME = "monitored@test"
+WORKER_APP = "tests.support.broker.remote_control_app"
 
 
 @pytest.fixture
@@ -41,7 +42,7 @@ def _running_processes(stack: Stack, spool: Path, monkeypatch: pytest.MonkeyPatc
     dispatcher_environment = worker_environment(stack.broker.url(), spool, "dispatcher") | timings
     with (
         running_dispatcher(dispatcher_environment, spool.parent / "dispatcher.log"),
-        running_celery_worker(environment, spool.parent / "worker.log", "-c", "1", "-n", WORKER_NAME),
+        running_celery_worker(environment, spool.parent / "worker.log", "-c", "1", "-n", WORKER_NAME, app=WORKER_APP),
         running_beat(environment, spool.parent / "beat.log"),
     ):
         wait_until_down()
