@@ -84,7 +84,11 @@ def _use_the_key_of_the_dumps(settings: Any) -> None:
 
 
 def check_upgrade(admin_url: str, account: PartnerAccount, dump: Path) -> None:
-    new_installation = dumps.dump_schema(admin_url)
+    # The test database cannot stand in for a new one: a test that revokes a privilege and grants it again reorders it.
+    with dumps.use_empty_database(admin_url) as database:
+        manage(database, "setup", **dumps.SETTINGS)
+        new_installation = dumps.dump_schema(admin_url)
+
     with dumps.restore_dump(admin_url, account, dump) as database:
         history = fetch(HISTORY)
         assert set(ExportJob.objects.values_list("status", flat=True)) == set(Status)

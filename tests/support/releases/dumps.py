@@ -91,12 +91,19 @@ def write_dump(admin_url: str, account: PartnerAccount, file: Path) -> None:
 @contextmanager
 def restore_dump(admin_url: str, account: PartnerAccount, file: Path) -> Iterator[ScratchDatabase]:
     """Load a dump into a new database, which this process uses inside the `with` block."""
-    with scratch_database(admin_url) as scratch, pytest.MonkeyPatch.context() as patch:
-        with psycopg.connect(admin_url, autocommit=True) as admin:
-            admin.execute(sql.SQL("CREATE DATABASE {} OWNER exports_owner").format(sql.Identifier(scratch.name)))
+    with use_empty_database(admin_url) as scratch:
         with psycopg.connect(scratch.environment["MIGRATION_DATABASE_URL"]) as owner:
             owner.execute(_move(file.read_text(encoding="utf-8"), _IN_DUMPS, account).encode())
             owner.execute(_ACCEPT_IDENTITY)
+        yield scratch
+
+
+@contextmanager
+def use_empty_database(admin_url: str) -> Iterator[ScratchDatabase]:
+    """Create a database without tables, which this process uses inside the `with` block."""
+    with scratch_database(admin_url) as scratch, pytest.MonkeyPatch.context() as patch:
+        with psycopg.connect(admin_url, autocommit=True) as admin:
+            admin.execute(sql.SQL("CREATE DATABASE {} OWNER exports_owner").format(sql.Identifier(scratch.name)))
         read_contract.cache_clear()
         connections.close_all()
         for connection in connections.all():
