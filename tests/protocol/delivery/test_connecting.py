@@ -173,24 +173,29 @@ class StalledServer(paramiko.ServerInterface):
 
 @contextmanager
 def run_stuck_server(at: str, on_stall: Callable[[], object] = lambda: None) -> Iterator[dict[str, Any]]:
-    """Run an SSH server that stops responding at the step named by `at`.
-
-    Yield a dictionary with the `port` and `host_keys` to use in a contract.
-    """
-    key = paramiko.ECDSAKey.generate()
+    """Run an SSH server that stops responding at the step named by `at`."""
     interface = StalledServer(at, on_stall)
+    with run_paramiko(interface) as server:
+        yield server
+        interface.never.set()
+
+
+@contextmanager
+def run_paramiko(interface: paramiko.ServerInterface) -> Iterator[dict[str, Any]]:
+    """Run an SSH server, and yield the `port` and `host_keys` to use in a contract."""
+    key = paramiko.ECDSAKey.generate()
     transports: list[paramiko.Transport] = []
 
     def serve(sock: socket.socket) -> None:
         transport = paramiko.Transport(sock)
         transports.append(transport)
         transport.add_server_key(key)
+        transport.set_subsystem_handler("sftp", paramiko.SFTPServer)
         # With an event, the call returns at once. A blocking call would raise if the connection closed quickly.
         transport.start_server(threading.Event(), interface)
 
     with listen(serve) as port:
         yield {"port": port, "host_keys": [f"{key.get_name()} {key.get_base64()}"]}
-        interface.never.set()
         for transport in transports:
             transport.close()
 
@@ -266,6 +271,10 @@ class TwoMethodServer(paramiko.ServerInterface):
         del username, password
         return self._accept("password")
 
+    def check_auth_interactive(self, username: str, submethods: str) -> paramiko.InteractiveQuery:
+        del username, submethods
+        return paramiko.InteractiveQuery("", "", ("Verification code: ", False))
+
     def check_channel_request(self, kind: str, chanid: int) -> int:
         del kind, chanid
         return int(OPEN_SUCCEEDED)
@@ -273,15 +282,15 @@ class TwoMethodServer(paramiko.ServerInterface):
 
 @pytest.mark.parametrize("methods", ["publickey,password", "password,publickey"])
 def test_ssh_client_follows_the_required_order_of_authentication_methods(
-    methods: str, monkeypatch: pytest.MonkeyPatch
+    partner: TestPartner, methods: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The test server requires both a key and a password.
 
     It disconnects any client that requests the SSH authentication service a second time. The client must
     therefore request the service once, and then use both authentication methods.
     """
-    server: Any = paramiko.auth_handler.AuthHandler
-    accept = server._parse_service_request
+    handler_class: Any = paramiko.auth_handler.AuthHandler
+    accept = handler_class._parse_service_request
     handlers = list[Any]()
 
     def accept_once(handler: Any, message: paramiko.Message) -> None:
@@ -290,21 +299,14 @@ def test_ssh_client_follows_the_required_order_of_authentication_methods(
         handlers.append(handler)
         accept(handler, message)
 
-    monkeypatch.setattr(server, "_parse_service_request", accept_once)
+    monkeypatch.setattr(handler_class, "_parse_service_request", accept_once)
 
-    host_key = paramiko.ECDSAKey.generate()
-    transports = []
+    with run_paramiko(TwoMethodServer(methods)) as server:
+        connections.connect(
+            partner.with_terms(**server).terms, Secret(password=PASSWORD, private_key=private_text(KEY))
+        ).close()
 
-    def serve(sock: socket.socket) -> None:
-        transport = paramiko.Transport(sock)
-        transports.append(transport)
-        transport.add_server_key(host_key)
-        transport.set_subsystem_handler("sftp", paramiko.SFTPServer)
-        # With an event, the call returns at once. A blocking call would raise if the connection closed quickly.
-        transport.start_server(threading.Event(), TwoMethodServer(methods))
 
-    with listen(serve) as port:
-        terms = get_terms(make_contract(port, "anybody", f"{host_key.get_name()} {host_key.get_base64()}", Path("/")))
-        connections.connect(terms, Secret(password=PASSWORD, private_key=private_text(KEY))).close()
-        for transport in transports:
-            transport.close()
+def test_prompt_of_a_second_method_is_quoted(partner: TestPartner) -> None:
+    with run_paramiko(TwoMethodServer("password,keyboard-interactive")) as server:
+        assert "the server asks “Verification code:”" in str(get_connect_error(partner, **server))

@@ -6,6 +6,8 @@ would depend on which operating system account runs the worker.
 """
 
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from typing import Final
 
 import paramiko
 
@@ -17,6 +19,11 @@ from exports.transports.sftp.client.keys import InvalidCredentialError, load_pri
 
 Step = Callable[[], Sequence[str]]
 """A function that tries one SSH authentication method and returns the methods that the server still requires."""
+
+MAX_PROMPT_LENGTH: Final = 200
+_INTERACTIVE: Final = "keyboard-interactive"
+_PASSWORD_CHANGE_REQUEST: Final = "Illegal info request from server"  # noqa: S105 - not a password
+"""paramiko's error for SSH_MSG_USERAUTH_PASSWD_CHANGEREQ (RFC 4252, section 8), whose prompt it discards."""
 
 
 class AuthenticationError(ExportError):
@@ -30,7 +37,8 @@ def authenticate(transport: Transport, user: str, secret: Secret) -> None:
         InvalidCredentialError: The credential is empty or cannot be loaded.
         AuthenticationError: The server refused the credential, or requires another authentication method.
     """
-    steps = dict(_list_steps(transport, user, secret))
+    dialog = _PasswordDialog(transport, user, secret.password)
+    steps = dict(_list_steps(transport, user, secret, dialog))
     refused: list[str] = []
     required: Sequence[str] = ()
     while steps:
@@ -52,6 +60,11 @@ def authenticate(transport: Transport, user: str, secret: Secret) -> None:
             break  # A partial success. Start again with the remaining methods.
         else:
             break  # None of the remaining methods succeeded.
+    if dialog.is_password_used and not refused and _INTERACTIVE in required:
+        with suppress(paramiko.AuthenticationException):
+            required = dialog.answer_prompts()  # Only its prompt tells what else the server wants.
+        if not required:
+            return
     raise AuthenticationError(_explain_refusal(user, refused, required))
 
 
@@ -61,7 +74,9 @@ def _explain_refusal(user: str, refused: Sequence[str], required: Sequence[str])
     return f"the server requires {make_printable(', '.join(required))}, which the stored credential does not provide"
 
 
-def _list_steps(transport: Transport, user: str, secret: Secret) -> Iterator[tuple[str, Step]]:
+def _list_steps(
+    transport: Transport, user: str, secret: Secret, dialog: "_PasswordDialog"
+) -> Iterator[tuple[str, Step]]:
     if not (secret.private_key or secret.password):
         raise InvalidCredentialError("The stored credential contains neither a password nor a key.")
     if secret.private_key:
@@ -69,19 +84,60 @@ def _list_steps(transport: Transport, user: str, secret: Secret) -> Iterator[tup
         method = "certificate" if secret.certificate else "key"
         yield method, lambda: transport.auth_publickey(user, key)
     if secret.password:
-        yield "password", lambda: _send_password(transport, user, secret.password)
+        yield "password", dialog.send_password
 
 
-def _send_password(transport: Transport, user: str, password: str) -> Sequence[str]:
-    def answer(_title: str, _text: str, prompts: list[tuple[str, bool]]) -> list[str]:
-        # A password prompt does not echo its input.
-        return ["" if is_echoed else password for _prompt, is_echoed in prompts]
+class _PasswordDialog:
+    """Gives the password once: as such, or at the first prompt that hides its input (RFC 4256).
 
-    required: Sequence[str]
-    try:
-        required = transport.auth_password(user, password, fallback=False)
-    except paramiko.BadAuthenticationType as error:
-        if "keyboard-interactive" not in error.allowed_types:
+    A later prompt asks for something else. The password there could become the new one, or use up the account's tries.
+    """
+
+    def __init__(self, transport: Transport, user: str, password: str) -> None:
+        self.is_password_used = False
+        self._transport: Final = transport
+        self._user: Final = user
+        self._password: Final = password
+        self._next_prompt: str | None = None
+
+    def send_password(self) -> Sequence[str]:
+        try:
+            required: Sequence[str] = self._transport.auth_password(self._user, self._password, fallback=False)
+        except paramiko.BadAuthenticationType as error:
+            if _INTERACTIVE not in error.allowed_types:
+                raise
+            return self.answer_prompts()
+        except paramiko.SSHException as error:
+            if str(error) == _PASSWORD_CHANGE_REQUEST:
+                raise AuthenticationError("the server asks for a new password. Change it, and store it here") from None
             raise
-        required = transport.auth_interactive(user, answer)
-    return required
+        self.is_password_used = True
+        return required
+
+    def answer_prompts(self) -> Sequence[str]:
+        """Return the methods that the server still requires, or raise AuthenticationError with its next prompt."""
+        try:
+            return self._transport.auth_interactive(self._user, self._answer)
+        except (paramiko.SSHException, OSError):
+            if self._next_prompt is None:
+                raise
+            prompt = make_printable(" ".join(self._next_prompt.split()), MAX_PROMPT_LENGTH)
+            raise AuthenticationError(
+                f"after the password, the server asks “{prompt}”, which we cannot answer. "
+                "Ask the partner for a password or a key that works without further questions"
+            ) from None
+
+    def _answer(self, _title: str, _instruction: str, prompts: list[tuple[str, bool]]) -> list[str]:
+        answers = []
+        for prompt, is_echoed in prompts:
+            if self.is_password_used:
+                self._next_prompt = prompt
+            if is_echoed:
+                answers.append("")  # Enough for "Press Enter to continue".
+            elif self.is_password_used:
+                self._transport.close()  # Even an empty answer could become the new password.
+                return []
+            else:
+                answers.append(self._password)
+                self.is_password_used = True
+        return answers
