@@ -13,7 +13,7 @@ import os
 import posixpath
 import time
 import uuid
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Final, NamedTuple, NoReturn
 
 from exports.contracts.connection_report import MAX_TEST_SECONDS, Step
@@ -22,10 +22,10 @@ from exports.delivery.evidence import Found, Reply, ServerResponse, StatResult
 from exports.errors import PartnerUnavailableError
 from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.client.packets import NO_SUCH_FILE
+from exports.transports.sftp.new_files import is_permanent, pace_tries, retry_refused, wait_until_visible
 from exports.transports.sftp.preflight import require_visibility
 from exports.transports.sftp.report import SftpReport, StepName, Suggestions
 from exports.transports.sftp.session import OpenFile, SftpSession
-from exports.transports.sftp.temporary_files import MAX_VISIBILITY_DELAY_SECONDS, STAT_INTERVAL_SECONDS
 from exports.transports.sftp.terms import ExistenceCheck, Publishing, SftpTerms, get_terms
 
 MAX_RESPONSE_SECONDS = 20
@@ -148,8 +148,8 @@ class _TestRun:
         self._choose_proof(session, name, working_check, can_read=can_read)
         if self._terms.publishing is Publishing.DIRECT:
             self._create_again(session, name)
-        elif renamed := self._rename(session, name, working_check):
-            self._rename_again(session, renamed)
+        elif renamed := self._rename(session, working_check):
+            self._rename_again(session, name, renamed)
 
     def _suggest(self, changes: Mapping[str, object], problem: str = "") -> None:
         """Suggest changes. With a `problem`, the test fails unless the contract already has them."""
@@ -206,13 +206,7 @@ class _TestRun:
         return result
 
     def _wait_for(self, session: SftpSession, name: str, check: ExistenceCheck) -> StatResult:
-        """Look for a new file, which some servers show only after a delay."""
-        deadline = time.monotonic() + MAX_VISIBILITY_DELAY_SECONDS
-        while True:
-            result = self._find(session, name, check)
-            if result.found is not Found.ABSENT or time.monotonic() >= deadline:
-                return result
-            time.sleep(STAT_INTERVAL_SECONDS)
+        return wait_until_visible(lambda: self._find(session, name, check))
 
     def _check_visibility(self, session: SftpSession, name: str) -> ExistenceCheck:
         """Return the check that tells a file from a free name, preferring the contract's, or else `NOT_ALLOWED`."""
@@ -252,7 +246,10 @@ class _TestRun:
         content = os.urandom(FILE_BYTES)
         name = self._write(session, content)
         self._wait_for(session, name, check)
-        digest = self._read_hash(session, name)
+        for _ in pace_tries():
+            digest = self._read_hash(session, name)
+            if digest is not None:
+                break
         if digest is None:
             self._suggest({"may_read": False})
             self.add_step(StepName.READ, "The file cannot be read back.", passed=False)
@@ -306,10 +303,21 @@ class _TestRun:
         # A file that is found proves a delivery only if its name was known to be free.
         return answers.are_right or answers.written.found is not Found.PRESENT
 
-    def _rename(self, session: SftpSession, name: str, check: ExistenceCheck) -> str | None:
-        """Rename a test file. Return its new name, or None if that failed or the partner has collected the file."""
+    def _rename(self, session: SftpSession, check: ExistenceCheck) -> str | None:
+        """Write a file and rename it at once, as a delivery does.
+
+        Return its new name, or None if that failed or the partner has collected the file.
+        """
+        name = self._write(session, os.urandom(FILE_BYTES))
+        self._wait_for(session, name, check)
         renamed = self._make_name()
-        response = session.rename(name, renamed)
+
+        def is_still_there() -> bool:
+            result = self._find(session, name, self._terms.existence_check, may_read=self._terms.may_read)
+            return result.found is Found.PRESENT
+
+        # A delivery may repeat a rename only after it has seen that the first had no effect.
+        response = retry_refused(lambda: session.rename(name, renamed), only_if=is_still_there)
         _check_connection(session)
         if response.reply is not Reply.ACCEPTED:
             self._suggest_direct(f"Files cannot be renamed: {_describe(response)}")
@@ -335,15 +343,19 @@ class _TestRun:
 
     def _create_again(self, session: SftpSession, taken: str) -> None:
         """Find out whether the server refuses to create a file under a name that is taken."""
+        # A lock must not pass for that refusal. It is over once the newer files can be removed.
+        self._remove_files(session, self._folders_by_file.keys() - {taken})
         file = session.create_unused(taken, self._upload_folder)
         if isinstance(file, OpenFile):
             session.close_file(file)
         _check_connection(session)
         self._add_replace_step("Writing", overwrites=isinstance(file, OpenFile))
 
-    def _rename_again(self, session: SftpSession, taken: str) -> None:
-        """Find out whether the server refuses to rename a file to a name that is taken. SFTPGo and rclone do not."""
-        name = self._write(session, b"2")
+    def _rename_again(self, session: SftpSession, name: str, taken: str) -> None:
+        """Find out whether the server refuses to rename a file to a name that is taken. SFTPGo and rclone do not.
+
+        A lock must not pass for that refusal, so the file `name` is older than the one that was just renamed.
+        """
         overwrites = session.rename(name, taken).reply is Reply.ACCEPTED
         _check_connection(session)
         if overwrites:
@@ -357,17 +369,28 @@ class _TestRun:
     def _remove(self, session: SftpSession) -> None:
         if session.is_broken or not self._folders_by_file:
             return
-        refused = []
-        for name, folder in self._folders_by_file.items():
-            response = session.remove(name, folder)
-            # Some servers report a missing file as a failure.
-            if response.reply is not Reply.ACCEPTED and name not in self._gone:
-                refused.append(response)
+        refused = self._remove_files(session, self._folders_by_file)
         text = "The test files were removed."
         if refused:
             self._suggest({"may_remove": False})
             text = f"The test files cannot be removed: {_describe(refused[0])} Ask the partner to remove them."
         self.add_step(StepName.REMOVE, text, passed=not refused)
+
+    def _remove_files(self, session: SftpSession, names: Iterable[str]) -> list[ServerResponse]:
+        """Remove test files, and return the server's responses for those that remain."""
+        for _ in pace_tries():
+            refused = {}
+            for name in names:
+                response = session.remove(name, self._folders_by_file[name])
+                if response.reply is Reply.ACCEPTED:
+                    self._gone.add(name)
+                # Some servers report a missing file as a failure.
+                if name not in self._gone:
+                    refused[name] = response
+            if session.is_broken or all(map(is_permanent, refused.values())):
+                break
+            names = list(refused)
+        return list(refused.values())
 
 
 def _check_connection(session: SftpSession) -> None:

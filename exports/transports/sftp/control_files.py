@@ -8,6 +8,7 @@ from uuid import UUID
 from exports.delivery.evidence import AboutToPublish, FileToPublish, Found, PublishedFile, Reply, ServerResponse
 from exports.delivery.facts import Case
 from exports.delivery.proof_rules import find_missing_files
+from exports.transports.sftp.new_files import retry_refused
 from exports.transports.sftp.session import SftpSession
 from exports.transports.sftp.temporary_files import File, list_local_files, make_temporary_name
 from exports.transports.sftp.terms import Publishing, SftpTerms
@@ -66,6 +67,11 @@ def _publish(session: SftpSession, terms: SftpTerms, file: File, record_intent: 
         response = session.put(file.temporary, terms.temporary_folder, source, size)
     if response.reply is not Reply.ACCEPTED:
         return response
-    if not record_intent():
-        return not_sent
-    return session.rename(file.temporary, final)
+
+    def rename() -> ServerResponse:
+        # Each try needs its own intent, because a later export may fence the attempt during the pause.
+        if not record_intent():
+            return not_sent
+        return session.rename(file.temporary, final)
+
+    return retry_refused(rename)

@@ -11,13 +11,9 @@ from exports.transports.remote.retries import DeliveryAbortedError, RetryableErr
 from exports.transports.sftp.client.packets import PERMISSION_DENIED, UNSUPPORTED
 from exports.transports.sftp.client.upload import Progress
 from exports.transports.sftp.delivery_connection import DeliveryConnection
+from exports.transports.sftp.new_files import MAX_VISIBILITY_DELAY_SECONDS, STAT_INTERVAL_SECONDS
 from exports.transports.sftp.session import SftpSession
-from exports.transports.sftp.temporary_files import (
-    MAX_VISIBILITY_DELAY_SECONDS,
-    STAT_INTERVAL_SECONDS,
-    File,
-    TemporaryFiles,
-)
+from exports.transports.sftp.temporary_files import File, TemporaryFiles
 from exports.transports.sftp.terms import Publishing, SftpTerms
 
 MIN_RENAME_WAIT_SECONDS: Final = 2.0

@@ -11,6 +11,7 @@ from exports.delivery.evidence import Found, Reply, StatResult
 from exports.errors import BuildStoppedError, PartnerUnavailableError
 from exports.support.network import before_remote_wait
 from exports.support.stop_signal import StopSignal
+from exports.transports.sftp.new_files import retry_refused, wait_until_visible
 from exports.transports.sftp.session import SftpSession
 from exports.transports.sftp.terms import Publishing, SftpTerms
 
@@ -94,8 +95,11 @@ def accepts_files(session: SftpSession, terms: SftpTerms) -> bool:
     if terms.publishing is Publishing.DIRECT:
         return True
     response = session.put(name, terms.temporary_folder, io.BytesIO(), 0)
-    stat = session.stat_many([name], terms.temporary_folder)[name]
-    session.remove(name, terms.temporary_folder)  # A refused removal does not prevent deliveries.
     if response.reply is not Reply.ACCEPTED:
         logger.info("partner_refuses_files", extra={"detail": response.text})
-    return response.reply is Reply.ACCEPTED and stat.found is not Found.ABSENT
+        session.remove(name, terms.temporary_folder)
+        return False
+    stat = wait_until_visible(lambda: session.stat_many([name], terms.temporary_folder)[name])
+    # A refused removal does not prevent deliveries.
+    retry_refused(lambda: session.remove(name, terms.temporary_folder))
+    return stat.found is not Found.ABSENT

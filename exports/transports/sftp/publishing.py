@@ -45,11 +45,11 @@ from exports.transports.remote.delivery_log import DeliveryLog
 from exports.transports.remote.retries import BACKOFF_SECONDS, DeliveryAbortedError, RetryableError
 from exports.transports.remote.reused_names import find_existing_responses
 from exports.transports.sftp.client.connection import ConnectError, ConnectFailure
-from exports.transports.sftp.client.packets import UNSUPPORTED
 from exports.transports.sftp.client.upload import Progress
 from exports.transports.sftp.connections import SessionPool
 from exports.transports.sftp.delivery_connection import SHUTDOWN_TIMEOUT_SECONDS, DeliveryConnection
 from exports.transports.sftp.final_names import NOT_OBSERVED, FinalNames
+from exports.transports.sftp.new_files import MAX_RETRIES, is_permanent
 from exports.transports.sftp.preflight import EarlierUpload, fence_uploads, require_visibility
 from exports.transports.sftp.session import SftpSession
 from exports.transports.sftp.temporary_files import CollectedOnCloseError, File, TemporaryFiles, list_local_files
@@ -92,6 +92,7 @@ class Publisher:
         self._existing_responses: dict[str, StatResult] = {}
         self._has_started = False
         self._published_at = 0.0
+        self._refusals = 0
         self._last_error: RetryableError | None = None
         self.last_evidence: Published | None = None
         """The delivery's final `Published` record, or None until all files are delivered.
@@ -343,14 +344,18 @@ class Publisher:
         if response.reply is Reply.NO_RESPONSE:
             # A plain rename may link and then unlink, and the partner may have collected the file in between.
             return not self._terms.immediate_pickup
-        if response.code == UNSUPPORTED:
+        if is_permanent(response):
             self._recorder.hold(
                 HoldCause.PAUSED,
                 f"The server does not support the contract's publishing method (“{response.text}”). "
                 "Run the connection test and update the contract.",
             )
             return False
-        raise RetryableError("publish", f"The server refuses to publish files (“{response.text}”).", is_refusal=True)
+        self._refusals += 1
+        # A short lock on this upload is no reason to hold the partner's other exports, or to tell anyone.
+        may_be_locked = not self._directly and self._refusals <= MAX_RETRIES
+        text = f"The server refuses to publish files (“{response.text}”)."
+        raise RetryableError("publish", text, is_refusal=not may_be_locked)
 
     # Evidence
 

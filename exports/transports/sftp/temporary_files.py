@@ -20,16 +20,11 @@ from exports.delivery.facts import ExpectedFile
 from exports.support.failpoints import failpoint
 from exports.transports.remote.retries import RetryableError
 from exports.transports.sftp.client.upload import Progress
+from exports.transports.sftp.new_files import wait_until_visible
 from exports.transports.sftp.session import OpenFile, SftpSession
 from exports.transports.sftp.terms import SftpTerms
 
 _UUID: Final = "-".join(f"[0-9a-f]{{{digits}}}" for digits in (8, 4, 4, 4, 12))
-MAX_VISIBILITY_DELAY_SECONDS: Final = 5.0
-"""How long to wait for an uploaded file to appear before treating it as missing.
-
-Some servers show a new file only after a delay.
-"""
-STAT_INTERVAL_SECONDS: Final = 0.5
 
 
 class CollectedOnCloseError(Exception):
@@ -271,14 +266,10 @@ class TemporaryFiles:
         raise RetryableError("check", text, is_refusal=True)
 
     def _poll_until_found(self, session: SftpSession, name: str) -> StatResult:
-        deadline = time.monotonic() + MAX_VISIBILITY_DELAY_SECONDS
-        while True:
-            observed = session.stat_many([name], self._folder)[name]
-            if session.is_broken:
-                raise RetryableError("check", observed.text)
-            if observed.found is not Found.ABSENT or time.monotonic() >= deadline:
-                return observed
-            time.sleep(STAT_INTERVAL_SECONDS)
+        observed = wait_until_visible(lambda: session.stat_many([name], self._folder)[name])
+        if session.is_broken:
+            raise RetryableError("check", observed.text)
+        return observed
 
 
 def _require_written(response: ServerResponse) -> None:

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from exports.transports.sftp import connection_test, connections
+from exports.transports.sftp import connections, new_files
 from exports.transports.sftp.connection_test import run_connection_test
 from exports.transports.sftp.report import SftpReport
 from exports.transports.sftp.terms import Publishing
@@ -31,7 +31,7 @@ async def _change(request: str, _: FlakyFiles, *, after: str, change: Callable[[
 def test_connection_test_detects_that_the_partner_removes_files_immediately(
     tmp_path: Path, taken_after: str, changes: dict[str, Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(connection_test, "MAX_VISIBILITY_DELAY_SECONDS", 0.2)
+    monkeypatch.setattr(new_files, "MAX_VISIBILITY_DELAY_SECONDS", 0.2)
 
     def take() -> None:
         for path in (tmp_path / "root").iterdir():

@@ -21,7 +21,7 @@ from exports.delivery.evidence import AboutToPublish, Published, Reply
 from exports.delivery.proof_rules import Conclusion
 from exports.support.stop_signal import StopSignal
 from exports.transports.remote import retries
-from exports.transports.sftp import final_names, temporary_files
+from exports.transports.sftp import final_names, new_files
 from exports.transports.sftp.preflight import EarlierFile, UnremovableUpload
 from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, collect_files_immediately, run_flaky_server
 from tests.support.sftp.partner import DeliveryAttempt, MemoryRecorder, TestPartner
@@ -32,8 +32,8 @@ def _shorten_waits(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(retries, "BACKOFF_SECONDS", (0.0, 0.05))
     monkeypatch.setattr(final_names, "MIN_RENAME_WAIT_SECONDS", 0.3)
     monkeypatch.setattr(final_names, "MAX_VISIBILITY_DELAY_SECONDS", 0.5)
-    monkeypatch.setattr(temporary_files, "MAX_VISIBILITY_DELAY_SECONDS", 0.5)
-    monkeypatch.setattr(temporary_files, "STAT_INTERVAL_SECONDS", 0.05)
+    monkeypatch.setattr(new_files, "MAX_VISIBILITY_DELAY_SECONDS", 0.5)
+    monkeypatch.setattr(new_files, "STAT_INTERVAL_SECONDS", 0.05)
 
 
 @pytest.fixture
@@ -105,6 +105,17 @@ def test_data_file_is_not_published_if_uploading_a_control_file_fails(
     assert "No space left on device" in verdict.reason
     assert not behaviour.published
     assert partner.names() == []
+
+
+def test_partner_is_held_if_it_goes_on_refusing_a_rename(partner: TestPartner, behaviour: Behaviour) -> None:
+    async def refuse_renames(request: str, _files: FlakyFiles) -> None:
+        if request == "rename":
+            raise asyncssh.SFTPPermissionDenied("Permission denied")
+
+    behaviour.before = refuse_renames
+    export = DeliveryAttempt(partner)
+    assert export.deliver_until_held().conclusion is Conclusion.NOT_DELIVERED
+    assert export.recorder.holds == [(HoldCause.REFUSED, "The server refuses to publish files (“Permission denied”).")]
 
 
 def test_control_file_is_retried_without_uploading_the_data_file_again(

@@ -139,7 +139,7 @@ def test_export_page_shows_which_temporary_file_the_partner_collected(
             collected.append(path.name)
             path.unlink()
 
-    monkeypatch.setattr("exports.transports.sftp.temporary_files.MAX_VISIBILITY_DELAY_SECONDS", 0)
+    monkeypatch.setattr("exports.transports.sftp.new_files.MAX_VISIBILITY_DELAY_SECONDS", 0)
     # The stat is pipelined with the close, so the data file has to disappear while it is open.
     failpoints.arm("delivery.before_write", collect)
     failpoints.arm("delivery.after_close", collect)

@@ -8,7 +8,8 @@ from typing import Any
 
 import pytest
 
-from exports.transports.sftp import connection_test
+from exports.transports.remote import retries
+from exports.transports.sftp import connection_test, new_files
 from exports.transports.sftp.report import SftpReport
 from tests.support.sftp import odd_servers
 from tests.support.sftp.connecting import run_test
@@ -52,6 +53,7 @@ SERVERS: dict[str, Server] = {
     "no-dot-files": proftpd_with(r"PathDenyFilter (^|/)\.[^/]+$"),
     "fails-for-missing": asyncssh_with(odd_servers.FailsForMissing),
     "fails-and-cannot-list": asyncssh_with(odd_servers.FailsAndCannotList),
+    "hidden-and-locked": asyncssh_with(odd_servers.HiddenAndRefusesOnce),
     "mailbox": asyncssh_with(odd_servers.Mailbox),
     "hidden-mailbox": asyncssh_with(odd_servers.HiddenMailbox),
     "csv-mailbox": asyncssh_with(odd_servers.CsvMailbox),
@@ -69,8 +71,9 @@ PROOFS: list[dict[str, Any]] = [
 
 
 @pytest.fixture(autouse=True)
-def no_visibility_delay(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(connection_test, "MAX_VISIBILITY_DELAY_SECONDS", 0)
+def no_waiting(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(new_files, "MAX_VISIBILITY_DELAY_SECONDS", 0)
+    monkeypatch.setattr(retries, "BACKOFF_SECONDS", (0.0, 0.02))
 
 
 def follow_advice(partner: TestPartner) -> SftpReport:

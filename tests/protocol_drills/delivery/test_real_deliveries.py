@@ -9,7 +9,7 @@ import pytest
 from exports.contracts.delivery import ControlContent
 from exports.delivery.proof_rules import Conclusion
 from exports.support import failpoints
-from exports.transports.sftp import temporary_files
+from exports.transports.sftp import new_files
 from tests.support.dependencies import require_program
 from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 from tests.support.sftp.servers import run_openssh, run_proftpd
@@ -93,7 +93,7 @@ def test_file_is_not_delivered_if_it_exceeds_the_proftpd_quota(
     shared_directory: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """ProFTPD reports success for every write and close request, but then deletes a file that exceeds the quota."""
-    monkeypatch.setattr(temporary_files, "MAX_VISIBILITY_DELAY_SECONDS", 0.5)
+    monkeypatch.setattr(new_files, "MAX_VISIBILITY_DELAY_SECONDS", 0.5)
     limits = shared_directory / "limits"
     used = shared_directory / "used"
     quota = "--name=partner --quota-type=user --limit-type=hard --units=byte --bytes-upload=50000"

@@ -1,6 +1,7 @@
 """SFTP servers with the habits of managed file transfer products. Pass one to `run_flaky_server()`."""
 
 import os
+import time
 from pathlib import Path
 from typing import Any
 
@@ -66,6 +67,70 @@ class CollectsOnRename(FlakyFiles):
     async def rename(self, oldpath: bytes, newpath: bytes) -> None:
         await super().rename(oldpath, newpath)
         _collect(self.map_path(newpath))
+
+
+class Scanned(FlakyFiles):
+    """Runs on Windows, where a file cannot be changed, renamed or removed while a virus scanner has it open."""
+
+    LOCK_SECONDS = 0.5
+
+    def check_lock(self, path: bytes) -> None:
+        file = Path(os.fsdecode(self.map_path(path)))
+        if file.is_file() and time.time() < file.stat().st_mtime + self.LOCK_SECONDS:
+            raise self.make_refusal()
+
+    def make_refusal(self) -> asyncssh.SFTPError:
+        return asyncssh.SFTPFailure("The process cannot access the file because it is being used by another process.")
+
+    async def open(self, path: bytes, pflags: int, attrs: Any) -> Any:
+        if pflags & asyncssh.FXF_WRITE:
+            self.check_lock(path)
+        return await super().open(path, pflags, attrs)
+
+    async def rename(self, oldpath: bytes, newpath: bytes) -> None:
+        self.check_lock(oldpath)
+        await super().rename(oldpath, newpath)
+
+    async def remove(self, path: bytes) -> None:
+        self.check_lock(path)
+        await super().remove(path)
+
+
+class ScannedExclusively(Scanned):
+    """The lock also forbids reading, and is reported like a missing right."""
+
+    def make_refusal(self) -> asyncssh.SFTPError:
+        return asyncssh.SFTPPermissionDenied("Permission denied")
+
+    async def open(self, path: bytes, pflags: int, attrs: Any) -> Any:
+        self.check_lock(path)
+        return await super().open(path, pflags, attrs)
+
+
+class HiddenAndRefusesOnce(FailsAndCannotList):
+    """Each file is locked at its first rename, and nothing shows that the rename had no effect."""
+
+    refused = b""
+
+    async def rename(self, oldpath: bytes, newpath: bytes) -> None:
+        if oldpath != self.refused:
+            self.refused = oldpath
+            raise asyncssh.SFTPFailure("Failure")
+        await super().rename(oldpath, newpath)
+
+
+class Overwrites(FlakyFiles):
+    """Replaces a file on a plain rename and on an exclusive create, as SFTPGo does."""
+
+    async def open(self, path: bytes, pflags: int, attrs: Any) -> Any:
+        return await super().open(path, pflags & ~asyncssh.FXF_EXCL, attrs)
+
+    async def rename(self, oldpath: bytes, newpath: bytes) -> None:
+        await self.posix_rename(oldpath, newpath)
+
+
+class ScannedAndOverwrites(Scanned, Overwrites):
+    """While the lock lasts, it seems to protect a name that is taken."""
 
 
 def _collect(local_path: bytes) -> None:

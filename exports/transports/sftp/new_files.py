@@ -1,0 +1,53 @@
+"""Waits for a file that was just written: some servers show it late, and a virus scanner may lock it for a moment.
+
+Deliveries, control files, notices and the connection test all follow these rules, so that they agree about a server.
+"""
+
+import time
+from collections.abc import Callable, Iterator
+from typing import Final
+
+from exports.delivery.evidence import Found, Reply, ServerResponse, StatResult
+from exports.transports.remote.retries import get_backoff
+from exports.transports.sftp.client.packets import UNSUPPORTED
+
+MAX_VISIBILITY_DELAY_SECONDS: Final = 5.0
+"""How long to wait for a new name to appear before treating the file as missing."""
+STAT_INTERVAL_SECONDS: Final = 0.5
+MAX_RETRIES: Final = 4
+"""How often a refused request is repeated before the refusal is no longer taken for a lock: for eight seconds in all.
+
+A delivery then holds the partner's other exports, and goes on until its deadline. Other work gives up.
+"""
+
+
+def wait_until_visible(look: Callable[[], StatResult]) -> StatResult:
+    """Call `look` until the file is no longer absent or the time is up, and return its last result."""
+    deadline = time.monotonic() + MAX_VISIBILITY_DELAY_SECONDS
+    while True:
+        result = look()
+        if result.found is not Found.ABSENT or time.monotonic() >= deadline:
+            return result
+        time.sleep(STAT_INTERVAL_SECONDS)
+
+
+def is_permanent(refusal: ServerResponse) -> bool:
+    """Return whether a retry is pointless. SFTP 3 has no status for a lock, so even "permission denied" may be one."""
+    return refusal.code == UNSUPPORTED
+
+
+def pace_tries() -> Iterator[None]:
+    """Yield for a first try, and then for each retry after the pause that a delivery would make."""
+    yield
+    for retries in range(MAX_RETRIES):
+        time.sleep(get_backoff(retries))
+        yield
+
+
+def retry_refused(request: Callable[[], ServerResponse], only_if: Callable[[], bool] = lambda: True) -> ServerResponse:
+    """Repeat a request while it is refused, and return the last response. An unanswered one is never repeated."""
+    for _ in pace_tries():
+        response = request()
+        if response.reply is not Reply.REFUSED or is_permanent(response) or not only_if():
+            break
+    return response
