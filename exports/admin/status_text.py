@@ -49,7 +49,7 @@ MAX_COUNTDOWN_SECONDS = 300
 
 @dataclass(frozen=True, slots=True)
 class Badge:
-    """A colored status label. It includes a symbol, so that color is not the only cue."""
+    """A colored status label. `mark` is a decorative symbol, and may be empty."""
 
     mark: str
     tone: str

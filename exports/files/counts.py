@@ -57,6 +57,10 @@ class WaterfallLine(NamedTuple):
     """Negative for contacts that are left out. None in the first and the last line."""
     remaining: int
 
+    @property
+    def is_from_contract(self) -> bool:
+        return self.step is StepKind.CONTRACT_CONDITION
+
 
 class BuildCounts(BaseModel):
     """Statistics about one export file. They contain no personal data.

@@ -38,11 +38,13 @@ from exports.models.notifications import Channel, FeedEvent, Interval, RefusedEv
 from exports.models.operations import AttemptProgress, BackgroundJob, ExportProblem, Hold, ProcessHeartbeat
 from exports.models.privacy import (
     FormerIdentifiers,
+    NoticeStatus,
     PrivacyIdentifier,
     PrivacyLink,
     PrivacyNotice,
     PrivacyRequest,
     RequestKind,
+    RequestStatus,
 )
 from exports.models.rewinds import DatabaseIdentity, DatabaseRewind, RewindRelease, RewindScan, RewindSignal
 from exports.models.schedules import RunOutcome, Schedule, ScheduleRun
@@ -108,6 +110,7 @@ __all__ = [
     "ListMatch",
     "ListRelease",
     "Membership",
+    "NoticeStatus",
     "OutboxMessage",
     "OverwriteAgreement",
     "PrivacyIdentifier",
@@ -117,6 +120,7 @@ __all__ = [
     "ProcessHeartbeat",
     "RefusedEvent",
     "RequestKind",
+    "RequestStatus",
     "RewindRelease",
     "RewindScan",
     "RewindSignal",

@@ -3,6 +3,7 @@
 import calendar
 import uuid
 from datetime import date, datetime, timedelta
+from enum import StrEnum
 
 from django.contrib.postgres.fields import ArrayField
 from django.core.exceptions import ValidationError
@@ -19,6 +20,24 @@ class RequestKind(models.TextChoices):
 
     OBJECTION = "Objection", "Objection"
     ERASURE = "Erasure", "Erasure"
+
+
+class RequestStatus(StrEnum):
+    IN_PROGRESS = "InProgress"
+    NEEDS_ATTENTION = "NeedsAttention"
+    COMPLETED = "Completed"
+    LIFTED = "Lifted"
+
+    @property
+    def is_open(self) -> bool:
+        return self in {RequestStatus.IN_PROGRESS, RequestStatus.NEEDS_ATTENTION}
+
+
+class NoticeStatus(StrEnum):
+    PENDING = "Pending"
+    NEEDS_ATTENTION = "NeedsAttention"
+    SENT = "Sent"
+    DISMISSED = "Dismissed"
 
 
 def validate_receipt(day: date) -> None:
@@ -139,16 +158,15 @@ class PrivacyRequest(models.Model):
         return max([self.created_at, *confirmations])
 
     @property
-    def status(self) -> str:
-        """The request's status: `InProgress`, `NeedsAttention`, `Completed` or `Lifted`.
-
-        This queries the request's notices and links unless they are prefetched.
-        """
+    def status(self) -> RequestStatus:
+        """The request's status. This queries its notices and links unless they are prefetched."""
         if self.lifted_at:
-            return "Lifted"
-        if self.has_undecided_links or any(notice.status == "NeedsAttention" for notice in self.notices.all()):
-            return "NeedsAttention"
-        return "Completed" if self._is_carried_out else "InProgress"
+            return RequestStatus.LIFTED
+        if self.has_undecided_links:
+            return RequestStatus.NEEDS_ATTENTION
+        if any(notice.status is NoticeStatus.NEEDS_ATTENTION for notice in self.notices.all()):
+            return RequestStatus.NEEDS_ATTENTION
+        return RequestStatus.COMPLETED if self._is_carried_out else RequestStatus.IN_PROGRESS
 
 
 class PrivacyIdentifier(models.Model):
@@ -237,10 +255,10 @@ class PrivacyNotice(models.Model):
         return f"Notice {self.id}"
 
     @property
-    def status(self) -> str:
+    def status(self) -> NoticeStatus:
         if self.closed_at is None:
-            return "NeedsAttention" if self.problem else "Pending"
-        return "Sent" if self.sent_to else "Dismissed"
+            return NoticeStatus.NEEDS_ATTENTION if self.problem else NoticeStatus.PENDING
+        return NoticeStatus.SENT if self.sent_to else NoticeStatus.DISMISSED
 
 
 class FormerIdentifiers(models.Model):

@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Any, NamedTuple
 
 from django import forms, template
+from django.contrib import messages
 from django.forms.formsets import BaseFormSet
 from django.template.loader import render_to_string
 from django.utils.html import format_html
@@ -14,6 +15,7 @@ from exports.admin.base.access import TENANT_FIELD, has_many_tenants, may, selec
 from exports.admin.base.formats import clock_tag, counted, moment_tag, render_component, time_tag
 from exports.admin.base.forms import DEFAULT_REQUIRED_MESSAGE
 from exports.admin.conditions import GroupingFormSet
+from exports.admin.privacy.badges import list_request_badges
 from exports.admin.status_text import BADGES, OUTCOMES, STORED, Badge, describe_decision
 from exports.models import ExportJob
 from exports.queries.evidence_text import format_actor, format_size
@@ -28,6 +30,7 @@ register.filter("counted", counted)
 register.filter("day", format_day, expects_localtime=True)
 register.filter("zoned", format_zoned, expects_localtime=True)
 register.filter("decision", describe_decision)
+register.filter("request_badges", list_request_badges)
 register.filter("size", format_size)
 
 NO_VALUE = "\N{EN DASH}"
@@ -52,6 +55,24 @@ def in_utc(at: datetime | None) -> str:
 @register.filter
 def cancellation_outcome(outcome: str) -> str:
     return OUTCOMES[outcome]
+
+
+@register.filter
+def message_tone(message: messages.Message) -> str:
+    match message.level:
+        case messages.ERROR:
+            return "red"
+        case messages.WARNING:
+            return "amber"
+        case messages.INFO:
+            return "blue"
+        case _:
+            return "green"
+
+
+@register.filter
+def is_checkbox(bound_field: forms.BoundField) -> bool:
+    return isinstance(bound_field.field.widget, forms.CheckboxInput)
 
 
 @register.filter

@@ -6,13 +6,13 @@ from typing import Any
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
-from django.template.loader import render_to_string
 
 from exports.admin.base.forms import posted_data
 from exports.admin.base.reauthentication import require_reauthentication
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import ExportAction, export_url, render_busy
+from exports.admin.exports.partner_message import write_partner_message
 from exports.admin.exports.situations import Situation
 from exports.admin.status_text import BUSY_UNKNOWN
 from exports.delivery.evidence import PartnerStatement
@@ -68,7 +68,7 @@ class AnswerPage(ExportAction):
             case=self.case, history=self.history, contract=contract, explains_status=True, **kwargs
         )
         context["name_conflict"] = self.situation.describe_name_conflict()
-        context["partner_message"] = render_to_string("admin/exports/partner_message.txt", context)
+        context["partner_message"] = write_partner_message(self.history, contract)
         return context
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:

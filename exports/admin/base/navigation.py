@@ -18,6 +18,7 @@ class MenuEntry:
     url_name: str
     permission: str
     single_tenant_label: str = ""
+    shows_attention_count: bool = False
 
     @cached_property
     def url(self) -> str:
@@ -31,7 +32,7 @@ class MenuEntry:
 
 OVERVIEW: Final = MenuEntry("Overview", "index", "view_exportjob")
 EXPORTS: Final = MenuEntry("Exports", "exports_exportjob_changelist", "view_exportjob")
-ATTENTION: Final = MenuEntry("Needs attention", "attention", "view_exportjob")
+ATTENTION: Final = MenuEntry("Needs attention", "attention", "view_exportjob", shows_attention_count=True)
 SCHEDULES: Final = MenuEntry("Schedules", "exports_schedule_changelist", "view_schedule")
 CONTACTS: Final = MenuEntry("Contacts", "exports_contact_changelist", "view_contact")
 IMPORTS: Final = MenuEntry("Imports", "imports", "view_contactimport")

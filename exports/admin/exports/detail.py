@@ -2,15 +2,15 @@
 
 import json
 from collections.abc import Iterator, Sequence
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, assert_never
 
 from django.core.exceptions import BadRequest
 from django.db.models import Field, Model
 from django.http import HttpRequest, HttpResponse
-from django.template.loader import render_to_string
 from rest_framework.renderers import JSONRenderer
 
 from exports.admin.base.access import audit, require_permission
+from exports.admin.base.buttons import Button, CopyButton, FormButton, LinkButton, Style
 from exports.admin.base.lists import CURSOR_VAR, PAGE_SIZE
 from exports.admin.base.views import Notice, Page
 from exports.admin.contract_text import describe_column, describe_condition, describe_counts, describe_rule
@@ -19,7 +19,8 @@ from exports.admin.exports.action_page import (
     ExportPage,
 )
 from exports.admin.exports.cancel import describe_outcome
-from exports.admin.exports.next_steps import NextSteps
+from exports.admin.exports.next_steps import ButtonAction, NextSteps, Step
+from exports.admin.exports.partner_message import write_partner_message
 from exports.admin.exports.timeline import build_stages, build_timeline
 from exports.admin.match_counts import describe_rows
 from exports.admin.same_mailing import describe_other
@@ -27,14 +28,17 @@ from exports.admin.selections import describe_selection
 from exports.admin.status_text import describe_decision, describe_next
 from exports.choices import NAME_ROLES, FieldType
 from exports.contacts.fields import get_fields, get_summary_fields
+from exports.contracts.contract import Contract
 from exports.contracts.versions import read_contract
 from exports.files.counts import BuildCounts
 from exports.models import AuthorizedFile, Contact, ContactField, ExportJob
 from exports.queries import keyset
+from exports.queries.evidence_text import format_actor
 from exports.queries.exported_contacts import list_contact_numbers
 from exports.queries.history import MAX_HISTORY_ROWS, History, load_history
 from exports.queries.receipts import NO_RECEIPT, build_receipt
 from exports.states import Status
+from exports.support.dates import format_utc
 
 MAX_DUMP_LENGTH = 65_536
 """The maximum number of JSON characters shown per database table in the "Technical details" section."""
@@ -51,27 +55,77 @@ class ExportView(ExportPage):
         job = self.record
         history = self.history
         held, rejections = self.hold
-        context = super().get_context_data(**kwargs) | {
+        steps = NextSteps(self.request, self.situation)
+        content = _describe_content(history)
+        contract = content.get("contract")
+
+        partner_message = ""
+        replacement = None
+        if job.status == Status.OUTCOME_UNKNOWN:
+            partner_message = write_partner_message(history, contract)
+            replacement = history.replacement
+
+        return super().get_context_data(**kwargs) | {
             "history": history,
             "cancellation_outcome": describe_outcome(self.request, history),
             "next": describe_next(job, held, rejections),
-            "steps": NextSteps(self.request, self.situation),
+            "more": steps.more,
+            "buttons": _choose_buttons(steps, partner_message),
+            "notes": list(_list_notes(steps, contract)),
+            # Unless it has a button, the message is offered below the notes.
+            "partner_message": "" if steps.suggests_asking_the_partner else partner_message,
+            "replacement": replacement,
             "counted_rows": _describe_counted_rows(self.request, history),
-            "name_conflict": self.situation.describe_name_conflict(),
             "size_change": _compare_with_previous(history),
             "stages": build_stages(history, self.state),
             "timeline": build_timeline(history),
             "schedule_label": f"schedule {history.name}" if history.name else "a schedule",
             "event_limit": MAX_HISTORY_ROWS if len(history.events) == MAX_HISTORY_ROWS else None,
             "records": list(_dump_records(history)),
-            **_describe_content(history),
+            **content,
         }
-        if later := self.situation.later_export:
-            context["later"] = later
-            context["later_text"] = describe_other(self.situation.mailing, load_history(later))
-        if job.status == Status.OUTCOME_UNKNOWN:
-            context["partner_message"] = render_to_string("admin/exports/partner_message.txt", context)
-        return context
+
+
+def _choose_buttons(steps: NextSteps, partner_message: str) -> list[Button]:
+    """Return the buttons from left to right. The suggested one is last."""
+    buttons = [_make_button(step, steps) for step in reversed(steps.in_view)]
+    if suggested := steps.suggested:
+        buttons.append(LinkButton(suggested.label, suggested.url, Style.PRIMARY, is_suggested=True))
+    elif steps.suggests_asking_the_partner:
+        buttons.append(CopyButton("Copy a message for the partner", partner_message))
+    return buttons
+
+
+def _make_button(step: Step, steps: NextSteps) -> Button:
+    action = ButtonAction(step.action)
+    match action:
+        case ButtonAction.CANCEL:
+            return LinkButton(step.label, step.url, Style.DANGEROUS)
+        case ButtonAction.SEND_NOW:
+            return FormButton(step.label, step.url)
+        case ButtonAction.DISMISS if steps.is_dismissed_with_one_click and (later := steps.situation.later_export):
+            started = f"started by {format_actor(later.created_by)} at {format_utc(later.created_at)}"
+            data = {"one_click": "yes", "reason": f"An export with the same selection was {started}."}
+            return FormButton(step.label, step.url, data, form_id="dismiss-form")
+        case ButtonAction.DISMISS | ButtonAction.RECEIPT:
+            return LinkButton(step.label, step.url)
+        case _:
+            assert_never(action)
+
+
+def _list_notes(steps: NextSteps, contract: Contract | None) -> Iterator[str]:
+    """Yield the paragraphs that follow the export's status."""
+    situation = steps.situation
+    if situation.job.status == Status.OUTCOME_UNKNOWN and contract and contract.connection.contact:
+        yield f"Contact at the partner: {contract.connection.contact}."
+    if later := situation.later_export:
+        yield describe_other(situation.mailing, load_history(later))
+    if name_conflict := situation.describe_name_conflict():
+        yield name_conflict
+    if steps.advice.note:
+        yield steps.advice.note
+    if situation.is_dismissed:
+        yield "It no longer needs attention, because it was dismissed."
 
 
 def _describe_counted_rows(request: HttpRequest, history: History) -> str:

@@ -6,6 +6,7 @@ told who can, and gets no riskier suggestion in its place. docs/reference/export
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from enum import StrEnum
 from functools import cached_property
 from typing import NamedTuple
 
@@ -33,6 +34,15 @@ ASK_AFTER_REWIND = (
     "The database has been restored, so a delivery may be missing from these records. "
     "Ask the partner before you send this mailing again."
 )
+
+
+class ButtonAction(StrEnum):
+    """The actions that can have a button although they are not suggested."""
+
+    CANCEL = "cancel"
+    DISMISS = "dismiss"
+    RECEIPT = "receipt"
+    SEND_NOW = "send_now"
 
 
 class Step(NamedTuple):
@@ -254,7 +264,7 @@ class NextSteps:
             steps.append(Step(remedy.label, remedy.url))
 
         if job.delivery_authorized_at:
-            steps.append(Step("Receipt", export_url(job.id, "receipt"), "receipt"))
+            steps.append(Step("Receipt", export_url(job.id, "receipt"), ButtonAction.RECEIPT))
         if self.suggested is None:
             return steps
         return [step for step in steps if step.url != self.suggested.url]
@@ -262,9 +272,9 @@ class NextSteps:
     @cached_property
     def in_view(self) -> list[Step]:
         """The steps that get a button beside the suggested one. None of them can send a second file."""
-        names = {"cancel", "send_now", "receipt"}
+        names = {ButtonAction.CANCEL, ButtonAction.SEND_NOW, ButtonAction.RECEIPT}
         if self.situation.is_disputed or self.is_dismissed_with_one_click:
-            names.add("dismiss")
+            names.add(ButtonAction.DISMISS)
         room = MAX_BUTTONS - 1  # "More" is a button too.
         if self.suggested or self.suggests_asking_the_partner:
             room -= 1

@@ -17,7 +17,7 @@ from exports.contracts.versions import read_contract
 from exports.delivery.evidence import Found
 from exports.delivery.facts import is_same_file
 from exports.delivery.statements import find_current_statement
-from exports.models import ExportJob
+from exports.models import AttemptProgress, ExportJob
 from exports.queries.attention import is_dismissed
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.evidence_text import describe_taken_name, is_user_decision
@@ -80,6 +80,14 @@ class Situation:
     @property
     def is_disputed(self) -> bool:
         return self.state.badge is DISPUTED
+
+    @property
+    def upload_progress(self) -> AttemptProgress | None:
+        """The attempt's progress, while it is sending a file of known size."""
+        progress = self.history.progress
+        if self.job.status == Status.DELIVERING and progress and progress.bytes_total:
+            return progress
+        return None
 
     @property
     def failures(self) -> list["Situation"]:

@@ -12,7 +12,6 @@ from django.core.mail import EmailMessage
 from django.db.models import Exists, Max, Min, OuterRef, QuerySet
 from django.http import HttpResponse
 from django.shortcuts import redirect
-from django.template.loader import render_to_string
 from django.utils import timezone
 
 from exports.actions.archive_destination import archive_destination, find_cancellable, find_delivering
@@ -27,10 +26,19 @@ from exports.contracts.versions import read_contract
 from exports.models import Destination, ExportJob, StoredFile
 from exports.queries.responses import find_awaiting_response
 from exports.states import Status
+from exports.support.dates import format_day
 
 logger = logging.getLogger(__name__)
 
 SUBJECT: Final = "Please delete the personal data that you received from us"
+LETTER: Final = (
+    "Hello,\n\n"
+    "Our partnership has ended, and you will receive no further files from us.\n\n"
+    "Please delete all personal data in the files that we sent you {days}, including copies and incomplete uploads, "
+    "and have anyone you passed it to do the same. If we have an account with you, please close it.\n\n"
+    "Please confirm in writing when you have done so, or tell us which law requires you to keep the data.\n\n"
+    "{sender}"
+)
 NOT_ARCHIVED_YET: Final = Notice(
     "amber",
     "The partner is disabled, but not archived yet.",
@@ -129,8 +137,10 @@ class DeletionRequestView(PartnerFormPage):
         """The text of the request. It names no contact, so it may go to any address."""
         received = _find_possibly_received(self.destination)
         period = received.aggregate(first=Min("delivery_authorized_at"), last=Max("delivery_authorized_at"))
-        context = period | {"destination": self.destination}
-        return render_to_string("admin/exports/partner/deletion_request.txt", context).strip()
+        first = format_day(timezone.localdate(period["first"]))
+        last = format_day(timezone.localdate(period["last"]))
+        days = f"on {last}" if first == last else f"from {first} to {last}"
+        return LETTER.format(days=days, sender=self.destination.tenant.name)
 
     def get_initial(self) -> dict[str, Any]:
         contract = read_contract(self.destination.active_contract_id)

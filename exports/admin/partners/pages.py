@@ -2,8 +2,9 @@
 
 from collections.abc import Iterator
 from contextlib import suppress
+from dataclasses import asdict
 from functools import cache
-from typing import Any, Final
+from typing import Any, Final, assert_never
 
 from django.contrib import admin
 from django.db import OperationalError
@@ -15,6 +16,7 @@ from django.utils.html import format_html, format_html_join
 from django.utils.text import capfirst
 
 from exports.admin.base.access import may, tenant_scope
+from exports.admin.base.buttons import Button, LinkButton, Style
 from exports.admin.base.colleagues import advise
 from exports.admin.base.formats import counted, time_tag
 from exports.admin.base.lists import ConsoleAdmin, KeysetChangeList
@@ -28,6 +30,7 @@ from exports.admin.partners.files import ApplyFileView, CopyPartnerView, Downloa
 from exports.admin.partners.forms import get_connection_form
 from exports.admin.partners.resend import ResendView
 from exports.admin.partners.settings import AddPartnerView, SettingsView
+from exports.admin.partners.states import PartnerState, describe_obstacle, describe_test, get_state, get_version_badge
 from exports.admin.partners.summary import Summary
 from exports.admin.system.holds import end_links
 from exports.choices import Approval, HoldCause, TransportKind
@@ -41,22 +44,10 @@ from exports.models import AuditEntry, AuthorizedFile, ConnectionTest, Destinati
 from exports.queries.evidence_text import format_actor
 from exports.queries.exports import visible_exports
 from exports.queries.keyset import Keyset
-from exports.queue.policy import evaluate_contract
 from exports.states import Status
 
 MAX_RECENT: Final = 5
 MAX_CONDITION_LINES: Final = 3
-
-
-def get_state(destination: Destination, *, is_held: bool) -> dict[str, str]:
-    """Return the context of the badge that shows a partner's state."""
-    if not destination.is_enabled:
-        return {"label": "Archived" if destination.archived_at else "Disabled", "tone": "grey"}
-    if destination.active_contract_id is None:
-        return {"label": "No approved contract", "tone": "grey"}
-    if is_held:
-        return {"label": "On hold", "tone": "amber"}
-    return {"label": "Active", "tone": "green"}
 
 
 def _find_holds(destination: Destination | OuterRef) -> QuerySet[Hold]:
@@ -79,23 +70,26 @@ class PartnerView(PartnerPage):
         request = self.request
         destination = self.destination
         versions = self.versions
-        is_archived = destination.archived_at is not None
         contract = read_contract(destination.active_contract_id)
         holds = list(_find_holds(destination).order_by("created_at"))
-        offers_deletion_request = is_archived and may(request, "change_destination") and may_hold_data(destination)
+        state = get_state(destination, is_held=bool(holds))
+        may_edit = may(request, "add_destinationcontract") and state is not PartnerState.ARCHIVED
+        draft = destination.drafts.filter(author=self.actor).exclude(changes={}).first() if may_edit else None
+        other_versions = [version for version in versions.all if version != versions.active]
         file_rows = AuthorizedFile.objects.filter(attempt_id=OuterRef("attempt_id")).values("rows")
         jobs = visible_exports(tenant_scope(request)).filter(destination=destination).annotate(rows=Subquery(file_rows))
 
         context = super().get_context_data(
-            partner_state=get_state(destination, is_held=bool(holds)),
+            partner_state=state,
+            obstacle=describe_obstacle(destination, state, is_contract_readable=contract is not None),
             holds=[(hold, end_links(request, [hold])) for hold in holds],
             more=list(self._list_further_actions(contract, holds)),
-            may_edit=may(request, "add_destinationcontract") and not is_archived,
-            may_start=may(request, "add_exportjob", get_start_permission(destination)),
-            offers_deletion_request=offers_deletion_request,
+            buttons=list(self._choose_buttons(state, may_edit=may_edit, has_draft=draft is not None)),
+            may_edit=may_edit,
             versions=versions,
-            other_versions=[version for version in versions.all if version != versions.active],
-            draft=destination.drafts.filter(author=self.actor).exclude(changes={}).first(),
+            version_to_review=versions.proposed if may(request, "view_destinationcontract") else None,
+            other_versions=[(version, get_version_badge(version, versions)) for version in other_versions],
+            draft=draft,
             last_completed_at=_find_completion_times(destination).first(),
             recent=load_situations(list(jobs.order_by("-created_at", "-id")[:MAX_RECENT])),
             schedules=destination.schedules.order_by("next_run_at"),
@@ -105,17 +99,44 @@ class PartnerView(PartnerPage):
 
         if contract:
             context["summary"] = Summary(destination, contract, self.contact_fields)
-            context["test"] = ConnectionTest.objects.filter(contract=versions.active).order_by("-requested_at").first()
             context["public_key"] = find_public_key(contract.connection.credential)
-            if not is_archived:
-                if expiry := find_expiry(contract.pgp_keys):
-                    step = "get a new key from the partner"
-                    context["pgp_expiry"] = expiry
-                    context["pgp_advice"] = advise(request, destination.tenant_id, "add_destinationcontract", step)
-                context["handouts"] = get_connection_form(destination.kind).list_handouts(contract, destination)
-        elif versions.active:
-            context["unreadable"] = evaluate_contract(versions.active.id)
+            if state is not PartnerState.ARCHIVED:
+                context |= self._describe_connection(contract)
         return context
+
+    def _describe_connection(self, contract: Contract) -> dict[str, Any]:
+        destination = self.destination
+        context: dict[str, Any] = {
+            "may_test": may(self.request, "change_destination"),
+            "handouts": get_connection_form(destination.kind).list_handouts(contract, destination),
+        }
+        if test := ConnectionTest.objects.filter(contract=self.versions.active).order_by("-requested_at").first():
+            context["test"] = describe_test(test)
+        if expiry := find_expiry(contract.pgp_keys):
+            step = "get a new key from the partner"
+            context["pgp_expiry"] = expiry
+            context["pgp_advice"] = advise(self.request, destination.tenant_id, "add_destinationcontract", step)
+        return context
+
+    def _choose_buttons(self, state: PartnerState, *, may_edit: bool, has_draft: bool) -> Iterator[Button]:
+        destination = self.destination
+        if may_edit:
+            label = "Continue editing" if has_draft else "Edit contract"
+            yield LinkButton(label, destination_url(destination, "contract"))
+
+        match state:
+            case PartnerState.ACTIVE | PartnerState.ON_HOLD:
+                if may(self.request, "add_exportjob", get_start_permission(destination)):
+                    url = reverse("admin:exports_exportjob_start", query={"destination": str(destination.id)})
+                    yield LinkButton("New export", url, Style.PRIMARY)
+            case PartnerState.ARCHIVED:
+                if may(self.request, "change_destination") and may_hold_data(destination):
+                    url = destination_url(destination, "deletion_request")
+                    yield LinkButton("Deletion request", url, Style.PRIMARY)
+            case PartnerState.DISABLED | PartnerState.NO_CONTRACT:
+                pass
+            case _:
+                assert_never(state)
 
     def _list_further_actions(self, contract: Contract | None, holds: list[Hold]) -> Iterator[tuple[str, str]]:
         destination = self.destination
@@ -218,7 +239,8 @@ class DestinationAdmin(ConsoleAdmin):
 
     @admin.display(description="state")
     def state(self, destination: Any) -> str:
-        return render_to_string("components/badge.html", get_state(destination, is_held=destination.is_held))
+        state = get_state(destination, is_held=destination.is_held)
+        return render_to_string("components/badge.html", asdict(state.badge))
 
     @admin.display(description="who")
     def who(self, destination: Any) -> str | None:

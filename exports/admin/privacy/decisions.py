@@ -29,7 +29,7 @@ from exports.admin.base.access import (
 from exports.admin.base.lists import paginate
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import REFRESH_HEADER, AttentionItem, Page
-from exports.admin.privacy.matches import ask_about, describe_matches, describe_origin
+from exports.admin.privacy.matches import ask_about, describe_matches, describe_origin, describe_same_person
 from exports.admin.privacy.search import BUSY
 from exports.choices import LinkState
 from exports.models import AuditEntry, PrivacyLink, PrivacyNotice, PrivacyRequest, RequestKind
@@ -148,7 +148,9 @@ class DecisionsView(Page[Any]):
         groups = []
         for shown in page.rows:
             rows = describe_matches(shown.tenant_id, view_matches(self.request, shown))
-            groups.append((shown, describe_origin(shown), ask_about(shown.tenant_id, rows)))
+            groups.append(
+                (shown, describe_origin(shown), describe_same_person(shown), ask_about(shown.tenant_id, rows))
+            )
         return super().get_context_data(page=page, groups=groups, **kwargs)
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:

@@ -3,18 +3,19 @@
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple, assert_never
 from uuid import UUID
 
 from django import forms
 from django.utils import timezone
 from django.utils.text import get_text_list
 
+from exports.admin.base.buttons import Style
 from exports.choices import FieldRole, FieldType, IdentifierKind, LinkState
 from exports.contacts.fields import get_fields, get_summary_fields
 from exports.contacts.matching.rules import ELSEWHERE, ENTERED, PERSONAL
 from exports.imports.reading.aliases import ALIASES, simplify
-from exports.models import Contact, ContactField, ContactImport, PrivacyRequest
+from exports.models import Contact, ContactField, ContactImport, PrivacyRequest, RequestKind
 from exports.privacy.subjects import Match
 from exports.support.dates import format_day
 
@@ -68,6 +69,34 @@ class Question:
     row: ContactRow
     known: ContactRow | None
     values: list[Difference]
+
+    @property
+    def is_left_out(self) -> bool:
+        """Whether the request leaves the contact out of exports until someone decides."""
+        return self.row.state not in {LinkState.FORMER, LinkState.NAMESAKE}
+
+
+class SamePerson(NamedTuple):
+    """The answer that confirms a match. `effect` completes a sentence that begins with “Same person”."""
+
+    label: str
+    style: Style
+    effect: str
+
+
+def describe_same_person(request: PrivacyRequest) -> SamePerson:
+    kind = RequestKind(request.kind)
+    match kind:
+        case RequestKind.OBJECTION:
+            return SamePerson("Same person", Style.SECONDARY, "notifies the partners that received the contact")
+        case RequestKind.ERASURE:
+            return SamePerson(
+                "Same person: erase",
+                Style.DANGEROUS,
+                "erases the contact permanently, stops unfinished imports and notifies the partners that received it",
+            )
+        case _:
+            assert_never(kind)
 
 
 class ContactNumbersField(forms.TypedMultipleChoiceField):

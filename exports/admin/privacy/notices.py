@@ -10,7 +10,9 @@ from exports.access import TenantScope
 from exports.admin.base.access import may
 from exports.admin.base.colleagues import advise
 from exports.admin.base.views import AttentionItem
-from exports.models import PrivacyNotice
+from exports.admin.privacy.badges import get_notice_badge
+from exports.admin.status_text import Badge
+from exports.models import NoticeStatus, PrivacyNotice
 from exports.operations.health import Work
 from exports.privacy.notices import (
     NOTICES,
@@ -37,11 +39,15 @@ class NoticeRow(NamedTuple):
     """
 
     notice: PrivacyNotice
-    status: str
+    status: NoticeStatus
     explanation: str = ""
     content: Content | None = None
     can_retry: bool = False
     address_url: str = ""
+
+    @property
+    def badge(self) -> Badge:
+        return get_notice_badge(self.status)
 
 
 def describe_notice(request: HttpRequest, notice: PrivacyNotice) -> NoticeRow:
@@ -53,7 +59,7 @@ def describe_notice(request: HttpRequest, notice: PrivacyNotice) -> NoticeRow:
     if isinstance(obstacle, NoAddressError):
         return _describe_missing_address(request, notice, content)
     if obstacle:
-        return NoticeRow(notice, "NeedsAttention", str(obstacle), content)
+        return NoticeRow(notice, NoticeStatus.NEEDS_ATTENTION, str(obstacle), content)
     if notice.problem:
         return NoticeRow(notice, notice.status, notice.problem, content, can_retry=True)
     return NoticeRow(notice, notice.status, "It has not been sent yet.")
@@ -68,7 +74,7 @@ def _describe_missing_address(request: HttpRequest, notice: PrivacyNotice, conte
         if may(request, ADD_ADDRESS):
             url = _get_address_url(notice)
     explanation = f"{NoAddressError()} {advice} You can also tell the partner yourself, and dismiss the notice."
-    return NoticeRow(notice, "NeedsAttention", explanation, content, address_url=url)
+    return NoticeRow(notice, NoticeStatus.NEEDS_ATTENTION, explanation, content, address_url=url)
 
 
 def _get_address_url(notice: PrivacyNotice) -> str:

@@ -1,8 +1,9 @@
 """Pages that list privacy requests, show a single request, and perform actions on a request."""
 
+from collections.abc import Iterator
 from functools import cached_property
 from operator import attrgetter
-from typing import Any, Final
+from typing import Any, Final, assert_never
 
 from django import forms
 from django.contrib import messages
@@ -10,9 +11,11 @@ from django.core.exceptions import BadRequest, ValidationError
 from django.db.models import prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
+from django.urls import reverse
 
 from exports.admin.base import navigation
-from exports.admin.base.access import audit, require_permission, selected_scope
+from exports.admin.base.access import audit, may, require_permission, selected_scope
+from exports.admin.base.buttons import Button, LinkButton
 from exports.admin.base.colleagues import advise
 from exports.admin.base.lists import paginate
 from exports.admin.base.stale_forms import StaleGuard
@@ -29,6 +32,7 @@ from exports.admin.privacy.matches import (
     describe_contacts,
     describe_matches,
     describe_origin,
+    describe_same_person,
     preselect,
 )
 from exports.admin.privacy.notices import NoticeRow, describe_notice
@@ -42,6 +46,7 @@ from exports.models import (
     PrivacyNotice,
     PrivacyRequest,
     RequestKind,
+    RequestStatus,
 )
 from exports.privacy import requests
 from exports.privacy.disclosures import find_confirmed_disclosures
@@ -82,22 +87,39 @@ class RequestView(Page[PrivacyRequest]):
 
         notices = self._list_notices()
         is_unplanned = not (shown.planned_at or shown.lifted_at)
-        is_unfinished = is_unplanned or shown.status == "InProgress"
+        is_unfinished = is_unplanned or shown.status is RequestStatus.IN_PROGRESS
+        erasure = PrivacyRequest.objects.filter(id=requests.get_erasure_id(shown)).first()
         return super().get_context_data(
             privacy_request=shown,
             summary=summarize(shown, has_pending_removals=bool(removals), has_similar=bool(similar)),
             origin=describe_origin(shown),
-            erasure=PrivacyRequest.objects.filter(id=requests.get_erasure_id(shown)).first(),
+            erasure=erasure,
+            buttons=list(self._choose_buttons(has_erasure=erasure is not None)),
+            same_person=describe_same_person(shown),
             mentions=mentions.select_related("destination").order_by("destination__name", "version"),
             mention_advice=self._advise_on_mentions(),
             notices=notices,
-            can_retry=any(row.can_retry for row in notices),
+            may_retry=may(self.request, "change_privacyrequest") and any(row.can_retry for row in notices),
             removals=removals,
             is_preparing=is_unfinished and not notices and not removals,
             **self._get_contacts_context(similar),
             **get_disclosure_context(shown.tenant_id, find_confirmed_disclosures(shown, max_per_partner=MAX_LOADED)),
             **kwargs,
         )
+
+    def _choose_buttons(self, *, has_erasure: bool) -> Iterator[Button]:
+        shown = self.record
+        status = shown.status
+        match status:
+            case RequestStatus.IN_PROGRESS | RequestStatus.NEEDS_ATTENTION | RequestStatus.COMPLETED:
+                if LiftView.is_allowed(self.request):
+                    yield LinkButton("Lift suppression", reverse("admin:privacy_lift", args=[shown.id]))
+                if EraseView.is_allowed(self.request) and shown.kind == RequestKind.OBJECTION and not has_erasure:
+                    yield LinkButton("Erase this person", reverse("admin:privacy_erase", args=[shown.id]))
+            case RequestStatus.LIFTED:
+                pass
+            case _:
+                assert_never(status)
 
     def _get_contacts_context(self, similar: list[Contact]) -> dict[str, Any]:
         """Sort the contacts into the page's sections, and record in the audit log that the user saw them."""

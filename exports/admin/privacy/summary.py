@@ -5,16 +5,16 @@ from collections.abc import Iterator
 from django.template.defaultfilters import pluralize
 
 from exports.admin.base.views import Notice
+from exports.admin.privacy.badges import get_request_badge
 from exports.choices import LinkState
 from exports.contacts.matching.rules import MAX_AUTOMATIC_LINKS
-from exports.models import Contact, PrivacyRequest, RequestKind
-
-TONES = {"Completed": "green", "InProgress": "blue", "NeedsAttention": "amber", "Lifted": "grey"}
+from exports.models import Contact, NoticeStatus, PrivacyRequest, RequestKind, RequestStatus
 
 
 def summarize(request: PrivacyRequest, *, has_pending_removals: bool, has_similar: bool) -> Notice:
+    tone = get_request_badge(request.status).tone
     if request.lifted_at:
-        return Notice(TONES["Lifted"], "This request no longer leaves anyone out.")
+        return Notice(tone, "This request no longer leaves anyone out.")
     if request.is_unmatched:
         advice = "Check the spelling, and search for other details."
         if has_similar:
@@ -23,7 +23,7 @@ def summarize(request: PrivacyRequest, *, has_pending_removals: bool, has_simila
         return Notice("amber", "We found no contact with these details.", (f"{advice} {later}",))
     sentences = [*_describe_confirmed(request), *_describe_undecided(request)]
     notes = _list_notes(request, has_pending_removals=has_pending_removals)
-    return Notice(TONES[request.status], " ".join(sentences), tuple(notes))
+    return Notice(tone, " ".join(sentences), tuple(notes))
 
 
 def _describe_confirmed(request: PrivacyRequest) -> Iterator[str]:
@@ -55,11 +55,11 @@ def _describe_undecided(request: PrivacyRequest) -> Iterator[str]:
 
 def _list_notes(request: PrivacyRequest, *, has_pending_removals: bool) -> Iterator[str]:
     statuses = [notice.status for notice in request.notices.all()]
-    if failed := statuses.count("NeedsAttention"):
+    if failed := statuses.count(NoticeStatus.NEEDS_ATTENTION):
         yield f"{failed} notice{pluralize(failed)} could not be sent."
     elif has_pending_removals:
         yield "A partner still has to receive the removal."
-    elif request.status == "InProgress" and request.contact_ids:
+    elif request.status is RequestStatus.IN_PROGRESS and request.contact_ids:
         yield "Notices are being prepared for any partner that received them."
     if request.kind == RequestKind.ERASURE and request.contact_ids and not request.erased_at:
         yield "Their identifiers are kept until every notice and removal row is delivered or dismissed."

@@ -104,6 +104,9 @@ class TenantAdmin(ConsoleAdmin):
         context["title"] = navigation.TENANTS.get_label(request)
         return super().changelist_view(request, context)
 
+    def get_record_context(self, request: HttpRequest, obj: Tenant) -> dict[str, Any]:
+        return super().get_record_context(request, obj) | {"list_label": navigation.TENANTS.get_label(request)}
+
     def links(self, request: HttpRequest, obj: Tenant) -> list[tuple[str, str]]:
         links = [
             *export_list_links(request, tenant=obj.slug),
