@@ -1,7 +1,7 @@
 """Components and filters for console templates: `{% load console %}`."""
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from datetime import datetime
 from typing import Any, NamedTuple
 
@@ -73,6 +73,12 @@ def message_tone(message: messages.Message) -> str:
 @register.filter
 def is_checkbox(bound_field: forms.BoundField) -> bool:
     return isinstance(bound_field.field.widget, forms.CheckboxInput)
+
+
+@register.filter
+def comma(forloop: Mapping[str, Any]) -> str:
+    """Return a comma, except after a loop's last item. An `if` on the next line would put a space before it."""
+    return "" if forloop["last"] else ","
 
 
 @register.filter

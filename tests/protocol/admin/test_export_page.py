@@ -62,7 +62,7 @@ def state(web_client: RoleClient, job: ExportJob) -> str:
 def titles(web_client: RoleClient, job: ExportJob) -> list[str]:
     """Return the titles of the entries in an export's timeline, oldest first."""
     timeline = page(web_client, job).split('id="timeline"')[1]
-    return [" ".join(unescape(strip_tags(each)).split()) for each in re.findall(r"(?s)<div><p>(.*?)</p>", timeline)][
+    return [" ".join(unescape(strip_tags(each)).split()) for each in re.findall(r"(?s)<div>\s*<p>(.*?)</p>", timeline)][
         ::-1
     ]
 

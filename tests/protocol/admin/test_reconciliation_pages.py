@@ -415,4 +415,4 @@ def test_heading_names_the_export_and_not_its_file(staff: RoleClient, destinatio
     job = ExportFactory.create(destination=destination, unknown=True, name=name)
 
     subject = f"“{name}”" if name else f"the export to {destination.name}"
-    assert f"<h1>Did {subject} arrive?</h1>" in staff.get(get_url(job)).text
+    assert f"<h1> Did {subject} arrive? </h1>" in " ".join(staff.get(get_url(job)).text.split())

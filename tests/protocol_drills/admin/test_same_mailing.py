@@ -496,7 +496,7 @@ def test_new_export_names_the_files_whose_exports_a_restore_has_lost(operator: R
 
     page = operator.get(f"{START}?destination={keeps_files.id}")
     assert "Found at the partner: lost.csv" in text_of(page)
-    assert 'class="secondary dangerous" name="confirmed"' in page.content.decode()
+    assert 'class="secondary dangerous" name="confirmed"' in " ".join(page.text.split())
 
     text = text_of(operator.get(f"{START}?destination={collects_files.id}"))
     assert LOST_FILES in text

@@ -176,5 +176,5 @@ def run_bulk_actions() -> None:
 
 def find_suggested(response: Any) -> dict[str, str]:
     """Return the URL of each step that a page suggests, by its label. A button has no URL."""
-    steps = re.findall(r'data-suggested(?: href="([^"]*)")?[^>]*>([^<]*)<', response.content.decode())
-    return {unescape(label): unescape(url) for url, label in steps}
+    steps = re.findall(r'data-suggested(?:\s+href="([^"]*)")?[^>]*>([^<]*)<', response.content.decode())
+    return {unescape(label).strip(): unescape(url) for url, label in steps}

@@ -38,7 +38,7 @@ def find_excess_buttons(html: str) -> list[str]:
     main = re.sub(r"</summary>.*?</details>", "", main, flags=re.DOTALL)
     main = re.sub(r'<(nav class="tabs"|form [^>]*role="search").*?</(nav|form)>', "", main, flags=re.DOTALL)
     buttons = re.findall(
-        r'<(?:button(?![^>]*(?:class="link| hidden))|(?:a|summary) [^>]*class="button)[^>]*>([^<]*)', main
+        r'<(?:button(?![^>]*(?:class="link| hidden))|(?:a|summary)\s[^>]*class="button)[^>]*>([^<]*)', main
     )
     return buttons if len(buttons) > MAX_BUTTONS else []
 
