@@ -32,6 +32,7 @@ from exports.actions.change_contract import (
 from exports.actions.proposed_schedules import get_meaning, list_changed, list_portable, read_proposed
 from exports.admin.base import navigation
 from exports.admin.base.access import may, require_permission
+from exports.admin.base.buttons import Button, Style, SubmitButton
 from exports.admin.base.colleagues import advise, ask_second_person
 from exports.admin.base.forms import ActionForm, long_text, radio_choice
 from exports.admin.base.stale_forms import StaleGuard
@@ -216,6 +217,7 @@ class VersionView(PartnerFormPage):
             version=version,
             earlier=earlier,
             status_notice=self._describe_state(),
+            decision_buttons=self._choose_decision_buttons(),
             authors=self.versions.authors if self.is_proposed else [version.created_by],
             may_test=self.versions.may_test(version) and not self.destination.archived_at,
             redirects_credential=self.is_proposed and self.versions.redirects_credential(version.terms),
@@ -241,6 +243,17 @@ class VersionView(PartnerFormPage):
         if self.is_proposed and not self.is_testing:
             context |= self._describe_proposal(before, contract, schedules)
         return context
+
+    def _choose_decision_buttons(self) -> list[Button]:
+        if not self.is_proposed or self.is_testing or not may(self.request, "confirm_destinationcontract"):
+            return []
+        if self.needs_other_approver:
+            return [SubmitButton("Withdraw", name="do", value="decline")]
+
+        decline = SubmitButton("Decline", name="do", value="decline")
+        if not self.is_ready or self.overlap:
+            return [decline]
+        return [SubmitButton("Approve", Style.PRIMARY, name="do", value="approve"), decline]
 
     def read_state(self) -> object:
         if not self.is_proposed or self.record.schedules is None:
