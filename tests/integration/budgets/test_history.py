@@ -100,6 +100,18 @@ def test_contact_page_loads_only_the_latest_exports_of_each_partner(tenant: Tena
     assert count_rows_by_index([query for query in queries if "exported_contacts" in query.text]) < 6 * FILES
 
 
+@pytest.mark.parametrize("files", [MAX_SHOWN, MAX_SHOWN + 1])
+def test_privacy_search_says_when_it_omits_older_exports(approved_destination: Destination, files: int) -> None:
+    contact = ContactFactory.create(tenant=approved_destination.tenant, email="pat@example.org")
+    add_files(approved_destination, [contact.id], files)
+    web_client = signed_in(UserFactory.create(is_superuser=True))
+
+    page = web_client.post(reverse("admin:privacy_search"), {"email": "pat@example.org"})
+
+    assert page.text.count(approved_destination.name) == MAX_SHOWN
+    assert ("Older exports to these partners are not shown." in page.text) == (files > MAX_SHOWN)
+
+
 def test_disclosures_are_found_without_reading_the_files_of_other_tenants(approved_destination: Destination) -> None:
     contact = ContactFactory.create(tenant=approved_destination.tenant)
     add_files(approved_destination, [contact.id])
