@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 
 from django import forms, template
 from django.contrib import messages
+from django.contrib.messages.storage.base import Message
 from django.forms.formsets import BaseFormSet
 from django.template.loader import render_to_string
 from django.utils.html import format_html
@@ -58,7 +59,7 @@ def cancellation_outcome(outcome: str) -> str:
 
 
 @register.filter
-def message_tone(message: messages.Message) -> str:
+def message_tone(message: Message) -> str:
     match message.level:
         case messages.ERROR:
             return "red"
