@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from config.embedded.directory import LOOPBACK, find_free_port, is_ready, listen_on_free_port
 from config.embedded.processes import DevstackError, Process, wait_until
 from exports.models import Tenant
+from exports.states import CancellationOutcome
 from tests.bench.bench import Bench
 from tests.support.factories import ApiTestClientFactory
 from tests.support.processes import WEB_COMMAND
@@ -34,6 +35,16 @@ def run_workers(bench: Bench, processes: int = 2, **variables: str) -> Iterator[
             )
         _wait(lambda: all("ready." in child.read_output() for child in started))
         yield
+
+
+@contextmanager
+def run_plain_worker(bench: Bench) -> Iterator[Process]:
+    """Run the worker of `plain_worker`, which is ready when the block begins."""
+    command = ["-m", "celery", "-A", "tests.bench.plain_worker", "worker", "--loglevel=info", "--pool=threads"]
+    command += ["-c", str(SLOTS), "--without-gossip", "--without-mingle"]
+    with bench.process("plain", command, "worker", DJANGO_SETTINGS_MODULE="") as worker:
+        _wait(lambda: "ready." in worker.read_output())
+        yield worker
 
 
 def run_dispatcher(bench: Bench) -> AbstractContextManager[Process]:
@@ -74,7 +85,7 @@ class Api:
     token: str
     port: int
 
-    def cancel(self, job_id: uuid.UUID) -> None:
+    def cancel(self, job_id: uuid.UUID) -> CancellationOutcome:
         """Request the cancellation of an export. Raise DevstackError if the request fails."""
         headers = {"Authorization": f"Token {self.token}", "Content-Type": "application/json"}
         body = json.dumps({"request_id": str(uuid.uuid4())})
@@ -84,3 +95,4 @@ class Api:
             content = response.read()
         if response.status >= http.client.BAD_REQUEST:
             raise DevstackError(f"A cancellation request returned {response.status}: {content[:500]!r}")
+        return CancellationOutcome(json.loads(content)["outcome"])

@@ -1,11 +1,12 @@
-"""Put the results of `make bench` into docs/performance.md, and draw its chart.
+"""Put the reports of `make bench` in tests/bench/reports/ into docs/performance.md, and draw its chart.
 
-If a part is in several reports, the last one counts. So a part can be measured again after a fix.
+If a part is in several reports, the last one counts. So a release need measure only the parts that it has changed.
+The page says from which release each part is.
 """
 
-import argparse
 import json
 import sys
+from collections import defaultdict
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -39,7 +40,8 @@ TABLES = {
         Row("CPU time per export, 100 ms away", "end_to_end", "100 ms: CPU per export"),
         Row("Commits per export, 100 ms away", "end_to_end", "100 ms: commits per export"),
         Row("Time until an idle installation starts an export, p99", "latency", "idle, p99"),
-        Row("Response to a cancellation under load, p99", "cancel", "response under load, p99"),
+        Row("The same, at half of the measured capacity", "latency", "at half *"),
+        Row("Response to a cancellation at that load, p99", "cancel", "response at half *"),
     ),
     "matching": (
         Row("FEBRL 4: found by a register", "matching", "FEBRL 4, register: left out"),
@@ -53,21 +55,31 @@ TABLES = {
         Row("City: others erased", "matching", "city, erasures: others erased"),
     ),
 }
+BESIDE_PLAIN_TASK = {
+    "200 exports; 5% of requests break; the partner collects files at once": "files are collected",
+    "The same, but the files stay": "files stay",
+    "100 cancellations at random moments": "cancellations",
+    "CPU time per export": "CPU time per export",
+}
+SENDERS = ("this application", "the plain task")
+REPORTS = Path(__file__).with_name("reports")
+"""The reports that the page shows. Their names sort by time."""
 
 
 def publish(files: Sequence[Path], docs: Path = DOCS) -> None:
     reports = [json.loads(file.read_text(encoding="utf-8")) for file in files]
     setups = {_describe_setup(report) for report in reports}
     if len(setups) > 1:
-        sys.exit("\n".join(["The reports must be of one release, machine and size:", *sorted(setups)]))
+        sys.exit("\n".join(["The reports must be of one kind of machine and one size:", *sorted(setups)]))
     results = _merge_results(reports)
 
     blocks = {name: _render_rows(rows, results) for name, rows in TABLES.items()}
     blocks["missed targets"] = _render_missed(results)
-    blocks["run"] = setups.pop()
+    blocks["plain task"] = _render_plain_task(results)
     measured = {result.part for result in results if result.is_complete}
+    blocks["run"] = f"{setups.pop()}\n{_describe_releases(reports, measured)}"
     if missing := [part for part in parts.ALL if part not in measured]:
-        blocks["run"] += f"\nThese parts were not measured: {', '.join(missing)}."
+        blocks["run"] += f"\n\nThese parts were not measured: {', '.join(missing)}."
 
     page = docs / "performance.md"
     text = page.read_text(encoding="utf-8")
@@ -81,10 +93,19 @@ def _describe_setup(report: dict[str, Any]) -> str:
     machine = report["machine"]
     sizes = report["sizes"]
     return (
-        f"These figures are from release {report['release']}, with {sizes['contacts']:,} contacts and uploads of "
+        f"These figures were measured with {sizes['contacts']:,} contacts and uploads of "
         f"{sizes['megabytes']:,} MiB. The machine ran {machine['system']} and Python {machine['python']}, with "
         f"{machine['cores']} logical processors and {machine['memory_gb']} GB of memory."
     )
+
+
+def _describe_releases(reports: Sequence[dict[str, Any]], measured: set[str]) -> str:
+    release_by_part = {stored["part"]: report["release"] for report in reports for stored in report["parts"]}
+    titles_by_release = defaultdict(list)
+    for part, release in release_by_part.items():
+        if part in measured:
+            titles_by_release[release].append(f"*{parts.TITLES[part]}*")
+    return "".join(f"\n- With version {release}: {'; '.join(titles)}." for release, titles in titles_by_release.items())
 
 
 def _merge_results(reports: Sequence[dict[str, Any]]) -> list[PartResult]:
@@ -106,19 +127,28 @@ def _render_rows(rows: Sequence[Row], results: Sequence[PartResult]) -> str:
     return format_table(("Measurement", "Result", "Details"), lines)
 
 
+def _render_plain_task(results: Sequence[PartResult]) -> str:
+    lines = []
+    for label, measure in BESIDE_PLAIN_TASK.items():
+        cells = [label]
+        for sender in SENDERS:
+            figure = find_figure(results, "plain_task", f"{sender}: {measure}")
+            cells.append(f"**{figure.format_value()}** ({figure.detail})" if figure else "not measured")
+        lines.append(cells)
+    return format_table(("", *map(str.capitalize, SENDERS)), lines)
+
+
 def _render_missed(results: Sequence[PartResult]) -> str:
     lines = [
-        (result.part, figure.measure, figure.format_value(), figure.format_target())
+        (parts.TITLES[result.part], figure.measure, figure.format_value(), figure.format_target())
         for result in results
         for figure in result.figures
         if figure.is_missed
     ]
     if not lines:
         return "No measurement missed its target."
-    return format_table(("Part", "Measurement", "Result", "Target"), lines)
+    return format_table(("Subject", "Measurement", "Result", "Target"), lines)
 
 
 if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("reports", nargs="+", type=Path, metavar="REPORT", help="a JSON file in bench-results")
-    publish(parser.parse_args().reports)
+    publish(sorted(REPORTS.glob("*.json")))

@@ -48,9 +48,9 @@ class Figure:
 
     def format_target(self) -> str:
         if self.at_least is not None:
-            return f">= {self.at_least:g}"
+            return f"at least {self.at_least:g}"
         if self.at_most is not None:
-            return f"<= {self.at_most:g}"
+            return f"at most {self.at_most:g}"
         return ""
 
     def get_cells(self) -> tuple[str, ...]:

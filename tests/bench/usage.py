@@ -15,6 +15,10 @@ class CpuSeconds:
     database: float
     broker: float
 
+    @property
+    def total(self) -> float:
+        return self.application + self.database + self.broker
+
 
 def read_cpu(bench: Bench, application: psutil.Process) -> CpuSeconds:
     with redis.Redis.from_url(bench.values["BROKER_URL"]) as broker:

@@ -1,5 +1,6 @@
 """Creates destinations and exports for benchmarks, and waits for the exports' results."""
 
+import math
 import tempfile
 import threading
 import time
@@ -22,6 +23,8 @@ from tests.support.sftp.servers import run_openssh
 DEFAULT_CONTACTS = 10
 CREATOR_THREADS = 2
 MAX_WAIT_SECONDS = 300
+WARM_UP_SECONDS = 1
+CAPACITY_SECONDS = 5
 
 
 @contextmanager
@@ -76,16 +79,31 @@ def create_in_background(destination: Destination, per_second: float) -> Iterato
         creator.result()
 
 
-def wait_for_status(ids: Sequence[UUID], status: Status) -> None:
-    """Wait until all the given exports have `status`. Raise TimeoutError after `MAX_WAIT_SECONDS`."""
+def measure_busy_rate(destination: Destination) -> float:
+    """Return half of the exports per second that can be created and delivered.
+
+    At a rate near the capacity, a benchmark would time a growing queue instead of a busy system.
+    """
+    wait_for_status(create_at_rate(destination, math.inf, WARM_UP_SECONDS), Status.COMPLETED)
+    start = time.monotonic()
+    with create_in_background(destination, math.inf) as ids:
+        time.sleep(CAPACITY_SECONDS)
+    wait_for_status(ids, Status.COMPLETED)
+    return len(ids) / (time.monotonic() - start) / 2
+
+
+def wait_for_status(ids: Sequence[UUID], *statuses: Status) -> None:
+    """Wait until each of the given exports has one of `statuses`. Raise TimeoutError after `MAX_WAIT_SECONDS`."""
 
     def is_last_finished() -> bool:
         # Polling must be cheap, because it competes with the measured processes for CPU time.
-        return execute("SELECT status FROM export_jobs WHERE id = %(id)s", {"id": ids[-1]}) == [(status,)]
+        ((status,),) = execute("SELECT status FROM export_jobs WHERE id = %(id)s", {"id": ids[-1]})
+        return status in statuses
 
-    others = ExportJob.objects.filter(id__in=ids).exclude(status=status)
+    others = ExportJob.objects.filter(id__in=ids).exclude(status__in=statuses)
     if not wait_until(lambda: is_last_finished() and not others.exists(), MAX_WAIT_SECONDS):
-        raise TimeoutError(f"{others.count()} of {len(ids)} exports are not {status} after {MAX_WAIT_SECONDS} s.")
+        expected = " or ".join(statuses)
+        raise TimeoutError(f"{others.count()} of {len(ids)} exports are not {expected} after {MAX_WAIT_SECONDS} s.")
 
 
 def deliver(destination: Destination) -> ExportJob:

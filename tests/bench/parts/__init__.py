@@ -1,25 +1,28 @@
 """The benchmark's parts. Each is a module with a function `run(bench: Bench) -> Iterator[Figure]`."""
 
-DEFAULT = (
-    "end_to_end",
-    "latency",
-    "cancel",
-    "idle",
-    "isolation",
-    "contention",
-    "imports",
-    "build",
-    "people",
-    "matching",
-    "delta",
-    "packing",
-    "upload",
-    "bucket",
-)
-"""The benchmark parts that run by default.
+CONSOLE = "console"
+"""The name of the console benchmark. It runs only on request, and builds data sets of its own."""
+TITLES = {
+    "plain_task": "Beside a plain task",
+    "end_to_end": "The cost of a small export",
+    "latency": "The time until an export starts",
+    "cancel": "Cancelling",
+    "idle": "An idle installation",
+    "isolation": "Beside a busy neighbour",
+    "contention": "Competing processes",
+    "imports": "Importing",
+    "build": "Building a file",
+    "people": "Privacy requests and lists",
+    "matching": "Matching",
+    "delta": "Files of changes",
+    "packing": "Compressing and encrypting",
+    "upload": "Uploading over SFTP",
+    "bucket": "Uploading to S3",
+    CONSOLE: "The console, with three years of history",
+}
+"""What each part measures, in the order in which they run.
 
 The `build`, `people` and `delta` parts share one set of contacts, which the `imports` part deletes.
 """
-CONSOLE = "console"
-"""The name of the console benchmark. It runs only on request, and builds data sets of its own."""
-ALL = (*DEFAULT, CONSOLE)
+ALL = tuple(TITLES)
+DEFAULT = tuple(part for part in ALL if part != CONSOLE)

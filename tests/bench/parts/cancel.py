@@ -12,11 +12,16 @@ from exports.states import Status
 from tests.bench import deployment
 from tests.bench.bench import Bench
 from tests.bench.results import Figure, measure_seconds, percentile
-from tests.bench.workload import create_destination, create_in_background, run_partner, wait_for_status
+from tests.bench.workload import (
+    create_destination,
+    create_in_background,
+    measure_busy_rate,
+    run_partner,
+    wait_for_status,
+)
 from tests.support.factories import ExportFactory
 from tests.support.waiting import lock_contacts
 
-EXPORT_RATE = 50
 REQUEST_INTERVAL_SECONDS = 0.1
 REQUESTS_PER_ROUND = 70
 WARM_UP_REQUESTS = 30
@@ -59,11 +64,14 @@ def _measure_stops(bench: Bench, destination: Destination, api: deployment.Api) 
 
 def _measure_responses(bench: Bench, destination: Destination, api: deployment.Api) -> Figure:
     durations = []
-    with create_in_background(destination, EXPORT_RATE) as ids:
+    rate = measure_busy_rate(destination)
+    with create_in_background(destination, rate) as ids:
         time.sleep(WARM_UP_SECONDS)
         for _ in range(WARM_UP_REQUESTS + REQUESTS_PER_ROUND * bench.rounds):
             durations.append(1000 * measure_seconds(api.cancel, ids[-1]))
             time.sleep(REQUEST_INTERVAL_SECONDS)
     del durations[:WARM_UP_REQUESTS]
-    detail = f"{len(durations)} REST requests, p50 {percentile(durations, 50):.0f} ms"
-    return Figure("response under load, p99", percentile(durations, 99), "ms", at_most=MAX_RESPONSE_MS, detail=detail)
+    detail = f"{len(durations)} REST requests beside {rate:.0f} exports/s, p50 {percentile(durations, 50):.0f} ms"
+    return Figure(
+        "response at half of the capacity, p99", percentile(durations, 99), "ms", at_most=MAX_RESPONSE_MS, detail=detail
+    )

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from statistics import median
 from typing import Any
+from urllib.parse import parse_qsl, urlsplit
 
 from django.conf import settings
 from django.contrib import admin
@@ -59,6 +60,24 @@ OWN_TASKS: dict[str, Callable[[], object]] = {
     "reconciliation.poll_partners": polling.start_poll_cycle,
 }
 """The work of the jobs that name no function."""
+PAGE_TITLES = {
+    "index": "the overview",
+    "attention": "the page Needs attention",
+    "attention_count": "the count beside Needs attention",
+    "audit_log_download": "downloading the audit log",
+    "health": "the health page",
+}
+FILTER_TITLES = {
+    "attention": "that need attention",
+    "status": "with the status {}",
+    "age": "of the last {}",
+    "start": "since a date",
+    "end": "until a date",
+    "tenant": "of one organization",
+    "destination": "to one partner",
+    "created_by": "started by {}",
+    "q": "that match “{}”",
+}
 
 
 @dataclass(slots=True)
@@ -290,10 +309,19 @@ def _measure_pages(web_client: RoleClient, pages: list[Page], times: int) -> Ite
         yield timing
 
 
+def _describe(page: Page) -> str:
+    """Return a page's name for a reader, who knows neither the names of URLs nor their query strings."""
+    url = urlsplit(page.path)
+    if url.path != LIST:
+        return PAGE_TITLES.get(page.name, page.name.replace("_", " "))
+    filters = [FILTER_TITLES[name].format(value) for name, value in parse_qsl(url.query)]
+    return " ".join(["the list of exports", *filters])
+
+
 def _summarize(timing: list[tuple[str, PageTiming]]) -> Iterator[Figure]:
     by_page: dict[str, list[tuple[float, str, PageTiming]]] = {}
     for user_label, each in timing:
-        by_page.setdefault(each.page.name, []).append((median(each.milliseconds), user_label, each))
+        by_page.setdefault(_describe(each.page), []).append((median(each.milliseconds), user_label, each))
     for name, found in by_page.items():
         slowest, user_label, each = max(found, key=lambda one: one[0])
         statuses = ", ".join(sorted({str(one.status) for _, _, one in found}))

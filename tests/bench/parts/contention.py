@@ -45,7 +45,7 @@ def _count_claims(bench: Bench, destination: Destination) -> Figure:
         stack.enter_context(deployment.run_dispatcher(bench))
         wait_for_status(neighbours.create_backlog(destination, BACKLOG), Status.COMPLETED)
         claims = sum(map(_read_claims, ports))
-    name = f"{WORKERS} workers, a limit of 4"
+    name = f"{WORKERS} workers for a partner that allows 4 exports at a time"
     return Figure(name, claims / BACKLOG, "claims per export", at_most=MAX_CLAIMS_PER_EXPORT)
 
 

@@ -83,7 +83,11 @@ def run(bench: Bench) -> Iterator[Figure]:
         yield Figure(f"{name}: peak connections", max(peak for _, peak in results), "", at_most=MAX_CONNECTIONS)
     ratios = [far.cpu / near.cpu for (near, _), (far, _) in rounds]
     yield Figure(
-        "100 ms: CPU", median(ratios), "times loopback", at_most=MAX_COST_OF_DISTANCE, detail=format_rounds(ratios)
+        "CPU time for a partner 100 ms away",
+        median(ratios),
+        "times loopback",
+        at_most=MAX_COST_OF_DISTANCE,
+        detail=format_rounds(ratios),
     )
 
 

@@ -12,12 +12,17 @@ from exports.states import EventKind, Status
 from tests.bench import deployment
 from tests.bench.bench import Bench
 from tests.bench.results import Figure, percentile
-from tests.bench.workload import create_at_rate, create_destination, create_in_background, run_partner, wait_for_status
+from tests.bench.workload import (
+    create_at_rate,
+    create_destination,
+    create_in_background,
+    measure_busy_rate,
+    run_partner,
+    wait_for_status,
+)
 
 IDLE_RATE = 4
-BUSY_RATE = 50
 SECONDS_PER_ROUND = 8
-WARM_UP_SECONDS = 2
 MAX_IDLE_P50_MS = 50
 MAX_IDLE_P99_MS = 250
 MAX_BUSY_P99_MS = 60
@@ -31,15 +36,15 @@ def run(bench: Bench) -> Iterator[Figure]:
     seconds = SECONDS_PER_ROUND * bench.rounds
     with run_partner() as partner, deployment.run_dispatcher(bench), deployment.run_workers(bench):
         destination = create_destination(partner)
-        wait_for_status(create_at_rate(destination, BUSY_RATE / 2, WARM_UP_SECONDS), Status.COMPLETED)
+        busy_rate = measure_busy_rate(destination)
         idle = _get_latencies(create_at_rate(destination, IDLE_RATE, seconds))
-        with create_in_background(destination, BUSY_RATE) as ids:
+        with create_in_background(destination, busy_rate) as ids:
             time.sleep(seconds)
         busy = _get_latencies(ids)
     yield Figure("idle, p50", percentile(idle, 50), "ms", at_most=MAX_IDLE_P50_MS, detail=f"{len(idle)} exports")
     yield Figure("idle, p99", percentile(idle, 99), "ms", at_most=MAX_IDLE_P99_MS)
     detail = f"{len(busy) / seconds:.0f} exports/s to OpenSSH, p50 {percentile(busy, 50):.0f} ms"
-    yield Figure("under load, p99", percentile(busy, 99), "ms", at_most=MAX_BUSY_P99_MS, detail=detail)
+    yield Figure("at half of the capacity, p99", percentile(busy, 99), "ms", at_most=MAX_BUSY_P99_MS, detail=detail)
 
 
 def _get_latencies(ids: list[UUID]) -> list[float]:

@@ -9,7 +9,7 @@ import pytest
 
 from tests.bench import results
 from tests.bench.bench import Sizes
-from tests.bench.page import publish
+from tests.bench.page import REPORTS, publish
 from tests.bench.results import Figure, PartResult, write_results
 from tests.support.docs.pages import DOCS
 
@@ -38,15 +38,32 @@ def test_page_shows_the_last_result_of_a_part_and_keeps_no_earlier_figure(docs: 
     publish([write_report(docs / "first.json", 2), write_report(docs / "second.json", 0.5)], docs)
 
     page = (docs / "performance.md").read_text()
-    assert r"| packing | 16 MiB with gzip and PGP | 0.5 of gzip \| gpg | >= 1 |" in page
+    assert r"| Compressing and encrypting | 16 MiB with gzip and PGP | 0.5 of gzip \| gpg | at least 1 |" in page
     assert "memory growth" not in page
     assert "| CPU time of the first import | not measured |" in page
     assert "delta, upload, bucket, console." in page
     assert re.findall(r">([\d.]+)<", (docs / "pictures/comparisons.svg").read_text()) == ["0.50"]
 
 
+def test_page_shows_the_stored_reports(docs: Path) -> None:
+    publish(sorted(REPORTS.glob("*.json")), docs)
+
+    assert (docs / "performance.md").read_text() == (DOCS / "performance.md").read_text()
+
+
+def test_page_names_the_release_that_measured_a_part(docs: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(results, "__version__", "7.0.0")
+    write_results(docs / "old.json", [PartResult("packing"), PartResult("delta")], SIZES)
+    monkeypatch.setattr(results, "__version__", "8.0.0")
+    publish([docs / "old.json", write_report(docs / "new.json", 2)], docs)
+
+    page = (docs / "performance.md").read_text()
+    assert "With version 7.0.0: *Files of changes*.\n" in page
+    assert "With version 8.0.0: *Compressing and encrypting*.\n" in page
+
+
 def test_reports_of_different_sizes_are_not_mixed(docs: Path) -> None:
     reports = [write_report(docs / "full.json", 2), write_report(docs / "quick.json", 2, replace(SIZES, contacts=10))]
 
-    with pytest.raises(SystemExit, match="one release, machine and size"):
+    with pytest.raises(SystemExit, match="one kind of machine and one size"):
         publish(reports, docs)
