@@ -271,9 +271,9 @@ class TwoMethodServer(paramiko.ServerInterface):
         del username, password
         return self._accept("password")
 
-    def check_auth_interactive(self, username: str, submethods: str) -> paramiko.InteractiveQuery:
+    def check_auth_interactive(self, username: str, submethods: str) -> paramiko.server.InteractiveQuery:
         del username, submethods
-        return paramiko.InteractiveQuery("", "", ("Verification code: ", False))
+        return paramiko.server.InteractiveQuery("", "", ("Verification code: ", False))
 
     def check_channel_request(self, kind: str, chanid: int) -> int:
         del kind, chanid
