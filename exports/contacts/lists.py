@@ -33,6 +33,7 @@ from exports.models import (
     Schedule,
     Selection,
 )
+from exports.models.imports import Resolution
 from exports.sql import Row, execute
 from exports.states import UNFINISHED
 
@@ -166,7 +167,7 @@ def delete_list(target: IdentifierList, actor: str) -> None:
             return
         _require_unused(locked)
         locked.imports.all().finish(ImportStatus.CANCELED, detail="The list was deleted.")
-        locked.imports.filter(status=ImportStatus.FAILED).update(is_dismissed=True)
+        locked.imports.all().resolve_failures(Resolution.SKIPPED)
         if ListKind(locked.kind).is_postal:
             share_store(locked.tenant_id)  # A writer of contacts would add matches.
             ListMatch.objects.filter(list=locked).delete()

@@ -48,7 +48,7 @@ privileges AS (
     SELECT name, '' AS columns, owner, (aclexplode(relacl)).* FROM relations
     UNION ALL
     SELECT name, format(' (%%s)', attname), owner, (aclexplode(attacl)).*
-    FROM relations JOIN pg_attribute ON attrelid = oid
+    FROM relations JOIN pg_attribute ON attrelid = oid AND NOT attisdropped  -- A dropped column keeps its grants.
     UNION ALL
     SELECT 'SCHEMA public', '', nspowner, (aclexplode(coalesce(nspacl, acldefault('n', nspowner)))).*
     FROM pg_namespace WHERE nspname = 'public'

@@ -40,7 +40,7 @@ FILE_NAME = "destination_id job_id location pattern name file_time period number
 IMPORT_STATE = (
     "sync_id target_list_id status settings size sample needs_review added changed unchanged deleted invalid skipped"
     " unreadable problems ignored_columns preview_digest detail attempt_id lease_expires_at interruptions rows_read"
-    " percent notes columns risks layout is_long queued_at started_at confirmed_by finished_at is_dismissed stalls_at"
+    " percent notes columns risks layout is_long queued_at started_at confirmed_by finished_at resolution stalls_at"
     " name mode file_id kept_newer kept_numbers as_of failing_since"
 )
 HOLD_REASON = "reason has_new_host_key is_outage"
@@ -257,7 +257,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "contact_stores": READ,
         "contact_imports": {
             "SELECT": "id tenant_id source sync_id target target_list_id status holds_exports finished_at stalls_at"
-            " is_dismissed detail due_at"
+            " resolution detail due_at"
         },
         "database_syncs": {"SELECT": "id tenant_id name target_list_id next_run_at"},
         "lists": READ,

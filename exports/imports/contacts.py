@@ -14,7 +14,6 @@ from exports.files.temporary import open_temporary
 from exports.imports.age import get_write_time, renew_age
 from exports.imports.field_changes import changing_field, read_field
 from exports.imports.importer import Importer
-from exports.imports.lifecycle import supersede_imports
 from exports.imports.mapping import (
     describe_missing_columns,
     find_guessed_columns,
@@ -49,8 +48,6 @@ class ContactImporter(Importer):
 
     def on_completed(self, report: Report) -> None:
         renew_age(self.record, report.imported)
-        if report.imported or report.counts["kept_newer"] or self.record.mode == ImportMode.FULL:
-            supersede_imports(self.record)
 
     def _add_fields(self, table: Table, report: Report) -> None:
         fields = get_fields(self.record.tenant_id)

@@ -16,13 +16,12 @@ from django.db.models import Q, Sum
 
 from exports.conf import get_settings
 from exports.errors import NoSpaceError
-from exports.imports import sync_files
+from exports.imports import holds, sync_files
 from exports.imports.reading.import_settings import ImportSettings
 from exports.imports.uploads import store_upload
 from exports.models import (
     AuditEntry,
     ContactImport,
-    FileState,
     ImportMode,
     ImportSource,
     ImportStatus,
@@ -31,7 +30,14 @@ from exports.models import (
     SyncFile,
 )
 from exports.models.base import ClockTimestamp
-from exports.models.imports import ACTIVE_STATUSES, IS_UNCONFIRMED, PAUSED_STATUSES, ContactImportQuerySet
+from exports.models.imports import (
+    ACTIVE_STATUSES,
+    IS_OPEN_FAILURE,
+    IS_UNCONFIRMED,
+    PAUSED_STATUSES,
+    ContactImportQuerySet,
+    Resolution,
+)
 from exports.queries.attention import STALLED_SOURCES
 
 
@@ -225,7 +231,7 @@ def _reject_preview(record: ContactImport, detail: str) -> bool:
         if not ContactImport.objects.filter(IS_UNCONFIRMED, id=record.id).finish(ImportStatus.CANCELED, detail=detail):
             return False
         if sync and record.file:
-            sync_files.record_skip(record.file)
+            holds.skip(record)
             continue_sync(sync, record.file.due_at)
     return True
 
@@ -235,58 +241,27 @@ def dismiss_import(record: ContactImport, dismissed_by: str) -> bool:
 
     That skips only the import's own file. Return False if there is nothing to dismiss.
     """
-    is_problem = Q(status=ImportStatus.FAILED) | Q(id__in=STALLED_SOURCES.find_due().values("id"))
     with transaction.atomic():
-        sync = lock_sync(record)
-        if not ContactImport.objects.filter(is_problem, id=record.id, is_dismissed=False).update(is_dismissed=True):
-            return False
-        AuditEntry.objects.record(dismissed_by, "Dismissed import", record)
-        if sync is None or record.status != ImportStatus.FAILED:
-            return True
+        if record.status == ImportStatus.FAILED:
+            is_done = _skip_failure(record)
+        else:
+            is_done = STALLED_SOURCES.find_due().filter(id=record.id).update(resolution=Resolution.SEEN) > 0
+        if is_done:
+            AuditEntry.objects.record(dismissed_by, "Dismissed import", record)
+    return is_done
 
+
+def _skip_failure(record: ContactImport) -> bool:
+    sync = lock_sync(record)
+    if not ContactImport.objects.filter(IS_OPEN_FAILURE, id=record.id).select_for_update(no_key=True).exists():
+        return False
+    holds.skip(record)
+    if sync:
         if record.file:
-            sync_files.record_skip(record.file)
             continue_sync(sync, record.file.due_at)
         elif record.holds_exports and sync.next_run_at:  # Otherwise, a server that is gone would hold exports again.
             continue_sync(sync, record.due_at)
     return True
-
-
-def supersede_previews(record: ContactImport) -> None:
-    """Cancel the unconfirmed imports whose place the waiting `record` takes, without ending a hold on exports."""
-    outdated = _find_covered(record).filter(IS_UNCONFIRMED, mode=record.mode)
-    if not ContactImport.objects.filter(id=record.id, holds_exports=True).exists():
-        outdated = outdated.filter(holds_exports=False)
-    # Their files are needed again if a user skips this one.
-    SyncFile.objects.filter(imports__in=outdated).exclude(imports=record).mark(FileState.PENDING)
-    outdated.supersede()
-
-
-def supersede_imports(record: ContactImport) -> None:
-    """End the holds of the imports that the completed `record` repeats or replaces."""
-    covered = _find_covered(record)
-    SyncFile.objects.filter(imports__in=covered).mark(FileState.SUPERSEDED)
-    covered.supersede()
-
-
-def _find_covered(record: ContactImport) -> ContactImportQuerySet:
-    """Return the earlier imports whose data `record` repeats or replaces.
-
-    They have the same source, unless `record` replaces a list. A merge of a file covers only the same request, because
-    the next day's file does not repeat an opt-out.
-    """
-    earlier = ContactImport.objects.with_same_target(record).filter(created_at__lt=record.created_at)
-    if record.mode == ImportMode.MERGE and not record.sync_id:
-        return earlier.filter(request_digest=record.request_digest).exclude(request_digest="")
-
-    is_same_source = Q(source=record.source, sync=record.sync_id)
-    has_no_newer_data = Q(as_of=None) | Q(as_of__lte=record.as_of or record.created_at)
-    is_covered = is_same_source & has_no_newer_data
-    if record.file:
-        is_covered = Q(file__in=sync_files.find_replaced(record.file))
-    if record.target_list_id and record.mode == ImportMode.FULL:
-        is_covered |= ~is_same_source & has_no_newer_data
-    return earlier.filter(is_covered)
 
 
 def _queue(imports: ContactImportQuerySet, **values: Any) -> bool:

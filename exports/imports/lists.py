@@ -22,7 +22,6 @@ from exports.files.list_conditions import count_on_list
 from exports.imports.age import renew_age
 from exports.imports.identifier_rows import IdentifierImporter, describe_invalid_phone, list_phones
 from exports.imports.importer import Importer
-from exports.imports.lifecycle import supersede_imports
 from exports.imports.reading.import_settings import ImportSettings
 from exports.imports.reading.tables import Table
 from exports.imports.report import Report, Risk
@@ -120,7 +119,6 @@ class ListImporter(Importer):
         action = "Replaced list" if record.mode == ImportMode.FULL else "Added to list"
         detail = f"Version {target.version}: {added:,} added, {deleted:,} removed. {record}."
         AuditEntry.objects.record(record.created_by, action, target, detail)
-        supersede_imports(record)
 
 
 def _describe_matches(target: IdentifierList, added: int) -> str:

@@ -16,7 +16,6 @@ from exports.imports.identifier_rows import (
     describe_invalid_phone,
     list_phones,
 )
-from exports.imports.lifecycle import supersede_imports
 from exports.imports.reading.tables import Table
 from exports.imports.report import Report, Risk
 from exports.models import AuditEntry, Contact, PrivacyLink, PrivacyRequest, RequestKind
@@ -81,7 +80,6 @@ class ObjectionImporter(IdentifierImporter):
         wait_for_lock(lock_links, record.tenant_id, MAX_LOCK_WAIT_SECONDS)
         detail = f"New requests: {report.counts['added']:,}."
         AuditEntry.objects.record(record.created_by, "Imported objections", record, detail)
-        supersede_imports(record)
 
     def delete_row(self, line: int, _row: Subject, report: Report) -> None:
         report.skip(line, "the row is marked as a deletion; to withdraw an objection, lift its request")

@@ -22,12 +22,13 @@ from exports.contacts.matching.identifiers import get_hasher, get_store
 from exports.database.sessions import waiting_longer
 from exports.errors import NewerDataError, NoSpaceError, redact
 from exports.files.temporary import open_temporary
+from exports.imports import holds
 from exports.imports.age import check_age, renew_age
 from exports.imports.contacts import ContactImporter, FieldImporter
 from exports.imports.history import check_deletions, expect_next_change
 from exports.imports.importer import Importer
 from exports.imports.lease import ImportLease, ImportStoppedError, Progress, lease_expiry
-from exports.imports.lifecycle import lock_sync, supersede_previews
+from exports.imports.lifecycle import lock_sync
 from exports.imports.lists import ListFileImporter, RecipientImporter
 from exports.imports.objections import ObjectionImporter
 from exports.imports.problem_rows import write_problem_rows
@@ -41,13 +42,11 @@ from exports.imports.sources.retries import SourceUnavailableError, retry_or_fai
 from exports.imports.uploads import DELETED, open_upload, store_excerpt, store_upload
 from exports.models import (
     ContactImport,
-    FileState,
     IdentifierList,
     ImportMode,
     ImportSource,
     ImportStatus,
     ImportTarget,
-    SyncFile,
 )
 from exports.sql import execute
 from exports.support.credentials import SecretError
@@ -190,7 +189,7 @@ def _run(importer: Importer, file: IO[bytes] | None, lease: ImportLease) -> None
         if not record.file_id or record.mode == ImportMode.FULL or record.needs_review:
             raise
         with transaction.atomic():
-            _complete(record, lease, notes=["The file is empty, so it has no rows."])
+            _complete(record, Report(importer.settings), lease, notes=["The file is empty, so it has no rows."])
             renew_age(record, rows=0)
 
 
@@ -209,7 +208,7 @@ def _import_rows(importer: Importer, file: IO[bytes] | None, lease: ImportLease)
             with _import_transaction(importer):
                 report, values = _apply(importer, table)
                 if _may_complete(record, report, values):
-                    _complete(record, lease, **values)
+                    _complete(record, report, lease, **values)
                     importer.on_completed(report)
                     expect_next_change(record)
                     return
@@ -236,8 +235,7 @@ def _import_rows(importer: Importer, file: IO[bytes] | None, lease: ImportLease)
             lock_sync(record)
             _pause(record, file, table, lease, status=ImportStatus.WAITING, confirmed_by="", **values)
             store_excerpt(record.id, excerpt, problem_rows)
-            SyncFile.objects.filter(imports=record).mark(FileState.WAITING)
-            supersede_previews(record)
+            holds.take_over(record)
 
 
 def _collect_problem_rows(importer: Importer, file: IO[bytes] | None, table: Table, report: Report) -> bytes:
@@ -278,12 +276,14 @@ def _may_complete(record: ContactImport, report: Report, values: dict[str, Any])
     return not (record.needs_review or report.risks)
 
 
-def _complete(record: ContactImport, lease: ImportLease, **values: Any) -> None:
+def _complete(record: ContactImport, report: Report, lease: ImportLease, **values: Any) -> None:
     sync = lock_sync(record)
     if not lease.owned.finish(ImportStatus.COMPLETED, percent=100, **values):
         raise ImportStoppedError
     if sync and record.file:
-        finish_file(record.file, sync)
+        finish_file(record, record.file, sync, report)
+    else:
+        holds.end_covered(record, report)
 
 
 def _pause(record: ContactImport, file: IO[bytes] | None, table: Table, lease: ImportLease, **values: Any) -> None:

@@ -1,10 +1,10 @@
-"""Decides which file a sync imports next, and when a failed or lost file stops holding exports.
+"""Keeps the state of a sync's files, and decides which one it imports next.
 
 Each listed version of a file has a `SyncFile`. A run lists the folder, imports one pending file, and queues another run
 if more are pending. Exports wait for those runs.
 
-A file that fails, waits or is lost has an import that holds exports. The hold ends when a user skips the file, or when
-a file that replaces it is imported; see `find_replaced()`. Lock the sync before you change its files.
+A file that fails, waits or is lost has an import that holds exports; see `exports.imports.holds`.
+Lock the sync before you change its files.
 """
 
 import re
@@ -36,7 +36,7 @@ def record_listing(sync: Sync, listing: Mapping[str, Version], now: datetime) ->
     _add_versions(sync, listing, due_at or now, now)
     _retry_stuck(sync, is_due=due_at is not None)
     if sync.mode == ImportMode.FULL and (last := _find_last_imported(sync)):
-        sync.files.filter(state=FileState.PENDING, data_time__lt=last.data_time).update(state=FileState.SUPERSEDED)
+        sync.files.filter(state=FileState.PENDING, data_time__lt=last.data_time).mark(FileState.SUPERSEDED)
 
     lost = _close_vanished(sync)
     if has_gap:
@@ -68,7 +68,7 @@ def record_download(file: SyncFile, digest: str, *, is_listed: bool) -> bool:
     """Save what a complete download has shown. Return whether the file only repeats the last version of its name."""
     file.digest = digest
     file.is_listed = is_listed
-    original = _find_original(file)
+    original = find_original(file)
     if original:  # At the time of its second upload, *Change mapping* would undo newer data with it.
         file.data_time = original.data_time
         file.time_source = TimeSource.EARLIER_VERSION
@@ -77,51 +77,29 @@ def record_download(file: SyncFile, digest: str, *, is_listed: bool) -> bool:
 
 
 def record_import(file: SyncFile) -> None:
-    file.state = FileState.IMPORTED
-    file.save(update_fields=["state"])
-    _close(find_replaced(file), FileState.SUPERSEDED)
+    SyncFile.objects.filter(id=file.id).mark(FileState.IMPORTED)
 
 
-def record_repeat(file: SyncFile) -> None:
-    """Close a file that has an original. If that was imported, the broken versions in between do not matter."""
-    original = _find_original(file)
-    if original and original.state == FileState.IMPORTED:
-        _close(_find_repaired(file), FileState.SUPERSEDED)
-    else:
-        record_skip(file)
+def record_preview(record: ContactImport, outdated: QuerySet[ContactImport]) -> None:
+    """Note that an import's file waits for confirmation, in place of those of the `outdated` imports."""
+    # They are needed again if a user skips this one.
+    SyncFile.objects.filter(imports__in=outdated).mark(FileState.PENDING)
+    SyncFile.objects.filter(imports=record).mark(FileState.WAITING)
+
+
+def record_replacement(files: QuerySet[SyncFile]) -> None:
+    files.mark(FileState.SUPERSEDED)
 
 
 def record_skip(file: SyncFile) -> None:
-    _close(SyncFile.objects.filter(id=file.id), FileState.SKIPPED)
-
-
-def _close(files: QuerySet[SyncFile], state: FileState) -> None:
-    ContactImport.objects.filter(file__in=files).supersede()
-    SyncFile.objects.filter(id__in=files).mark(state)
+    SyncFile.objects.filter(id=file.id).mark(FileState.SKIPPED)
 
 
 def _find_last_imported(sync: Sync) -> SyncFile | None:
     return sync.files.filter(state=FileState.IMPORTED).last()
 
 
-def find_replaced(file: SyncFile) -> QuerySet[SyncFile]:
-    """Return the files that are no longer needed once `file` is imported, including itself."""
-    sync = file.sync
-    # An empty running list is what a broken job writes, and repeats nothing.
-    if sync.mode == ImportMode.FULL or (sync.is_running_list and file.imports.all().with_rows().exists()):
-        return sync.files.filter(Q(data_time__lt=file.data_time) | Q(data_time=file.data_time, id__lte=file.id))
-    return _find_repaired(file)
-
-
-def _find_repaired(file: SyncFile) -> QuerySet[SyncFile]:
-    """Return a downloaded file and its earlier versions, except those that may have had other days' data."""
-    versions = file.sync.files.filter(name=file.name, id__lte=file.id)
-    if _is_reused(file.sync, str(file.name), before=file.listed_at):
-        return versions.filter(digest=file.digest)
-    return versions
-
-
-def _find_original(file: SyncFile) -> SyncFile | None:
+def find_original(file: SyncFile) -> SyncFile | None:
     """Return the last imported or skipped version of a downloaded file, if the file only repeats it."""
     sync = file.sync
     earlier = sync.files.filter(name=file.name, id__lt=file.id, state__in=(FileState.IMPORTED, FileState.SKIPPED))
@@ -160,14 +138,6 @@ def describe_doubt(file: SyncFile) -> str:
     if overtaking and previous.imports.filter(status=ImportStatus.FAILED).exists():
         return f"A file of this name failed before {overtaking} was imported. This may be its repair, with older data."
     return ""
-
-
-def end_outages(sync: Sync) -> None:
-    """End the holds of the runs that did not reach the server, once all that came meanwhile has been dealt with."""
-    unread = sync.files.filter(state__in=OPEN_FILE_STATES).exclude(imports__holds_exports=True)
-    if sync.listed_at and not unread.exists():
-        outages = sync.imports.filter(status=ImportStatus.FAILED, file=None, is_dismissed=False)
-        outages.filter(created_at__lte=sync.listed_at).update(is_dismissed=True)
 
 
 def _find_unserved_time(sync: Sync, now: datetime) -> datetime | None:
@@ -238,13 +208,13 @@ def _retry_stuck(sync: Sync, *, is_due: bool) -> None:
 
 def _keeps_time(sync: Sync, previous: SyncFile, now: datetime) -> bool:
     """Return whether the next version of an open file is a repair, whose changes are no newer than before."""
-    if sync.repeats_earlier_files or _is_reused(sync, str(previous.name), before=now):
+    if sync.repeats_earlier_files or is_reused(sync, str(previous.name), before=now):
         return False
     # A pending file was still being uploaded.
     return previous.state != FileState.PENDING or previous.time_source == TimeSource.EARLIER_VERSION
 
 
-def _is_reused(sync: Sync, name: str, *, before: datetime) -> bool:
+def is_reused(sync: Sync, name: str, *, before: datetime) -> bool:
     """Return whether a sender has put different days' data under one name, such as `monday.csv`."""
     if is_dated(name):
         return False
@@ -262,13 +232,13 @@ def _close_vanished(sync: Sync) -> list[SyncFile]:
             is_successor |= Q(data_time__gte=file.data_time)
 
         if sync.files.filter(is_successor, is_listed=True).exists():
-            file.state = FileState.SUPERSEDED
+            state = FileState.SUPERSEDED
         elif sync.matches_pattern(str(file.name)):
-            file.state = FileState.LOST
+            state = FileState.LOST
             lost.append(file)
         else:  # A user has changed the pattern to leave it out.
-            file.state = FileState.SKIPPED
-        file.save(update_fields=["state"])
+            state = FileState.SKIPPED
+        sync.files.filter(id=file.id).mark(state)
     return lost
 
 

@@ -59,6 +59,21 @@ RESTART_DELAY: Final = timedelta(seconds=30)
 """How long a sync that was stopped for an erasure stays out of its way."""
 
 
+class Resolution(models.TextChoices):
+    """Why a finished import no longer needs attention. See `exports.imports.holds`."""
+
+    NONE = "none"
+    SKIPPED = "skipped"
+    """It failed, and a user has chosen to go on without its data."""
+    MADE_UP_FOR = "made_up_for"
+    """It failed, and a later run has brought its data, or has shown that nothing is missing."""
+    SEEN = "seen"
+    """It carries a warning about its source, which a user has dismissed."""
+
+
+IS_OPEN_FAILURE: Final = models.Q(status=ImportStatus.FAILED.value, resolution=Resolution.NONE.value)
+
+
 class DatabaseEngine(models.TextChoices):
     POSTGRESQL = "postgresql", "PostgreSQL"
     MYSQL = "mysql", "MySQL or MariaDB"
@@ -157,6 +172,16 @@ class FileState(models.TextChoices):
 
 OPEN_FILE_STATES: Final = (FileState.PENDING, FileState.WAITING, FileState.FAILED, FileState.LOST)
 """The states of a file whose data is still needed."""
+_FILE_TRANSITIONS: Final = {
+    FileState.PENDING: OPEN_FILE_STATES,
+    FileState.WAITING: OPEN_FILE_STATES,
+    FileState.FAILED: (FileState.PENDING, FileState.WAITING),  # A lost file has a failed import too, and stays lost.
+    FileState.LOST: OPEN_FILE_STATES,
+    FileState.IMPORTED: tuple(FileState),  # A user can import any file with a new mapping.
+    FileState.SUPERSEDED: OPEN_FILE_STATES,
+    FileState.SKIPPED: OPEN_FILE_STATES,
+}
+"""For each state of a file, those from which it can be reached."""
 
 
 class TimeSource(models.TextChoices):
@@ -167,9 +192,12 @@ class TimeSource(models.TextChoices):
 
 
 class SyncFileQuerySet(models.QuerySet["SyncFile"]):
-    def mark(self, state: FileState) -> None:
-        """Give the open files among these another state."""
-        self.filter(state__in=OPEN_FILE_STATES).update(state=state)
+    def mark(self, state: FileState, **values: Any) -> None:
+        """Give `state` and `values` to those of the files that can reach that state. Nothing else changes a state.
+
+        `exports.imports.sync_files` decides on each change, except that a file fails together with its import.
+        """
+        self.filter(state__in=_FILE_TRANSITIONS[state]).update(state=state, **values)
 
 
 class SyncFile(models.Model):
@@ -231,13 +259,12 @@ class ContactImportQuerySet(models.QuerySet["ContactImport"]):
             )
             ContactImportChunk.objects.filter(contact_import_id__in=ids).delete()
             if ids and status == ImportStatus.FAILED:
-                SyncFile.objects.filter(imports__in=ids).exclude(state=FileState.LOST).mark(FileState.FAILED)
+                SyncFile.objects.filter(imports__in=ids).mark(FileState.FAILED)
         return bool(ids)
 
-    def supersede(self) -> None:
-        """End the holds of imports whose data is no longer needed: cancel the unconfirmed, and dismiss the failed."""
-        self.filter(IS_UNCONFIRMED).finish(ImportStatus.CANCELED, detail="Superseded by a later import.")
-        self.filter(status=ImportStatus.FAILED, is_dismissed=False).update(is_dismissed=True)
+    def resolve_failures(self, resolution: Resolution) -> bool:
+        """Record why the failed ones no longer need attention, unless that is known. Return whether there was any."""
+        return self.filter(IS_OPEN_FAILURE).update(resolution=resolution) > 0
 
     def discard_files(self, reason: str) -> None:
         """Stop the unfinished imports that have read or stored any data, and delete their files.
@@ -339,12 +366,11 @@ class ContactImport(models.Model):
     """When the data was read from its origin, if that is known. See `data_time`."""
     stalls_at = models.DateTimeField(null=True)
     """On a source's latest import with changes: when the source counts as stalled unless it brings more."""
-    is_dismissed = models.BooleanField(default=False)
-    """Whether its failure, or its stalled source, no longer needs attention."""
+    resolution = models.TextField(default=Resolution.NONE.value, db_default=Resolution.NONE.value)
     holds_exports = models.GeneratedField(
         expression=(models.Q(source__in=("api", "command")) | models.Q(created_by__startswith="schedule:"))
         & (
-            models.Q(status="Failed", is_dismissed=False)
+            IS_OPEN_FAILURE
             | models.Q(status__in=("Mapping", "Waiting"))
             | (models.Q(status__in=("Queued", "Running")) & ~models.Q(risks=[]))
         ),
@@ -373,9 +399,15 @@ class ContactImport(models.Model):
                 name="ck_contact_imports_choices",
             ),
             models.CheckConstraint(
-                condition=(_IS_UNFINISHED & models.Q(finished_at=None, is_dismissed=False))
+                condition=(_IS_UNFINISHED & models.Q(finished_at=None))
                 | (~_IS_UNFINISHED & models.Q(finished_at__isnull=False)),
                 name="ck_contact_imports_finished",
+            ),
+            models.CheckConstraint(
+                condition=models.Q(resolution="none")
+                | models.Q(resolution__in=("skipped", "made_up_for"), status="Failed")
+                | models.Q(resolution="seen", status__in=("Completed", "Unchanged")),
+                name="ck_contact_imports_resolution",
             ),
             models.CheckConstraint(
                 condition=~models.Q(status="Running") | models.Q(lease_expires_at__isnull=False),
@@ -389,7 +421,7 @@ class ContactImport(models.Model):
         indexes = (
             models.Index(fields=("tenant", "created_at"), name="ix_x_contact_imports_tenant"),
             models.Index(fields=("created_at",), name="ix_x_contact_imports_recent"),
-            models.Index(fields=("status", "is_dismissed"), name="ix_x_contact_imports_status"),
+            models.Index(fields=("status", "resolution"), name="ix_x_contact_imports_status"),
             models.Index(
                 fields=("tenant",), condition=models.Q(holds_exports=True), name="ix_x_contact_imports_holding"
             ),
@@ -412,6 +444,11 @@ class ContactImport(models.Model):
     def overwrites_newer(self) -> bool:
         """Whether a user has moved an upload's time to the present. Otherwise, it is never after the arrival."""
         return self.source == ImportSource.CONSOLE and self.data_time > self.created_at
+
+    @property
+    def is_open_failure(self) -> bool:
+        """Whether it has failed, and has been neither skipped nor made up for."""
+        return self.status == ImportStatus.FAILED and self.resolution == Resolution.NONE
 
     @property
     def is_scheduled(self) -> bool:

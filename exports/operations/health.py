@@ -41,6 +41,7 @@ from exports.models import (
     RunOutcome,
     ScheduleRun,
 )
+from exports.models.imports import IS_OPEN_FAILURE
 from exports.notifications.sending import ACTIVE_SUBSCRIPTIONS, UNNUMBERED_EVENTS
 from exports.privacy.notices import NOTICES
 from exports.privacy.processing import REQUESTS, STORED_FILES
@@ -346,7 +347,7 @@ def _find_imports(scope: TenantScope) -> Iterator[Stall]:
     for record in _list_overdue(records & INTERRUPTED.rows, INTERRUPTED.due_at):
         reason = "Its process stopped, and it has not been restarted."
         yield Stall(Work.IMPORT_RESTARTS, record, record.name or str(record), record.due, reason=reason)
-    failed = records.filter(source=ImportSource.SYNC, status=ImportStatus.FAILED, is_dismissed=False)
+    failed = records.filter(IS_OPEN_FAILURE, source=ImportSource.SYNC)
     is_retry = Exists(failed.filter(file=OuterRef("file"), created_at__lt=OuterRef("created_at")))
     for record in failed.exclude(is_retry).order_by("created_at")[:MAX_STALLS]:
         yield Stall(Work.SYNCS, record, record.name, record.created_at, Cause.FAILED, record.detail)

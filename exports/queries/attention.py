@@ -29,6 +29,7 @@ from exports.models import (
     ImportStatus,
     ImportTarget,
 )
+from exports.models.imports import Resolution
 from exports.queries.evidence_text import find_contradiction
 from exports.queries.exports import any_of, visible_exports
 from exports.queries.history import History
@@ -62,7 +63,7 @@ STALLED_SOURCES = Backlog(
         ~Q(source=ImportSource.SYNC) | Q(sync__next_run_at__isnull=False),
         ~Q(target=ImportTarget.LIST) | Q(target_list__isnull=False),
         tenant__is_active=True,
-        is_dismissed=False,
+        resolution=Resolution.NONE,
     )
     .only("tenant_id", "source", "target", "status", "detail", "finished_at")
     .annotate(sync_name=F("sync__name"), list_name=F("target_list__name")),

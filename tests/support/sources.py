@@ -232,7 +232,7 @@ class Office:
         run_as("api", background._run_next)
 
     def list_problems(self) -> list[ContactImport]:
-        problems = ContactImport.objects.filter(status__in=("Failed", "Waiting"), is_dismissed=False)
+        problems = ContactImport.objects.filter(status__in=("Failed", "Waiting"), resolution="none")
         return list(problems.order_by("created_at"))
 
     def skip(self, problem: ContactImport) -> None:

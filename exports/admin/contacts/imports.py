@@ -5,6 +5,7 @@ from typing import Any, Final
 
 from django.contrib import messages
 from django.core.exceptions import BadRequest
+from django.db.models import Q
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
@@ -40,7 +41,7 @@ from exports.imports.reading.import_settings import ImportSettings
 from exports.imports.repeats import find_uploads, inherit_choices, list_earlier_guesses
 from exports.imports.uploads import find_problem_rows
 from exports.models import AuditEntry, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget, Sync
-from exports.models.imports import ACTIVE_STATUSES, PAUSED_STATUSES
+from exports.models.imports import ACTIVE_STATUSES, IS_OPEN_FAILURE, PAUSED_STATUSES
 from exports.queries.attention import STALLED_SOURCES
 from exports.queries.keyset import Keyset
 
@@ -122,7 +123,7 @@ def _list_own_targets(request: HttpRequest) -> list[str]:
 def list_import_problems(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
     if not may(request, "view_contactimport"):
         return
-    records = ContactImport.objects.filter(status__in=(ImportStatus.FAILED, *PAUSED_STATUSES), is_dismissed=False)
+    records = ContactImport.objects.filter(IS_OPEN_FAILURE | Q(status__in=PAUSED_STATUSES))
     records = records.filter(target__in=_list_own_targets(request))
     records = records.exclude(source=ImportSource.SYNC, status=ImportStatus.FAILED)  # listed as stalled work
     for record in scope.narrow(records).defer("sample", "problems").order_by("-created_at")[:MAX_ATTENTION_ITEMS]:
@@ -307,8 +308,7 @@ class ImportView(Page[ContactImport]):
             kwargs["source_advice"] = self._advise("dismiss this warning if the source has been retired")
 
         may_decide = may(self.request, IMPORT_PERMISSIONS[record.target])
-        is_open_failure = record.status == ImportStatus.FAILED and not record.is_dismissed
-        if not may_decide and (record.status in PAUSED_STATUSES or is_open_failure):
+        if not may_decide and (record.status in PAUSED_STATUSES or record.is_open_failure):
             kwargs["who_decides"] = self._advise("review this import")
         notes = _choose_notes(record, record.notes, "import")
         return super().get_context_data(item=item, record=record, notes=notes, may_decide=may_decide, **kwargs)

@@ -16,7 +16,7 @@ from exports.contacts.fields import ContactDataError
 from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
 from exports.contracts.connection import get_terms_class
 from exports.errors import ExportError, PartnerUnavailableError
-from exports.imports import sync_files
+from exports.imports import holds, sync_files
 from exports.imports.history import find_completed
 from exports.imports.lease import ImportLease, ImportStoppedError
 from exports.imports.lifecycle import (
@@ -24,6 +24,7 @@ from exports.imports.lifecycle import (
     queue_next_file,
     record_missed_run,
 )
+from exports.imports.report import Report
 from exports.imports.sources import https
 from exports.imports.sources.retries import SourceUnavailableError
 from exports.imports.sync_files import Version
@@ -217,7 +218,7 @@ def finish_without_file(record: ContactImport, error: NoNewFileError, lease: Imp
         if sync is None or not lease.owned.finish(ImportStatus.UNCHANGED, detail=detail):
             return
         if record.file:
-            sync_files.record_repeat(record.file)
+            holds.end_repeated(record.file)
         if sync.files.filter(imports=record, state=FileState.SUPERSEDED).exists():  # The sender is alive, but quiet.
             _end_stall(sync)
         elif _is_newly_overdue(record, sync):
@@ -225,7 +226,7 @@ def finish_without_file(record: ContactImport, error: NoNewFileError, lease: Imp
             sync.imports.exclude(stalls_at=None).update(stalls_at=None)
             sync.imports.filter(id=record.id).update(stalls_at=timezone.now())
         queue_next_file(sync)
-        sync_files.end_outages(sync)
+        holds.end_outages(sync)
 
 
 def _is_newly_overdue(record: ContactImport, sync: Sync) -> bool:
@@ -249,12 +250,13 @@ def _end_stall(sync: Sync) -> None:
     deadlines.update(stalls_at=None)
 
 
-def finish_file(file: SyncFile, sync: Sync) -> None:
+def finish_file(record: ContactImport, file: SyncFile, sync: Sync, report: Report) -> None:
     """In the transaction that imports a file, end the problems that it solves, and queue the next one."""
     sync_files.record_import(file)
+    holds.end_covered(record, report)
     _end_stall(sync)
     queue_next_file(sync)
-    sync_files.end_outages(sync)
+    holds.end_outages(sync)
 
 
 def pass_stuck_file(record: ContactImport) -> None:

@@ -324,7 +324,10 @@ def test_database_refuses_impossible_states_of_an_import() -> None:
         {"status": "Running"},
         {"status": "Unchanged", "finished_at": now},
         {"finished_at": now},
-        {"is_dismissed": True},
+        {"resolution": "skipped"},
+        {"resolution": "seen"},
+        {"resolution": "seen", "status": "Failed", "finished_at": now},
+        {"resolution": "made_up_for", "status": "Completed", "finished_at": now},
     ]
     for change in changes:
         with pytest.raises(IntegrityError, match="ck_contact_imports"):

@@ -166,7 +166,7 @@ def test_failed_sync_is_reported_once_until_it_is_dismissed(tenant: Tenant, tmp_
     assert read_overview(tenant).count("No route to host.") == 1
     assert read_stalls() == {("failed", "syncs")}
     check_firing(tmp_path, [(scrape_metrics(), 1)], {"ExportsWorkDelayed"})
-    ContactImport.objects.update(is_dismissed=True)
+    ContactImport.objects.update(resolution="skipped")
     assert read_stalls() == set()
 
 

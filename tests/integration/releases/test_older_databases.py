@@ -3,19 +3,22 @@
 Each case changes the dump of 1.3.0, as if that release had upgraded the database instead of creating it.
 """
 
+import json
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
+from uuid import uuid4
 
 import psycopg
 import pytest
 from django.db import connection
+from django.db.models import F
 
 from config.dev.stack import Stack
 from exports.contracts.versions import read_contract
 from exports.database.schema import find_mismatch, find_obstacle
-from exports.models import ContactLookup, DestinationContract, ExportJob, SyncFile
+from exports.models import AuditEntry, ContactImport, ContactLookup, DestinationContract, ExportJob, SyncFile
 from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
 from tests.support.database.scratch import ScratchDatabase, manage, scratch_database
@@ -149,6 +152,45 @@ def test_older_data_on_which_nothing_depends_is_upgraded_without_asking(database
     assert {version_id: read_contract(version_id) for version_id in contracts} == contracts
     assert set(map(tuple, ContactLookup.objects.values_list("hashes", flat=True))) == lookups
     assert SyncFile.objects.get().get_time_source_display() == ""
+    assert find_violations() == []
+
+
+def copy_import(name: str, **values: object) -> None:
+    """Add an import in the schema of 1.3.0, which the factories no longer know."""
+    with connection.cursor() as cursor:
+        described = connection.introspection.get_table_description(cursor, "contact_imports")
+        columns = ", ".join(column.name for column in described if column.name != "holds_exports")
+        cursor.execute(
+            f"INSERT INTO contact_imports ({columns}) SELECT {columns} FROM jsonb_populate_record("  # noqa: S608
+            "(SELECT i FROM contact_imports i WHERE name = 'contacts.csv'), %s)",
+            [json.dumps({"id": uuid4(), "name": name, **values}, default=str)],
+        )
+
+
+def test_dismissed_imports_keep_their_meaning(database: ScratchDatabase) -> None:
+    change(SYNC.format("sftp", "merge", "*.csv") + IMPORTED_FILE.format("1.csv", "name"))
+    change("UPDATE sync_files SET state = 'skipped'")
+    run = {"source": "sync", **SyncFile.objects.values("sync_id", file_id=F("id")).get()}
+    copy_import("open", status="Failed")
+    copy_import("dismissed", status="Failed", is_dismissed=True)
+    copy_import("another try", status="Failed", is_dismissed=True, **run)
+    copy_import("deleted list", status="Failed", is_dismissed=True, target="list")
+    copy_import("repeated", status="Failed", is_dismissed=True)
+    copy_import("retired", stalls_at="2026-01-01", is_dismissed=True)
+    copy_import("overdue", status="Unchanged", stalls_at="2026-01-01", **run)
+    for record in ContactImport.objects.only("tenant_id").filter(name__in=("dismissed", "retired")):
+        AuditEntry.objects.record("user:ann", "Dismissed import", record)
+
+    manage(database, "setup", **dumps.SETTINGS)
+
+    assert set(ContactImport.objects.exclude(resolution="none").values_list("name", "resolution")) == {
+        ("dismissed", "skipped"),
+        ("another try", "skipped"),
+        ("deleted list", "skipped"),
+        ("repeated", "made_up_for"),
+        ("retired", "seen"),
+    }
+    assert ContactImport.objects.get(holds_exports=True).name == "open"
     assert find_violations() == []
 
 

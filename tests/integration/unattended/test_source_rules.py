@@ -232,6 +232,21 @@ def test_broken_file_needs_attention_once_however_often_it_is_tried(make_office:
     assert text_of(office.user.get("/admin/attention/")).count("is a web page") == 1
 
 
+def test_each_failure_records_whether_it_was_skipped_or_made_up_for(make_office: MakeOffice) -> None:
+    office = make_office("objections", "dated")
+    for day in (1, 2):
+        fetch(office, day, ERROR_PAGE)
+    office.skip(office.list_problems()[0])
+
+    fetch(office, 2)
+
+    assert set(ContactImport.objects.filter(status="Failed").values_list("file__name", "resolution")) == {
+        (office.source.name_file(1), "skipped"),
+        (office.source.name_file(2), "made_up_for"),
+    }
+    assert office.catch_up_and_send() == without(0, 2)
+
+
 def test_source_that_only_repeats_a_skipped_file_is_reported(make_office: MakeOffice) -> None:
     office = make_office("objections", "overwritten")
     fetch(office, 1, ERROR_PAGE)

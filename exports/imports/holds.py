@@ -1,0 +1,143 @@
+"""Decides when an import that has failed, or that waits for confirmation, stops holding exports.
+
+`ContactImport.holds_exports` says which imports do. Unless the import itself is completed or cancelled, or its list is
+deleted, its hold ends only through this module:
+
+- `end_covered()`: a later import has brought its data.
+- `end_repeated()`: its file has been replaced by a version that was dealt with before.
+- `end_outages()`: it did not reach its server, and the sync has caught up.
+- `take_over()`: a later import waits in its place.
+- `skip()`: a user goes on without its data.
+
+Lock the sync first, if there is one. Queue its next run in the same transaction, so that no export starts in between.
+"""
+
+from django.db.models import Q, QuerySet
+
+from exports.imports import sync_files
+from exports.imports.report import Report
+from exports.models import (
+    ContactImport,
+    FileState,
+    ImportMode,
+    ImportSource,
+    ImportStatus,
+    ImportTarget,
+    Sync,
+    SyncFile,
+)
+from exports.models.imports import IS_UNCONFIRMED, OPEN_FILE_STATES, ContactImportQuerySet, Resolution
+
+
+def end_covered(record: ContactImport, report: Report) -> None:
+    """End the holds of the imports whose data the completed `record` repeats or replaces."""
+    if record.file:
+        _end_for_files(_find_replaced(record.file))
+        if not _replaces_list(record):  # Only then does a file cover more than other files of its sync.
+            return
+    if _brings_data(record, report):
+        covered = _find_covered(record)
+        sync_files.record_replacement(SyncFile.objects.filter(imports__in=covered))
+        _end(covered, Resolution.MADE_UP_FOR)
+
+
+def end_repeated(file: SyncFile) -> None:
+    """Close a file that has an original. If that was imported, the broken versions in between do not matter."""
+    original = sync_files.find_original(file)
+    if original and original.state == FileState.IMPORTED:
+        _end_for_files(_find_repaired(file))
+    else:
+        _skip_file(file)
+
+
+def end_outages(sync: Sync) -> None:
+    """End the holds of the runs that did not reach the server, once all that came meanwhile has been dealt with."""
+    unread = sync.files.filter(state__in=OPEN_FILE_STATES).exclude(imports__holds_exports=True)
+    if sync.listed_at and not unread.exists():
+        sync.imports.filter(file=None, created_at__lte=sync.listed_at).resolve_failures(Resolution.MADE_UP_FOR)
+
+
+def take_over(record: ContactImport) -> None:
+    """Cancel the unconfirmed imports whose place the waiting `record` takes. Exports that were held stay held."""
+    outdated = _find_covered(record).filter(IS_UNCONFIRMED, mode=record.mode)
+    if not ContactImport.objects.filter(id=record.id, holds_exports=True).exists():
+        outdated = outdated.filter(holds_exports=False)
+    sync_files.record_preview(record, outdated)
+    _cancel_unconfirmed(outdated)
+
+
+def skip(record: ContactImport) -> None:
+    """Go on without the data of a failed or cancelled import. Every other try of its file ends too."""
+    if record.file:
+        _skip_file(record.file)
+    else:
+        ContactImport.objects.filter(id=record.id).resolve_failures(Resolution.SKIPPED)
+
+
+def _skip_file(file: SyncFile) -> None:
+    _end(file.imports.all(), Resolution.SKIPPED)
+    sync_files.record_skip(file)
+
+
+def _end_for_files(replaced: QuerySet[SyncFile]) -> None:
+    _end(ContactImport.objects.filter(file__in=replaced), Resolution.MADE_UP_FOR)
+    sync_files.record_replacement(replaced)
+
+
+def _end(imports: ContactImportQuerySet, resolution: Resolution) -> None:
+    _cancel_unconfirmed(imports)
+    imports.resolve_failures(resolution)
+
+
+def _cancel_unconfirmed(imports: ContactImportQuerySet) -> None:
+    imports.filter(IS_UNCONFIRMED).finish(ImportStatus.CANCELED, detail="Superseded by a later import.")
+
+
+def _brings_data(record: ContactImport, report: Report) -> bool:
+    """Return False for a field change, and for a merge of no contacts or entries, which a broken job can write."""
+    if record.source == ImportSource.FIELD:
+        return False
+    if record.mode == ImportMode.FULL or record.target == ImportTarget.OBJECTIONS:
+        return True
+    return bool(report.imported or report.counts["deleted"] or report.counts["kept_newer"])
+
+
+def _replaces_list(record: ContactImport) -> bool:
+    return record.target_list_id is not None and record.mode == ImportMode.FULL
+
+
+def _find_covered(record: ContactImport) -> ContactImportQuerySet:
+    """Return the earlier imports whose data `record` repeats or replaces.
+
+    They have the same source, unless `record` replaces a list. A merge of a file covers only the same request, because
+    the next day's file does not repeat an opt-out.
+    """
+    earlier = ContactImport.objects.with_same_target(record).filter(created_at__lt=record.created_at)
+    if record.mode == ImportMode.MERGE and not record.sync_id:
+        return earlier.filter(request_digest=record.request_digest).exclude(request_digest="")
+
+    is_same_source = Q(source=record.source, sync=record.sync_id)
+    has_no_newer_data = Q(as_of=None) | Q(as_of__lte=record.as_of or record.created_at)
+    is_covered = is_same_source & has_no_newer_data
+    if record.file:
+        is_covered = Q(file__in=_find_replaced(record.file))
+    if _replaces_list(record):
+        is_covered |= ~is_same_source & has_no_newer_data
+    return earlier.filter(is_covered)
+
+
+def _find_replaced(file: SyncFile) -> QuerySet[SyncFile]:
+    """Return the files that are no longer needed once `file` is imported, including itself."""
+    sync = file.sync
+    # An empty running list is what a broken job writes, and repeats nothing.
+    if sync.mode == ImportMode.FULL or (sync.is_running_list and file.imports.all().with_rows().exists()):
+        return sync.files.filter(Q(data_time__lt=file.data_time) | Q(data_time=file.data_time, id__lte=file.id))
+    return _find_repaired(file)
+
+
+def _find_repaired(file: SyncFile) -> QuerySet[SyncFile]:
+    """Return a downloaded file and its earlier versions, except those that may have had other days' data."""
+    versions = file.sync.files.filter(name=file.name, id__lte=file.id)
+    if sync_files.is_reused(file.sync, str(file.name), before=file.listed_at):
+        return versions.filter(digest=file.digest)
+    return versions
