@@ -59,10 +59,15 @@
         for (const table of document.querySelectorAll("main table:not(.stacked, .waterfall, .file-rows, .comparison, .cards)")) {
             const headings = [...table.tHead?.rows[0].cells ?? []].map((cell) => cell.querySelector(".visually-hidden") ? "" : cell.textContent.trim());
             table.classList.add("cards");
-            for (const cell of table.querySelectorAll(":scope > tbody > tr > *")) {
-                const isTitle = cell.cellIndex === 0 && cell.matches("th, :has(a, strong)");
-                if (!isTitle && headings[cell.cellIndex]) cell.dataset.label = headings[cell.cellIndex];
-                cell.toggleAttribute("data-empty", !cell.textContent.trim() && !cell.querySelector("input, select, span"));
+            for (const row of table.querySelectorAll(":scope > tbody > tr")) {
+                let column = 0;
+                for (const cell of row.cells) {
+                    const isTitle = column === 0 && cell.matches("th, :has(a, strong)");
+                    // No one heading describes a cell that spans several columns.
+                    if (!isTitle && cell.colSpan === 1 && headings[column]) cell.dataset.label = headings[column];
+                    cell.toggleAttribute("data-empty", !cell.textContent.trim() && !cell.querySelector("input, select, span"));
+                    column += cell.colSpan;
+                }
             }
         }
     }

@@ -19,7 +19,7 @@ from tests.support.console.crawler import Page, list_pages, resolve_url
 from tests.support.console.page_data import PageData
 from tests.support.console.pages import EXPORTS, run_bulk_actions, signed_in
 from tests.support.constants import ALIASES, SHA256
-from tests.support.factories import ExportFactory, UserFactory
+from tests.support.factories import ExportFactory, ImportFactory, UserFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -99,6 +99,15 @@ def test_every_list_becomes_cards_on_a_phone(
     for name, url in with_tables.items():
         tab.open(url)
         assert (get_overflow(tab), find_scrolling_lists(tab)) == (0, []), name
+
+
+def test_cell_that_spans_columns_shifts_no_label_on_a_phone(open_tab: Callable[..., BrowserTab], owner: User) -> None:
+    ImportFactory.create(status="Mapping", detail="No row could be read.")
+    page = open_tab(owner, viewport={"width": 390, "height": 800}).open(reverse("admin:imports"))
+
+    labels = [cell.get_attribute("data-label") for cell in page.locator("#history td").all()]
+
+    assert labels == ["Status", "Source", None, "Started"]
 
 
 @pytest.mark.soak
