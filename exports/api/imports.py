@@ -142,7 +142,9 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
     target = serializers.CharField(help_text=f"One of {', '.join(ImportTarget.values)}.")
     list = serializers.UUIDField(source="target_list_id", allow_null=True)
     status = serializers.CharField(help_text=f"One of {', '.join(ImportStatus.values)}.")
-    detail = serializers.SerializerMethodField(help_text="Why the import is queued, is waiting, or has ended early.")
+    detail = serializers.SerializerMethodField(
+        help_text="Why the import is queued, is waiting or has ended early, or a warning about its sync."
+    )
     kept_newer = serializers.IntegerField(help_text="Contacts for which newer data takes precedence over this import.")
     columns = ImportColumnSerializer(many=True)
     problems = ImportProblemSerializer(many=True, help_text="The first 100 rows of each kind.")

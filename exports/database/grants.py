@@ -41,7 +41,7 @@ IMPORT_STATE = (
     "sync_id target_list_id status settings size sample needs_review added changed unchanged deleted invalid skipped"
     " unreadable problems ignored_columns preview_digest detail attempt_id lease_expires_at interruptions rows_read"
     " percent notes columns risks layout is_long queued_at started_at confirmed_by finished_at resolution stalls_at"
-    " name mode file_id kept_newer kept_numbers as_of failing_since"
+    " stall_cause name mode file_id kept_newer kept_numbers as_of failing_since"
 )
 HOLD_REASON = "reason has_new_host_key is_outage"
 HOLD_END = "until retry_at ended_at ended_by ended_reason released_at"
@@ -188,7 +188,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "list_matches": insert(ALL) | {"DELETE": ALL},
         # Imports run under this role, so unlike a partner's credential, it can read a sync's encrypted password.
         "database_syncs": EDIT,
-        "sync_files": insert(ALL) | update("state digest is_listed data_time time_source") | {"DELETE": ALL},
+        "sync_files": insert(ALL) | update("state digest is_listed is_too_old data_time time_source") | {"DELETE": ALL},
         "contact_writes": insert(ALL) | {"DELETE": ALL},
         "contact_stores": insert("tenant_id ciphertext revision hashed_revision imported_at logged_since")
         | update("revision hashed_revision imported_at logged_since"),
@@ -257,9 +257,9 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "contact_stores": READ,
         "contact_imports": {
             "SELECT": "id tenant_id source sync_id target target_list_id status holds_exports finished_at stalls_at"
-            " resolution detail due_at"
+            " stall_cause resolution detail due_at"
         },
-        "database_syncs": {"SELECT": "id tenant_id name target_list_id next_run_at"},
+        "database_syncs": {"SELECT": "id tenant_id name target_list_id next_run_at is_running_list"},
         "lists": READ,
         "list_entries": READ,
         "list_matches": READ,

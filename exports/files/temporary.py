@@ -15,7 +15,7 @@ _used: Counter[str] = Counter()
 
 
 def open_temporary(owner: str = "", max_bytes: int | None = None) -> IO[bytes]:
-    """Return a new file without a name, for writing once and then reading. Its space is released when it is closed.
+    """Return a new file without a name, for writing and then reading. Closing or truncating it releases its space.
 
     A write raises NoSpaceError if the owner, the process or the disk has no room for it.
 
@@ -57,6 +57,13 @@ class _ChargedFile(io.FileIO):
             _used[self._owner] += size
         self._size += size
         return super().write(data)
+
+    def truncate(self, size: int | None = None) -> int:
+        size = super().truncate(size)
+        with _lock:
+            _used[self._owner] += size - self._size
+            self._size = size
+        return size
 
     def close(self) -> None:
         super().close()

@@ -1,9 +1,10 @@
 """Keeps old data from passing for current, and asks a user where the write log cannot protect newer data."""
 
 from collections.abc import Iterator
+from datetime import datetime
 from typing import Final
 
-from django.db.models import Q, Value
+from django.db.models import Max, Q, Value
 from django.db.models.functions import Coalesce, Greatest, Least
 
 from exports.contacts.write_log import WriteTime
@@ -45,13 +46,21 @@ def check_age(record: ContactImport, report: Report) -> Iterator[Risk]:
         yield Risk(doubt, UNDO_WARNING)
 
 
-def _precedes_unlogged_data(record: ContactImport) -> bool:
+def find_safe_time(record: ContactImport) -> datetime | None:
+    """Return the time before which an import's data could undo newer data, or None if data of any age is safe."""
+    if record.target == ImportTarget.OBJECTIONS:
+        return None
     if record.target == ImportTarget.CONTACTS:
-        return ContactStore.objects.filter(tenant_id=record.tenant_id, logged_since__gt=record.data_time).exists()
+        return ContactStore.objects.filter(tenant_id=record.tenant_id).values_list("logged_since", flat=True).first()
     # A list has no log.
     others = _find_same_target(record).with_rows().exclude(id=record.id)
-    dated = others.alias(time=Least(Coalesce("as_of", "created_at"), "finished_at"))
-    return dated.filter(time__gt=record.data_time).exists()
+    newest: datetime | None = others.aggregate(time=Max(Least(Coalesce("as_of", "created_at"), "finished_at")))["time"]
+    return newest
+
+
+def _precedes_unlogged_data(record: ContactImport) -> bool:
+    safe_since = find_safe_time(record)
+    return safe_since is not None and record.data_time < safe_since
 
 
 def renew_age(record: ContactImport, rows: int) -> None:

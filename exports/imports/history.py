@@ -16,7 +16,7 @@ from django.utils import timezone
 
 from exports.imports.report import Report, Risk
 from exports.models import ContactImport, ImportMode, ImportSource, ImportStatus
-from exports.models.imports import ContactImportQuerySet
+from exports.models.imports import ContactImportQuerySet, StallCause
 
 MAX_CLOCK_SKEW: Final = timedelta(minutes=5)
 
@@ -112,8 +112,8 @@ def expect_next_change(record: ContactImport) -> None:
     """Set the time at which the source of a completed import counts as stalled, unless it brings another change."""
     if record.source in {ImportSource.CONSOLE, ImportSource.FIELD}:
         return
-    if record.file_id and record.mode == ImportMode.MERGE:
-        return  # Each new file of changes shows that its source is alive, and a missing one is reported by its run.
+    if record.file and (record.mode == ImportMode.MERGE or record.file.is_too_old):
+        return  # What such a file changes says nothing about its source. See `exports.imports.sources.stalls`.
     completed = find_completed(record).filter(created_at__gt=Now() - HISTORY)
     # One time for each day, so that a source which changes by the minute may still pause for a weekend.
     days = completed.filter(_HAS_CHANGES).values(day=TruncDate("finished_at"))
@@ -127,11 +127,11 @@ def expect_next_change(record: ContactImport) -> None:
         pauses = [later - earlier for later, earlier in pairwise(times)]
         usual_pause = _get_usual(pauses, min_count=len(pauses) // USUAL_PAUSE_ONE_IN)
         stalls_at = last_change + max(STALL_FACTOR * usual_pause, MIN_STALL)
-        completed.filter(finished_at=last_change).update(stalls_at=stalls_at)
+        completed.filter(finished_at=last_change).update(stalls_at=stalls_at, stall_cause=StallCause.NO_CHANGE)
 
     # Only the latest import with changes carries the deadline.
     earlier_imports = _find_same_source(record).filter(finished_at__lt=last_change)
-    earlier_imports.filter(stalls_at__isnull=False).update(stalls_at=None)
+    earlier_imports.clear_stalls()
 
 
 def _get_usual(values: Iterable[_Value], min_count: int = 0) -> _Value:

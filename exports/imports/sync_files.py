@@ -15,8 +15,9 @@ from typing import Final, NamedTuple
 from django.db.models import Q, QuerySet
 
 from exports.imports.file_times import FileTime, get_file_time, is_dated
+from exports.imports.report import Report
 from exports.models import ContactImport, FileState, ImportMode, ImportStatus, Sync, SyncFile, TimeSource
-from exports.models.imports import HTTPS, OPEN_FILE_STATES
+from exports.models.imports import HTTPS, IS_OPEN_FAILURE, OPEN_FILE_STATES
 
 MAX_DELAY: Final = timedelta(minutes=30)
 """How late a run may reach its server before that counts as an outage. This leaves room for its retries."""
@@ -36,7 +37,8 @@ def record_listing(sync: Sync, listing: Mapping[str, Version], now: datetime) ->
     _add_versions(sync, listing, due_at or now, now)
     _retry_stuck(sync, is_due=due_at is not None)
     if sync.mode == ImportMode.FULL and (last := _find_last_imported(sync)):
-        sync.files.filter(state=FileState.PENDING, data_time__lt=last.data_time).mark(FileState.SUPERSEDED)
+        older = sync.files.filter(state=FileState.PENDING, data_time__lt=last.data_time)
+        older.mark(FileState.SUPERSEDED, is_too_old=True)
 
     lost = _close_vanished(sync)
     if has_gap:
@@ -56,9 +58,19 @@ def list_next(sync: Sync) -> list[SyncFile]:
     return [file for file in files if file.state == FileState.PENDING]
 
 
-def list_for_review(sync: Sync, empty_names: Collection[str]) -> list[SyncFile]:
-    """Return the files on which a user can check the mapping, best first: the next ones, and then the newest again."""
-    files = [*list_next(sync), *sync.files.filter(is_listed=True).reverse()]
+def list_for_review(sync: Sync, empty_names: Collection[str], safe_since: datetime | None) -> list[SyncFile]:
+    """Return the files on which a user can check the mapping, best first: the next ones, and then the newest again.
+
+    A file from before `safe_since` could undo newer data, so nobody must have to confirm it to get the sync going.
+    The newest file then comes first, unless the old one has failed, and may need the new mapping.
+    """
+    newest_first = sync.files.filter(is_listed=True).reverse()
+    preferred = list_next(sync)
+    is_unsafe = preferred and safe_since and preferred[0].data_time < safe_since
+    if is_unsafe and not preferred[0].imports.filter(IS_OPEN_FAILURE).exists():
+        preferred = list(newest_first.exclude(state=FileState.SKIPPED))
+
+    files = [*preferred, *newest_first]
     if sync.mode == ImportMode.MERGE:  # An empty file has no columns to map.
         files.sort(key=lambda file: file.name in empty_names)
     return files
@@ -72,12 +84,29 @@ def record_download(file: SyncFile, digest: str, *, is_listed: bool) -> bool:
     if original:  # At the time of its second upload, *Change mapping* would undo newer data with it.
         file.data_time = original.data_time
         file.time_source = TimeSource.EARLIER_VERSION
-    file.save(update_fields=["digest", "is_listed", "data_time", "time_source"])
+        file.is_too_old = original.is_too_old
+    file.save(update_fields=["digest", "is_listed", "data_time", "time_source", "is_too_old"])
     return original is not None
 
 
-def record_import(file: SyncFile) -> None:
-    SyncFile.objects.filter(id=file.id).mark(FileState.IMPORTED)
+def record_import(file: SyncFile, report: Report, *, is_review: bool) -> None:
+    """Note that a file has been imported. A review may read any file again, which says nothing about its sender."""
+    if not is_review:
+        file.is_too_old = _is_set_aside(file, report)
+    SyncFile.objects.filter(id=file.id).mark(FileState.IMPORTED, is_too_old=file.is_too_old)
+
+
+def _is_set_aside(file: SyncFile, report: Report) -> bool:
+    """Return whether newer data has overruled a file whose time is no later than that of the sync's last one.
+
+    While the times advance, newer data is an everyday matter: the next file will be newer still.
+    """
+    if not report.counts["kept_newer"]:
+        return False
+    if report.has_changes and not file.sync.repeats_earlier_files:  # A late file, with news of its own.
+        return False
+    last = _find_last_imported(file.sync)
+    return last is not None and file.data_time <= last.data_time
 
 
 def record_preview(record: ContactImport, outdated: QuerySet[ContactImport]) -> None:

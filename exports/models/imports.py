@@ -74,6 +74,15 @@ class Resolution(models.TextChoices):
 IS_OPEN_FAILURE: Final = models.Q(status=ImportStatus.FAILED.value, resolution=Resolution.NONE.value)
 
 
+class StallCause(models.TextChoices):
+    """Why opt-outs may not be arriving from a source, although none of its imports has failed."""
+
+    NO_CHANGE = "no_change"
+    NO_FILE = "no_file"
+    OLD_FILES = "old_files"
+    OVERWRITTEN = "overwritten"
+
+
 class DatabaseEngine(models.TextChoices):
     POSTGRESQL = "postgresql", "PostgreSQL"
     MYSQL = "mysql", "MySQL or MariaDB"
@@ -217,6 +226,8 @@ class SyncFile(models.Model):
     """When a run first saw it, or the version that it repairs."""
     is_listed = models.BooleanField(default=True)
     """Whether it was still on the server when a run last looked."""
+    is_too_old = models.BooleanField(default=False, db_default=False)
+    """Whether its data was set aside, and its time is no later than that of a file which was imported before."""
     due_at = models.DateTimeField()
     """Exports that become ready after this time wait for it."""
 
@@ -252,7 +263,7 @@ class ContactImportQuerySet(models.QuerySet["ContactImport"]):
 
     def finish(self, status: ImportStatus, **values: Any) -> bool:
         """Give each unfinished import its final `status`, and delete its file. Return whether there was any."""
-        with transaction.atomic():
+        with transaction.atomic(savepoint=False):
             ids = list(self.filter(finished_at=None).select_for_update(no_key=True).values_list("id", flat=True))
             ContactImport.objects.filter(id__in=ids).update(
                 status=status, finished_at=ClockTimestamp(), sample=[], **values
@@ -265,6 +276,9 @@ class ContactImportQuerySet(models.QuerySet["ContactImport"]):
     def resolve_failures(self, resolution: Resolution) -> bool:
         """Record why the failed ones no longer need attention, unless that is known. Return whether there was any."""
         return self.filter(IS_OPEN_FAILURE).update(resolution=resolution) > 0
+
+    def clear_stalls(self) -> None:
+        self.filter(stalls_at__isnull=False).update(stalls_at=None, stall_cause="")
 
     def discard_files(self, reason: str) -> None:
         """Stop the unfinished imports that have read or stored any data, and delete their files.
@@ -340,7 +354,7 @@ class ContactImport(models.Model):
     If the actual changes turn out to have a different digest, the user must confirm the import again.
     """
     detail = models.TextField(default="")
-    """The reason why the import is waiting, will be tried again, has failed or was cancelled."""
+    """Why the import is waiting, will be tried again, has failed or was cancelled. See also `stall_cause`."""
 
     attempt_id = models.UUIDField(null=True)
     lease_expires_at = models.DateTimeField(null=True)
@@ -365,7 +379,9 @@ class ContactImport(models.Model):
     as_of = models.DateTimeField(null=True)
     """When the data was read from its origin, if that is known. See `data_time`."""
     stalls_at = models.DateTimeField(null=True)
-    """On a source's latest import with changes: when the source counts as stalled unless it brings more."""
+    """When its source counts as stalled, unless a later import clears this."""
+    stall_cause = models.TextField(default="", db_default="")
+    """A `StallCause` if `stalls_at` is set. `detail` explains each cause but NO_CHANGE."""
     resolution = models.TextField(default=Resolution.NONE.value, db_default=Resolution.NONE.value)
     holds_exports = models.GeneratedField(
         expression=(models.Q(source__in=("api", "command")) | models.Q(created_by__startswith="schedule:"))
@@ -408,6 +424,11 @@ class ContactImport(models.Model):
                 | models.Q(resolution__in=("skipped", "made_up_for"), status="Failed")
                 | models.Q(resolution="seen", status__in=("Completed", "Unchanged")),
                 name="ck_contact_imports_resolution",
+            ),
+            models.CheckConstraint(
+                condition=models.Q(stalls_at=None, stall_cause="")
+                | models.Q(stalls_at__isnull=False, stall_cause__in=StallCause.values),
+                name="ck_contact_imports_stall",
             ),
             models.CheckConstraint(
                 condition=~models.Q(status="Running") | models.Q(lease_expires_at__isnull=False),

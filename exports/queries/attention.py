@@ -26,10 +26,9 @@ from exports.models import (
     ExportJob,
     Hold,
     ImportSource,
-    ImportStatus,
     ImportTarget,
 )
-from exports.models.imports import Resolution
+from exports.models.imports import Resolution, StallCause
 from exports.queries.evidence_text import find_contradiction
 from exports.queries.exports import any_of, visible_exports
 from exports.queries.history import History
@@ -58,20 +57,23 @@ MIN_WAIT = timedelta(seconds=30)
 STALLED_AFTER = timedelta(minutes=2)
 """How long work that is due may stand still before it is reported; see `exports.operations.health`."""
 
+_IS_EXPECTED = ~Q(source=ImportSource.SYNC) | Q(sync__next_run_at__isnull=False)
+_IS_OVERWRITTEN = Q(stall_cause=StallCause.OVERWRITTEN)
 STALLED_SOURCES = Backlog(
     ContactImport.objects.filter(
-        ~Q(source=ImportSource.SYNC) | Q(sync__next_run_at__isnull=False),
+        # Nothing is overdue without a schedule, and nothing is lost by overwriting a running list.
+        (~_IS_OVERWRITTEN & _IS_EXPECTED) | (_IS_OVERWRITTEN & Q(sync__is_running_list=False)),
         ~Q(target=ImportTarget.LIST) | Q(target_list__isnull=False),
         tenant__is_active=True,
         resolution=Resolution.NONE,
     )
-    .only("tenant_id", "source", "target", "status", "detail", "finished_at")
+    .only("tenant_id", "source", "target", "stall_cause", "detail", "finished_at")
     .annotate(sync_name=F("sync__name"), list_name=F("target_list__name")),
     F("stalls_at"),
 )
-"""The last import with changes of each source that is still in use. `exports.imports.history` sets when it is due.
+"""The import that carries the warning of each source that is still in use.
 
-For a file sync, it can also be the first run that missed an overdue file.
+`exports.imports.history` and `exports.imports.sources.stalls` set when it is due.
 """
 
 
@@ -79,7 +81,7 @@ def describe_stalled_source(record: Any) -> tuple[str, str]:
     """Return the name of a source and what is wrong with it, given its row of STALLED_SOURCES."""
     imported = f"list “{record.list_name}”" if record.list_name else record.target
     name = f"{record.sync_name or ImportSource(record.source).label} ({imported})"
-    if record.status == ImportStatus.UNCHANGED:
+    if record.stall_cause != StallCause.NO_CHANGE:
         return name, record.detail
     return name, f"It used to bring changes regularly, but has brought none since {format_day(record.finished_at)}."
 

@@ -66,6 +66,7 @@ class Source:
         self.account = stack.partner.add_account(f"crm-{uuid4().hex[:8]}")
         self.files: dict[str, Upload] = {}
         self.growing: Upload | None = None
+        self.wrong_time: datetime | None = None  # what the server gives each new file as its modification time
         self._relay = relay
         self._site = site
         self._is_up = True
@@ -144,6 +145,8 @@ class Source:
         path = self.account.directory / upload.name
         path.write_text(upload.text[:5] if upload is self.growing else upload.text)
         self._written_at = max(int(timezone.now().timestamp()) - 60, self._written_at + 1)  # SFTP has whole seconds.
+        if self.wrong_time:
+            self._written_at = int(self.wrong_time.timestamp())
         os.utime(path, (self._written_at, self._written_at))
         self._publish()
 

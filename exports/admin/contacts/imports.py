@@ -41,7 +41,7 @@ from exports.imports.reading.import_settings import ImportSettings
 from exports.imports.repeats import find_uploads, inherit_choices, list_earlier_guesses
 from exports.imports.uploads import find_problem_rows
 from exports.models import AuditEntry, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget, Sync
-from exports.models.imports import ACTIVE_STATUSES, IS_OPEN_FAILURE, PAUSED_STATUSES
+from exports.models.imports import ACTIVE_STATUSES, IS_OPEN_FAILURE, PAUSED_STATUSES, StallCause
 from exports.queries.attention import STALLED_SOURCES
 from exports.queries.keyset import Keyset
 
@@ -61,6 +61,12 @@ _MODES: Final[dict[tuple[str, str], str]] = {
     (ImportTarget.LIST, ImportMode.MERGE): "Add to the list",
     (ImportTarget.LIST, ImportMode.FULL): "Replace the list",
     (ImportTarget.OBJECTIONS, ImportMode.MERGE): "Record objections",
+}
+_STALL_HEADLINES: Final[dict[str, str]] = {
+    StallCause.NO_CHANGE: "No later import from this source has changed anything, which is unusual.",
+    StallCause.NO_FILE: "A new file is overdue.",
+    StallCause.OLD_FILES: "A current file is overdue.",
+    StallCause.OVERWRITTEN: "A file of new changes was overwritten.",
 }
 
 
@@ -305,13 +311,23 @@ class ImportView(Page[ContactImport]):
             kwargs["is_postponed"] = record.queued_at > timezone.now()
         if STALLED_SOURCES.find_due().filter(id=record.id).exists():
             kwargs["has_stalled_source"] = True
-            kwargs["source_advice"] = self._advise("dismiss this warning if the source has been retired")
+            kwargs["stall_headline"] = _STALL_HEADLINES[record.stall_cause]
+            kwargs["source_advice"] = self._describe_stall()
 
         may_decide = may(self.request, IMPORT_PERMISSIONS[record.target])
         if not may_decide and (record.status in PAUSED_STATUSES or record.is_open_failure):
             kwargs["who_decides"] = self._advise("review this import")
         notes = _choose_notes(record, record.notes, "import")
         return super().get_context_data(item=item, record=record, notes=notes, may_decide=may_decide, **kwargs)
+
+    def _describe_stall(self) -> str:
+        record = self.record
+        step = "dismiss this warning if the source has been retired"
+        if record.stall_cause == StallCause.OVERWRITTEN:
+            step = "dismiss this warning if the sender has only corrected the file"
+        if record.status == ImportStatus.COMPLETED:  # Any other import shows its detail with its status.
+            return f"{record.detail} {self._advise(step)}"
+        return self._advise(step)
 
     def _advise(self, step: str) -> str:
         return advise(self.request, self.record.tenant_id, IMPORT_PERMISSIONS[self.record.target], step)

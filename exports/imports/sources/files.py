@@ -5,7 +5,7 @@ import re
 import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import closing
-from datetime import datetime, timedelta
+from datetime import datetime
 from typing import IO, Final, cast
 
 from django.db import transaction
@@ -17,6 +17,7 @@ from exports.contacts.values import MAX_FILE_BYTES, TOO_LARGE
 from exports.contracts.connection import get_terms_class
 from exports.errors import ExportError, PartnerUnavailableError
 from exports.imports import holds, sync_files
+from exports.imports.age import find_safe_time
 from exports.imports.history import find_completed
 from exports.imports.lease import ImportLease, ImportStoppedError
 from exports.imports.lifecycle import (
@@ -25,11 +26,11 @@ from exports.imports.lifecycle import (
     record_missed_run,
 )
 from exports.imports.report import Report
-from exports.imports.sources import https
+from exports.imports.sources import https, stalls
 from exports.imports.sources.retries import SourceUnavailableError
 from exports.imports.sync_files import Version
 from exports.imports.uploads import store_upload
-from exports.models import ContactImport, FileState, ImportMode, ImportStatus, Sync, SyncFile
+from exports.models import ContactImport, FileState, ImportStatus, Sync, SyncFile
 from exports.models.imports import HTTPS
 from exports.support.credentials import decrypt_as
 from exports.support.dates import format_utc
@@ -98,23 +99,44 @@ class _Fetcher:
         with closing(self._open_folder()) as folder:
             listing = self._list_matching(folder)
             self._record_listing({name: _get_version(remote) for name, remote in listing.items()})
-            chosen = self._choose(empty_names={name for name, remote in listing.items() if remote.size == 0})
-            self._lease.save(name=f"{self._sync.name}: {chosen}", file=chosen, as_of=chosen.data_time)
+            empty_names = {name for name, remote in listing.items() if remote.size == 0}
+            while True:
+                chosen = self._choose(empty_names)
+                self._download(folder, chosen, listing[cast("str", chosen.name)])
+                if not self._pass_copy(chosen):
+                    return
 
-            remote = listing[cast("str", chosen.name)]
-            if remote.problem:
-                raise SourceUnavailableError(remote.problem)
-            if remote.size is not None and remote.size > MAX_FILE_BYTES:
-                raise ContactDataError(TOO_LARGE)
-            folder.set_deadline(MIN_QUIET_SECONDS + MAX_STEP_SECONDS)
-            _wait_until_quiet(remote, self._check_stop)
-            digest = self._save(_stream(folder, remote.name))
-            afterwards = self._list_matching(folder).get(remote.name)
+    def _download(self, folder: RemoteSession, chosen: SyncFile, remote: RemoteFile) -> None:
+        self._lease.save(name=f"{self._sync.name}: {chosen}", file=chosen, as_of=chosen.data_time)
+        if remote.problem:
+            raise SourceUnavailableError(remote.problem)
+        if remote.size is not None and remote.size > MAX_FILE_BYTES:
+            raise ContactDataError(TOO_LARGE)
+        folder.set_deadline(MIN_QUIET_SECONDS + MAX_STEP_SECONDS)
+        _wait_until_quiet(remote, self._check_stop)
+        digest = self._save(_stream(folder, remote.name))
+        afterwards = self._list_matching(folder).get(remote.name)
 
         has_listed_size = remote.size in {None, self._file.tell()}
         if not has_listed_size or afterwards not in {None, remote}:
             raise SourceUnavailableError(f"{remote.name} is still being written.")
         self._accept(chosen, digest, is_only_copy=afterwards is None)
+
+    def _pass_copy(self, chosen: SyncFile) -> bool:
+        """Close a review's file if it looked new, but repeats an earlier one. Return whether to choose again.
+
+        On a new server, every copied file looks new. Only its content tells, and gives it its old time back.
+        """
+        if not (self._record.needs_review and chosen.state == FileState.PENDING and chosen.is_listed):
+            return False
+        with transaction.atomic():
+            lock_sync(self._record)
+            if sync_files.find_original(chosen) is None:
+                return False
+            holds.end_repeated(chosen)
+        self._file.seek(0)
+        self._file.truncate()
+        return True
 
     def _open_folder(self) -> RemoteSession:
         sync = self._sync
@@ -149,9 +171,10 @@ class _Fetcher:
 
         candidates = sync_files.list_next(sync)
         if self._record.needs_review:
-            candidates = sync_files.list_for_review(sync, empty_names)
+            candidates = sync_files.list_for_review(sync, empty_names, find_safe_time(self._record))
         if not candidates:
-            raise NoNewFileError(_REPEATED if sync.engine == HTTPS else f"The newest file is still {newest}.")
+            no_news = _REPEATED if sync.engine == HTTPS else f"The newest file is still {newest}."
+            raise NoNewFileError(stalls.describe_old_files(sync) or no_news)
         return candidates[0]
 
     def _accept(self, chosen: SyncFile, digest: str, *, is_only_copy: bool = False) -> None:
@@ -219,42 +242,16 @@ def finish_without_file(record: ContactImport, error: NoNewFileError, lease: Imp
             return
         if record.file:
             holds.end_repeated(record.file)
-        if sync.files.filter(imports=record, state=FileState.SUPERSEDED).exists():  # The sender is alive, but quiet.
-            _end_stall(sync)
-        elif _is_newly_overdue(record, sync):
-            # The sync's history would report the same pause again.
-            sync.imports.exclude(stalls_at=None).update(stalls_at=None)
-            sync.imports.filter(id=record.id).update(stalls_at=timezone.now())
+        stalls.check_unchanged(record, sync, detail)
         queue_next_file(sync)
         holds.end_outages(sync)
 
 
-def _is_newly_overdue(record: ContactImport, sync: Sync) -> bool:
-    """Return whether a scheduled run is the first to find that no file has come for a whole period of the schedule."""
-    is_continuation = sync.imports.filter(due_at=record.due_at).exclude(id=record.id).exists()
-    is_reported = sync.imports.filter(status=ImportStatus.UNCHANGED).exclude(stalls_at=None).exists()
-    last = sync.files.exclude(state=FileState.SKIPPED).order_by("listed_at").last()
-    if not record.is_scheduled or is_continuation or is_reported or last is None:
-        return False
-    # A user's run may have fetched this period's file early.
-    had_its_turn = sync.imports.filter(
-        created_by=sync.actor, due_at__gte=last.due_at, due_at__lt=record.due_at
-    ).exists()
-    return had_its_turn and timezone.now() - last.listed_at >= timedelta(hours=sync.stale_after_hours)
-
-
-def _end_stall(sync: Sync) -> None:
-    deadlines = sync.imports.exclude(stalls_at=None)
-    if sync.mode == ImportMode.FULL:  # Full files can keep coming although their data no longer changes.
-        deadlines = deadlines.filter(status=ImportStatus.UNCHANGED)
-    deadlines.update(stalls_at=None)
-
-
 def finish_file(record: ContactImport, file: SyncFile, sync: Sync, report: Report) -> None:
     """In the transaction that imports a file, end the problems that it solves, and queue the next one."""
-    sync_files.record_import(file)
+    sync_files.record_import(file, report, is_review=record.needs_review)
     holds.end_covered(record, report)
-    _end_stall(sync)
+    stalls.check_imported(record, file, sync)
     queue_next_file(sync)
     holds.end_outages(sync)
 

@@ -324,6 +324,7 @@ def test_database_refuses_impossible_states_of_an_import() -> None:
         {"status": "Running"},
         {"status": "Unchanged", "finished_at": now},
         {"finished_at": now},
+        {"stalls_at": now},
         {"resolution": "skipped"},
         {"resolution": "seen"},
         {"resolution": "seen", "status": "Failed", "finished_at": now},

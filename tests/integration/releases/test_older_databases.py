@@ -161,7 +161,7 @@ def copy_import(name: str, **values: object) -> None:
         described = connection.introspection.get_table_description(cursor, "contact_imports")
         columns = ", ".join(column.name for column in described if column.name != "holds_exports")
         cursor.execute(
-            f"INSERT INTO contact_imports ({columns}) SELECT {columns} FROM jsonb_populate_record("  # noqa: S608
+            f"INSERT INTO contact_imports ({columns}) SELECT {columns} FROM jsonb_populate_record("
             "(SELECT i FROM contact_imports i WHERE name = 'contacts.csv'), %s)",
             [json.dumps({"id": uuid4(), "name": name, **values}, default=str)],
         )
@@ -191,6 +191,8 @@ def test_dismissed_imports_keep_their_meaning(database: ScratchDatabase) -> None
         ("retired", "seen"),
     }
     assert ContactImport.objects.get(holds_exports=True).name == "open"
+    causes = ContactImport.objects.exclude(stalls_at=None).values_list("name", "stall_cause")
+    assert dict(causes) == {"retired": "no_change", "overdue": "no_file"}
     assert find_violations() == []
 
 

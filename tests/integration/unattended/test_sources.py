@@ -94,7 +94,7 @@ def test_retired_source_is_dismissed_for_good(tenant: Tenant) -> None:
 
 
 def test_sync_and_list_are_reported_by_name_while_they_are_in_use(tenant: Tenant) -> None:
-    stalled = {"stalls_at": timezone.now() - timedelta(days=1)}
+    stalled = {"stalls_at": timezone.now() - timedelta(days=1), "stall_cause": "no_change"}
     sync = SyncFactory.create(tenant=tenant, name="Dynamics", next_run_at=timezone.now() + timedelta(days=1))
     add_history(tenant, [9], source="sync", sync=sync, **stalled)
     add_history(tenant, [9], target="list", target_list=ListFactory.create(tenant=tenant, name="DNC"), **stalled)
