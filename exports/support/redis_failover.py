@@ -5,6 +5,7 @@ rejects writes. redis-py treats that as a lost connection only under Sentinel. T
 so a caller that survives an outage also survives a failover.
 """
 
+import ssl
 from typing import Any
 
 import redis
@@ -26,7 +27,12 @@ class PrimaryConnection(redis.Connection):
 
 
 class PrimarySSLConnection(PrimaryConnection, redis.SSLConnection):
-    pass
+    def __init__(self, **options: Any) -> None:
+        if options.get("ssl_ca_certs"):
+            # Python 3.13 and later demand extensions that private authorities often omit, such as the authority key
+            # identifier. The signatures, the dates and the host name are verified without this flag too.
+            options["ssl_exclude_verify_flags"] = [ssl.VERIFY_X509_STRICT]
+        super().__init__(**options)
 
 
 class PrimaryChannel(kombu_redis.Channel):

@@ -265,6 +265,9 @@ def _open_socket(addresses: Sequence[str], port: int) -> socket.socket:
 
 def _make_tls_context(sync: SyncRequest) -> ssl.SSLContext:
     context = ssl.create_default_context(cadata=sync.ca_certificate or None)
+    if sync.ca_certificate:
+        # Python 3.13 and later demand extensions that private authorities often omit. libpq does not.
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     if not sync.verifies_certificate:
         context.check_hostname = False
         context.verify_mode = ssl.CERT_NONE

@@ -22,7 +22,7 @@ from config.env import read_environment
 from config.service_urls import mail_options
 from exports.background.broker import is_broker_ready
 from tests.support.installation import manage, run_python
-from tests.support.servers.tls import make_certificate, terminate_tls
+from tests.support.servers.tls import make_certificate, make_private_certificates, terminate_tls
 
 
 @pytest.fixture(autouse=True)
@@ -31,12 +31,29 @@ def _empty_environment() -> Iterator[None]:
         yield
 
 
-@pytest.mark.parametrize("case", ["trusted", "unknown issuer", "wrong host name"])
+@pytest.fixture
+def _strict_certificates(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Give every version of Python the default of 3.13 and later."""
+    create_context = ssl.create_default_context
+
+    def create_strict_context() -> ssl.SSLContext:
+        context = create_context()
+        context.verify_flags |= ssl.VERIFY_X509_STRICT
+        return context
+
+    monkeypatch.setattr(ssl, "create_default_context", create_strict_context)
+
+
+@pytest.mark.usefixtures("_strict_certificates")
+@pytest.mark.parametrize("case", ["trusted", "unknown issuer", "another authority", "wrong host name"])
 def test_redis_password_is_sent_only_to_verified_server(stack: Stack, tmp_path: Path, settings: Any, case: str) -> None:
-    certificate = make_certificate(tmp_path)
+    authority, certificate = make_private_certificates(tmp_path)
+    if case == "another authority":  # It has the same name, but another key.
+        (tmp_path / "other").mkdir()
+        authority = make_private_certificates(tmp_path / "other").authority
     password = stack.directory.get_password("broker")
     host = "localhost" if case == "wrong host name" else "127.0.0.1"
-    options = "" if case == "unknown issuer" else f"?ssl_ca_certs={certificate}"
+    options = "" if case == "unknown issuer" else f"?ssl_ca_certs={authority}"
     assert is_broker_ready()  # Celery reads its configuration once; that must happen before the URL is replaced.
     with terminate_tls(certificate, stack.broker.port) as (port, received):
         os.environ["BROKER_URL"] = f"rediss://:{password}@{host}:{port}/0{options}"
@@ -44,7 +61,7 @@ def test_redis_password_is_sent_only_to_verified_server(stack: Stack, tmp_path: 
 
         SharedCache(settings.CELERY_BROKER_URL, {"OPTIONS": {"master_name": ""}}).get("probe")
 
-        assert {is_broker_ready(), password.encode() in received, b"probe" in received} == {case == "trusted"}
+        assert {is_broker_ready(), password.encode() in received, b":1:probe" in received} == {case == "trusted"}
 
 
 @pytest.mark.parametrize("scheme", ["smtps", "smtp+ssl"])

@@ -21,7 +21,7 @@ from tests.support.processes import worker_environment
 from tests.support.queries import reload
 from tests.support.roles import RoleClient, run_as
 from tests.support.servers.sentinel import MASTER_NAME, run_sentinel
-from tests.support.servers.tls import make_certificate, terminate_tls
+from tests.support.servers.tls import make_private_certificates, terminate_tls
 
 pytestmark = [
     pytest.mark.processes,
@@ -92,9 +92,9 @@ def test_export_is_delivered_with_a_tls_or_sentinel_broker(
         if scheme == "sentinel":
             url = running.enter_context(run_sentinel(stack, tmp_path))
         else:
-            certificate = make_certificate(tmp_path)
+            authority, certificate = make_private_certificates(tmp_path)
             port, _ = running.enter_context(terminate_tls(certificate, stack.broker.port))
-            url = f"rediss://:{stack.directory.get_password('broker')}@127.0.0.1:{port}/0?ssl_ca_certs={certificate}"
+            url = f"rediss://:{stack.directory.get_password('broker')}@127.0.0.1:{port}/0?ssl_ca_certs={authority}"
         environment = worker_environment(url, spool, BROKER_MASTER=MASTER_NAME)
         environment["DISPATCHER_DATABASE_URL"] = worker_environment(url, spool, "dispatcher")["DISPATCHER_DATABASE_URL"]
         command = [sys.executable, "manage.py", "serve", "worker", "dispatcher"]

@@ -3,7 +3,6 @@
 import getpass
 import os
 import secrets
-import subprocess
 import tempfile
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -16,6 +15,7 @@ import pymysql
 from config.embedded.directory import StackDirectory
 from config.embedded.postgres import Postgres, get_server_account
 from tests.support.dependencies import require_program, skip_or_fail
+from tests.support.servers.tls import PrivateCertificates, make_private_certificates
 
 
 @dataclass(frozen=True)
@@ -39,11 +39,10 @@ def run_postgresql() -> Iterator[CrmDatabase]:
     The test run's own build may be the wheel, which does not support TLS.
     """
     initdb = next(Path("/usr/lib/postgresql").glob("*/bin/initdb"), None) or skip_or_fail("PostgreSQL is not installed")
-    with _make_directory() as (directory, certificate, key):
+    with _make_directory() as (directory, tls):
         if account := get_server_account(directory.path / "postgres"):
-            for path in (certificate, key):
-                os.chown(path, account["user"], account["group"])
-        options = ["fsync=off", "ssl=on", f"ssl_cert_file={certificate}", f"ssl_key_file={key}"]
+            os.chown(tls.server, account["user"], account["group"])
+        options = ["fsync=off", "ssl=on", f"ssl_cert_file={tls.server}", f"ssl_key_file={tls.server}"]
         server = Postgres(directory, initdb.parent, options)
         server.start()
         password = directory.get_password("crm")
@@ -51,7 +50,7 @@ def run_postgresql() -> Iterator[CrmDatabase]:
             admin.execute(f"CREATE ROLE crm LOGIN PASSWORD '{password}'")
             admin.execute("CREATE DATABASE crm OWNER crm")
         with psycopg.connect(server.url("crm", "crm"), autocommit=True) as connection:
-            yield CrmDatabase("postgresql", server.port, password, certificate.read_text(), connection.execute)
+            yield CrmDatabase("postgresql", server.port, password, tls.authority.read_text(), connection.execute)
 
 
 @contextmanager
@@ -59,7 +58,7 @@ def run_mariadb() -> Iterator[CrmDatabase]:
     """Run MariaDB."""
     server = require_program("mariadbd")
     installer = require_program("mariadb-install-db")
-    with _make_directory() as (directory, certificate, key):
+    with _make_directory() as (directory, tls):
         password = secrets.token_hex(16)
         setup = directory.path / "setup.sql"
         setup.write_text(
@@ -80,18 +79,18 @@ def run_mariadb() -> Iterator[CrmDatabase]:
             "--bind-address=127.0.0.1",
             f"--socket={directory.path}/socket",
             f"--init-file={setup}",
-            f"--ssl-cert={certificate}",
-            f"--ssl-key={key}",
+            f"--ssl-cert={tls.server}",
+            f"--ssl-key={tls.server}",
         ]
         port = directory.start_server("mariadb", lambda port: [server, *options, f"--port={port}"], "ready for conn")
         with pymysql.connect(
             host="127.0.0.1", port=port, user="crm", password=password, database="crm", autocommit=True
         ) as connection:
-            yield CrmDatabase("mysql", port, password, certificate.read_text(), connection.cursor().execute)
+            yield CrmDatabase("mysql", port, password, tls.authority.read_text(), connection.cursor().execute)
 
 
 @contextmanager
-def _make_directory() -> Iterator[tuple[StackDirectory, Path, Path]]:
+def _make_directory() -> Iterator[tuple[StackDirectory, PrivateCertificates]]:
     """Yield a temporary directory for a database server.
 
     The directory contains a TLS certificate and a private key for 127.0.0.1.
@@ -99,10 +98,6 @@ def _make_directory() -> Iterator[tuple[StackDirectory, Path, Path]]:
     directory = StackDirectory(Path(tempfile.mkdtemp(prefix="contact-exports-crm-")))
     try:
         directory.path.chmod(0o711)
-        certificate = directory.path / "certificate.pem"
-        key = directory.path / "key.pem"
-        command = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=crm -addext subjectAltName=IP:127.0.0.1"
-        subprocess.run([*command.split(), "-keyout", key, "-out", certificate], check=True, capture_output=True)
-        yield directory, certificate, key
+        yield directory, make_private_certificates(directory.path)
     finally:
         directory.remove()

@@ -8,7 +8,15 @@ import subprocess
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from datetime import UTC, datetime, timedelta
+from ipaddress import ip_address
 from pathlib import Path
+from typing import NamedTuple
+
+from cryptography import x509
+from cryptography.hazmat.primitives.asymmetric import ec
+from cryptography.hazmat.primitives.hashes import SHA256
+from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
 
 def make_certificate(directory: Path) -> Path:
@@ -24,6 +32,39 @@ def make_certificate(directory: Path) -> Path:
     path.touch(mode=0o600)
     path.write_bytes(result.stdout)
     return path
+
+
+class PrivateCertificates(NamedTuple):
+    authority: Path
+    server: Path
+    """The server's certificate and its private key."""
+
+
+def make_private_certificates(directory: Path) -> PrivateCertificates:
+    """Create a certificate authority, and its certificate for 127.0.0.1.
+
+    As at some hosted services, that has no authority key identifier, which Python 3.13 and later demand by default.
+    """
+    authority_key = ec.generate_private_key(ec.SECP256R1())
+    server_key = ec.generate_private_key(ec.SECP256R1())
+
+    def issue(name: str, key: ec.EllipticCurvePrivateKey, extension: x509.ExtensionType) -> bytes:
+        builder = x509.CertificateBuilder(
+            issuer_name=x509.Name.from_rfc4514_string("CN=authority"),
+            subject_name=x509.Name.from_rfc4514_string(f"CN={name}"),
+            public_key=key.public_key(),
+            serial_number=x509.random_serial_number(),
+            not_valid_before=datetime.now(UTC) - timedelta(days=1),
+            not_valid_after=datetime.now(UTC) + timedelta(days=30),
+        )
+        return builder.add_extension(extension, critical=True).sign(authority_key, SHA256()).public_bytes(Encoding.PEM)
+
+    files = PrivateCertificates(directory / "authority.pem", directory / "issued.pem")
+    files.authority.write_bytes(issue("authority", authority_key, x509.BasicConstraints(ca=True, path_length=0)))
+    certificate = issue("server", server_key, x509.SubjectAlternativeName([x509.IPAddress(ip_address("127.0.0.1"))]))
+    files.server.touch(mode=0o600)
+    files.server.write_bytes(certificate + server_key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()))
+    return files
 
 
 @contextmanager
