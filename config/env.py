@@ -110,7 +110,7 @@ class Environment(_Settings):
     database_url: str = ""
     """The PostgreSQL URL, which may include libpq options.
 
-    The database role in this URL is used only during setup. It must have the `CREATEROLE` privilege.
+    The database role in this URL is used only during setup. It needs `CREATEROLE` to create or change the roles.
     """
     broker_url: str = ""
     """A Redis or Valkey URL (`redis://` or `rediss://`), or a semicolon-separated list of `sentinel://` URLs."""
@@ -122,6 +122,11 @@ class Environment(_Settings):
 
     web_bind: str = Field(default="127.0.0.1:8000", pattern=r"^.+:\d+$")
     """The `address:port` on which the web process listens."""
+    database_unhashed_passwords: bool = False
+    """Whether setup sends the roles' passwords unhashed, for a PostgreSQL server that refuses hashed ones.
+
+    It requires `sslmode=verify-full`. The server may write the passwords to its log.
+    """
     broker_master: str = ""
     """The name of the Sentinel master, if the broker uses Sentinel."""
     mail_url: str = "smtp://localhost:25"

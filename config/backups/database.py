@@ -133,7 +133,7 @@ def restore(archive: Archive) -> None:
     # can be checked only afterwards.
     with suppress(psycopg.OperationalError):
         _check_target(owner_url, archive.manifest)
-    provisioning.provision(urls)
+    provisioning.provision(urls, unhashed_passwords=environment.database_unhashed_passwords)
     version = _check_target(owner_url, archive.manifest)
 
     with archive.file.open(DUMP) as dump:

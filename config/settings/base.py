@@ -13,6 +13,7 @@ ENVIRONMENT, EXPORTS = read_environment()
 
 EXPORT_ROLE: str = ENVIRONMENT.export_role
 ADMIN_DATABASE_URL = ENVIRONMENT.admin_url
+DATABASE_UNHASHED_PASSWORDS = ENVIRONMENT.database_unhashed_passwords
 ROLE_DATABASE_URLS = {role: ENVIRONMENT.get_role_url(role) for role in URL_VARIABLE}
 
 DEBUG = ENVIRONMENT.debug

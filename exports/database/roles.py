@@ -5,10 +5,10 @@
 No role is a member of another role, so a process cannot gain privileges with SET ROLE.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from psycopg import Connection, sql
+from psycopg import Connection
 
 from exports.states import Role
 
@@ -164,21 +164,18 @@ def find_differences(connection: Connection) -> list[str]:
     return [problem.description for problem in _find_problems(connection)]
 
 
-def repair_roles(connection: Connection, passwords: Mapping[Role, str]) -> list[str]:
-    """Create or repair the database roles, and return the problems that were found.
+def list_repairs(connection: Connection) -> list[str]:
+    """Return the SQL that would remove the differences. It contains no passwords."""
+    return [problem.repair_sql for problem in _find_problems(connection)]
 
-    A role's password is changed only if the role is in `passwords`.
-    """
-    problems = list(_find_problems(connection))
-    for problem in problems:
-        connection.execute(problem.repair_sql.encode())
-    for problem in list(_find_problems(connection)):  # the second pass configures newly created roles
-        connection.execute(problem.repair_sql.encode())
-    for role, password in passwords.items():
-        # Send only the SCRAM verifier, so that the password cannot appear in the server's log.
-        verifier = connection.pgconn.encrypt_password(password.encode(), role.encode(), b"scram-sha-256").decode()
-        connection.execute(sql.SQL("ALTER ROLE {} PASSWORD {}").format(sql.Identifier(role), sql.Literal(verifier)))
-    return [problem.description for problem in problems]
+
+def repair_roles(connection: Connection) -> None:
+    """Create or repair the database roles, apart from their passwords, in one transaction."""
+    with connection.transaction():
+        for statement in list_repairs(connection):
+            connection.execute(statement.encode())
+        for statement in list_repairs(connection):  # the second pass configures newly created roles
+            connection.execute(statement.encode())
 
 
 def _find_problems(connection: Connection) -> Iterator[_Problem]:

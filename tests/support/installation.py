@@ -6,15 +6,19 @@ import signal
 import subprocess
 import sys
 import time
+from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+import requests
 import urllib3
 
 from config.dev.partner import PartnerAccount
+from config.dev.stack import Stack
 from config.embedded.processes import PROJECT
+from tests.support.constants import PASSWORD
 from tests.support.processes import Process
 from tests.support.servers.stack_process import SAME_SERVERS, find_processes
 
@@ -119,3 +123,45 @@ def deliver_export(service: Process, port: int, seeded: Mapping[str, Any], partn
     # The connection test of the seeded contract may be running now.
     (file,) = [path for path in partner.directory.iterdir() if "connection-test-" not in path.name]
     assert len(set(file.read_text().splitlines())) == 1 + CONTACT_COUNT
+
+
+class Client:
+    """An API client and a console user, who keep their address and credentials across restores."""
+
+    def __init__(self, port: int, seeded: dict[str, Any]) -> None:
+        self._address = f"http://localhost:{port}"
+        self._seeded = seeded
+        self._session = requests.Session()
+        self._session.headers["Connection"] = "close"
+
+    def get(self, path: str) -> requests.Response:
+        return self._session.get(self._address + path, timeout=TIMEOUT_SECONDS)
+
+    def post(self, path: str, form: dict[str, str]) -> requests.Response:
+        headers = {"X-CSRFToken": str(self._session.cookies["csrftoken"])}
+        url = self._address + path
+        return self._session.post(url, form, headers=headers, allow_redirects=False, timeout=TIMEOUT_SECONDS)
+
+    def sign_in(self) -> None:
+        self.get("/admin/account/login/")
+        assert self.post("/admin/account/login/", {"login": "ann", "password": PASSWORD}).status_code == 302
+
+    def call(self, path: str, body: dict[str, str] | None = None) -> Any:
+        headers = {"Authorization": f"Token {self._seeded['tokens']['crm']}"}
+        method, url = "GET" if body is None else "POST", f"{self._address}/api/v1/exports/{path}"
+        response = requests.request(method, url, json=body, headers=headers, timeout=TIMEOUT_SECONDS)
+        assert response.ok, response.text
+        return response.json()
+
+    def create(self, **fields: str) -> str:
+        return str(self.call("", {"destination_id": self._seeded["destinations"]["partner"], **fields})["id"])
+
+    def wait_for_file(self, service: Process, export: str) -> str:
+        wait_for(service, lambda: self.call(f"{export}/")["status"] == "Completed")
+        return str(self.call(f"{export}/")["expected_file_name"])
+
+
+def count_publications(stack: Stack, partner: PartnerAccount) -> Counter[str]:
+    events = [json.loads(line) for line in stack.partner.journal.read_text().splitlines()]
+    paths = [Path(event["path"]) for event in events if event["operation"] in ("renamed", "replaced")]
+    return Counter(path.name for path in paths if path.parent == partner.directory and path.suffix == ".csv")

@@ -38,7 +38,11 @@ class Command(BaseCommand):
             if check:
                 differences = provisioning.check(connection_urls)
             else:
-                differences = provisioning.provision(connection_urls, reset_passwords=reset_passwords)
+                differences = provisioning.provision(
+                    connection_urls,
+                    reset_passwords=reset_passwords,
+                    unhashed_passwords=settings.DATABASE_UNHASHED_PASSWORDS,
+                )
         except (provisioning.ProvisioningError, psycopg.Error) as error:
             raise CommandError(str(error)) from error
         if verbosity:

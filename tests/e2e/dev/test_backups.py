@@ -7,7 +7,6 @@ import shutil
 import subprocess
 import tempfile
 import uuid
-from collections import Counter
 from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager, suppress
 from datetime import UTC, datetime, timedelta
@@ -17,7 +16,6 @@ from typing import Any, cast
 import psutil
 import psycopg
 import pytest
-import requests
 from celery import Celery
 from kombu import Connection
 
@@ -34,7 +32,16 @@ from tests.support.constants import PASSWORD
 from tests.support.dependencies import skip_or_fail
 from tests.support.docs.pages import get_example
 from tests.support.gnupg import run_gnupg
-from tests.support.installation import TIMEOUT_SECONDS, make_run, manage, run_python, seed_partner, wait_for
+from tests.support.installation import (
+    TIMEOUT_SECONDS,
+    Client,
+    count_publications,
+    make_run,
+    manage,
+    run_python,
+    seed_partner,
+    wait_for,
+)
 from tests.support.processes import Process
 from tests.support.rewinds import REVIEW_URL, finish_review, submit_decisions
 from tests.support.roles import RoleClient
@@ -45,42 +52,6 @@ pytestmark = pytest.mark.processes
 SETTINGS = f"MASTER_SECRET={'m' * 32}\nEXPORT_SECOND_FACTOR=false\nEXPORT_HEARTBEAT_SECONDS=0.5\n"
 DAILY_BACKUP = 'RUN_DIR="$ROOT/run data" .venv/bin/python manage.py backup --daily'
 OLD_PROGRAMS = Path("/usr/lib/postgresql/15/bin")
-
-
-class Client:
-    """An API client and a console user, who keep their address and credentials across restores."""
-
-    def __init__(self, port: int, seeded: dict[str, Any]) -> None:
-        self._address = f"http://localhost:{port}"
-        self._seeded = seeded
-        self._session = requests.Session()
-        self._session.headers["Connection"] = "close"
-
-    def get(self, path: str) -> requests.Response:
-        return self._session.get(self._address + path, timeout=TIMEOUT_SECONDS)
-
-    def post(self, path: str, form: dict[str, str]) -> requests.Response:
-        headers = {"X-CSRFToken": str(self._session.cookies["csrftoken"])}
-        url = self._address + path
-        return self._session.post(url, form, headers=headers, allow_redirects=False, timeout=TIMEOUT_SECONDS)
-
-    def sign_in(self) -> None:
-        self.get("/admin/account/login/")
-        assert self.post("/admin/account/login/", {"login": "ann", "password": PASSWORD}).status_code == 302
-
-    def call(self, path: str, body: dict[str, str] | None = None) -> Any:
-        headers = {"Authorization": f"Token {self._seeded['tokens']['crm']}"}
-        method, url = "GET" if body is None else "POST", f"{self._address}/api/v1/exports/{path}"
-        response = requests.request(method, url, json=body, headers=headers, timeout=TIMEOUT_SECONDS)
-        assert response.ok, response.text
-        return response.json()
-
-    def create(self, **fields: str) -> str:
-        return str(self.call("", {"destination_id": self._seeded["destinations"]["partner"], **fields})["id"])
-
-    def wait_for_file(self, service: Process, export: str) -> str:
-        wait_for(service, lambda: self.call(f"{export}/")["status"] == "Completed")
-        return str(self.call(f"{export}/")["expected_file_name"])
 
 
 @pytest.fixture
@@ -114,12 +85,6 @@ def query(directory: Path, statement: str) -> Any:
     with psycopg.connect(read_env_file(directory / "env")["DATABASE_URL"]) as database:
         ((value,),) = database.execute(statement)
     return value
-
-
-def count_publications(stack: Stack, partner: PartnerAccount) -> Counter[str]:
-    events = [json.loads(line) for line in stack.partner.journal.read_text().splitlines()]
-    paths = [Path(event["path"]) for event in events if event["operation"] in ("renamed", "replaced")]
-    return Counter(path.name for path in paths if path.parent == partner.directory and path.suffix == ".csv")
 
 
 @contextmanager

@@ -4,6 +4,7 @@ The tests run on a dedicated PostgreSQL server.
 """
 
 import io
+import traceback
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
@@ -296,6 +297,68 @@ def test_provisioning_works_on_a_managed_database(urls: ConnectionUrls, attribut
         owner.execute("CREATE TABLE public.mine (); GRANT SELECT ON mine TO exports_worker")
     assert value(urls.role_urls[Role.WORKER], "SELECT count(*) FROM mine") == 0
     assert provision(managed) == []
+    revoke_role_rights(urls)
+    assert provision(managed) == []
+
+
+def revoke_role_rights(urls: ConnectionUrls) -> None:
+    execute_as_admin(urls, f"ALTER ROLE {MANAGER} NOCREATEROLE; REVOKE {', '.join(Role)} FROM {MANAGER}")
+
+
+@pytest.mark.parametrize(
+    "damage",
+    [
+        "ALTER ROLE exports_api PASSWORD 'another'",
+        "ALTER ROLE exports_api SET lock_timeout = 0",
+        f"DROP DATABASE {DATABASE} WITH (FORCE)",
+    ],
+)
+def test_refused_change_prints_the_rights_that_allow_it(urls: ConnectionUrls, damage: str) -> None:
+    managed = as_manager(urls, "CREATEROLE CREATEDB")
+    provision(managed)
+    revoke_role_rights(urls)
+    execute_as_admin(urls, damage)
+
+    with pytest.raises(ProvisioningError, match="lacks CREATEROLE") as raised:
+        provision(managed)
+
+    printed = "".join(traceback.format_exception(raised.value))
+    assert [secret for secret in ("SCRAM-SHA-256$", *urls.passwords.values()) if secret in printed] == []
+    execute_as_admin(urls, str(raised.value).partition("run: ")[2])
+    assert provision(managed) != []
+    assert check(managed) == []
+    assert value(urls.role_urls[Role.API], "SELECT 1") == 1
+    assert value(urls.admin_url, f"SELECT pg_has_role('{MANAGER}', '{Role.OWNER}', 'USAGE')") is False
+
+
+def test_change_that_needs_a_superuser_is_printed_itself(urls: ConnectionUrls) -> None:
+    managed = as_manager(urls, "CREATEROLE CREATEDB")
+    provision(managed)
+    execute_as_admin(urls, "ALTER ROLE exports_api SUPERUSER")
+
+    with pytest.raises(ProvisioningError, match=r"run: ALTER ROLE exports_api NOSUPERUSER;$"):
+        provision(managed)
+
+
+def test_failed_sign_in_with_the_right_password_needs_no_rights_over_the_roles(urls: ConnectionUrls) -> None:
+    managed = as_manager(urls, "CREATEROLE CREATEDB")
+    provision(managed)
+    revoke_role_rights(urls)
+    execute_as_admin(urls, f"REVOKE CONNECT ON DATABASE {DATABASE} FROM exports_api")
+    unreachable = {Role.WORKER: make_conninfo(urls.role_urls[Role.WORKER], port=1)}
+
+    differences = provision(replace(managed, role_urls={**urls.role_urls, **unreachable}))
+
+    assert differences == [f"missing: CONNECT ON DATABASE {DATABASE} TO exports_api"]
+
+
+def test_password_is_restored_if_the_last_of_several_hosts_is_down(server: Stack, provisioned: ConnectionUrls) -> None:
+    url = make_conninfo(provisioned.role_urls[Role.API], host="127.0.0.1,127.0.0.1", port=f"{server.postgres.port},1")
+    execute_as_admin(provisioned, "ALTER ROLE exports_api PASSWORD 'another'")
+
+    provision(replace(provisioned, role_urls={**provisioned.role_urls, Role.API: url}))
+
+    assert value(url, "SELECT 1") == 1
 
 
 def test_schema_permission_error_suggests_a_working_fix(urls: ConnectionUrls) -> None:
@@ -366,11 +429,11 @@ def test_provisioning_fails_if_the_database_server_is_unreachable(urls: Connecti
 def test_passwords_do_not_appear_in_server_log(server: Stack, provisioned: ConnectionUrls) -> None:
     execute_as_admin(provisioned, "ALTER SYSTEM SET log_statement = 'all'")
     execute_as_admin(provisioned, "SELECT pg_reload_conf()")
-    provision(provisioned)
+    provision(provisioned, reset_passwords=True)
     execute_as_admin(provisioned, "ALTER SYSTEM RESET log_statement")
     execute_as_admin(provisioned, "SELECT pg_reload_conf()")
     log = (server.directory.path / "logs/postgres.log").read_text(encoding="utf-8")
-    assert "ALTER ROLE" in log
+    assert "PASSWORD 'SCRAM-SHA-256$" in log
     assert not [role for role in Role if provisioned.passwords[role] in log]
 
 

@@ -6,7 +6,8 @@ import signal
 import subprocess
 import tempfile
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -16,8 +17,11 @@ from django.db import connections
 from psycopg.conninfo import make_conninfo
 
 from config.dev.stack import Stack
+from config.embedded.builds import POSTGRES, Origin, Source, choose_build
 from config.embedded.directory import LOOPBACK, StackDirectory
 from config.embedded.postgres import Postgres, find_postgres_programs, get_server_account
+from config.embedded.processes import DevstackError
+from tests.support.dependencies import skip_or_fail
 from tests.support.faults.relay import Relay
 from tests.support.processes import through_relay
 
@@ -27,6 +31,16 @@ def run_program(name: str, *arguments: str | Path) -> None:
     command = [find_postgres_programs() / name, *arguments]
     done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=120)
     assert done.returncode == 0, done.stderr
+
+
+def require_conda_postgres(major: int = POSTGRES.conda_major) -> Path:
+    """Return the programs of conda-forge's PostgreSQL. Unlike some other builds, it has TLS and the C headers."""
+    requirement = replace(POSTGRES, major=major, is_exact=True, account=get_server_account(None))
+    with suppress(DevstackError):
+        build = choose_build(requirement, Origin(Source.CONDA))
+        if build.source is Source.CONDA:
+            return build.program.parent
+    return skip_or_fail(f"{requirement} cannot be installed from conda-forge")
 
 
 class Server:
