@@ -18,6 +18,17 @@ class FieldType(StrEnum):
     TAGS = "tags"
 
 
+class OptOutValue(StrEnum):
+    """The normalized value of a yes/no field that means "leave me out". An import applies it whatever its age."""
+
+    YES = "true"
+    NO = "false"
+
+    @property
+    def label(self) -> str:
+        return f"“{self.name.capitalize()}” means opt-out"
+
+
 class FieldRole(StrEnum):
     """What a contact field means, whatever its key. At most one field of a tenant has each role."""
 

@@ -71,7 +71,7 @@ DRAFT: Final = Format("draft", version=3, upgrades={3: _use_date_patterns})
 SELECTION: Final = Format("selection", version=3)
 EVIDENCE: Final = Format("delivery evidence", version=4, upgrades={4: _mark_undecided_answer})
 """Database functions also read some keys, through `exports_evidence()`. Those must keep their meaning."""
-IMPORT_SETTINGS: Final = Format("import", version=2)
+IMPORT_SETTINGS: Final = Format("import", version=3)
 
 
 def has_unknown_option(error: ValidationError) -> bool:

@@ -1,5 +1,6 @@
 """API endpoints that read, write and delete individual contacts."""
 
+from collections.abc import Container, Iterable
 from dataclasses import replace
 from typing import Any, ClassVar, Final
 
@@ -80,6 +81,16 @@ class ContactBody(StrictSerializer):
     )
 
 
+class ContactChangesBody(ContactBody):
+    """A request body that contains only the values to change."""
+
+    values = serializers.DictField(
+        child=ValueField(allow_null=True),
+        default=dict,
+        help_text="By field key. Omitted fields keep their values. Null empties one.",
+    )
+
+
 class ContactSerializer(serializers.Serializer[Any]):
     """A contact and its values. Each value is listed under the key of its contact field."""
 
@@ -128,6 +139,11 @@ PUT_RESPONSES: Final = {
     201: schema.response("Added.", ContactSerializer),
     409: schema.response("`Erased`: this person was erased, so nothing was stored."),
 }
+PATCH_RESPONSES: Final = {
+    **schema.WRITE_ERRORS,
+    **BUSY,
+    200: schema.response("Changed. The response has only the fields that the request gave.", ContactSerializer),
+}
 
 
 class ContactViewSet(ClientViewSet):
@@ -137,9 +153,16 @@ class ContactViewSet(ClientViewSet):
         "retrieve": ClientScope.READ_CONTACTS,
         "explain": ClientScope.READ_CONTACTS,
         "update": ClientScope.WRITE_CONTACTS,
+        "change": ClientScope.WRITE_CONTACTS,
         "destroy": ClientScope.WRITE_CONTACTS,
     }
-    queries: ClassVar = {"retrieve": TenantQuery, "explain": TenantQuery, "update": ParseQuery, "destroy": TenantQuery}
+    queries: ClassVar = {
+        "retrieve": TenantQuery,
+        "explain": TenantQuery,
+        "update": ParseQuery,
+        "change": ParseQuery,
+        "destroy": TenantQuery,
+    }
 
     @schema.operation("read_contact", {200: ContactSerializer, **schema.LOOKUP_ERRORS}, PATH_ID, TenantQuery)
     def retrieve(self, _request: Request, external_id: str) -> Response:
@@ -169,32 +192,25 @@ class ContactViewSet(ClientViewSet):
             message = f"Use up to {MAX_ID_LENGTH} printable characters, without surrounding spaces."
             raise exceptions.ValidationError({EXTERNAL_ID: [message]})
 
-        given = self._read_values()
-        # A number in JSON has a decimal point, but an amount with its currency was formatted for people.
-        is_in_doubt = suggest_currency(filter(is_ambiguous_number, given.values()))
-        defaults = ParseOptions(decimal_separator="" if is_in_doubt else ".")
-        chosen = {name: self.query[name] for name in PARSE_SETTINGS if name in self.query}
-        options = replace(defaults, **chosen)
-
+        given = self._read_values(ContactBody)
         with changing_contacts(self.tenant.id):
-            # A field that the request omits is emptied.
-            keys = (get_fields(self.tenant.id).keys() - {EXTERNAL_ID}) | given.keys()
-            values = {key: given.get(key) or "" for key in keys}
-            try:
-                (saved,) = save_contacts(self.tenant.id, {normalize_id(external_id): values}, options)
-            except ContactDataError as error:
-                raise exceptions.ValidationError({"values": [str(error)]}) from error
-            if saved.number is None:
-                return error_response(409, "Erased", "This person was erased on request, so nothing was stored.")
+            fields = get_fields(self.tenant.id)
+            values = dict.fromkeys(fields.keys() - {EXTERNAL_ID}, "") | given
+            # A client that does not know a field must not hide an older file's opt-out. In a marked field, it cannot.
+            marked = [key for key, field in fields.items() if field.opt_out_value]
+            return self._save(external_id, values, covered_keys=[*given, *marked])
 
-            # Only the given keys count: a client that does not know a field must not hide an older file's opt-out.
-            numbers = BitMap64([saved.number])
-            coverage = Coverage(dict.fromkeys(given, numbers))
-            if saved.outcome is Outcome.ADDED:
-                coverage.added = numbers
-            log_write(self.tenant.id, WriteTime.now(), coverage)
-            status = 201 if saved.outcome is Outcome.ADDED else 200
-            return Response(_represent(self._find(external_id)), status=status)
+    @schema.operation("patch_contact", PATCH_RESPONSES, PATH_ID, ParseQuery, request=ContactChangesBody)
+    def change(self, _request: Request, external_id: str) -> Response:
+        """Change some values of an existing contact, and keep the others.
+
+        Prefer this to reading a contact and writing it back, which makes all of its values count as new.
+        A value that cannot be parsed is still stored. The response lists its field under `invalid`.
+        """
+        given = self._read_values(ContactChangesBody)
+        with changing_contacts(self.tenant.id):  # a running import may be adding or deleting this contact
+            self._find(external_id)
+            return self._save(external_id, given, covered_keys=given)
 
     @schema.operation("delete_contact", {204: None, **schema.LOOKUP_ERRORS, **BUSY}, PATH_ID, TenantQuery)
     def destroy(self, _request: Request, external_id: str) -> Response:
@@ -222,8 +238,33 @@ class ContactViewSet(ClientViewSet):
             )
         return super().handle_exception(exc)
 
-    def _read_values(self) -> dict[str, str]:
-        values = {key: text or "" for key, text in self.read_body(ContactBody)["values"].items()}
+    def _save(self, external_id: str, values: dict[str, str], *, covered_keys: Iterable[str]) -> Response:
+        """Save values inside `changing_contacts()`, and keep older imports away from the fields `covered_keys`."""
+        # A number in JSON has a decimal point, but an amount with its currency was formatted for people.
+        is_in_doubt = suggest_currency(filter(is_ambiguous_number, values.values()))
+        defaults = ParseOptions(decimal_separator="" if is_in_doubt else ".")
+        chosen = {name: self.query[name] for name in PARSE_SETTINGS if name in self.query}
+        options = replace(defaults, **chosen)
+
+        try:
+            (saved,) = save_contacts(self.tenant.id, {normalize_id(external_id): values}, options)
+        except ContactDataError as error:
+            raise exceptions.ValidationError({"values": [str(error)]}) from error
+        if saved.number is None:
+            return error_response(409, "Erased", "This person was erased on request, so nothing was stored.")
+
+        numbers = BitMap64([saved.number])
+        coverage = Coverage(dict.fromkeys(covered_keys, numbers))
+        if saved.outcome is Outcome.ADDED:
+            coverage.added = numbers
+        log_write(self.tenant.id, WriteTime.now(), coverage)
+
+        status = 201 if saved.outcome is Outcome.ADDED else 200
+        # Reading the other values needs another scope, and is logged.
+        return Response(_represent(self._find(external_id), only_keys=values), status=status)
+
+    def _read_values(self, body: type[ContactBody]) -> dict[str, str]:
+        values = {key: text or "" for key, text in self.read_body(body)["values"].items()}
         types = {key: field.type for key, field in get_fields(self.tenant.id).items()}
 
         errors = {}
@@ -247,9 +288,11 @@ class ContactViewSet(ClientViewSet):
         return contact
 
 
-def _represent(contact: Contact) -> dict[str, Any]:
+def _represent(contact: Contact, only_keys: Container[str] | None = None) -> dict[str, Any]:
     fields = get_fields(contact.tenant_id)
     del fields[EXTERNAL_ID]
+    if only_keys is not None:
+        fields = {key: field for key, field in fields.items() if key in only_keys}
     values = {key: contact.get_original(field) for key, field in fields.items()}
     normalized = {key: contact.get_normalized(field) for key, field in fields.items()}
     invalid = [key for key in fields if values[key] and not normalized[key]]

@@ -146,6 +146,7 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
         help_text="Why the import is queued, is waiting or has ended early, or a warning about its sync."
     )
     kept_newer = serializers.IntegerField(help_text="Contacts for which newer data takes precedence over this import.")
+    late_opt_outs = serializers.IntegerField(help_text="Contacts whose opt-out in this import replaces a newer value.")
     columns = ImportColumnSerializer(many=True)
     problems = ImportProblemSerializer(many=True, help_text="The first 100 rows of each kind.")
     notes = serializers.ListField(child=serializers.CharField(), help_text="How the whole file was read.")
@@ -166,6 +167,7 @@ class ImportSerializer(serializers.ModelSerializer[ContactImport]):
             "percent",
             *COUNTS,
             "kept_newer",
+            "late_opt_outs",
             "columns",
             "problems",
             "notes",

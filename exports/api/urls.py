@@ -20,7 +20,7 @@ privacy_requests = PrivacyRequestViewSet.as_view
 imports = ImportViewSet.as_view
 lists = ListViewSet.as_view
 objections = ObjectionFileViewSet.as_view
-contact = ContactViewSet.as_view({"get": "retrieve", "put": "update", "delete": "destroy"})
+contact = ContactViewSet.as_view({"get": "retrieve", "put": "update", "patch": "change", "delete": "destroy"})
 cancellation_requests = exports({"get": "list_cancellation_requests", "post": "cancel"})
 
 # The views parse IDs, so that a malformed ID gets the same response as an unknown one.

@@ -10,12 +10,14 @@ from psycopg import sql
 
 from exports.choices import FieldRole, FieldType
 from exports.contacts.locks import lock_fields
+from exports.contacts.normalization import normalize_boolean
 from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.errors import ExportError
 from exports.models import ContactField
 
 EXTERNAL_ID: Final = "external_id"
 MAX_FIELDS: Final = 300
+ONLY_BOOLEAN_OPT_OUTS: Final = "Only a field of the type Boolean can hold an opt-out."
 
 _KEY: Final = re.compile(r"[a-z][a-z0-9_]{0,59}")
 
@@ -86,6 +88,24 @@ def add_field(
         return ContactField.objects.create(
             tenant_id=tenant_id, key=key, label=label, type=field_type, role=role or "", position=position
         )
+
+
+def mark_opt_out(field: ContactField, value: str) -> None:
+    """Save which `OptOutValue` of a field is an opt-out. An empty `value` removes the mark.
+
+    Raises:
+        ContactDataError: It is not a yes/no field, or no longer.
+    """
+    with transaction.atomic():
+        lock_fields(field.tenant_id)
+        if not ContactField.objects.filter(id=field.id, type=FieldType.BOOLEAN).update(opt_out_value=value):
+            raise ContactDataError(ONLY_BOOLEAN_OPT_OUTS)
+    field.opt_out_value = value
+
+
+def is_opt_out(field: ContactField, text: str) -> bool:
+    """Return whether `text`, in any notation, is the value with which a field is marked."""
+    return bool(field.opt_out_value) and normalize_boolean(text) == field.opt_out_value
 
 
 def original_sql(field: ContactField) -> sql.Composable:

@@ -2,6 +2,9 @@
 
 Each write logs its time and what it covered, and an import leaves alone what newer writes have covered. Read and write
 the log only under the store lock. Erasures, field conversions and rehashing are not writes.
+
+A write's time is not always that of its knowledge: clocks are wrong, and clients write back what they have read. So an
+import applies an opt-out in a marked field even if it is covered; see `ContactField.opt_out_value`.
 """
 
 from collections import defaultdict

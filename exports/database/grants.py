@@ -41,7 +41,7 @@ IMPORT_STATE = (
     "sync_id target_list_id status settings size sample needs_review added changed unchanged deleted invalid skipped"
     " unreadable problems ignored_columns preview_digest detail attempt_id lease_expires_at interruptions rows_read"
     " percent notes columns risks layout is_long queued_at started_at confirmed_by finished_at resolution stalls_at"
-    " stall_cause name mode file_id kept_newer kept_numbers as_of failing_since"
+    " stall_cause name mode file_id kept_newer kept_numbers late_opt_outs late_opt_out_numbers as_of failing_since"
 )
 HOLD_REASON = "reason has_new_host_key is_outage"
 HOLD_END = "until retry_at ended_at ended_by ended_reason released_at"
@@ -176,8 +176,8 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         # A contact keeps its number, tenant and ID hash permanently (I14): deleting it leaves a tombstone.
         "contacts": insert(f"tenant_id id_hash {CONTACT}") | update(CONTACT),
         "contact_lookups": insert(ALL) | update("hashes search_terms"),
-        "contact_fields": insert("tenant_id key label type currency role position")
-        | update("key label type currency role")
+        "contact_fields": insert("tenant_id key label type currency role opt_out_value position")
+        | update("key label type currency role opt_out_value")
         | {"DELETE": ALL},
         "contact_imports": insert(ALL) | update(IMPORT_STATE),
         "contact_import_chunks": insert(ALL) | {"DELETE": ALL},

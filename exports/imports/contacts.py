@@ -5,7 +5,7 @@ from typing import IO
 
 from exports.choices import FieldType
 from exports.contacts.currencies import suggest_currency
-from exports.contacts.fields import ContactDataError, add_field, get_fields, get_roles
+from exports.contacts.fields import ContactDataError, add_field, get_fields, get_roles, mark_opt_out
 from exports.contacts.locks import MAX_IMPORT_WAIT_SECONDS, lock_store, wait_for_lock
 from exports.contacts.store import ContactWriter, changing_contacts
 from exports.contacts.write_log import NewerWrites, WriteTime, log_write
@@ -60,6 +60,9 @@ class ContactImporter(Importer):
                 if field_type is not FieldType.TEXT or role in get_roles(fields):
                     role = None
                 fields[key] = add_field(self.record.tenant_id, key, make_label(name, key), field_type, role)
+            # The field may have been added, and marked, since the user chose this mapping.
+            if key in report.settings.opt_out_values and not fields[key].opt_out_value:
+                mark_opt_out(fields[key], report.settings.opt_out_values[key])
 
     def _check_mapping(self, report: Report) -> list[Risk]:
         """Return a risk for each column whose field neither a user nor an earlier import has chosen.

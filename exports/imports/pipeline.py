@@ -19,7 +19,7 @@ from pyroaring import BitMap64
 
 from exports.choices import FieldType
 from exports.contacts.changes import Change, Outcome, Saved, Stored, make_keys_seed
-from exports.contacts.fields import ContactDataError, MappingError, get_fields
+from exports.contacts.fields import ContactDataError, MappingError, get_fields, is_opt_out
 from exports.contacts.matching.identifiers import get_hasher
 from exports.contacts.spreadsheets import ROUNDED_ID, IdSpellings, is_rounded, may_be_wrapped, unwrap, unwrap_cells
 from exports.contacts.store import BATCH_SIZE, ContactWriter, Prepared
@@ -167,9 +167,17 @@ class Pipeline:
         self._report.risks += checks.find_risks(self._report, self._total, self._imported)
 
     def get_coverage(self, *, is_running_list: bool) -> Coverage:
-        """Return what the applied table says about which contacts. A running list's unchanged rows are no news."""
-        named = self._added | self._changed if is_running_list else self._imported
-        coverage = Coverage({key: named - self._omitted[key] for key in self._plan.keys}, self._added)
+        """Return what the applied table says about which contacts.
+
+        A running list's unchanged rows are no news, and must not hide an older opt-out. In a marked field they cannot,
+        so there they count against an older opt-in.
+        """
+        with_news = self._added | self._changed if is_running_list else self._imported
+        values = {}
+        for key in self._plan.keys:
+            named = self._imported if self._plan.fields[key].opt_out_value else with_news
+            values[key] = named - self._omitted[key]
+        coverage = Coverage(values, self._added)
         if self._is_full:
             coverage.everyone = self._imported | self._unreadable
         return coverage
@@ -276,14 +284,17 @@ class Pipeline:
         return _Loaded(lines, changes, stored)
 
     def _drop_covered(self, batch: _Loaded, newer: NewerWrites) -> _Loaded:
-        """Return a batch without the contacts and values that newer writes have covered."""
+        """Return a batch without the contacts and values that newer writes have covered, except for opt-outs."""
         changes = {}
         for external_id, change in batch.changes.items():
             contact = batch.stored.get(external_id)
             is_covered = newer.covers_contact(external_id, contact)
             if contact and contact.is_live:
-                keys = change.values if is_covered else newer.list_covered_keys(contact.number, change.values)
-                changes[external_id] = self._drop_values(change, contact, set(keys))
+                keys = set(change.values if is_covered else newer.list_covered_keys(contact.number, change.values))
+                opt_out_keys = {key for key in keys if self._brings_opt_out(change, contact, key)}
+                if opt_out_keys:
+                    self._report.late_opt_outs.add(contact.number)
+                changes[external_id] = self._drop_values(change, contact, keys - opt_out_keys)
             elif is_covered:
                 self._report.keep_newer(None)
                 self._report.skip(batch.lines[external_id], "newer data no longer has this contact")
@@ -291,6 +302,11 @@ class Pipeline:
                 changes[external_id] = change
         lines = {external_id: batch.lines[external_id] for external_id in changes}
         return _Loaded(lines, changes, batch.stored)
+
+    def _brings_opt_out(self, change: Change, contact: Stored, key: str) -> bool:
+        """Return whether a row has an opt-out in a field, and its contact does not have it yet."""
+        field = self._plan.fields[key]
+        return is_opt_out(field, change.values[key]) and contact.normalized[field.position - 1] != field.opt_out_value
 
     def _drop_values(self, change: Change, contact: Stored, keys: set[str]) -> Change:
         if not keys:

@@ -9,6 +9,8 @@ from heapq import nsmallest
 from operator import itemgetter
 from typing import Any, Final, Literal, NamedTuple
 
+from pyroaring import BitMap64
+
 from exports.contacts.matching.identifiers import Hasher
 from exports.contacts.normalization import DateOrder
 from exports.imports.reading.import_settings import ImportSettings
@@ -98,6 +100,8 @@ class Report:
     """The columns that are read as a part of another, and so are not ignored even without a field."""
     deleted_numbers: list[int] = field(default_factory=list)
     kept_numbers: list[int] = field(default_factory=list)
+    late_opt_outs: BitMap64 = field(default_factory=BitMap64)
+    """The numbers of the contacts for which an opt-out has replaced a newer value."""
     _lines: defaultdict[str, list[int]] = field(default_factory=lambda: defaultdict(list))
     _replaced: blake2b = field(default_factory=lambda: blake2b(digest_size=16))
 
@@ -179,6 +183,8 @@ class Report:
             **counts,
             "kept_newer": self.counts["kept_newer"],
             "kept_numbers": self.kept_numbers,
+            "late_opt_outs": len(self.late_opt_outs),
+            "late_opt_out_numbers": nsmallest(MAX_LISTED_LINES, self.late_opt_outs),
             "settings": settings.as_json(),
             "layout": ", ".join(layout),
             "notes": table.notes,

@@ -143,6 +143,8 @@ class ImportCommand(BaseCommand):
             self.stdout.write(f"Line {problem['line']}: {problem['message']}")
         if record.kept_newer:
             self.stdout.write(f"Contacts that keep newer data: {record.kept_newer:,}. To overwrite it, omit --as-of.")
+        if record.late_opt_outs:
+            self.stdout.write(f"Contacts whose opt-out replaces a newer value: {record.late_opt_outs:,}.")
         counts = ", ".join(f"{getattr(record, name):,} {name}" for name in COUNTS)
         self.stdout.write(f"{label}: {counts}. {record.detail}".strip())
 

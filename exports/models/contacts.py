@@ -13,7 +13,7 @@ from django.db import models
 from django.db.models.signals import post_save
 from django.dispatch import receiver
 
-from exports.choices import FieldRole, FieldType
+from exports.choices import FieldRole, FieldType, OptOutValue
 from exports.models.base import ClockTimestamp
 from exports.models.tenants import Tenant
 
@@ -78,6 +78,14 @@ class ContactField(models.Model):
     currency = models.CharField(max_length=3, blank=True, default="", db_default="")
     """The ISO 4217 code of a number field's amounts. An amount with another currency's sign or code is invalid."""
     role = models.CharField(max_length=20, choices=[(choice.value, choice.label) for choice in FieldRole], blank=True)
+    opt_out_value = models.CharField(
+        max_length=5,
+        choices=[(choice.value, choice.label) for choice in OptOutValue],
+        blank=True,
+        default="",
+        db_default="",
+    )
+    """Empty unless a user has marked this yes/no field as holding an opt-out."""
     position = models.SmallIntegerField()
     """The one-based index of this field in the arrays `Contact.originals` and `Contact.normalized`.
 
@@ -93,6 +101,10 @@ class ContactField(models.Model):
             models.UniqueConstraint(fields=("tenant", "position"), name="uq_contact_fields_position"),
             models.UniqueConstraint(
                 fields=("tenant", "role"), condition=~models.Q(role=""), name="uq_contact_fields_role"
+            ),
+            models.CheckConstraint(
+                condition=models.Q(opt_out_value="") | models.Q(type="boolean", opt_out_value__in=("true", "false")),
+                name="ck_contact_fields_opt_out_value",
             ),
         )
 

@@ -337,6 +337,10 @@ class ContactImport(models.Model):
     """The number of contacts that the import would have added, changed or deleted, but for newer data."""
     kept_numbers = ArrayField(models.BigIntegerField(), default=list, db_default=[])
     """The numbers of the first of those contacts."""
+    late_opt_outs = models.IntegerField(default=0, db_default=0)
+    """The number of contacts for which an opt-out in this import replaces a newer value."""
+    late_opt_out_numbers = ArrayField(models.BigIntegerField(), default=list, db_default=[])
+    """The numbers of the first of those contacts."""
     problems = models.JSONField(default=list)
     """The first rows of each kind that were skipped or need a remark, as `{"line": ..., "message": ...}`."""
     notes = models.JSONField(default=list)

@@ -211,6 +211,10 @@ class Office:
         self.day += 1
         self.clock.set(at(self.day, hour))
 
+    def mark_consent(self) -> None:
+        url = f"/admin/fields/{self.tenant.contact_fields.get(key='consent').id}/"
+        assert submit_form(self.user, url, opt_out_value="false").status_code == 302
+
     def put_contact(self, person: str, **values: str) -> None:
         url = f"/api/v1/contacts/{person}/"
         assert RoleClient().put(url, {"values": values}, "application/json", headers=self._headers).status_code == 200

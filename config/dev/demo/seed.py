@@ -21,8 +21,8 @@ from django.utils import timezone
 
 from config.dev.demo.contacts import CONSENT_FIELDS, make_contacts
 from exports.actions.change_contract import ApprovalResult, decide_contract, propose_contract, store_credential
-from exports.choices import Approval, FieldType, ListKind, TransportKind
-from exports.contacts.fields import add_field, get_fields
+from exports.choices import Approval, FieldType, ListKind, OptOutValue, TransportKind
+from exports.contacts.fields import add_field, get_fields, mark_opt_out
 from exports.contacts.lists import create_list
 from exports.contracts.contract import Contract
 from exports.contracts.versions import load_versions, read_contract
@@ -106,7 +106,8 @@ def seed_contacts(tenant: Tenant, count: int) -> None:
     """Add any missing `CONSENT_FIELDS` to a tenant, and import `count` contacts if it has no contacts yet."""
     for key, label in CONSENT_FIELDS.items():
         if key not in get_fields(tenant.id):
-            add_field(tenant.id, key, label, FieldType.BOOLEAN)
+            field = add_field(tenant.id, key, label, FieldType.BOOLEAN)
+            mark_opt_out(field, OptOutValue.NO)
     if count == 0 or Contact.objects.filter(tenant=tenant).exists():
         return
     result = _import_rows(tenant, make_contacts(tenant.slug, count), name="crm-contacts.csv")

@@ -5,7 +5,7 @@ from typing import Any, Final
 from django import forms
 from django.core.exceptions import ValidationError
 from django.db import transaction
-from django.http import HttpResponse
+from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 
 from exports.admin.base import navigation
@@ -13,9 +13,9 @@ from exports.admin.base.access import audit
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Page, RecordType
 from exports.admin.contacts.forms import ParseForm
-from exports.choices import FieldRole, FieldType
+from exports.choices import FieldRole, FieldType, OptOutValue
 from exports.contacts.currencies import list_currencies
-from exports.contacts.fields import ContactDataError, add_field
+from exports.contacts.fields import ONLY_BOOLEAN_OPT_OUTS, ContactDataError, add_field, mark_opt_out
 from exports.imports.field_changes import (
     find_partners_using,
     rename_field,
@@ -29,11 +29,26 @@ from exports.models import ContactField
 FIELD: Final = RecordType(ContactField.objects.all(), "tenant_id", navigation.FIELDS)
 BUSY: Final = "An import is running. Try again when it has finished."
 
+_OPT_OUT_CHOICES: Final = {"": "Holds no opt-out"} | {value.value: value.label for value in OptOutValue}
+
 
 class FieldForm(forms.Form):
     label = forms.CharField(label="Label", max_length=100)
     key = forms.CharField(label="Key", max_length=60, help_text="The name in the API, such as opt_out.")
     type = forms.ChoiceField(label="Type", choices=[(kind, kind.capitalize()) for kind in FieldType])
+    opt_out_value = forms.ChoiceField(
+        label="Opt-out",
+        choices=_OPT_OUT_CHOICES,
+        required=False,
+        help_text="The value of a yes/no field that means “leave me out”: Yes for “Do not mail”, No for “Consent”. "
+        "An import applies it even if we have newer data.",
+    )
+
+    def clean_opt_out_value(self) -> str:
+        value: str = self.cleaned_data["opt_out_value"]
+        if value and self.cleaned_data.get("type") != FieldType.BOOLEAN:
+            raise ValidationError(f"{ONLY_BOOLEAN_OPT_OUTS} Choose that type, or no opt-out.")
+        return value
 
 
 class ExistingFieldForm(FieldForm):
@@ -42,6 +57,11 @@ class ExistingFieldForm(FieldForm):
         required=False,
         help_text="Names and postal addresses recognize people who made a privacy request. One field has each role.",
     )
+
+    def __init__(self, **kwargs: Any) -> None:
+        super().__init__(**kwargs)
+        if self.initial["type"] != FieldType.BOOLEAN:
+            del self.fields["opt_out_value"]
 
     def clean(self) -> None:
         if "role" in self.changed_data and {"type", "currency"} & set(self.changed_data):
@@ -89,6 +109,7 @@ class AddFieldView(FormPage[Any]):
             with transaction.atomic():
                 field = add_field(self.tenant.id, data["key"], data["label"], data["type"])
                 audit(self.request, "Added field", field, f"{field.key} ({field.type})")
+                _save_mark(self.request, field, form)
         except ContactDataError as error:
             raise ValidationError({"key": str(error)}) from error
 
@@ -134,6 +155,8 @@ class FieldView(FormPage[ContactField]):
         if changed := [name for name in ("key", "label") if name in form.changed_data]:
             detail = ", ".join(f"{form.initial[name]} → {data[name]}" for name in changed)
             audit(self.request, "Changed field", field, detail)
+        if "type" not in form.changed_data:  # A conversion removes the mark, but only once it is confirmed.
+            _save_mark(self.request, field, form)
 
         # A new type or role rewrites the contacts, so it runs as an import with a preview.
         if isinstance(form, ConvertibleFieldForm) and {"type", "currency"} & set(form.changed_data):
@@ -156,3 +179,10 @@ class DeleteFieldView(FormPage[ContactField]):
 
     def act(self, _form: forms.Form) -> HttpResponse:
         return redirect("admin:import", request_deletion(self.record, self.actor).id)
+
+
+def _save_mark(request: HttpRequest, field: ContactField, form: FieldForm) -> None:
+    if "opt_out_value" in form.changed_data:
+        before = _OPT_OUT_CHOICES[field.opt_out_value]
+        mark_opt_out(field, form.cleaned_data["opt_out_value"])
+        audit(request, "Changed field", field, f"{before} → {_OPT_OUT_CHOICES[field.opt_out_value]}")

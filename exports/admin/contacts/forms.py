@@ -1,5 +1,7 @@
 """The forms for uploading a file and mapping its columns."""
 
+from collections.abc import Iterator
+from dataclasses import dataclass
 from datetime import datetime
 from operator import itemgetter
 from typing import Any, Final
@@ -12,7 +14,7 @@ from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString, mark_safe
 
 from exports.admin.base.rows import sort_fields
-from exports.choices import FieldType, ListKind
+from exports.choices import FieldType, ListKind, OptOutValue
 from exports.contacts.fields import EXTERNAL_ID, ContactDataError, get_fields
 from exports.contacts.normalization import DateOrder, fold, is_ambiguous_number
 from exports.contacts.tags import TAG_SEPARATORS
@@ -32,6 +34,7 @@ from exports.imports.mapping import (
     validate_columns,
     with_new_fields,
 )
+from exports.imports.opt_out_labels import suggest_opt_out_value
 from exports.imports.reading.charsets import ENCODINGS
 from exports.imports.reading.import_settings import (
     DELIMITERS,
@@ -42,13 +45,8 @@ from exports.imports.reading.import_settings import (
 )
 from exports.imports.reading.readers import is_packed
 from exports.imports.reading.tables import find_null_marker, open_table
-from exports.models import ContactImport, ImportMode
+from exports.models import ContactField, ContactImport, ImportMode
 
-NEW_FIELD: Final = "new:"
-"""The prefix that marks a form choice as "import this column as a new contact field".
-
-The prefix is followed by the type of the new field, as in `new:email`.
-"""
 MAX_SHOWN_EXAMPLES: Final = 3
 
 _AS_BEFORE: Final = "as_before"
@@ -224,6 +222,44 @@ class IdentifierMappingForm(ColumnsForm):
             )
 
 
+@dataclass(frozen=True, slots=True)
+class _NewField:
+    """The choice to import a column as a new contact field."""
+
+    type: FieldType
+    opt_out_value: OptOutValue | None = None
+
+    @property
+    def target(self) -> str:
+        """The value of the form's option. Its colon tells it from the key of an existing field."""
+        if self.opt_out_value:
+            return f"new:{self.type}:{self.opt_out_value}"
+        return f"new:{self.type}"
+
+    @property
+    def label(self) -> str:
+        if self.opt_out_value:
+            return f"New field: {self.type}, {self.opt_out_value.label}"
+        return f"New field: {self.type}"
+
+
+def _list_new_fields() -> Iterator[_NewField]:
+    for field_type in FieldType:
+        yield _NewField(field_type)
+        if field_type is FieldType.BOOLEAN:
+            for value in OptOutValue:
+                yield _NewField(field_type, value)
+
+
+_NEW_FIELDS: Final = {new_field.target: new_field for new_field in _list_new_fields()}
+
+
+def _label_existing(field: ContactField) -> str:
+    if field.opt_out_value:
+        return f"{field.label}, {field.get_opt_out_value_display()}"
+    return field.label
+
+
 class _TargetSelect(forms.Select):
     """Renders its options once for all columns. Django renders a template for each, and a wide file has 100,000."""
 
@@ -254,6 +290,7 @@ class MappingForm(ColumnsForm, ParseForm):
         self._suggest_options()
         self._add_option_inputs()
         targets = self._add_column_inputs()
+        self._note_opt_outs()
         # The number format comes last, because it depends on which columns are numbers.
         if not record.settings.get("decimal_separator"):
             numbers = self._list_numbers(self._map_columns(targets))
@@ -296,8 +333,9 @@ class MappingForm(ColumnsForm, ParseForm):
 
     def _add_column_inputs(self) -> list[str]:
         """Add the choice of a field for each column, and return what is preselected."""
-        existing = [(key, field.label) for key, field in sort_fields(self._contact_fields) if key != EXTERNAL_ID]
-        new = [(NEW_FIELD + field_type, f"New field: {field_type}") for field_type in FieldType]
+        fields = sort_fields(self._contact_fields)
+        existing = [(key, _label_existing(field)) for key, field in fields if key != EXTERNAL_ID]
+        new = [(target, new_field.label) for target, new_field in _NEW_FIELDS.items()]
         groups = {"Existing fields": existing, "New fields": new}
         choices: list[Any] = [("", "No field"), *groups.items()]
         widget = _TargetSelect(groups)
@@ -309,10 +347,22 @@ class MappingForm(ColumnsForm, ParseForm):
             )
         return targets
 
+    def _note_opt_outs(self) -> None:
+        """Name the selected marks above the form, because nobody reads every line of a wide file's mapping."""
+        marks = []
+        for index, name in enumerate(self._header):
+            new_field = _NEW_FIELDS.get(self[f"column_{index}"].value())
+            if new_field and new_field.opt_out_value:
+                marks.append(f"{new_field.opt_out_value.label} in “{name}”")
+        if marks:
+            self.notes.append(
+                f"Check that {', and '.join(marks)}. An import applies an opt-out even if we have newer data."
+            )
+
     def _suggest_targets(self) -> list[str]:
         types = suggest_types(self._header, self._sample)
         targets = {name: self._suggest_target(name, types[name]) for name in self._header}
-        new_types = {name: types[name] for name, target in targets.items() if target.startswith(NEW_FIELD)}
+        new_types = {name: types[name] for name, target in targets.items() if target in _NEW_FIELDS}
         if surplus := find_surplus_columns(self._header, self._sample, new_types, self._contact_fields):
             self.notes.append(describe_surplus(surplus))
         return ["" if name in surplus else targets[name] for name in self._header]
@@ -321,10 +371,12 @@ class MappingForm(ColumnsForm, ParseForm):
         key = self.settings.columns.get(name)
         if key is None and name == self.settings.id_column:
             return ""
+        if key is None and field_type is FieldType.BOOLEAN:
+            return _NewField(field_type, suggest_opt_out_value(name)).target
         if key is None:
-            return NEW_FIELD + field_type
+            return _NewField(field_type).target
         if key in self.settings.field_types:  # The user has already chosen a new field for it.
-            return NEW_FIELD + self.settings.field_types[key]
+            return _NewField(self.settings.field_types[key], self.settings.opt_out_values.get(key)).target
         return key
 
     def clean(self) -> None:
@@ -334,7 +386,8 @@ class MappingForm(ColumnsForm, ParseForm):
         id_column = self.cleaned_data["id_column"]
         id_index = self._header.index(id_column)
         is_suggested = f"column_{id_index}" not in self.changed_data
-        if is_suggested and id_column not in self.settings.columns and targets[id_index] != NEW_FIELD + FieldType.EMAIL:
+        is_new_email = targets[id_index] == _NewField(FieldType.EMAIL).target
+        if is_suggested and id_column not in self.settings.columns and not is_new_email:
             targets[id_index] = ""  # the field was suggested before the user chose this column as the ID
         self.settings = self._map_columns(targets).replace(
             needs_mode=False,
@@ -354,12 +407,16 @@ class MappingForm(ColumnsForm, ParseForm):
     def _map_columns(self, targets: list[str]) -> ImportSettings:
         """Return the settings with one of the form's choices for each column."""
         columns = dict(zip(self._header, targets, strict=True))
-        new_types = {}
-        for name, target in columns.items():
-            if target.startswith(NEW_FIELD):
-                new_types[name] = FieldType(target.removeprefix(NEW_FIELD))
+        new_fields = {name: _NEW_FIELDS[target] for name, target in columns.items() if target in _NEW_FIELDS}
+        new_types = {name: new_field.type for name, new_field in new_fields.items()}
         settings = self.settings.replace(columns=columns, field_types={})
-        return with_new_fields(settings, new_types, self._contact_fields)
+        settings = with_new_fields(settings, new_types, self._contact_fields)
+
+        opt_out_values = {}
+        for name, new_field in new_fields.items():
+            if new_field.opt_out_value:
+                opt_out_values[settings.columns[name]] = new_field.opt_out_value
+        return settings.replace(opt_out_values=opt_out_values)
 
     def _list_numbers(self, settings: ImportSettings) -> list[str]:
         return list_numbers(self._header, self._sample, settings, self._contact_fields)

@@ -6,7 +6,7 @@ from typing import Any, Final, NamedTuple
 
 from django.utils.text import capfirst
 
-from exports.choices import FieldType
+from exports.choices import FieldType, OptOutValue
 from exports.contacts.fields import get_fields
 from exports.contacts.phones import MIN_NATIONAL_DIGITS, find_phones
 from exports.imports.identifier_rows import label_part
@@ -51,6 +51,7 @@ class ColumnLine:
     is_new: bool
     counts: dict[str, int]
     flagged: str
+    opt_out_mark: str = ""
     example_line: int = 0
     example: str = ""
 
@@ -88,11 +89,9 @@ class Preview:
                 columns = sorted(record.settings.get("columns", {}).items())
                 self.parts = {name: label_part(part) for name, part in columns if part}
 
-        deleted_numbers = self._examples.pop(DELETED, [])
-        deleted = Contact.objects.filter(tenant_id=record.tenant_id, id__in=deleted_numbers)
-        self.deleted = list(deleted.order_by("external_id"))
-        kept = Contact.objects.filter(tenant_id=record.tenant_id, id__in=record.kept_numbers if shows_file else [])
-        self.kept = list(kept.order_by("external_id"))
+        self.deleted = self._list_contacts(self._examples.pop(DELETED, []))
+        self.kept = self._list_contacts(record.kept_numbers)
+        self.late_opt_outs = self._list_contacts(record.late_opt_out_numbers)
         self.has_examples = bool(self._examples)
         # Without the download, the page is the only place that lists the lines.
         self._max_runs = _MAX_SHOWN_RUNS if self.has_download else None
@@ -106,6 +105,11 @@ class Preview:
             self._add_column(column)
         self.notable.sort(key=lambda line: not line.flagged)
         self._group_problems()
+
+    def _list_contacts(self, numbers: list[int]) -> list[Contact]:
+        if not self.shows_file:
+            return []
+        return list(Contact.objects.filter(tenant_id=self._record.tenant_id, id__in=numbers).order_by("external_id"))
 
     def _add_column(self, column: dict[str, Any]) -> None:
         key = column["field"]
@@ -126,6 +130,8 @@ class Preview:
             counts={effect: column[effect] for effect in EFFECTS},
             flagged=next((risk["effect"] for risk in self._record.risks if risk["field"] == key), ""),
         )
+        if line.is_new and (value := self._record.settings.get("opt_out_values", {}).get(key)):
+            line.opt_out_mark = OptOutValue(value).label
         if key in self._examples:
             example = Example(*self._examples[key])
             line.example_line = example.line

@@ -40,7 +40,12 @@ from exports.admin.base.views import Breadcrumbs, Notice, RecordType
 from exports.admin.contract_text import list_changes
 from exports.admin.match_counts import may_count
 from exports.admin.partners.base import PartnerFormPage, destination_url, find_public_key, version_url
-from exports.admin.partners.effect import describe_effect, list_idle_exclusions, list_schedule_changes
+from exports.admin.partners.effect import (
+    describe_effect,
+    list_idle_exclusions,
+    list_schedule_changes,
+    suggest_opt_out_marks,
+)
 from exports.admin.partners.forms import get_connection_form
 from exports.choices import Approval, BaselineChoice
 from exports.contracts.connection_report import ConnectionReport
@@ -286,6 +291,7 @@ class VersionView(PartnerFormPage):
             "has_overwrite_risk": has_overwrite_risk(self.record),
             "may_have_overwrite_risk": self.is_ready and is_unverified and destination.traits.has_server,
             "idle_exclusions": list_idle_exclusions(self.request, contract, fields),
+            "opt_out_notice": suggest_opt_out_marks(self.request, contract, fields),
             "handouts": get_connection_form(destination.kind).list_handouts(contract, destination),
         }
         if before is None or before.connection.credential != contract.connection.credential:

@@ -8,13 +8,17 @@ from uuid import UUID
 
 from django.db import OperationalError
 from django.http import HttpRequest
+from django.urls import reverse
 
 from exports.admin.base.access import may
+from exports.admin.base.colleagues import advise
 from exports.admin.base.formats import counted
+from exports.admin.base.views import Notice
 from exports.admin.contract_text import ChangedTerm, describe_format, get_field_label
 from exports.admin.match_counts import WITHHELD
 from exports.admin.selections import describe_selection
-from exports.contacts.conditions import FilterEntry
+from exports.choices import FieldType
+from exports.contacts.conditions import FilterEntry, list_field_keys
 from exports.contracts.contract import Contract
 from exports.errors import SelectionError
 from exports.files.conditions import Fields
@@ -79,6 +83,29 @@ def list_idle_exclusions(request: HttpRequest, contract: Contract, fields: Field
         return list(describe_idle_exclusions(contract.filters, fields))
     except (SelectionError, OperationalError):  # `describe_effect()` says that the contacts cannot be read
         return []
+
+
+def suggest_opt_out_marks(request: HttpRequest, contract: Contract, fields: Fields) -> Notice | None:
+    """Point out the unmarked yes/no fields that a contract's conditions test.
+
+    The notice names no value, because a condition does not show it: a stop file selects those who have opted out.
+    """
+    tested_keys = list_field_keys(contract.filters)
+    unmarked = []
+    for key, field in fields.items():
+        if key in tested_keys and field.type == FieldType.BOOLEAN and not field.opt_out_value:
+            unmarked.append(field)
+    if not unmarked:
+        return None
+
+    labels = " or ".join(f"“{field.label}”" for field in unmarked)
+    text = f"If {labels} holds an opt-out, an import can drop it because other data looks newer."
+    step = "mark the value that means “leave me out”, if there is one"
+    advice = advise(request, unmarked[0].tenant_id, "change_contactfield", step)
+    links = []
+    if may(request, "change_contactfield"):
+        links = [(f"Mark {field.label}", reverse("admin:field_edit", args=[field.id])) for field in unmarked]
+    return Notice("blue", text, (advice,), tuple(links))
 
 
 def list_schedule_changes(pairs: Iterable[tuple[Schedule | None, Schedule]]) -> list[ChangedTerm]:

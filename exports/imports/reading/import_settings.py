@@ -7,7 +7,7 @@ from uuid import UUID
 
 from pydantic import BaseModel, ConfigDict
 
-from exports.choices import FieldRole, FieldType
+from exports.choices import FieldRole, FieldType, OptOutValue
 from exports.contacts.normalization import DateOrder, ParseOptions
 
 DELIMITERS: Final = (",", ";", "\t", "|")
@@ -49,6 +49,8 @@ class ImportSettings(BaseModel):
     """The headers of the columns that share a field with another, in order of preference."""
     field_types: dict[str, FieldType] = {}
     """The type of each contact field that the import creates or converts, by field key."""
+    opt_out_values: dict[str, OptOutValue] = {}
+    """The marks of the yes/no fields that the import creates, by field key. Only a user's mapping sets them."""
     currency: str = ""
     """The currency of the field that the import converts. If empty, it is detected from the values."""
     field_role: FieldRole | Literal[""] | None = None

@@ -97,7 +97,7 @@ def test_uploaded_file_is_imported_only_after_confirmation(manager: RoleClient, 
         "email",
         "country",
         "birthday",
-        "new:boolean",
+        "new:boolean:true",
         "new:number",
     ]
     assert "Several columns" in text_of(submit_form(manager, f"{url}mapping/", id_column="Nr", column_5="country"))

@@ -17,6 +17,7 @@ from exports.models import ClientScope, Contact, ContactImport, ImportMode, Tena
 from tests.support.contacts import read_values, run_imports
 from tests.support.docs.pages import find_code_blocks
 from tests.support.factories import ApiTestClient, ApiTestClientFactory, ContactFactory, ImportFactory, TenantFactory
+from tests.support.privacy import erase
 from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
@@ -61,6 +62,34 @@ def test_import_is_idempotent(api_client: ApiTestClient, tenant: Tenant) -> None
         == 409
     )
     assert call(api_client, "GET imports/").json()["results"] == [result]
+
+
+def test_patch_changes_and_reveals_only_the_given_fields(tenant: Tenant) -> None:
+    ContactFactory.create(tenant=tenant, external_id="ann", country="DE", notes="Private", city="Ulm")
+    writer = ApiTestClientFactory.create(tenants=[tenant], scopes=["write_contacts"])
+
+    response = call(writer, "PATCH contacts/ann/", {"values": {"phone": "030 1234567", "city": None, "birthday": "?"}})
+
+    assert response.json()["normalized"] == {"phone": "+49301234567", "city": None, "birthday": None}
+    assert (response.status_code, response.json()["invalid"]) == (200, ["birthday"])
+    assert (read_values(tenant, "notes"), read_values(tenant, "city")) == ({"ann": "Private"}, {"ann": None})
+    assert call(writer, "PATCH contacts/ann/", {"values": {}}).json()["values"] == {}
+
+
+def test_refused_patch_changes_nothing(api_client: ApiTestClient, tenant: Tenant) -> None:
+    ContactFactory.create(tenant=tenant, external_id="ann")
+    ContactFactory.create(external_id="stranger")
+    ContactFactory.create(tenant=tenant, external_id="gone")
+    erase(tenant, external_id="gone")
+    reader = ApiTestClientFactory.create(tenants=[tenant], scopes=["read_contacts"])
+    note = {"notes": "Called"}
+
+    assert call(reader, "PATCH contacts/ann/", {"values": note}).status_code == 403
+    assert call(api_client, "PATCH contacts/stranger/", {"values": note}).status_code == 404
+    assert call(api_client, "PATCH contacts/ann/", note).status_code == 400
+    assert call(api_client, "PATCH contacts/ann/", {"values": note | {"shoe": "9"}}).status_code == 400
+    assert call(api_client, "PATCH contacts/gone/", {"values": note}).status_code == 404
+    assert read_values(tenant, "notes") == {"ann": None}
 
 
 def test_full_json_import_clears_omitted_fields(api_client: ApiTestClient, tenant: Tenant) -> None:

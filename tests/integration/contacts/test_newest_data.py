@@ -2,26 +2,35 @@
 
 import json
 import random
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
+from functools import reduce
+from operator import attrgetter
 from typing import Any, Literal
+from unittest.mock import patch
 from urllib.parse import urlencode
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import CommandError
-from django.db import IntegrityError
+from django.db import IntegrityError, connections
 from django.db.models import F
+from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
+from config.dev.stack import Stack
+from exports.choices import Operator
 from exports.models import ContactImport, ContactWrite, Tenant
 from tests.support.audit import find_violations
+from tests.support.clock import Clock, control_clock
 from tests.support.console.pages import submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.contacts import delete, import_text, queue, read_values, run_imports
 from tests.support.export_series import ExportSeries
-from tests.support.factories import ApiTestClientFactory, ImportFactory, ListFactory
+from tests.support.factories import ApiTestClientFactory, ContactFieldFactory, ImportFactory, ListFactory
+from tests.support.privacy import erase
 from tests.support.roles import RoleClient
 from tests.support.scale import SCALE, SEED
 from tests.support.worker import LocalWorker
@@ -36,7 +45,7 @@ Rows = dict[str, dict[str, str]]
 class Write:
     """Data as of the moment when this object is created."""
 
-    kind: Literal["full", "merge", "put", "delete"]
+    kind: Literal["full", "merge", "put", "patch", "delete"]
     rows: Rows
     is_json_lines: bool = False
     time: datetime = field(default_factory=timezone.now)
@@ -67,6 +76,8 @@ class Crm:
             url = f"/api/v1/contacts/{person}/"
             if write.kind == "put":
                 response = self.client.put(url, {"values": values}, "application/json")
+            elif write.kind == "patch":
+                response = self.client.patch(url, {"values": values}, "application/json")
             else:
                 response = self.client.delete(url)
             assert response.status_code in {200, 201, 204, 404}
@@ -173,6 +184,88 @@ def test_delayed_and_repeated_writes_give_the_result_of_their_order_in_time(
 
     exported = series.path(series.deliver()).read_text(encoding="utf-8-sig").split()[1:]
     assert sorted(exported) == sorted(person for person, values in expected.items() if values.get("notes") == "yes")
+    assert find_violations() == []
+
+
+@pytest.fixture
+def clock(stack: Stack) -> Iterator[Clock]:
+    with control_clock(stack) as controlled, patch("django.utils.timezone.now", controlled.now):
+        yield controlled
+
+
+def draw_unreliable_write(chance: random.Random, stale: Rows, now: datetime) -> Write:
+    """Return a write that may only repeat `stale` values. The clock of a file's source may be hours wrong."""
+    kind: Any = chance.choice(["full", "merge", "merge", "put", "patch"])
+    people = chance.sample(sorted(stale), {"full": len(stale), "merge": 3}.get(kind, 1))
+    keys = [*KEYS, "flag"]
+    if kind in {"merge", "patch"}:
+        keys = chance.sample(keys, chance.randint(2, len(keys)))
+
+    if chance.random() < 0.4:
+        rows = {person: {key: stale[person].get(key, "") for key in keys} for person in people}
+    else:
+        rows = {person: {key: chance.choice(["yes", "no", ""]) for key in keys} for person in people}
+    if kind in {"put", "patch"}:
+        return Write(kind, rows, time=now)
+    clock_error = timedelta(hours=chance.choice([-7.4, -2.2, 0, 3.3]))
+    return Write(kind, rows, is_json_lines=chance.random() < 0.5, time=now + clock_error)
+
+
+def expect_flags(arrived: list[Write], opt_out: str) -> dict[str, str]:
+    """Return each person's last flag to arrive that was either an imported opt-out or the newest so far."""
+    flags = {}
+    newest: dict[str, datetime] = {}
+    for write in arrived:
+        for person, values in write.rows.items():
+            if "flag" not in values:
+                continue
+            newest[person] = max(write.time, newest.get(person, write.time))
+            if values["flag"] == opt_out or write.time == newest[person]:
+                flags[person] = values["flag"]
+    return flags
+
+
+@pytest.mark.parametrize(
+    "number",
+    [number if number < 2 else pytest.param(number, marks=pytest.mark.soak) for number in range(12 * SCALE)],
+)
+def test_opt_out_outlasts_wrong_clocks_and_stale_writers(
+    number: int, clock: Clock, partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    opt_out, mark = [("no", "false"), ("yes", "true")][number % 2]
+    condition = {"field": "flag", "operator": Operator.IS_NOT, "values": [opt_out], "include_empty": True}
+    series = ExportSeries(partner, local_worker, columns=["external_id"], filters=[condition])
+    crm = Crm(series.recipient.tenant)
+    delete(crm.tenant)
+    ContactFieldFactory.create(tenant=crm.tenant, key="flag", type="boolean", opt_out_value=mark)
+    chance = random.Random(f"{SEED} {number}")  # noqa: S311 - sample data
+    start = clock.now()
+    first_rows = {person: dict.fromkeys([*KEYS, "flag"], "") for person in "abcde"}
+    arrived = [Write("full", first_rows, time=start - timedelta(days=1))]
+    crm.send(*arrived)
+
+    states = [first_rows]
+    on_the_way: list[Write] = []
+    for hour in range(1, 24):  # The client's token lasts for a day.
+        now = start + timedelta(hours=hour)
+        clock.set(now)
+        on_the_way.append(draw_unreliable_write(chance, chance.choice(states[-4:]), now))
+        for write in chance.sample(on_the_way, len(on_the_way)):
+            if write.kind in {"full", "merge"} and (write.time > now or chance.random() < 0.5):
+                continue
+            on_the_way.remove(write)
+            arrived.append(write)
+            crm.send(write)
+
+            in_order: Rows = reduce(apply_in_order, sorted(arrived, key=attrgetter("time")), {})
+            states.append(in_order)
+            others = {person: {key: row[key] for key in KEYS if key in row} for person, row in in_order.items()}
+            flags = {person: value or "" for person, value in read_values(crm.tenant, "flag").items()}
+            assert (crm.read(), flags) == (others, expect_flags(arrived, opt_out)), f"EXPORT_TEST_SEED={SEED}"
+
+    crm.send(Write("put", {"loyal": {}}))
+    allowed = {person for person, flag in expect_flags(arrived, opt_out).items() if flag != opt_out}
+    assert set(series.path(series.deliver()).read_text(encoding="utf-8-sig").split()[1:]) == {"loyal", *allowed}
     assert find_violations() == []
 
 
@@ -313,6 +406,67 @@ def test_confirmation_is_asked_again_if_the_import_would_now_do_more(crm: Crm, m
 
     assert "changed after the preview" in text_of(manager.get(f"/admin/imports/{waiting.id}/"))
     assert crm.read().keys() == {"a", "b", "c"}
+
+
+@pytest.fixture
+def marked_crm(crm: Crm) -> Crm:
+    ContactFieldFactory.create(tenant=crm.tenant, key="consent", type="boolean", opt_out_value="false")
+    return crm
+
+
+def consents(**by_person: str) -> Rows:
+    return {person: {"consent": text} for person, text in by_person.items()}
+
+
+def test_late_import_lists_only_the_contacts_whose_opt_out_it_brings(marked_crm: Crm, manager: RoleClient) -> None:
+    late = Write("merge", consents(ann=" Nein", bob="no", cy="yes", di="", ed="never", flo="no"))
+    marked_crm.send(Write("merge", consents(ann="yes", bob="no", cy="no", di="yes", ed="yes")))
+
+    result = marked_crm.post_file(late)
+
+    stored = read_values(marked_crm.tenant, "consent")
+    assert stored == {"ann": " Nein", "bob": "no", "cy": "no", "di": "yes", "ed": "yes", "flo": "no"}
+    assert (result["late_opt_outs"], result["kept_newer"]) == (1, 3)
+    url = f"/admin/imports/{result['id']}/"
+    assert "must be sent again. ann Newer data is kept" in text_of(manager.get(url))
+    erase(marked_crm.tenant, external_id="ann")
+    assert "must be sent again. Newer data is kept" in text_of(manager.get(url))
+
+
+@pytest.mark.parametrize(("kind", "expected"), [("put", None), ("patch", "yes"), ("merge", "yes")])
+def test_put_that_omits_a_marked_field_counts_against_an_older_opt_in(
+    kind: Any, expected: str | None, marked_crm: Crm
+) -> None:
+    marked_crm.send(Write("put", consents(a="no")))
+    opt_in = Write("merge", consents(a="yes"))
+
+    marked_crm.send(Write(kind, notes(a="Called")), opt_in)
+
+    assert read_values(marked_crm.tenant, "consent") == {"a": expected}
+
+
+def test_late_opt_out_revives_nobody_but_reaches_a_contact_that_was_added_again(marked_crm: Crm) -> None:
+    marked_crm.send(Write("full", consents(a="yes", b="yes")))
+    late = Write("merge", consents(a="no", b="no"))
+
+    marked_crm.send(Write("delete", {"a": {}}), Write("delete", {"b": {}}), Write("put", consents(b="yes")), late)
+
+    assert read_values(marked_crm.tenant, "consent") == {"b": "no"}
+
+
+def test_mark_costs_an_import_no_statement(marked_crm: Crm) -> None:
+    def count_statements() -> int:
+        marked_crm.send(Write("full", consents(a="yes", b="yes")))
+        queue(marked_crm.tenant, "external_id,consent\na,no\nb,yes\n")
+        with CaptureQueriesContext(connections["api"]) as statements:
+            run_imports()
+        assert read_values(marked_crm.tenant, "consent")["a"] == "no"
+        return len(statements)
+
+    with_mark = count_statements()
+    marked_crm.tenant.contact_fields.update(opt_out_value="")
+
+    assert 0 < with_mark <= count_statements()
 
 
 def test_database_refuses_impossible_states_of_an_import() -> None:

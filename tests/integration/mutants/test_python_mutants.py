@@ -55,7 +55,15 @@ GUARDS = [
     ),
     ("contacts.write_log", "numbers & self._added", "numbers & self._with_values", _OLDER_DELETION),
     ("contacts.write_log", "return not contact.is_live and", "return False and", _OLDER_DELETION),
-    ("api.contacts", "dict.fromkeys(given,", "dict.fromkeys(values,", _OTHER_FIELD),
+    ("api.contacts", "dict.fromkeys(covered_keys,", "dict.fromkeys(values,", _OTHER_FIELD),
+    ("api.contacts", ", *marked]", "]", f"{_NEWEST}put_that_omits_a_marked_field_counts_against_an_older_opt_in"),
+    ("imports.pipeline", "keys - opt_out_keys", "keys", f"{_NEWEST}opt_out_outlasts_wrong_clocks_and_stale_writers"),
+    (
+        "imports.pipeline",
+        "if self._plan.fields[key].opt_out_value else",
+        "if False else",
+        "integration/unattended/test_late_opt_outs.py::test_running_list_of_unsubscribes_outlasts_each_older_full_file",
+    ),
     (
         "imports.contacts",
         "sync and sync.is_running_list",

@@ -17,6 +17,7 @@ from exports.choices import HoldCause
 from exports.models import ContactImport, ExportJob, Hold, Sync
 from tests.support.audit import find_violations
 from tests.support.constants import ALIASES
+from tests.support.contacts import read_values
 from tests.support.scale import SCALE, SEED
 from tests.support.sources import CONTENTS, ERROR_PAGE, NAMINGS, PEOPLE, SYNC_HOUR, MakeOffice, Office, Upload, at
 
@@ -213,11 +214,68 @@ class History:
         self.job = None
         objectors = self.told.union(*self.in_broken_files.values()).intersection(sent)
         assert not objectors, self.tell(f"Objectors were sent: {objectors}")
-        assert set(PEOPLE) - self.opted_out <= set(sent), self.tell("Someone without an opt-out is missing.")
+        self.judge_missing(set(PEOPLE) - self.opted_out - set(sent))
+
+    def judge_missing(self, missing: set[str]) -> None:
+        assert not missing, self.tell("Someone without an opt-out is missing.")
 
     def tell(self, problem: str) -> str:
         runs = [f"{run.name}: {run.status}. {run.detail}" for run in ContactImport.objects.order_by("created_at")]
         return "\n".join([problem, *self.story, *runs])
+
+
+class MarkedHistory(History):
+    """The consent field is marked. Between a file and its fetch, a job writes back stale values, and people opt in."""
+
+    def __init__(self, office: Office, seed: str) -> None:
+        super().__init__(office, seed)
+        office.mark_consent()
+        self.opt_in_days: dict[str, int] = {}
+        self.rows_due = 0
+        self.rows_missing = 0
+
+    def withdraw_over_rest(self) -> None:
+        stored = read_values(self.office.tenant, "consent")
+        for person in sorted(self.unfetched):
+            self.story.append(f"  PUT repeats the stored consent of {person}")
+            self.office.put_contact(person, consent=str(stored[person]))
+
+        known_objectors = sorted(self.told - self.unfetched)
+        if known_objectors and self.office.day % 2 == 0:
+            person = self.random.choice(known_objectors)
+            self.story.append(f"  PUT opts {person} in again")
+            self.office.put_contact(person, consent="True")
+            self.opt_in_days[person] = self.office.day
+            for objectors in (self.opted_out, self.told, *self.opt_outs.values()):
+                objectors.discard(person)
+        super().withdraw_over_rest()
+
+    def judge_missing(self, missing: set[str]) -> None:
+        """Allow only the mark's price: a file that repeats an opt-out undoes an opt-in, until the next write."""
+        self.rows_due += len(PEOPLE) - len(self.opted_out)
+        self.rows_missing += len(missing)
+        excused = set()
+        if self.source.content == "full":
+            excused = {person for person, day in self.opt_in_days.items() if day == self.office.day}
+        elif not self.source.keeps_files:  # The running list never names them again.
+            excused = set(self.opt_in_days)
+        super().judge_missing(missing - excused)
+
+
+@pytest.mark.parametrize(
+    ("content", "naming"),
+    [
+        pytest.param(content, naming, marks=[] if naming == "dated" else [pytest.mark.soak])
+        for content, naming in product(("full", "changes"), NAMINGS)
+    ],
+)
+def test_healthy_week_with_a_marked_field_sends_no_objector_and_raises_no_alarm(
+    content: str, naming: str, make_office: MakeOffice
+) -> None:
+    history = MarkedHistory(make_office(content, naming), f"{SEED} {content} {naming}")
+    history.run(HARMLESS)
+    price = f"{history.rows_missing} of {history.rows_due} rows were wrongly left out"
+    print(f"{content}, {naming}: {price}, after {len(history.opt_in_days)} opt-ins.")  # noqa: T201
 
 
 @pytest.mark.parametrize("events", [HARMLESS, HARMLESS + FAULTS], ids=["healthy", "faulty"])

@@ -7,7 +7,7 @@ import factory
 from factory.django import DjangoModelFactory
 
 from exports.choices import FieldType, ListKind
-from exports.contacts.fields import add_field
+from exports.contacts.fields import add_field, mark_opt_out
 from exports.contacts.lists import create_list
 from exports.contacts.store import save_contacts
 from exports.imports.runner import import_file
@@ -34,7 +34,10 @@ class ContactFieldFactory(DjangoModelFactory[ContactField]):
 
     @classmethod
     def _create(cls, *_: Any, **values: Any) -> ContactField:
-        return add_field(values["tenant"].id, values["key"], values["label"], values["type"])
+        field = add_field(values["tenant"].id, values["key"], values["label"], values["type"])
+        if "opt_out_value" in values:
+            mark_opt_out(field, values["opt_out_value"])
+        return field
 
 
 class ContactFactory(DjangoModelFactory[Contact]):

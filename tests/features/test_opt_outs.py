@@ -1,0 +1,41 @@
+"""The tutorial's consent field is marked by its import, and a late opt-out then keeps a contact from the partner."""
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.utils import timezone
+
+from config.dev.partner import PartnerAccount
+from config.embedded.processes import PROJECT
+from tests.support.console.pages import sign_in_as, submit_form, text_of
+from tests.support.constants import ALIASES
+from tests.support.contacts import import_text, run_imports
+from tests.support.docs.pages import find_code_blocks
+from tests.support.export_series import ExportSeries
+from tests.support.worker import LocalWorker
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+
+@pytest.mark.usefixtures("check_invariants")
+def test_tutorials_consent_field_takes_a_late_opt_out(partner: PartnerAccount, local_worker: LocalWorker) -> None:
+    filters = [{"field": "postal_consent", "values": ["yes"]}]
+    series = ExportSeries(partner, local_worker, columns=["family_name"], filters=filters)
+    tenant = series.recipient.tenant
+    manager = sign_in_as("Contact managers", tenant)
+    text = find_code_blocks(PROJECT / "docs/tutorial.md", "text")[0]
+    before_upload = timezone.now()
+
+    mapping_url = submit_form(manager, "/admin/imports/new/", file=SimpleUploadedFile("crm.csv", text.encode())).url
+    assert "Check that “No” means opt-out in “Postal consent”." in text_of(manager.get(mapping_url))
+    import_url = submit_form(manager, mapping_url).url
+    run_imports()
+    assert "Postal consent New “No” means opt-out" in text_of(manager.get(import_url))
+    submit_form(manager, import_url, action="confirm")
+    run_imports()
+
+    # In this older file, Schulz has withdrawn, and Becker has not yet.
+    output = import_text(tenant, "ID;Postal consent\n3;no\n4;yes\n", f"--as-of={before_upload.isoformat()}")
+
+    assert "Contacts whose opt-out replaces a newer value: 1." in output
+    sent = series.path(series.deliver()).read_text(encoding="utf-8-sig").split()[1:]
+    assert sent == ["Özil", "Müller", "Weiß", "Roux"]
