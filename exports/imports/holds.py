@@ -12,7 +12,7 @@ deleted, its hold ends only through this module:
 Lock the sync first, if there is one. Queue its next run in the same transaction, so that no export starts in between.
 """
 
-from django.db.models import Q, QuerySet
+from django.db.models import Q
 
 from exports.imports import sync_files
 from exports.imports.report import Report
@@ -26,7 +26,7 @@ from exports.models import (
     Sync,
     SyncFile,
 )
-from exports.models.imports import IS_UNCONFIRMED, OPEN_FILE_STATES, ContactImportQuerySet, Resolution
+from exports.models.imports import IS_UNCONFIRMED, OPEN_FILE_STATES, ContactImportQuerySet, Resolution, SyncFileQuerySet
 
 
 def end_covered(record: ContactImport, report: Report) -> None:
@@ -79,7 +79,7 @@ def _skip_file(file: SyncFile) -> None:
     sync_files.record_skip(file)
 
 
-def _end_for_files(replaced: QuerySet[SyncFile]) -> None:
+def _end_for_files(replaced: SyncFileQuerySet) -> None:
     _end(ContactImport.objects.filter(file__in=replaced), Resolution.MADE_UP_FOR)
     sync_files.record_replacement(replaced)
 
@@ -126,7 +126,7 @@ def _find_covered(record: ContactImport) -> ContactImportQuerySet:
     return earlier.filter(is_covered)
 
 
-def _find_replaced(file: SyncFile) -> QuerySet[SyncFile]:
+def _find_replaced(file: SyncFile) -> SyncFileQuerySet:
     """Return the files that are no longer needed once `file` is imported, including itself."""
     sync = file.sync
     # An empty running list is what a broken job writes, and repeats nothing.
@@ -135,7 +135,7 @@ def _find_replaced(file: SyncFile) -> QuerySet[SyncFile]:
     return _find_repaired(file)
 
 
-def _find_repaired(file: SyncFile) -> QuerySet[SyncFile]:
+def _find_repaired(file: SyncFile) -> SyncFileQuerySet:
     """Return a downloaded file and its earlier versions, except those that may have had other days' data."""
     versions = file.sync.files.filter(name=file.name, id__lte=file.id)
     if sync_files.is_reused(file.sync, str(file.name), before=file.listed_at):

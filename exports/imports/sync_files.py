@@ -17,7 +17,7 @@ from django.db.models import Q, QuerySet
 from exports.imports.file_times import FileTime, get_file_time, is_dated
 from exports.imports.report import Report
 from exports.models import ContactImport, FileState, ImportMode, ImportStatus, Sync, SyncFile, TimeSource
-from exports.models.imports import HTTPS, IS_OPEN_FAILURE, OPEN_FILE_STATES
+from exports.models.imports import HTTPS, IS_OPEN_FAILURE, OPEN_FILE_STATES, SyncFileQuerySet
 
 MAX_DELAY: Final = timedelta(minutes=30)
 """How late a run may reach its server before that counts as an outage. This leaves room for its retries."""
@@ -116,7 +116,7 @@ def record_preview(record: ContactImport, outdated: QuerySet[ContactImport]) -> 
     SyncFile.objects.filter(imports=record).mark(FileState.WAITING)
 
 
-def record_replacement(files: QuerySet[SyncFile]) -> None:
+def record_replacement(files: SyncFileQuerySet) -> None:
     files.mark(FileState.SUPERSEDED)
 
 

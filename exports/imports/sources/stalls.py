@@ -58,7 +58,7 @@ def describe_old_files(sync: Sync) -> str:
     if old is None:
         return ""
     return (
-        f"The sync's files look too old, so their data is set aside. {old} was found on {format_utc(old.listed_at)}, "
+        f"The sync's files look too old, so data was set aside. {old} was found on {format_utc(old.listed_at)}, "
         f"but counts as data of {format_utc(old.data_time)}. Ask the sender to check its name and modification time."
     )
 
