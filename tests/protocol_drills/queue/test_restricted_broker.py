@@ -21,7 +21,7 @@ pytestmark = [pytest.mark.processes, pytest.mark.django_db(transaction=True, dat
 
 @pytest.fixture
 def url_without_channels(stack: Stack, empty_broker: redis.Redis) -> Iterator[str]:
-    """The URL of a user as Redis 7 creates one. Older servers grant all channels unless they are reset."""
+    """Yield the URL of a user as Redis 7 creates one. Older servers grant all channels unless they are reset."""
     commands = ["+@all", "-@dangerous"]
     empty_broker.acl_setuser("app", enabled=True, passwords=["+x"], keys=["*"], commands=commands, reset_channels=True)
     empty_broker.acl_log_reset()
