@@ -2,7 +2,8 @@
 
 from functools import cached_property
 from importlib import import_module
-from typing import Any, ClassVar, Final
+from operator import attrgetter
+from typing import Any, ClassVar, Final, assert_never
 
 from django import forms
 from django.core.exceptions import NON_FIELD_ERRORS
@@ -25,7 +26,7 @@ from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import get_term, list_problems
 from exports.imports.sources.https import UrlSecret
 from exports.models import IdentifierList, ImportMode, ImportTarget, Sync, SyncFile
-from exports.models.imports import HTTPS
+from exports.models.imports import HTTPS, FileState
 from exports.notifications.connections import NotificationError, find_addresses, split_url
 from exports.support.credentials import Credential, SecretError, decrypt_as, encrypt
 
@@ -272,6 +273,19 @@ class ChooseServerView(FormPage[Any]):
         return redirect(reverse("admin:file_sync_new", query=form.cleaned_data))
 
 
+def _choose_tone(state: FileState) -> str:
+    """Return the color of a file's badge. A file that needs no attention has none."""
+    match state:
+        case FileState.FAILED | FileState.LOST:
+            return "red"
+        case FileState.WAITING:
+            return "amber"
+        case FileState.PENDING | FileState.IMPORTED | FileState.SUPERSEDED | FileState.SKIPPED:
+            return ""
+        case _:
+            assert_never(state)
+
+
 class FileSyncView(SyncFormView):
     parent = SYNC
     title = "{record}"
@@ -299,7 +313,9 @@ class FileSyncView(SyncFormView):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         files = SyncFile.objects.filter(sync_id=self.sync.id).order_by("-id")[:MAX_SHOWN_FILES]
-        return super().get_context_data(files=files, **kwargs)
+        newest_first = sorted(files, key=attrgetter("data_time"), reverse=True)
+        rows = [(file, _choose_tone(FileState(file.state))) for file in newest_first]
+        return super().get_context_data(files=rows, **kwargs)
 
     def act(self, form: Any) -> HttpResponse:
         if form.next_step:

@@ -151,6 +151,10 @@ class Sync(Recurring):
         return fnmatchcase(file_name.lower(), self.pattern.lower())
 
     @property
+    def changes_contacts(self) -> bool:
+        return self.target == ImportTarget.CONTACTS
+
+    @property
     def fetches_files(self) -> bool:
         return self.engine not in DatabaseEngine.values
 
@@ -469,6 +473,16 @@ class ContactImport(models.Model):
     def overwrites_newer(self) -> bool:
         """Whether a user has moved an upload's time to the present. Otherwise, it is never after the arrival."""
         return self.source == ImportSource.CONSOLE and self.data_time > self.created_at
+
+    @property
+    def can_be_mapped(self) -> bool:
+        has_file = self.size is not None  # unlike a field change, or the recipients of an export
+        return self.status in PAUSED_STATUSES and has_file
+
+    @property
+    def needs_decision(self) -> bool:
+        """Whether it waits for a user to map, confirm or dismiss it."""
+        return self.status in PAUSED_STATUSES or self.is_open_failure
 
     @property
     def is_open_failure(self) -> bool:

@@ -139,6 +139,16 @@ class ContactListView(Page[Any]):
         )
 
 
+class FieldValue(NamedTuple):
+    field: ContactField
+    original: str | None
+    normalized: str | None
+
+    @property
+    def shows_normalized(self) -> bool:
+        return self.field.type != FieldType.TEXT and self.normalized != self.original
+
+
 class ContactView(Page[Contact]):
     parent = CONTACT
     permission = "view_contact"
@@ -154,7 +164,7 @@ class ContactView(Page[Contact]):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         contact = self.record
         fields = self.contact_fields
-        values = [(field, contact.get_original(field), contact.get_normalized(field)) for field in fields]
+        values = [FieldValue(field, contact.get_original(field), contact.get_normalized(field)) for field in fields]
         AuditEntry.objects.record_contact_access(
             self.actor, "Viewed contact", contact.tenant_id, f"Contact number: {contact.id}"
         )

@@ -1,7 +1,7 @@
 """Pages for uploading, mapping and previewing a contact import, and for viewing past imports."""
 
 from collections.abc import Iterator
-from typing import Any, Final
+from typing import Any, Final, assert_never
 
 from django.contrib import messages
 from django.core.exceptions import BadRequest
@@ -9,12 +9,10 @@ from django.db.models import Q
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
-from django.utils import timezone
 
 from exports.access import IMPORT_PERMISSIONS, TenantScope, actor_name
 from exports.admin.base import navigation
 from exports.admin.base.access import authorize_preview, may, require_permission, selected_scope
-from exports.admin.base.colleagues import advise
 from exports.admin.base.lists import paginate
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import (
@@ -26,8 +24,8 @@ from exports.admin.base.views import (
     reject_null_characters,
 )
 from exports.admin.contacts.forms import ColumnsForm, IdentifierFileForm, IdentifierMappingForm, MappingForm, UploadForm
+from exports.admin.contacts.import_steps import ImportSteps
 from exports.admin.contacts.preview import Preview
-from exports.imports.background import describe_wait
 from exports.imports.lifecycle import (
     cancel_import,
     confirm_import,
@@ -41,8 +39,7 @@ from exports.imports.reading.import_settings import ImportSettings
 from exports.imports.repeats import find_uploads, inherit_choices, list_earlier_guesses
 from exports.imports.uploads import find_problem_rows
 from exports.models import AuditEntry, ContactImport, ImportMode, ImportSource, ImportStatus, ImportTarget, Sync
-from exports.models.imports import ACTIVE_STATUSES, IS_OPEN_FAILURE, PAUSED_STATUSES, StallCause
-from exports.queries.attention import STALLED_SOURCES
+from exports.models.imports import ACTIVE_STATUSES, IS_OPEN_FAILURE, PAUSED_STATUSES
 from exports.queries.keyset import Keyset
 
 MAX_ATTENTION_ITEMS: Final = 20
@@ -62,12 +59,6 @@ _MODES: Final[dict[tuple[str, str], str]] = {
     (ImportTarget.LIST, ImportMode.FULL): "Replace the list",
     (ImportTarget.OBJECTIONS, ImportMode.MERGE): "Record objections",
 }
-_STALL_HEADLINES: Final[dict[str, str]] = {
-    StallCause.NO_CHANGE: "No later import from this source has changed anything, which is unusual.",
-    StallCause.NO_FILE: "A new file is overdue.",
-    StallCause.OLD_FILES: "A current file is overdue.",
-    StallCause.OVERWRITTEN: "A file of new changes was overwritten.",
-}
 
 
 class ImportSummary:
@@ -84,22 +75,22 @@ class ImportSummary:
         self.changes_contacts = record.target == ImportTarget.CONTACTS
         self.is_active = record.status in ACTIVE_STATUSES
         self.has_counts = record.status in {ImportStatus.WAITING, ImportStatus.COMPLETED}
-        has_file = record.size is not None  # unlike a field change, or the recipients of an export
-        self.can_map = record.status in PAUSED_STATUSES and has_file
 
-    def describe_end_of_hold(self) -> str:
-        """Complete the sentence "New exports are held until …"."""
-        record = self.record
-        if not record.finished_at:
-            can_be_skipped = record.status == ImportStatus.WAITING and not record.needs_review
-            if can_be_skipped or not record.sync_id:
-                return "this import is completed or cancelled"
-            return "this import is completed"
-        if record.file is None or record.file.sync.repeats_earlier_files:
-            return "this import is dismissed or a later one makes up for it"
-        if record.file.is_listed:
-            return "this import is dismissed or its file is repaired"
-        return "this import is dismissed"
+
+def _list_counts(record: ContactImport) -> list[tuple[str, int]]:
+    """Return the label and value of each count that applies to the import's target."""
+    added = ("Added", record.added)
+    unchanged = ("Unchanged", record.unchanged)
+    target = ImportTarget(record.target)
+    match target:
+        case ImportTarget.CONTACTS:
+            return [added, ("Changed", record.changed), unchanged, ("Deleted", record.deleted)]
+        case ImportTarget.LIST:
+            return [added, unchanged, ("Deleted", record.deleted), ("Skipped", record.skipped)]
+        case ImportTarget.OBJECTIONS:
+            return [added, unchanged, ("Skipped", record.skipped)]
+        case _:
+            assert_never(target)
 
 
 def _find_guess_page(record: ContactImport) -> str:
@@ -244,7 +235,7 @@ class MappingView(FormPage[ContactImport]):
         return IdentifierMappingForm
 
     def intercept(self) -> HttpResponse | None:
-        if not ImportSummary(self.record).can_map:
+        if not self.record.can_be_mapped:
             return self._refuse()
         return None
 
@@ -264,6 +255,8 @@ class MappingView(FormPage[ContactImport]):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         context = super().get_context_data(**kwargs)
+        if self.record.status == ImportStatus.MAPPING:
+            context["problem"] = self.record.detail
         return context | {"notes": _choose_notes(self.record, context["form"].notes, "import_mapping")}
 
     def act(self, form: ColumnsForm) -> HttpResponse | None:
@@ -306,31 +299,23 @@ class ImportView(Page[ContactImport]):
             if record.status == ImportStatus.WAITING:  # its examples are contact data
                 shows_file = authorize_preview(self.request, record.tenant_id, str(record))
             kwargs["preview"] = Preview(record, shows_file=shows_file)
-        elif record.status == ImportStatus.QUEUED:
-            kwargs["wait"] = describe_wait(record)
-            kwargs["is_postponed"] = record.queued_at > timezone.now()
-        if STALLED_SOURCES.find_due().filter(id=record.id).exists():
-            kwargs["has_stalled_source"] = True
-            kwargs["stall_headline"] = _STALL_HEADLINES[record.stall_cause]
-            kwargs["source_advice"] = self._describe_stall()
+            kwargs["counts"] = _list_counts(record)
 
-        may_decide = may(self.request, IMPORT_PERMISSIONS[record.target])
-        if not may_decide and (record.status in PAUSED_STATUSES or record.is_open_failure):
-            kwargs["who_decides"] = self._advise("review this import")
-        notes = _choose_notes(record, record.notes, "import")
-        return super().get_context_data(item=item, record=record, notes=notes, may_decide=may_decide, **kwargs)
-
-    def _describe_stall(self) -> str:
-        record = self.record
-        step = "dismiss this warning if the source has been retired"
-        if record.stall_cause == StallCause.OVERWRITTEN:
-            step = "dismiss this warning if the sender has only corrected the file"
-        if record.status == ImportStatus.COMPLETED:  # Any other import shows its detail with its status.
-            return f"{record.detail} {self._advise(step)}"
-        return self._advise(step)
-
-    def _advise(self, step: str) -> str:
-        return advise(self.request, self.record.tenant_id, IMPORT_PERMISSIONS[self.record.target], step)
+        steps = ImportSteps(self.request, record)
+        return super().get_context_data(
+            item=item,
+            record=record,
+            buttons=steps.choose_buttons(),
+            paragraphs=list(steps.describe_status()),
+            shows_progress=record.status == ImportStatus.RUNNING,
+            advice=list(steps.list_advice()),
+            stall=steps.describe_stall(),
+            notes=_choose_notes(record, record.notes, "import"),
+            accepted_risks=record.risks if record.status == ImportStatus.COMPLETED else [],
+            may_decide=steps.may_decide,
+            may_overwrite=steps.may_overwrite,
+            **kwargs,
+        )
 
     def post(self, request: HttpRequest, **_kwargs: Any) -> HttpResponse:
         record = self.record

@@ -212,6 +212,7 @@ class ListView(Page[IdentifierList]):
             kwargs["age_advice"] = self._advise("import it again")
         if kwargs.get("large_buildings"):
             kwargs["flats_advice"] = self._advise("add the flats to the file, and replace the list")
+        has_exemptions = kwargs.get("spared") or kwargs.get("released")
         return super().get_context_data(
             target=self.record,
             incomplete=self._list_incomplete(),
@@ -221,6 +222,7 @@ class ListView(Page[IdentifierList]):
             items=[ImportSummary(record) for record in page.rows],
             latest=ImportSummary(latest) if latest else None,
             matched=matched,
+            matches_nobody=self.record.size > 0 and matched == 0 and not has_exemptions,
             unused_columns=unused_columns,
             **kwargs,
         )

@@ -41,6 +41,14 @@ _FIXES: Final[dict[str, Fix]] = {
 }
 
 
+class CountCell(NamedTuple):
+    """A count in the table of columns. `anchor` is that of the `LineGroup` which lists the rows, if there is one."""
+
+    rows: int
+    is_flagged: bool
+    anchor: str
+
+
 @dataclass(slots=True)
 class ColumnLine:
     """One line of the table of columns. `flagged` is the count that makes the import wait, if any."""
@@ -54,6 +62,18 @@ class ColumnLine:
     opt_out_mark: str = ""
     example_line: int = 0
     example: str = ""
+
+    @property
+    def invalid_anchor(self) -> str:
+        return f"invalid-{self.key}"
+
+    @property
+    def cells(self) -> list[CountCell]:
+        cells = []
+        for effect, rows in self.counts.items():
+            anchor = self.invalid_anchor if effect == "invalid" and rows else ""
+            cells.append(CountCell(rows, effect == self.flagged, anchor))
+        return cells
 
 
 class LineGroup(NamedTuple):
@@ -146,7 +166,7 @@ class Preview:
 
         if column["invalid"]:
             lines = format_lines(column["invalid_lines"], self._max_runs)
-            group = LineGroup(f"Invalid in {label}", lines, f"invalid-{key}", self._find_fix(key))
+            group = LineGroup(f"Invalid in {label}", lines, line.invalid_anchor, self._find_fix(key))
             self.doubtful.append(group)
 
     def _get_type(self, key: str) -> str:
