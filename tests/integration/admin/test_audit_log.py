@@ -15,7 +15,15 @@ from exports.models import AuditEntry, Destination, Hold, Tenant
 from exports.queries.audit_log import Category
 from exports.states import Status
 from tests.support import decisions
-from tests.support.console.pages import EXPORTS, sign_in_as, sign_in_with_all_roles, signed_in, submit_form, text_of
+from tests.support.console.pages import (
+    EXPORTS,
+    markup_of,
+    sign_in_as,
+    sign_in_with_all_roles,
+    signed_in,
+    submit_form,
+    text_of,
+)
 from tests.support.constants import ALIASES, PASSWORD
 from tests.support.contracts import approve, propose
 from tests.support.factories import (
@@ -159,7 +167,7 @@ def test_auditor_sees_who_has_access_but_changes_nothing(tenant: Tenant) -> None
 
     assert all(name.startswith("view_") for name in GROUPS["Export auditors"])
     team.invite(UserFactory.create(is_superuser=True), "eve@example.org", team.Access([], [tenant], is_owner=False))
-    assert "<td>eve@example.org</td>" in auditor.get("/admin/team/").content.decode()
+    assert "<td>eve@example.org</td>" in markup_of(auditor.get("/admin/team/"))
     assert auditor.get("/admin/contacts/").status_code == 403
     for url in (f"/admin/team/{member.id}/", f"/admin/exports/client/{client.id}/change/"):
         assert auditor.get(url).status_code == 200

@@ -116,5 +116,5 @@ def test_no_console_url_accepts_the_ids_of_another_tenant() -> None:
             assert member.get(url).status_code != 404, name
         else:
             page = stranger.get(url.partition("?")[0], {"destination": str(theirs.destination.id)}).getvalue().decode()
-            assert f">{theirs.destination.name}" not in page, name
+            assert not re.search(rf">\s*{re.escape(theirs.destination.name)}", page), name
             assert theirs.tenant.name not in page, name

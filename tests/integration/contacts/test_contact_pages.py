@@ -8,7 +8,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from exports.contacts.fields import get_fields
 from exports.models import AuditEntry, Contact, ContactImport, ContactImportChunk, Tenant
 from tests.support import samples
-from tests.support.console.pages import fields_of, sign_in_as, submit_form, text_of
+from tests.support.console.pages import fields_of, markup_of, sign_in_as, submit_form, text_of
 from tests.support.contacts import delete, import_text, preview_and_confirm, queue, read_values, run_imports
 from tests.support.contracts import make_contract
 from tests.support.factories import (
@@ -294,7 +294,7 @@ def test_contacts_are_titled_by_name_and_counted(manager: RoleClient, tenant: Te
     assert "Contacts 2 in total" in text_of(listed)
     for contact, title in ((named, "Ada Marsh"), (nameless, "C-2")):
         assert f'/{contact.id}/">{title}</a>' in listed.content.decode()
-        assert f"<h1>{title}</h1>" in manager.get(f"/admin/contacts/{contact.id}/").content.decode()
+        assert f"<h1>{title}</h1>" in markup_of(manager.get(f"/admin/contacts/{contact.id}/"))
 
 
 def test_contact_pages_reject_unauthorized_users(manager: RoleClient) -> None:

@@ -13,7 +13,7 @@ from exports.delivery.evidence import Found, LaterCheck, Reply, StatResult
 from exports.models import Destination, ExportAttemptEvent, ExportJob, Tenant
 from exports.states import EventKind, FailureReason, Status
 from tests.support import decisions, transitions
-from tests.support.console.pages import fields_of, sign_in_as, signed_in, submit_form, text_of
+from tests.support.console.pages import fields_of, markup_of, sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import ALIASES, CONTENT, SHA256
 from tests.support.database.sessions import BackgroundCall, run_statement, session, wait_until_blocked_by
 from tests.support.factories import (
@@ -415,4 +415,4 @@ def test_heading_names_the_export_and_not_its_file(staff: RoleClient, destinatio
     job = ExportFactory.create(destination=destination, unknown=True, name=name)
 
     subject = f"“{name}”" if name else f"the export to {destination.name}"
-    assert f"<h1> Did {subject} arrive? </h1>" in " ".join(staff.get(get_url(job)).text.split())
+    assert f"<h1>Did {subject} arrive?</h1>" in markup_of(staff.get(get_url(job)))

@@ -40,6 +40,7 @@ from tests.support.console.pages import (
     fields_of,
     find_suggested,
     get_choices,
+    markup_of,
     run_bulk_actions,
     sign_in_as,
     sign_in_with_all_roles,
@@ -496,7 +497,7 @@ def test_new_export_names_the_files_whose_exports_a_restore_has_lost(operator: R
 
     page = operator.get(f"{START}?destination={keeps_files.id}")
     assert "Found at the partner: lost.csv" in text_of(page)
-    assert 'class="secondary dangerous" name="confirmed"' in " ".join(page.text.split())
+    assert 'class="secondary dangerous" name="confirmed"' in markup_of(page)
 
     text = text_of(operator.get(f"{START}?destination={collects_files.id}"))
     assert LOST_FILES in text

@@ -65,6 +65,11 @@ def text_of(response: Any) -> str:
     )
 
 
+def markup_of(response: Any) -> str:
+    """Return a response's HTML on one line and without spaces around tags, however its template is wrapped."""
+    return " ".join(response.content.decode().split()).replace("> ", ">").replace(" <", "<")
+
+
 def list_export_ids(web_client: RoleClient, path: str = EXPORTS, **query: Any) -> list[str]:
     """Return the IDs of the exports that a page links to, in order, except as another export's next step."""
     response = web_client.get(path, query)
