@@ -33,7 +33,7 @@ help:
 	@echo "make pictures      Regenerate the documentation's screenshots (needs Chromium)"
 	@echo "make release-data  Pin the migrations, and keep a sample database for upgrade tests"
 	@echo "make format        Sort the imports and format the code"
-	@echo "make lint          Check formatting, style, types, imports, migrations and deployment settings"
+	@echo "make lint          Check formatting, style, types, imports, templates, migrations and deployment settings"
 	@echo "make install       Create or update .venv (BASE_PYTHON=... selects the interpreter)"
 	@echo "make lock          Pin requirements/*.in with hashes (ARGS=--upgrade updates the pins)"
 	@echo "make clean         Delete .venv, caches and demo data, but never run-data"

@@ -9,10 +9,13 @@ from concurrent.futures import ThreadPoolExecutor
 from config.dev.stack import make_environment
 from config.embedded.processes import PROJECT
 
+TEMPLATE_DIRECTORIES = ("templates", "config/dev/demo/templates")
 CHECKS = (
     ("-m", "mypy", "--explicit-package-bases", "."),  # first, because it takes as long as all others together
     ("-m", "ruff", "format", "--check", "."),
     ("-m", "ruff", "check", "."),
+    ("-m", "djlint", "--lint", *TEMPLATE_DIRECTORIES),
+    ("-m", "config.dev.template_rules", *TEMPLATE_DIRECTORIES),
     ("-c", "from importlinter.cli import lint_imports_command as main; main()"),
     ("manage.py", "makemigrations", "--check", "--dry-run"),
     ("manage.py", "check", "--deploy", "--fail-level", "WARNING"),
