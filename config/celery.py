@@ -141,6 +141,15 @@ class BoundedScheduler(Scheduler):
     Redis never removes expired messages, so the queue could otherwise grow without limit.
     """
 
+    def setup_schedule(self) -> None:
+        """Put this process's name into its pings, so that its restarts can be counted."""
+        from exports.background.heartbeats import BEAT, get_process_name  # noqa: PLC0415 - requires loaded apps
+
+        super().setup_schedule()
+        for entry in self.schedule.values():
+            if entry.task == PING:
+                entry.args = (get_process_name(BEAT),)
+
     def apply_async(self, entry: Any, producer: Any = None, advance: bool = True, **options: Any) -> Any:  # noqa: FBT001, FBT002 - inherited signature
         """Send one periodic task to the broker.
 

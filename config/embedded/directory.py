@@ -38,15 +38,16 @@ def is_ready(host: str, port: int) -> bool:
     """Return whether the health check at `host:port` reports that all servers and processes are up.
 
     The `database_history` check is ignored. It fails until a user has reviewed a database restore or
-    failover, and that review requires a running console. So is `spool`, because the console reports a full disk.
+    failover, and that review requires a running console. So are `spool` and `restarts`, which the console explains.
     """
+    ignored = {"database_history", "spool", "restarts"}
     with (
         contextlib.suppress(OSError, ValueError),
         contextlib.closing(HTTPConnection(host, port, timeout=2)) as connection,
     ):
         connection.request("GET", "/healthz/ready")
         checks = json.load(connection.getresponse())["checks"]
-        return all(result == "ok" for name, result in checks.items() if name not in {"database_history", "spool"})
+        return all(result == "ok" for name, result in checks.items() if name not in ignored)
     return False
 
 

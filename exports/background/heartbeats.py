@@ -131,21 +131,29 @@ class WorkerActivity:
 worker_activity = WorkerActivity()
 
 
-def receive_ping() -> None:
+def receive_ping(sender: str = BEAT) -> None:
     """Record that Celery beat is running.
 
     Only Celery beat schedules the task that calls this function, so each call shows that beat is alive.
+
+    Args:
+        sender: Beat's process name. Beat has no database role, so the worker records this heartbeat for it. The pings
+            of version 1.3, which may still be queued after an upgrade, have none.
     """
     if settings.EXPORT_ROLE == "worker":  # Only one role can write each heartbeat.
         worker_activity.mark_seen(BEAT)
+        worker_activity.mark_seen(sender)
 
 
 def record_worker_heartbeat(label: str) -> None:
     active = worker_activity.collect()
-    for queue in active - {BEAT}:
+    schedulers = {name for name in active if name.startswith(f"{BEAT}:")}
+    for queue in active - {BEAT, *schedulers}:
         metrics.last_task.labels(queue).set_to_current_time()
     names = [get_process_name(settings.EXPORT_ROLE), *active.intersection(MAX_AGE_SECONDS)]
     record_heartbeats(names, worker_activity.find_problem(), label)
+    if schedulers:
+        record_heartbeats(schedulers)
 
 
 def start_worker_heartbeat(label: str) -> None:
@@ -191,9 +199,21 @@ class ProcessStatus:
     name: str
     host: str
     pid: str
+    started_at: datetime
     seen_at: datetime
-    is_alive: bool
+    age_seconds: float
+    """The age of the last heartbeat."""
     problem: str
+
+    @property
+    def is_alive(self) -> bool:
+        # Beat is seen only through its pings, which wait in the queues.
+        max_age = MAX_QUEUE_AGE_SECONDS if self.name == BEAT else MAX_PROCESS_AGE_SECONDS
+        return self.age_seconds <= max_age
+
+    @property
+    def time_since_start(self) -> timedelta:
+        return self.seen_at - self.started_at + timedelta(seconds=self.age_seconds)
 
 
 def read_heartbeats() -> tuple[list[ComponentStatus], list[ProcessStatus]]:
@@ -210,8 +230,7 @@ def read_heartbeats() -> tuple[list[ComponentStatus], list[ProcessStatus]]:
         ages.setdefault(kind, age)  # The first row of each kind is the newest.
         if address:  # The name of a queue has none.
             host, pid, *_ = address
-            is_alive = age <= MAX_PROCESS_AGE_SECONDS
-            processes.append(ProcessStatus(row.label or kind, host, pid, row.seen_at, is_alive, row.problem))
+            processes.append(ProcessStatus(row.label or kind, host, pid, row.started_at, row.seen_at, age, row.problem))
 
     components = [ComponentStatus(name, ages.get(name), max_age) for name, max_age in MAX_AGE_SECONDS.items()]
     return components, processes

@@ -43,6 +43,7 @@ from exports.models import (
 )
 from exports.models.imports import IS_OPEN_FAILURE
 from exports.notifications.sending import ACTIVE_SUBSCRIPTIONS, UNNUMBERED_EVENTS
+from exports.operations.restarts import describe_restarts
 from exports.privacy.notices import NOTICES
 from exports.privacy.processing import REQUESTS, STORED_FILES
 from exports.queries.attention import (
@@ -82,6 +83,7 @@ OUTAGES: Final = {
     "bulk": ("Bulk queue", "No bulk worker is running. Schedules and bulk actions do not run."),
     "imports": ("Import queue", "No import worker is running. Uploads and syncs are not imported."),
     "spool": ("Disk space", "A worker cannot write files, so it starts no exports."),
+    "restarts": ("Process stability", "A process keeps restarting, so its work may not get done. Check its log."),
     "retention": ("Retention", "Expired data has not been deleted in the last day."),
 }
 """Maps each component to its display name, and to what users should know while it is down."""
@@ -162,10 +164,11 @@ def check_components() -> list[ComponentStatus]:
     troubled = [process for process in processes if process.is_alive and process.problem]
     problems = [f"On {process.host}: {process.problem}" for process in troubled]
     spool = ComponentStatus("spool", 0.0, MAX_PROCESS_AGE_SECONDS, " ".join(problems))
+    restarts = ComponentStatus("restarts", 0.0, MAX_PROCESS_AGE_SECONDS, " ".join(describe_restarts(processes)))
     runs = BackgroundJob.objects.filter(name="retention", succeeded_at__isnull=False)
     age = runs.values_list(Now() - F("succeeded_at"), flat=True).first()
     retention = ComponentStatus("retention", None if age is None else age.total_seconds(), MAX_RETENTION_AGE_SECONDS)
-    return [*components, spool, retention]
+    return [*components, spool, restarts, retention]
 
 
 def find_outages(components: Sequence[ComponentStatus]) -> list[Outage]:

@@ -15,7 +15,7 @@ from exports.admin.base.colleagues import ADMINISTRATOR, advise
 from exports.admin.base.navigation import MenuEntry
 from exports.admin.base.views import AttentionItem, Page
 from exports.admin.system.records import CANCELLATION_REQUESTS, DELIVERY_KEYS
-from exports.background.heartbeats import ComponentStatus, read_heartbeats
+from exports.background.heartbeats import BEAT, ComponentStatus, read_heartbeats
 from exports.conf import get_settings
 from exports.operations import health
 from exports.queries.backups import find_last_backup
@@ -175,6 +175,7 @@ class HealthView(Page[Any]):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         _, processes = read_heartbeats()
+        processes = [process for process in processes if process.name != BEAT]  # The page has a fixed row for it.
         processes.sort(key=lambda process: (not process.is_alive, process.name, process.host, process.pid))
         jobs = [
             _summarize_job(self.request, "reconciliation.recover", "Recovery", "Takes over when a worker dies."),
