@@ -5,6 +5,7 @@ settings, open a connection or start a thread.
 """
 
 import gc
+import signal
 from importlib import import_module
 
 from config.process_group import hide_process_memory
@@ -38,6 +39,10 @@ MODULES = (
 )
 
 hide_process_memory()  # Before the fork, so that a child is protected by the time it receives its credentials.
+
+# Some platforms send SIGTERM to every process. Without the fork server, `serve` could not wait for its children to
+# drain. The fork server exits by itself after them. A child unblocks the signal, and then gets one that came too early.
+signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGTERM})
 
 for module in MODULES:
     import_module(module)

@@ -122,6 +122,7 @@ def _replace_environment(variables: Mapping[str, str]) -> None:
 
 
 def _run_child(name: str, environment: dict[str, str], bind: str) -> None:
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, {signal.SIGTERM})  # `config.preload` blocks it in the fork server.
     _replace_environment(environment)
     _prctl(PR_SET_NAME, name.encode())  # The name that ps and top show.
     threading.Thread(target=_terminate_when_orphaned, daemon=True).start()

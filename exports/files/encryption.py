@@ -18,6 +18,7 @@ from exports.conf import get_settings
 from exports.contracts.file_format import FileTerms
 from exports.contracts.pgp import RecipientKey, find_usable_keys
 from exports.errors import BuildInterruptedError, ExportBuildError
+from exports.support.shielding import shield_children
 
 GNUPG_SETUP_TIMEOUT_SECONDS: Final = 30
 _SEQUOIA_PROGRAM: Final = """
@@ -87,9 +88,10 @@ def _prepare_gnupg(keys: Sequence[RecipientKey], signing_key: str) -> Iterator[l
 
 
 def _run_gnupg(command: list[str], stdin: str) -> None:
-    result = subprocess.run(
-        command, input=stdin.encode(), env={}, capture_output=True, timeout=GNUPG_SETUP_TIMEOUT_SECONDS, check=False
-    )
+    with shield_children():
+        result = subprocess.run(
+            command, input=stdin.encode(), env={}, capture_output=True, timeout=GNUPG_SETUP_TIMEOUT_SECONDS, check=False
+        )
     if result.returncode:
         reason = " ".join(result.stderr.decode(errors="replace").split())
         raise ExportBuildError(f"GnuPG cannot use the PGP key ({reason}).")
@@ -97,11 +99,10 @@ def _run_gnupg(command: list[str], stdin: str) -> None:
 
 @contextmanager
 def _pipe_through(command: list[str], environment: dict[str, str], target: IO[bytes]) -> Iterator[IO[bytes]]:
-    # A separate session lets the process finish while the worker's process group is draining after SIGTERM.
-    with (
-        Popen(command, stdin=PIPE, stdout=PIPE, stderr=DEVNULL, env=environment, start_new_session=True) as process,
-        ThreadPoolExecutor(1) as executor,
-    ):
+    with shield_children():
+        # The separate session keeps Ctrl-C away too.
+        process = Popen(command, stdin=PIPE, stdout=PIPE, stderr=DEVNULL, env=environment, start_new_session=True)
+    with process, ThreadPoolExecutor(1) as executor:
         stdin = cast("IO[bytes]", process.stdin)
         copying = executor.submit(_copy_output, process, target)
         try:

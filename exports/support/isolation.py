@@ -23,6 +23,7 @@ from tempfile import TemporaryFile
 from typing import IO, Any, Final, cast
 
 from exports.errors import ExportError
+from exports.support.shielding import shield_children
 
 logger = logging.getLogger(__name__)
 
@@ -73,10 +74,11 @@ def run_isolated(
     with open_copy() as stdin:
         copyfileobj(source, stdin)
         stdin.seek(0)
-        # A separate session lets the child finish while its parent's process group is draining after SIGTERM.
-        child = Popen(
-            command, stdin=stdin, stdout=PIPE, stderr=DEVNULL, cwd=_PROJECT, env=environment, start_new_session=True
-        )
+        with shield_children():
+            # The separate session keeps Ctrl-C away too.
+            child = Popen(
+                command, stdin=stdin, stdout=PIPE, stderr=DEVNULL, cwd=_PROJECT, env=environment, start_new_session=True
+            )
         error_type = None
         with child:
             try:

@@ -9,6 +9,7 @@ import tracemalloc
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
+from subprocess import Popen
 from typing import Any
 
 import psutil
@@ -73,6 +74,20 @@ def test_upload_request_does_not_open_a_workbook_or_an_archive(
     assert ContactImport.objects.get().status == "Queued"
     run_imports()
     preview_and_confirm(manager, url)
+    assert ContactImport.objects.get().status == "Completed"
+
+
+def test_parser_outlasts_a_sigterm_to_every_process(manager: RoleClient, monkeypatch: pytest.MonkeyPatch) -> None:
+    def start_and_terminate(command: list[str], **options: Any) -> Popen[bytes]:
+        child = Popen(command, **options)
+        child.terminate()
+        return child
+
+    monkeypatch.setattr("exports.support.isolation.Popen", start_and_terminate)
+    url = upload(manager, gzip.compress(b"id\n1\n"))["Location"]
+    run_imports()
+    preview_and_confirm(manager, url)
+
     assert ContactImport.objects.get().status == "Completed"
 
 

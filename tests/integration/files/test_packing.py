@@ -158,6 +158,21 @@ def test_killed_encryption_process_is_a_retryable_error(tenant: Tenant, spool: P
     assert list(spool.iterdir()) == []
 
 
+def test_encryption_process_outlasts_a_sigterm_to_every_process(tenant: Tenant, key: str) -> None:
+    samples.load(tenant, samples.edge_case_rows(20_000))
+    signalled = []
+
+    def terminate(*_: int) -> None:
+        for pid in find_encryption_pids():
+            os.kill(pid, signal.SIGTERM)
+            signalled.append(pid)
+
+    file = build_file(tenant, pgp_keys=key, progress=terminate)
+
+    assert signalled
+    assert file.rows == 20_000
+
+
 def find_encryption_pids() -> list[int]:
     """Return the PIDs of this process's encryption subprocesses."""
     return [each.pid for each in psutil.Process().children() if "encrypt_file" in " ".join(each.cmdline())]

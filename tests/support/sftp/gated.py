@@ -1,0 +1,48 @@
+"""A partner whose server keeps one kind of request waiting, so that a real process stays in that step."""
+
+import asyncio
+import threading
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+from config.dev.partner import PartnerAccount
+from tests.support.factories import Recipient, RecipientFactory
+from tests.support.sftp.flaky_server import PASSWORD, Behaviour, FlakyFiles, run_flaky_server
+
+
+@dataclass(frozen=True)
+class GatedPartner:
+    recipient: Recipient
+    reached: threading.Event
+    """Set by the server when the first request waits."""
+    opened: threading.Event
+    """Set by the test to let all requests pass."""
+    published: Counter[str]
+    """How often each file name was published."""
+
+
+@contextmanager
+def run_gated_partner(account: PartnerAccount, root: Path, request: str, **terms: Any) -> Iterator[GatedPartner]:
+    """Run the partner. A delivery's first `lstat` precedes its authorization, and its first `write` follows it."""
+    reached = threading.Event()
+    opened = threading.Event()
+
+    async def wait_at_gate(name: str, _files: FlakyFiles) -> None:
+        if name == request:
+            reached.set()
+            await asyncio.to_thread(opened.wait, 300)
+
+    behaviour = Behaviour(before=wait_at_gate)
+    with run_flaky_server(root, behaviour) as server:
+        recipient = RecipientFactory.create(
+            account=replace(account, password=PASSWORD, directory=root),
+            terms={"port": server.terms.port, "host_keys": server.terms.host_keys, **terms},
+        )
+        try:
+            yield GatedPartner(recipient, reached, opened, behaviour.published)
+        finally:
+            opened.set()
