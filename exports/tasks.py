@@ -44,7 +44,7 @@ def start_housekeeping(sender: Any, **_: object) -> None:
     """Start the checks that an export worker makes itself, whichever other processes run."""
     if broker.EXPORTS_QUEUE in sender.app.amqp.queues.consume_from:
         worker_activity.find_problem = spool.find_problem
-        PeriodicThread("check_for_rewind", rewinds.check_for_rewind, rewinds.CHECK_EVERY_SECONDS).start()
+        PeriodicThread("check_for_rewind", rewinds.SharedBrokerWatch().check, rewinds.CHECK_EVERY_SECONDS).start()
         PeriodicThread("wake_stranded", sweeper.wake_stranded, sweeper.STRANDED_CHECK_SECONDS).start()
         PeriodicThread("clean_up", spool_clean_up.run, get_settings().clean_up_every_seconds).start()
 

@@ -18,7 +18,8 @@ Export workers repeat the check every second to keep the high-water mark current
 """
 
 import logging
-from datetime import datetime
+import math
+import time
 from functools import cache
 from uuid import UUID
 
@@ -56,6 +57,15 @@ CHECKED_ROLES = frozenset({Role.API, Role.WORKER, Role.ACKNOWLEDGER})
 
 These roles are used by the processes that create exports or connect to partners.
 """
+SHARED_BROKER = (
+    "Another installation, such as staging, uses this Redis database, and each takes the other's messages. "
+    "Give each installation a BROKER_URL of its own."
+)
+SHARED_WITH_COPY = (
+    "Unless the database was restored, a copy of this installation, such as staging, may be using this Redis database. "
+    "Give each installation a BROKER_URL of its own."
+)
+REPORT_SHARING_EVERY_SECONDS = 60.0
 
 _CHECK = "SELECT * FROM exports_check_rewind(%(installation_id)s, %(checked_at)s, %(is_mark_read)s, %(is_synchronous)s)"
 _REDIS_ERRORS = (KombuError, RedisError, OSError)
@@ -69,6 +79,30 @@ class Mark(BaseModel):
 
     installation_id: UUID | None = None
     checked_at: AwareDatetime | None = None
+
+
+class SharedBrokerWatch:
+    """Repeats the rewind check, and logs an error if another installation keeps replacing the mark. Not thread-safe.
+
+    A foreign mark at the first check proves nothing, because an earlier installation may have left it.
+    """
+
+    def __init__(self) -> None:
+        self._written: Mark | None = None
+        self._reported_at = -math.inf
+
+    def check(self) -> None:
+        stored = _read_mark()
+        previous = self._written
+        self._written = _check_against(stored)
+        if stored is None or previous is None or self._written is None:
+            return
+        # A restore can change this installation's ID between two checks.
+        if stored.installation_id in {None, previous.installation_id, self._written.installation_id}:
+            return
+        if time.monotonic() - self._reported_at >= REPORT_SHARING_EVERY_SECONDS:
+            self._reported_at = time.monotonic()
+            logger.error("broker_shared", extra={"detail": SHARED_BROKER})
 
 
 def check_on_connect(connection: BaseDatabaseWrapper, **_: object) -> None:
@@ -102,7 +136,11 @@ def check_for_rewind() -> bool:
     Returns:
         False if the check is incomplete, because Redis is unreachable or the database has not been migrated.
     """
-    stored = _read_mark()
+    return _check_against(_read_mark()) is not None
+
+
+def _check_against(stored: Mark | None) -> Mark | None:
+    """Compare the database with the result of `_read_mark()`. Return the new mark, or None if incomplete."""
     mark = stored or Mark()
     parameters = mark.model_dump() | {
         "is_mark_read": stored is not None,
@@ -112,14 +150,18 @@ def check_for_rewind() -> bool:
         ((installation_id, checked_at, signals),) = execute(_CHECK, parameters, prepare=False)
     except ProgrammingError as error:
         if isinstance(error.__cause__, UndefinedFunction):
-            return False
+            return None
         raise
     if signals:
-        logger.error("database_rewind_detected", extra={"signals": signals})
+        context = {"signals": signals}
+        if signals == ["high_water_mark"]:  # A copy has this installation's ID, so its marks are taken for ours.
+            context["detail"] = SHARED_WITH_COPY
+        logger.error("database_rewind_detected", extra=context)
     if stored is None:
-        return False
-    _write_mark(installation_id, checked_at)
-    return True
+        return None
+    new_mark = Mark(installation_id=installation_id, checked_at=checked_at)
+    _write_mark(new_mark)
+    return new_mark
 
 
 def _read_mark() -> Mark | None:
@@ -136,8 +178,7 @@ def _read_mark() -> Mark | None:
         return None
 
 
-def _write_mark(installation_id: UUID, checked_at: datetime) -> None:
-    mark = Mark(installation_id=installation_id, checked_at=checked_at)
+def _write_mark(mark: Mark) -> None:
     try:
         get_redis_client(_get_channel()).set(MARK_KEY, mark.model_dump_json())
     except _REDIS_ERRORS as error:

@@ -32,6 +32,11 @@ from exports.worker.writes import CLAIM_TIMEOUT_SECONDS, AttemptWrites
 
 logger = logging.getLogger(__name__)
 
+UNKNOWN_EXPORT = (
+    "This database has no such export. Either it was restored, or another installation uses the same Redis database. "
+    "Each installation needs a BROKER_URL of its own."
+)
+
 
 def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerProcess) -> None:
     """Process one wake-up message from the queue.
@@ -47,6 +52,8 @@ def run_wake_up(job_id: UUID, acknowledge: Callable[[], None], worker: WorkerPro
 
     find = partial(find_with_sources, job_id)
     job = retry_idempotent(find, deadline=time.monotonic() + CLAIM_TIMEOUT_SECONDS)
+    if job is None:
+        logger.warning("wake_up_for_unknown_export", extra={"job_id": str(job_id), "detail": UNKNOWN_EXPORT})
     if job is None or job.status != Status.QUEUED:
         _acknowledge(acknowledge)
         return
