@@ -66,6 +66,9 @@ def parse_database_url(url: str) -> dict[str, Any]:
 def database_options(url: str) -> dict[str, Any]:
     """Convert a database URL to a `DATABASES` entry. Options in the URL override `LIBPQ_DEFAULTS`."""
     parameters = parse_database_url(url)
+    # After a failover, the old server may be read-only without being a standby. The auditor is read-only everywhere.
+    if parameters.get("target_session_attrs") == "primary" and parameters.get("user") != "exports_auditor":
+        parameters["target_session_attrs"] = "read-write"
     return {
         "ENGINE": "django.db.backends.postgresql",
         "NAME": parameters.pop("dbname", ""),

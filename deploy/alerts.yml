@@ -11,7 +11,7 @@ groups:
         expr: exports_database_up == 0
         for: 1m
         labels: {severity: page}
-        annotations: {summary: "The web process cannot read the database.", runbook: docs/runbook.md#exportsdatabasedown}
+        annotations: {summary: "The web process cannot read the database, or finds it read-only.", runbook: docs/runbook.md#exportsdatabasedown}
       - alert: ExportsDatabaseRewound
         expr: exports_holds{cause="Rewound"} > 0
         labels: {severity: page}

@@ -17,11 +17,12 @@ from datetime import timedelta
 from typing import Final, TypeVar
 
 from django.conf import settings
-from django.db import DatabaseError, InterfaceError, connection
+from django.db import DatabaseError, InterfaceError, close_old_connections, connection
 
 from exports.background import broker
 from exports.background.backlogs import get_time_until_due
 from exports.background.heartbeats import MAX_PROCESS_AGE_SECONDS, get_process_name
+from exports.conf import get_settings
 from exports.database.listener import Listener
 from exports.sql import execute
 from exports.support.periodic import BackgroundTask
@@ -171,8 +172,11 @@ class Waker:
         listener = Listener(tasks)
         while True:
             try:
-                for name in listener.wait(60):
+                notified = listener.wait(get_settings().heartbeat_seconds)
+                for name in notified:
                     self.wake(tasks[name])
+                if not notified:
+                    close_old_connections()  # After a failover, the old server would stay silent forever.
                 time.sleep(MIN_INTERVAL_SECONDS / 2)  # Under load, read the notifications in batches.
             except broker.TRANSIENT_ERRORS as error:
                 logger.warning("job_listener_failed", extra={"error": type(error).__name__})

@@ -1,7 +1,7 @@
 """Installs a database instrumentation wrapper for the whole life of a Django connection.
 
 Reason: Django's `execute_wrapper()` lasts for one block. Every statement must be followed by its notifications, whoever
-runs it; see `exports.database.notifier`.
+runs it; see `exports.database.notifier`. So must every statement be guarded by `exports.database.failover`.
 
 Private API: the connection's `execute_wrappers` list.
 
@@ -18,7 +18,9 @@ Wrapper = TypeVar("Wrapper")
 def install_once(connection: BaseDatabaseWrapper, wrapper_class: type[Wrapper]) -> Wrapper:
     """Return the connection's wrapper of this class, creating it if necessary."""
     wrappers: list[Any] = connection.execute_wrappers
-    if not (wrappers and isinstance(wrappers[0], wrapper_class)):
-        wrappers.insert(0, wrapper_class())  # Not last, where the end of an `execute_wrapper()` block would remove it.
-    installed: Wrapper = wrappers[0]
+    for wrapper in wrappers:
+        if isinstance(wrapper, wrapper_class):
+            return wrapper
+    installed = wrapper_class()
+    wrappers.insert(0, installed)  # Not last, where the end of an `execute_wrapper()` block would remove it.
     return installed

@@ -18,7 +18,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 
 from exports.compat.driver_connection import open_driver_connection
 from exports.compat.psycopg_timeout import set_response_timeout
-from exports.database import notifier
+from exports.database import failover, notifier
 from exports.database.roles import ISOLATION_LEVEL
 from exports.sql import execute
 
@@ -76,7 +76,7 @@ def prepare_session(connection: BaseDatabaseWrapper, **_: object) -> None:
 
     Store the identity of the PostgreSQL session, so that the session can be terminated later. Also set the
     response timeout, and the isolation level, which a URL or an administrator may have overridden, and install
-    the notifier. If any step fails, close the connection.
+    the notifier and the failover guard. If any step fails, close the connection.
     """
     raw = open_driver_connection(connection)
     try:
@@ -89,6 +89,7 @@ def prepare_session(connection: BaseDatabaseWrapper, **_: object) -> None:
         session = DatabaseSession(*identity)
         _apply_response_timeout(raw, session.statement_seconds)
         notifier.install(connection)
+        failover.install(connection)
         _sessions[connection] = session
     except BaseException:
         connection.close()

@@ -85,6 +85,7 @@ _FAILURES: Final = {
 _INTERRUPTIONS: Final = {
     "": "The database could not be reached, or the connection was lost.",
     "08": "The connection to the database was lost.",
+    "25": "The database became read-only, or ended the build's transaction.",
     "40": "The build conflicted with a concurrent change.",
     "53": "The database ran out of connections, memory or disk space.",
     "55": "The contacts stayed locked by another session for too long.",
@@ -225,7 +226,8 @@ def _compose_delta_build(query: ContactQuery, job_id: UUID, attempt_id: UUID) ->
         comparison=deltas.compose_comparison(query, attempt_id),
         copy=compose_copy(deltas.compose_rows(query, attempt_id), query.contract),
     )
-    transaction = _TRANSACTION.format(access=sql.SQL("READ WRITE"), settings=settings, queries=queries)
+    # An explicit READ WRITE would override the setting that makes the old server read-only after a failover.
+    transaction = _TRANSACTION.format(access=sql.SQL(""), settings=settings, queries=queries)
     return deltas.compose_preparation(job_id, attempt_id, settings) + transaction
 
 
@@ -401,6 +403,8 @@ def _translate_error(error: Exception, contract: ContentTerms, row: int) -> Expo
         if state_class in _INTERRUPTIONS:
             return BuildInterruptedError(_INTERRUPTIONS[state_class])
         return ExportBuildError(f"The database refused the build's query (SQLSTATE {state}).")
+    if isinstance(error, django.db.OperationalError):  # Raised by the failover guard or the pool, not by the driver.
+        return BuildInterruptedError(_INTERRUPTIONS[""])
     if isinstance(error, OSError):
         name = errno.errorcode.get(error.errno or 0, type(error).__name__)
         message = f"The file could not be written to the spool directory: {name}."

@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
+from django.db import connections
 from django.db.models.functions import Now
 
 from config.dev.partner import PartnerAccount
@@ -210,8 +211,9 @@ def test_database_restart_or_crash_does_not_freeze_exports(
 
 
 @pytest.mark.soak
+@pytest.mark.parametrize("old_server", ["crashes", "becomes_read_only"])
 def test_each_export_is_delivered_once_despite_a_synchronous_failover(
-    stack: Stack, recipient: Recipient, cluster: Cluster, services: Services
+    old_server: str, stack: Stack, recipient: Recipient, cluster: Cluster, services: Services
 ) -> None:
     standby = cluster.add_standby()
     cluster.primary.configure("synchronous_standby_names", "*")
@@ -222,10 +224,14 @@ def test_each_export_is_delivered_once_despite_a_synchronous_failover(
     services.start("dispatcher")
     wait_until(lambda: count_completed() >= 30, 60)
 
-    cluster.primary.crash()
+    if old_server == "crashes":
+        cluster.primary.crash()
+    else:
+        cluster.primary.make_read_only()
     assert standby.query("SELECT pg_promote()")
     assert len(recipient.list_files()) < len(jobs)
-    cluster.switch_to(standby)
+    cluster.address.redirect(standby.postgres.port)
+    connections.close_all()
 
     unfinished = ExportJob.objects.filter(status__in=(Status.QUEUED, Status.RUNNING, Status.DELIVERING))
     wait_until(lambda: not unfinished.exists(), 120)

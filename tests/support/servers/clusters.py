@@ -24,6 +24,7 @@ from config.embedded.processes import DevstackError
 from tests.support.dependencies import skip_or_fail
 from tests.support.faults.relay import Relay
 from tests.support.processes import through_relay
+from tests.support.waiting import wait_until
 
 
 def run_program(name: str, *arguments: str | Path) -> None:
@@ -85,6 +86,11 @@ class Server:
     def configure(self, name: str, value: str) -> None:
         self.query(f"ALTER SYSTEM SET {name} = '{value}'")
         self.query("SELECT pg_reload_conf()")
+
+    def make_read_only(self) -> None:
+        """Refuse writes in all sessions, but keep them open. PostgreSQL cannot become a standby without a restart."""
+        self.configure("default_transaction_read_only", "on")
+        wait_until(lambda: self.query("SHOW transaction_read_only") == "on")
 
 
 class Cluster:
