@@ -196,7 +196,7 @@ def clock(stack: Stack) -> Iterator[Clock]:
 def draw_unreliable_write(chance: random.Random, stale: Rows, now: datetime) -> Write:
     """Return a write that may only repeat `stale` values. The clock of a file's source may be hours wrong."""
     kind: Any = chance.choice(["full", "merge", "merge", "put", "patch"])
-    people = chance.sample(sorted(stale), {"full": len(stale), "merge": 3}.get(kind, 1))
+    people = chance.sample(sorted(stale), {"full": len(stale), "merge": 8}.get(kind, 1))
     keys = [*KEYS, "flag"]
     if kind in {"merge", "patch"}:
         keys = chance.sample(keys, chance.randint(2, len(keys)))
@@ -240,7 +240,7 @@ def test_opt_out_outlasts_wrong_clocks_and_stale_writers(
     ContactFieldFactory.create(tenant=crm.tenant, key="flag", type="boolean", opt_out_value=mark)
     chance = random.Random(f"{SEED} {number}")  # noqa: S311 - sample data
     start = clock.now()
-    first_rows = {person: dict.fromkeys([*KEYS, "flag"], "") for person in "abcde"}
+    first_rows = {person: dict.fromkeys([*KEYS, "flag"], "") for person in "abcdefghijkl"}
     arrived = [Write("full", first_rows, time=start - timedelta(days=1))]
     crm.send(*arrived)
 
