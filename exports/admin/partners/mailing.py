@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from typing import Any, Final
 
 from exports.admin.base.rows import Row
-from exports.choices import FieldRole, FieldType, Operator
+from exports.choices import FieldRole, FieldType, Operator, OptOutValue
 from exports.contacts.conditions import HOUSEHOLD
 from exports.contacts.fields import EXTERNAL_ID, get_roles
 from exports.contacts.list_matches import find_postal_lists
@@ -59,7 +59,14 @@ def _keep_filled(columns: list[Row], fields: Fields) -> list[Row]:
 
 
 def describe_suggestion(fields: Fields) -> str:
-    if any(_suggest_opt_outs(fields)):
+    tested_keys = {condition["field"] for condition in _suggest_opt_outs(fields)}
+    # A marked field may be about another channel, such as calls, so the user decides.
+    untested = [f"“{field.label}”" for key, field in fields.items() if field.opt_out_value and key not in tested_keys]
+    if untested:
+        advice = (
+            f"It does not leave out the opt-outs in {' or '.join(untested)}. If they apply to letters, add a condition."
+        )
+    elif tested_keys:
         advice = "Check that it leaves out everyone who must not get mail."
     else:
         advice = "It found no field for people who must not get mail. If you have one, add a condition."
@@ -71,11 +78,21 @@ def describe_suggestion(fields: Fields) -> str:
 
 
 def _suggest_opt_outs(fields: Fields) -> Iterator[Row]:
-    """Yield a condition for each yes/no field whose label reads like "Do not mail" or "Postal consent"."""
+    """Yield a condition for each yes/no field whose label reads like "Do not mail" or "Postal consent".
+
+    A field's mark overrules its label on which value to leave out, as "Postal consent revoked" needs.
+    """
     for key, field in fields.items():
         if field.type != FieldType.BOOLEAN:
             continue
         if _FORBIDS_MAIL.search(simplify(field.label)):
-            yield {"field": key, "operator": Operator.IS_NOT, "values": ["Yes"], "include_empty": True}
+            guessed = OptOutValue.YES
         elif _ALLOWS_MAIL.search(simplify(field.label)):
+            guessed = OptOutValue.NO
+        else:
+            continue
+
+        if (field.opt_out_value or guessed) == OptOutValue.YES:
+            yield {"field": key, "operator": Operator.IS_NOT, "values": ["Yes"], "include_empty": True}
+        else:
             yield {"field": key, "operator": Operator.IS, "values": ["Yes"]}

@@ -5,7 +5,8 @@ from uuid import uuid4
 import pytest
 
 from exports.admin.partners.mailing import describe_suggestion, suggest_mailing
-from exports.contacts.fields import get_fields
+from exports.choices import OptOutValue
+from exports.contacts.fields import get_fields, mark_opt_out
 from exports.contracts.presets import load_presets
 from exports.files.review import review_file
 from exports.files.source import ContactQuery
@@ -86,3 +87,19 @@ def test_suggested_mailing_heeds_an_opt_out_or_says_that_it_found_none(
     review = review_file(ContactQuery.load(german_partner.tenant.id, contract), uuid4())
     assert {external_id for (external_id,) in review.rows} == letters
     assert ("found no field" in describe_suggestion(fields)) == ("a" in letters)
+
+
+def test_suggested_mailing_follows_the_marks_and_names_the_marked_fields_that_it_ignores(
+    german_partner: GermanPartner,
+) -> None:
+    rows = "a,Adler,Weg 1,01234,yes,yes\nb,Berg,Weg 2,01234,no,no\n"
+    load(german_partner, f"id,family_name,street,postal_code,Postal consent revoked,Marketing consent\n{rows}")
+    fields = get_fields(german_partner.tenant.id)
+    mark_opt_out(fields["postal_consent_revoked"], OptOutValue.YES)
+    mark_opt_out(fields["marketing_consent"], OptOutValue.NO)
+
+    contract = make_contract(columns=["external_id"], filters=suggest_mailing(fields)["filters"])
+
+    review = review_file(ContactQuery.load(german_partner.tenant.id, contract), uuid4())
+    assert {external_id for (external_id,) in review.rows} == {"b"}
+    assert "It does not leave out the opt-outs in “Marketing consent”." in describe_suggestion(fields)
