@@ -41,7 +41,7 @@ class FieldForm(forms.Form):
         choices=_OPT_OUT_CHOICES,
         required=False,
         help_text="The value of a yes/no field that means “leave me out”: Yes for “Do not mail”, No for “Consent”. "
-        "An import applies it even if we have newer data.",
+        "An import applies it even if we have newer data. To leave these people out, a contract needs a condition.",
     )
 
     def clean_opt_out_value(self) -> str:

@@ -356,7 +356,8 @@ class MappingForm(ColumnsForm, ParseForm):
                 marks.append(f"{new_field.opt_out_value.label} in “{name}”")
         if marks:
             self.notes.append(
-                f"Check that {', and '.join(marks)}. An import applies an opt-out even if we have newer data."
+                f"Check that {', and '.join(marks)}. An import applies an opt-out even if we have newer data. "
+                "To leave these people out, a contract needs a condition."
             )
 
     def _suggest_targets(self) -> list[str]:
