@@ -22,7 +22,7 @@ from exports.delivery.evidence import Found, Reply, ServerResponse, StatResult
 from exports.errors import PartnerUnavailableError
 from exports.transports.sftp.client.connection import ConnectError
 from exports.transports.sftp.client.packets import NO_SUCH_FILE
-from exports.transports.sftp.new_files import is_permanent, pace_tries, retry_refused, wait_until_visible
+from exports.transports.sftp.new_files import is_permanent, pace_tries, retry_rename, wait_until_visible
 from exports.transports.sftp.preflight import require_visibility
 from exports.transports.sftp.report import SftpReport, StepName, Suggestions
 from exports.transports.sftp.session import OpenFile, SftpSession
@@ -311,13 +311,8 @@ class _TestRun:
         name = self._write(session, os.urandom(FILE_BYTES))
         self._wait_for(session, name, check)
         renamed = self._make_name()
-
-        def is_still_there() -> bool:
-            result = self._find(session, name, self._terms.existence_check, may_read=self._terms.may_read)
-            return result.found is Found.PRESENT
-
-        # A delivery may repeat a rename only after it has seen that the first had no effect.
-        response = retry_refused(lambda: session.rename(name, renamed), only_if=is_still_there)
+        session.use_terms(self._terms)
+        response = retry_rename(session, self._terms, name, renamed, lambda: session.rename(name, renamed))
         _check_connection(session)
         if response.reply is not Reply.ACCEPTED:
             self._suggest_direct(f"Files cannot be renamed: {_describe(response)}")

@@ -8,7 +8,7 @@ from uuid import UUID
 from exports.delivery.evidence import AboutToPublish, FileToPublish, Found, PublishedFile, Reply, ServerResponse
 from exports.delivery.facts import Case
 from exports.delivery.proof_rules import find_missing_files
-from exports.transports.sftp.new_files import retry_refused
+from exports.transports.sftp.new_files import retry_rename
 from exports.transports.sftp.session import SftpSession
 from exports.transports.sftp.temporary_files import File, list_local_files, make_temporary_name
 from exports.transports.sftp.terms import Publishing, SftpTerms
@@ -74,4 +74,4 @@ def _publish(session: SftpSession, terms: SftpTerms, file: File, record_intent: 
             return not_sent
         return session.rename(file.temporary, final)
 
-    return retry_refused(rename)
+    return retry_rename(session, terms, file.temporary, final, rename)

@@ -10,6 +10,8 @@ from typing import Final
 from exports.delivery.evidence import Found, Reply, ServerResponse, StatResult
 from exports.transports.remote.retries import get_backoff
 from exports.transports.sftp.client.packets import UNSUPPORTED
+from exports.transports.sftp.session import SftpSession
+from exports.transports.sftp.terms import SftpTerms
 
 MAX_VISIBILITY_DELAY_SECONDS: Final = 5.0
 """How long to wait for a new name to appear before treating the file as missing."""
@@ -51,3 +53,21 @@ def retry_refused(request: Callable[[], ServerResponse], only_if: Callable[[], b
         if response.reply is not Reply.REFUSED or is_permanent(response) or not only_if():
             break
     return response
+
+
+def retry_rename(
+    session: SftpSession, terms: SftpTerms, temporary: str, final: str, rename: Callable[[], ServerResponse]
+) -> ServerResponse:
+    """Repeat a refused `rename`, but like a delivery only while the server shows that the file is unpublished.
+
+    A file under the final name may be this one: from an earlier try, or from a rename that copied it and then failed.
+    Once the partner had collected it, a retry would publish it again.
+    """
+
+    def is_unpublished() -> bool:
+        return (
+            session.stat_many([final])[final].found is Found.ABSENT
+            and session.stat_many([temporary], terms.temporary_folder)[temporary].found is Found.PRESENT
+        )
+
+    return retry_refused(rename, only_if=is_unpublished)

@@ -8,7 +8,7 @@ from uuid import uuid4
 from exports.delivery.evidence import Reply, ServerResponse
 from exports.errors import PartnerUnavailableError
 from exports.transports.sftp.connections import open_session
-from exports.transports.sftp.new_files import retry_refused
+from exports.transports.sftp.new_files import retry_rename
 from exports.transports.sftp.session import SftpSession
 from exports.transports.sftp.temporary_files import make_temporary_name
 from exports.transports.sftp.terms import Publishing, SftpTerms
@@ -31,7 +31,7 @@ def _upload_and_rename(session: SftpSession, terms: SftpTerms, name: str, body: 
     temporary = make_temporary_name(terms, name, uuid4(), 1)
     response = session.put(temporary, terms.temporary_folder, io.BytesIO(body), len(body), replace=True)
     if response.reply is Reply.ACCEPTED:
-        response = retry_refused(lambda: session.rename(temporary, name))
+        response = retry_rename(session, terms, temporary, name, lambda: session.rename(temporary, name))
     if response.reply is Reply.ACCEPTED:
         return response
     if terms.may_remove:

@@ -1,9 +1,11 @@
 """A virus scanner that locks each new file for half a second troubles nobody."""
 
+import shutil
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
 
+import asyncssh
 import pytest
 
 from exports.delivery.control_files import list_files
@@ -13,7 +15,7 @@ from exports.transports.sftp import connections, notices
 from exports.transports.sftp.control_files import deliver_missing_files
 from exports.transports.sftp.preflight import accepts_files
 from tests.support.sftp.connecting import get_advice
-from tests.support.sftp.flaky_server import Behaviour, run_flaky_server
+from tests.support.sftp.flaky_server import Behaviour, FlakyFiles, run_flaky_server
 from tests.support.sftp.odd_servers import Scanned, ScannedAndOverwrites, ScannedExclusively
 from tests.support.sftp.partner import DeliveryAttempt, TestPartner
 
@@ -55,6 +57,22 @@ def test_notice_arrives(partner: TestPartner, monkeypatch: pytest.MonkeyPatch) -
     assert partner.read_folder() == {"notice.json": b"{}"}
 
 
+def test_repeated_notice_does_not_wait_for_the_partner_to_collect_the_first(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def collect_before_a_retry(request: str, _files: FlakyFiles) -> None:
+        if request == "rename" and behaviour.requests.count("rename") == 3:
+            (tmp_path / "notice.json").unlink()
+
+    behaviour = Behaviour(before=collect_before_a_retry)
+    with run_flaky_server(tmp_path, behaviour) as partner:
+        monkeypatch.setattr(notices, "open_session", lambda terms: connections.connect(terms, partner.secret))
+        for _ in range(2):
+            notices.put_notice(partner.terms, "/", "notice.json", b"{}")
+
+    assert behaviour.published == {"notice.json": 1}
+
+
 def test_check_of_a_held_partner_leaves_no_file(partner: TestPartner) -> None:
     with partner.session() as session:
         assert accepts_files(session, partner.terms)
@@ -62,7 +80,8 @@ def test_check_of_a_held_partner_leaves_no_file(partner: TestPartner) -> None:
     assert partner.read_folder() == {}
 
 
-def test_missing_control_file_arrives(partner: TestPartner) -> None:
+def deliver_with_late_control_file(partner: TestPartner) -> str:
+    """Return the name of the data file."""
     export = DeliveryAttempt(partner)
     with closing(export.plan()) as delivery:
         delivery.prepare(StopSignal())
@@ -75,5 +94,28 @@ def test_missing_control_file_arrives(partner: TestPartner) -> None:
 
     with partner.session() as session:
         list(deliver_missing_files(session, partner.terms, case, export.attempt_id, lambda _: True))
+    return export.file.name
 
-    assert sorted(partner.read_folder()) == [export.file.name, f"{export.file.name}.ready"]
+
+def test_missing_control_file_arrives(partner: TestPartner) -> None:
+    name = deliver_with_late_control_file(partner)
+
+    assert sorted(partner.read_folder()) == [name, f"{name}.ready"]
+
+
+class CopiesAndCannotDelete(FlakyFiles):
+    """A gateway to an object store, where a rename is a copy and a deletion. The control file's deletion fails."""
+
+    async def rename(self, oldpath: bytes, newpath: bytes) -> None:
+        if newpath.endswith(b".ready"):
+            self._publish(newpath, lambda: shutil.copyfile(self.map_path(oldpath), self.map_path(newpath)))
+            raise asyncssh.SFTPFailure("Failure")
+        await super().rename(oldpath, newpath)
+
+
+def test_refused_rename_that_took_effect_is_not_repeated(tmp_path: Path) -> None:
+    behaviour = Behaviour()
+    with run_flaky_server(tmp_path, behaviour, CopiesAndCannotDelete) as partner:
+        name = deliver_with_late_control_file(partner)
+
+    assert behaviour.published == {name: 1, f"{name}.ready": 1}
