@@ -11,6 +11,7 @@ create other roles.
 """
 
 import logging
+import secrets
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
@@ -260,20 +261,29 @@ def _find_passwords_of_missing_roles(admin: Connection, urls: ConnectionUrls) ->
 
 
 def _find_refused_passwords(urls: ConnectionUrls) -> dict[Role, str]:
-    """Return the configured passwords with which a sign-in fails. Only a superuser could compare the stored hashes.
+    """Return the configured passwords that a sign-in shows to be wrong. Only a superuser could compare the hashes."""
+    return {role: password for role, password in urls.passwords.items() if _is_password_refused(urls.role_urls[role])}
 
-    A role that the server admits or rejects without asking for its password is not listed.
-    """
-    refused = {}
-    for role, password in urls.passwords.items():
-        try:
-            psycopg.connect(**_get_parameters(urls.role_urls[role])).close()
-        except psycopg.OperationalError as error:
-            # The message may be in another language, and `pgconn` describes only the last of several hosts.
-            was_asked = error.pgconn is not None and error.pgconn.used_password
-            if was_asked or _WRONG_PASSWORD in str(error):
-                refused[role] = password
-    return refused
+
+def _is_password_refused(url: str) -> bool:
+    error = _try_sign_in(url)
+    if error is None:
+        return False
+    if _WRONG_PASSWORD in str(error):
+        return True
+    if error.pgconn is None or not error.pgconn.used_password:
+        return False
+    # The message may be a pooler's, or in another language. But the server may also have accepted the password, and
+    # then found no free connection. Its answer to a password that is certainly wrong tells the two apart.
+    return str(error) == str(_try_sign_in(url, password=secrets.token_hex()))
+
+
+def _try_sign_in(url: str, **overrides: Any) -> psycopg.OperationalError | None:
+    try:
+        psycopg.connect(**_get_parameters(url) | overrides).close()
+    except psycopg.OperationalError as error:
+        return error
+    return None
 
 
 def _set_passwords(admin: Connection, passwords: Mapping[Role, str], *, is_unhashed: bool) -> None:

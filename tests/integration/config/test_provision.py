@@ -352,6 +352,27 @@ def test_failed_sign_in_with_the_right_password_needs_no_rights_over_the_roles(u
     assert differences == [f"missing: CONNECT ON DATABASE {DATABASE} TO exports_api"]
 
 
+def test_role_at_its_connection_limit_does_not_stop_a_start(urls: ConnectionUrls) -> None:
+    """In a rolling deployment, the old processes still hold their connections."""
+    managed = as_manager(urls, "CREATEROLE CREATEDB")
+    provision(managed)
+    revoke_role_rights(urls)
+    execute_as_admin(urls, "ALTER ROLE exports_api CONNECTION LIMIT 0")
+
+    assert provision(managed) == []
+
+
+def test_password_is_restored_whatever_the_language_of_the_refusal(
+    provisioned: ConnectionUrls, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("exports.database.provisioning._WRONG_PASSWORD", "words that this server does not use")
+    execute_as_admin(provisioned, "ALTER ROLE exports_api PASSWORD 'another'")
+
+    provision(provisioned)
+
+    assert value(provisioned.role_urls[Role.API], "SELECT 1") == 1
+
+
 def test_password_is_restored_if_the_last_of_several_hosts_is_down(server: Stack, provisioned: ConnectionUrls) -> None:
     url = make_conninfo(provisioned.role_urls[Role.API], host="127.0.0.1,127.0.0.1", port=f"{server.postgres.port},1")
     execute_as_admin(provisioned, "ALTER ROLE exports_api PASSWORD 'another'")
