@@ -257,9 +257,8 @@ class Environment(_Settings):
         if not self.database_url:
             return ""
 
-        parameters = parse_database_url(self.database_url)
-        parameters["user"] = f"exports_{role}"
-        parameters["password"] = self.derive_secret(f"role:{role}")
+        url = make_conninfo(self.database_url, user=f"exports_{role}", password=self.derive_secret(f"role:{role}"))
+        parameters = parse_database_url(url)
         parameters.pop("passfile", None)  # That file holds the administrator's password.
         return make_conninfo(**parameters)
 

@@ -60,15 +60,15 @@ def parse_database_url(url: str) -> dict[str, Any]:
     # Given several hosts, libpq would take the first that answers, even a read-only standby.
     if "," in str(parameters.get("host") or parameters.get("hostaddr")):
         parameters.setdefault("target_session_attrs", "primary")
+    # After a failover, the old server may be read-only without being a standby. The auditor is read-only everywhere.
+    if parameters.get("target_session_attrs") in {"primary", "read-write"}:
+        parameters["target_session_attrs"] = "primary" if parameters.get("user") == "exports_auditor" else "read-write"
     return parameters
 
 
 def database_options(url: str) -> dict[str, Any]:
     """Convert a database URL to a `DATABASES` entry. Options in the URL override `LIBPQ_DEFAULTS`."""
     parameters = parse_database_url(url)
-    # After a failover, the old server may be read-only without being a standby. The auditor is read-only everywhere.
-    if parameters.get("target_session_attrs") == "primary" and parameters.get("user") != "exports_auditor":
-        parameters["target_session_attrs"] = "read-write"
     return {
         "ENGINE": "django.db.backends.postgresql",
         "NAME": parameters.pop("dbname", ""),

@@ -143,14 +143,13 @@ def _fetch_value(connection: Connection, query: str, *parameters: object) -> Any
 def _get_parameters(url: str) -> dict[str, Any]:
     return {
         "connect_timeout": _CONNECT_TIMEOUT_SECONDS,
-        "target_session_attrs": "primary",
         **conninfo_to_dict(url),
         "client_encoding": "utf8",  # A SQL_ASCII database would return text as bytes.
     }
 
 
 def _connect(url: str, **overrides: Any) -> Connection:
-    parameters = _get_parameters(url) | overrides
+    parameters = {"target_session_attrs": "read-write", **_get_parameters(url), **overrides}
     if is_transaction_pooler(**parameters):  # A transaction pooler would pass the advisory lock on to other clients.
         raise ProvisioningError(UNSUPPORTED_POOLER)
     return roles.connect(**parameters)

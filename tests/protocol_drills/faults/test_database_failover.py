@@ -1,5 +1,6 @@
 """A managed PostgreSQL fails over: its address moves, and open connections stay on the old server, now read-only."""
 
+import secrets
 import sys
 from collections.abc import Iterator
 from contextlib import ExitStack, closing, contextmanager
@@ -27,7 +28,7 @@ from tests.support.audit import find_violations
 from tests.support.console.pages import sign_in_as
 from tests.support.constants import ALIASES
 from tests.support.factories import ApiTestClientFactory, ExportFactory, Recipient, RecipientFactory
-from tests.support.installation import run_service, wait_for
+from tests.support.installation import manage, run_service, wait_for
 from tests.support.processes import Process, worker_environment
 from tests.support.queries import reload
 from tests.support.recovery import recover
@@ -212,6 +213,27 @@ def test_url_with_several_hosts_leads_to_the_writable_server(alias: str, stack: 
             cursor.execute("SELECT inet_server_port()")
             # libpq finds no server writable for the auditor, so it must not be asked to.
             assert cursor.fetchone() == (old if alias == "auditor" else new,)
+
+
+@pytest.mark.parametrize("options", [{}, {"target_session_attrs": "read-write"}])
+def test_commands_work_although_the_first_of_several_hosts_is_read_only(
+    options: dict[str, str], cluster: Cluster, tmp_path: Path
+) -> None:
+    old = cluster.primary
+    settings = {"DATABASE_URL": old.conninfo, "MASTER_SECRET": secrets.token_hex(32)}
+    manage(settings, "provision_roles", "--reset-passwords")
+    new = cluster.add_standby()
+    old.make_read_only()
+    new.query("SELECT pg_promote()")
+    new.query("ALTER ROLE exports_api SET lock_timeout = 0")
+    ports = f"{old.postgres.port},{new.postgres.port}"
+    settings["DATABASE_URL"] = make_conninfo(old.conninfo, host=f"{LOOPBACK},{LOOPBACK}", port=ports, **options)
+
+    manage(settings, "backup", str(tmp_path / "backup.zip"))
+
+    assert new.query("SELECT count(*) FROM background_jobs WHERE name = 'backup'") == 1
+    assert "exports_api" in manage(settings, "provision_roles")
+    assert "violations: 0" in manage(settings, "audit_exports")
 
 
 @pytest.mark.usefixtures("check_invariants")
