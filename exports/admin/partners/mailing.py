@@ -11,8 +11,9 @@ from exports.contacts.fields import EXTERNAL_ID, get_roles
 from exports.contacts.list_matches import find_postal_lists
 from exports.contracts.presets import load_presets
 from exports.files.conditions import Fields
+from exports.imports.opt_out_labels import suggest_opt_out_value
 from exports.imports.reading.aliases import simplify
-from exports.models import Contact
+from exports.models import Contact, ContactField
 from exports.queries.contacts import count_empty_values
 
 _ADDRESS: Final = (FieldRole.STREET, FieldRole.POSTAL_CODE)
@@ -60,8 +61,10 @@ def _keep_filled(columns: list[Row], fields: Fields) -> list[Row]:
 
 def describe_suggestion(fields: Fields) -> str:
     tested_keys = {condition["field"] for condition in _suggest_opt_outs(fields)}
-    # A marked field may be about another channel, such as calls, so the user decides.
-    untested = [f"“{field.label}”" for key, field in fields.items() if field.opt_out_value and key not in tested_keys]
+    # A field may be about another channel, such as calls, or its label may be unclear, so the user decides.
+    untested = [
+        f"“{field.label}”" for key, field in fields.items() if _may_hold_opt_outs(field) and key not in tested_keys
+    ]
     if untested:
         advice = (
             f"It does not leave out the opt-outs in {' or '.join(untested)}. If they apply to letters, add a condition."
@@ -77,22 +80,29 @@ def describe_suggestion(fields: Fields) -> str:
     return f"This is a suggestion. {advice}"
 
 
+def _may_hold_opt_outs(field: ContactField) -> bool:
+    return field.type == FieldType.BOOLEAN and bool(field.opt_out_value or _ALLOWS_MAIL.search(simplify(field.label)))
+
+
 def _suggest_opt_outs(fields: Fields) -> Iterator[Row]:
     """Yield a condition for each yes/no field whose label reads like "Do not mail" or "Postal consent".
 
-    A field's mark overrules its label on which value to leave out, as "Postal consent revoked" needs.
+    A field's mark overrules its label on which value to leave out.
     """
     for key, field in fields.items():
         if field.type != FieldType.BOOLEAN:
             continue
+        guessed: OptOutValue | None
         if _FORBIDS_MAIL.search(simplify(field.label)):
             guessed = OptOutValue.YES
         elif _ALLOWS_MAIL.search(simplify(field.label)):
-            guessed = OptOutValue.NO
+            # Taken for a consent, "Postal consent revoked" would select exactly those who must not get mail.
+            guessed = suggest_opt_out_value(field.label)
         else:
             continue
 
-        if (field.opt_out_value or guessed) == OptOutValue.YES:
-            yield {"field": key, "operator": Operator.IS_NOT, "values": ["Yes"], "include_empty": True}
-        else:
-            yield {"field": key, "operator": Operator.IS, "values": ["Yes"]}
+        match field.opt_out_value or guessed:
+            case OptOutValue.YES:
+                yield {"field": key, "operator": Operator.IS_NOT, "values": ["Yes"], "include_empty": True}
+            case OptOutValue.NO:
+                yield {"field": key, "operator": Operator.IS, "values": ["Yes"]}

@@ -103,3 +103,19 @@ def test_suggested_mailing_follows_the_marks_and_names_the_marked_fields_that_it
     review = review_file(ContactQuery.load(german_partner.tenant.id, contract), uuid4())
     assert {external_id for (external_id,) in review.rows} == {"b"}
     assert "It does not leave out the opt-outs in “Marketing consent”." in describe_suggestion(fields)
+
+
+@pytest.mark.parametrize(("header", "letters"), [("Postal consent", {"a"}), ("Postal consent revoked", {"a", "b"})])
+def test_suggested_mailing_names_a_consent_field_that_it_cannot_read(
+    german_partner: GermanPartner, header: str, letters: set[str]
+) -> None:
+    load(
+        german_partner, f"id,family_name,street,postal_code,{header}\na,Adler,Weg 1,01234,yes\nb,Berg,Weg 2,01234,no\n"
+    )
+    fields = get_fields(german_partner.tenant.id)
+
+    contract = make_contract(columns=["external_id"], filters=suggest_mailing(fields)["filters"])
+
+    review = review_file(ContactQuery.load(german_partner.tenant.id, contract), uuid4())
+    assert {external_id for (external_id,) in review.rows} == letters
+    assert (f"does not leave out the opt-outs in “{header}”" in describe_suggestion(fields)) == ("b" in letters)
