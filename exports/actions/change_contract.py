@@ -197,7 +197,7 @@ def decide_contract(
             decision=decision,
             proposed_by=version.created_by,
             decided_by=decided_by,
-            is_self_approved=may_be_author(decided_by, versions),
+            is_self_approved=decided_by in find_possible_authors(versions),
             reason=reason,
         )
         if decision is not Approval.CONFIRMED:
@@ -258,9 +258,9 @@ def _approve(
     return ApprovalResult.RECORDED
 
 
-def may_be_author(actor: str, versions: Versions) -> bool:
-    """Return whether `actor` wrote part of the proposed version, or might be the same person as someone who did."""
-    return not find_possible_aliases(actor).isdisjoint(versions.authors)
+def find_possible_authors(versions: Versions) -> set[str]:
+    """Return the actors who wrote part of the proposed version, or might be the same person as someone who did."""
+    return find_possible_aliases(*versions.authors)
 
 
 def list_baseline_choices(versions: Versions) -> tuple[BaselineChoice, ...]:

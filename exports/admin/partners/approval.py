@@ -18,14 +18,14 @@ from django.shortcuts import redirect
 from django.utils import timezone
 from pydantic import ValidationError
 
-from exports.access import UNCONFIRMED_ALIAS, actor_name, find_possible_aliases
+from exports.access import UNCONFIRMED_ALIAS, actor_name
 from exports.actions.change_contract import (
     ApprovalResult,
     decide_contract,
+    find_possible_authors,
     has_overwrite_risk,
     is_tested,
     list_baseline_choices,
-    may_be_author,
     propose_contract,
     request_connection_test,
 )
@@ -165,8 +165,7 @@ class VersionView(PartnerFormPage):
 
         This is true if the user is one of the version's authors and the tenant does not allow self-approval.
         """
-        is_author = may_be_author(self.actor, self.versions)
-        return is_author and not self.destination.tenant.allows_self_approval
+        return self.actor in _find_barred_approvers(self.destination.tenant, self.versions)
 
     @cached_property
     def is_ready(self) -> bool:
@@ -250,7 +249,7 @@ class VersionView(PartnerFormPage):
         return context
 
     def _choose_decision_buttons(self) -> list[Button]:
-        if not self.is_proposed or self.is_testing or not may(self.request, "confirm_destinationcontract"):
+        if not self.is_proposed or self.is_testing or not may(self.request, APPROVE):
             return []
         if self.needs_other_approver:
             return [SubmitButton("Withdraw", name="do", value="decline")]
@@ -385,12 +384,17 @@ class VersionView(PartnerFormPage):
         return for_others or Notice("blue", "This version is waiting for approval.")
 
 
+def _find_barred_approvers(tenant: Tenant, versions: Versions) -> set[str]:
+    """Return the actors whom the two-person rule keeps from approving the proposed version."""
+    if tenant.allows_self_approval:
+        return set()
+    return find_possible_authors(versions)
+
+
 def advise_on_approval(request: HttpRequest, tenant: Tenant, versions: Versions) -> Notice | None:
     """Say who can approve the proposed version, or what to do if nobody can. Return None if this user can."""
     authors = versions.authors
-    barred: set[str] = set()
-    if not tenant.allows_self_approval:
-        barred = find_possible_aliases(*authors)
+    barred = _find_barred_approvers(tenant, versions)
     if may(request, APPROVE) and actor_name(request.user) not in barred:
         return None
 
