@@ -277,9 +277,9 @@ class ContactImportQuerySet(models.QuerySet["ContactImport"]):
                 SyncFile.objects.filter(imports__in=ids).mark(FileState.FAILED)
         return bool(ids)
 
-    def resolve_failures(self, resolution: Resolution) -> bool:
-        """Record why the failed ones no longer need attention, unless that is known. Return whether there was any."""
-        return self.filter(IS_OPEN_FAILURE).update(resolution=resolution) > 0
+    def resolve_failures(self, resolution: Resolution) -> None:
+        """Record why the failed ones no longer need attention, unless that is known."""
+        self.filter(IS_OPEN_FAILURE).update(resolution=resolution)
 
     def clear_stalls(self) -> None:
         self.filter(stalls_at__isnull=False).update(stalls_at=None, stall_cause="")
@@ -483,6 +483,11 @@ class ContactImport(models.Model):
     def needs_decision(self) -> bool:
         """Whether it waits for a user to map, confirm or dismiss it."""
         return self.status in PAUSED_STATUSES or self.is_open_failure
+
+    @property
+    def is_unconfirmed(self) -> bool:
+        """Whether it waits for confirmation, other than in a review that a user has asked for."""
+        return self.status == ImportStatus.WAITING and not self.needs_review
 
     @property
     def is_open_failure(self) -> bool:

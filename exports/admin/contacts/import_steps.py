@@ -204,23 +204,18 @@ def _describe_preview(record: ContactImport) -> Iterator[Paragraph]:
         yield Paragraph("This file will overwrite newer data, including any opt-outs.")
 
 
-def _is_unconfirmed(record: ContactImport) -> bool:
-    """Return whether the import waits, other than for a review that a user has asked for."""
-    return record.status == ImportStatus.WAITING and not record.needs_review
-
-
 def _warn_of_skipping(record: ContactImport) -> str:
     """Say what is lost if the import is cancelled or dismissed. Empty if nothing is."""
     if record.file:
         return _warn_of_skipping_file(record, record.file)
-    if record.holds_exports and (_is_unconfirmed(record) or not record.sync_id):
+    if record.holds_exports and (record.is_unconfirmed or not record.sync_id):
         verb = "dismiss" if record.finished_at else "cancel"
         return f"If you {verb} the import, exports go on, and any opt-outs in it are lost. Import corrected data first."
     return ""
 
 
 def _warn_of_skipping_file(record: ContactImport, file: SyncFile) -> str:
-    if _is_unconfirmed(record):
+    if record.is_unconfirmed:
         return "If you cancel the import, this file is skipped for good, with any opt-outs in it."
     if not record.is_open_failure:
         return ""
@@ -245,7 +240,7 @@ def _describe_hold(record: ContactImport) -> str:
 
 def _describe_end_of_hold(record: ContactImport) -> str:
     if not record.finished_at:
-        if _is_unconfirmed(record) or not record.sync_id:
+        if record.is_unconfirmed or not record.sync_id:
             return "this import is completed or cancelled"
         return "this import is completed"
     if record.file is None or record.file.sync.repeats_earlier_files:
