@@ -196,7 +196,8 @@ class ContactViewSet(ClientViewSet):
         with changing_contacts(self.tenant.id):
             fields = get_fields(self.tenant.id)
             values = dict.fromkeys(fields.keys() - {EXTERNAL_ID}, "") | given
-            # A client that does not know a field must not hide an older file's opt-out. In a marked field, it cannot.
+            # An omitted field is emptied but not covered, or a client that does not know it would hide an older
+            # file's opt-out. A marked field is always covered, because imports apply its opt-outs regardless.
             marked = [key for key, field in fields.items() if field.opt_out_value]
             return self._save(external_id, values, covered_keys=[*given, *marked])
 
@@ -209,7 +210,7 @@ class ContactViewSet(ClientViewSet):
         """
         given = self._read_values(ContactChangesBody)
         with changing_contacts(self.tenant.id):  # a running import may be adding or deleting this contact
-            self._find(external_id)
+            self._find(external_id)  # Answers 404, where saving would add the contact.
             return self._save(external_id, given, covered_keys=given)
 
     @schema.operation("delete_contact", {204: None, **schema.LOOKUP_ERRORS, **BUSY}, PATH_ID, TenantQuery)

@@ -181,7 +181,8 @@ def changing_field(tenant_id: UUID, settings: ImportSettings) -> Iterator[None]:
     elif not settings.deletes_field:
         field.type = settings.field_types[field.key]
         field.currency = settings.currency if field.type == FieldType.NUMBER else ""
-        field.opt_out_value = field.opt_out_value if field.type == FieldType.BOOLEAN else ""
+        if field.type != FieldType.BOOLEAN:
+            field.opt_out_value = ""
         field.save(update_fields=["type", "currency", "opt_out_value"])
     elif field.type == FieldType.COUNTRY:  # The next country field must already count while contacts are rewritten.
         field.type = FieldType.TEXT

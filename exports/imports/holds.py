@@ -33,7 +33,7 @@ def end_covered(record: ContactImport, report: Report) -> None:
     """End the holds of the imports whose data the completed `record` repeats or replaces."""
     if record.file:
         _end_for_files(_find_replaced(record.file))
-        if not _replaces_list(record):  # Only then does a file cover more than other files of its sync.
+        if not _replaces_list(record):  # Only a file that replaces a list covers the imports of other sources.
             return
     if _brings_data(record, report):
         covered = _find_covered(record)
