@@ -49,34 +49,34 @@ MAX_COUNTDOWN_SECONDS = 300
 
 @dataclass(frozen=True, slots=True)
 class Badge:
-    """A colored status label. `mark` is a decorative symbol, and may be empty."""
+    """A colored status label. `mark` is a decorative symbol."""
 
-    mark: str
     tone: str
     label: str
+    mark: str = ""
 
 
 BADGES: Mapping[str, Badge] = {
-    Status.QUEUED: Badge("○", "grey", "Waiting"),
-    Status.RUNNING: Badge("◔", "blue", "Preparing"),
-    Status.DELIVERING: Badge("◑", "blue", "Sending"),
-    Status.COMPLETED: Badge("●", "green", "Delivered"),
-    Status.CANCELED: Badge("⊘", "grey", "Cancelled"),
-    Status.STOPPED: Badge("⊘", "grey", "Stopped"),
-    Status.REJECTED: Badge("✕", "grey", "Rejected"),
-    Status.FAILED: Badge("✕", "red", "Failed"),
-    Status.OUTCOME_UNKNOWN: Badge("?", "amber", "Outcome unknown"),
+    Status.QUEUED: Badge("grey", "Waiting", mark="○"),
+    Status.RUNNING: Badge("blue", "Preparing", mark="◔"),
+    Status.DELIVERING: Badge("blue", "Sending", mark="◑"),
+    Status.COMPLETED: Badge("green", "Delivered", mark="●"),
+    Status.CANCELED: Badge("grey", "Cancelled", mark="⊘"),
+    Status.STOPPED: Badge("grey", "Stopped", mark="⊘"),
+    Status.REJECTED: Badge("grey", "Rejected", mark="✕"),
+    Status.FAILED: Badge("red", "Failed", mark="✕"),
+    Status.OUTCOME_UNKNOWN: Badge("amber", "Outcome unknown", mark="?"),
 }
-ON_HOLD = Badge("‖", "grey", "On hold")
-STOPPING = Badge("◔", "amber", "Stopping")
-SERVER_PROBLEM = Badge("◑", "amber", "Sending")
-DISPUTED = Badge("!", "amber", "Disputed")
-STORED = Badge("●", "green", "Stored for download")
-READY = Badge("↓", "blue", "Ready to download")
-OBJECTED_TO = Badge("⊘", "amber", "Cannot be downloaded")
-DOWNLOADED = Badge("●", "green", "Downloaded")
-POSSIBLY_DOWNLOADED = Badge("?", "amber", "Possibly downloaded")
-NEVER_DOWNLOADED = Badge("⊘", "grey", "Never downloaded")
+ON_HOLD = Badge("grey", "On hold", mark="‖")
+STOPPING = Badge("amber", "Stopping", mark="◔")
+SERVER_PROBLEM = Badge("amber", "Sending", mark="◑")
+DISPUTED = Badge("amber", "Disputed", mark="!")
+STORED = Badge("green", "Stored for download", mark="●")
+READY = Badge("blue", "Ready to download", mark="↓")
+OBJECTED_TO = Badge("amber", "Cannot be downloaded", mark="⊘")
+DOWNLOADED = Badge("green", "Downloaded", mark="●")
+POSSIBLY_DOWNLOADED = Badge("amber", "Possibly downloaded", mark="?")
+NEVER_DOWNLOADED = Badge("grey", "Never downloaded", mark="⊘")
 
 
 @dataclass(frozen=True, slots=True)

@@ -27,8 +27,8 @@ from reconciliation.partner_list import get_base_name, parse_size
 
 ANSWER_REFERENCE: Final = "the partner's answer"
 COMPARED: Final = ("name", "size", "sha256")
-SAME: Final = Badge("✓", "green", "Same")
-DIFFERS: Final = Badge("✕", "red", "Differs")
+SAME: Final = Badge("green", "Same", mark="✓")
+DIFFERS: Final = Badge("red", "Differs", mark="✕")
 NEW_EVIDENCE: Final = "New evidence was added. Nothing was recorded. Review it and submit again."
 
 

@@ -14,11 +14,11 @@ from exports.support.dates import format_day
 
 
 class PartnerState(Enum):
-    ARCHIVED = Badge("", "grey", "Archived")
-    DISABLED = Badge("", "grey", "Disabled")
-    NO_CONTRACT = Badge("", "grey", "No approved contract")
-    ON_HOLD = Badge("", "amber", "On hold")
-    ACTIVE = Badge("", "green", "Active")
+    ARCHIVED = Badge("grey", "Archived")
+    DISABLED = Badge("grey", "Disabled")
+    NO_CONTRACT = Badge("grey", "No approved contract")
+    ON_HOLD = Badge("amber", "On hold")
+    ACTIVE = Badge("green", "Active")
 
     @property
     def badge(self) -> Badge:
@@ -59,17 +59,17 @@ class ConnectionResult(NamedTuple):
 
 def describe_test(test: ConnectionTest) -> ConnectionResult:
     if not test.finished_at:
-        return ConnectionResult(Badge("", "blue", "Testing"))
+        return ConnectionResult(Badge("blue", "Testing"))
     if test.report and (problem := test.report.get("problem")):
-        return ConnectionResult(Badge("", "red", "Test failed"), problem)
-    return ConnectionResult(Badge("", "green", "Test passed"))
+        return ConnectionResult(Badge("red", "Test failed"), problem)
+    return ConnectionResult(Badge("green", "Test passed"))
 
 
 def get_version_badge(version: DestinationContract, versions: Versions) -> Badge:
     """Return the badge of a version that is not in force."""
     if version == versions.proposed:
-        return Badge("", "blue", "Proposed")
+        return Badge("blue", "Proposed")
     decision = get_decision(version)
     if decision and decision.decision == Approval.DECLINED:
-        return Badge("", "grey", "Declined")
-    return Badge("", "grey", "Replaced")
+        return Badge("grey", "Declined")
+    return Badge("grey", "Replaced")

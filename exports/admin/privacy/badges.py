@@ -5,9 +5,9 @@ from typing import Final, assert_never
 from exports.admin.status_text import Badge
 from exports.models import NoticeStatus, PrivacyRequest, RequestStatus
 
-IN_PROGRESS: Final = Badge("", "blue", "In progress")
-NEEDS_ATTENTION: Final = Badge("", "amber", "Needs attention")
-UNMATCHED: Final = Badge("", "amber", "No contact found")
+IN_PROGRESS: Final = Badge("blue", "In progress")
+NEEDS_ATTENTION: Final = Badge("amber", "Needs attention")
+UNMATCHED: Final = Badge("amber", "No contact found")
 
 
 def get_request_badge(status: RequestStatus) -> Badge:
@@ -17,9 +17,9 @@ def get_request_badge(status: RequestStatus) -> Badge:
         case RequestStatus.NEEDS_ATTENTION:
             return NEEDS_ATTENTION
         case RequestStatus.COMPLETED:
-            return Badge("", "green", "Completed")
+            return Badge("green", "Completed")
         case RequestStatus.LIFTED:
-            return Badge("", "grey", "Lifted")
+            return Badge("grey", "Lifted")
         case _:
             assert_never(status)
 
@@ -42,8 +42,8 @@ def get_notice_badge(status: NoticeStatus) -> Badge:
         case NoticeStatus.NEEDS_ATTENTION:
             return NEEDS_ATTENTION
         case NoticeStatus.SENT:
-            return Badge("", "green", "Sent")
+            return Badge("green", "Sent")
         case NoticeStatus.DISMISSED:
-            return Badge("", "grey", "Dismissed")
+            return Badge("grey", "Dismissed")
         case _:
             assert_never(status)
