@@ -9,7 +9,7 @@ from django.db.models.functions import Coalesce, Greatest, Least
 
 from exports.contacts.write_log import WriteTime
 from exports.imports.report import Report, Risk
-from exports.imports.sync_files import describe_doubt
+from exports.imports.sync_files import describe_doubt, has_only_opt_outs
 from exports.models import (
     Contact,
     ContactImport,
@@ -28,12 +28,16 @@ UNDO_WARNING: Final = "It could undo later changes, such as opt-outs."
 
 def get_write_time(record: ContactImport) -> WriteTime:
     arrived_at = record.file.listed_at if record.file else record.created_at
+    if has_only_opt_outs(record):  # The file has the time of its original, but says that these still apply.
+        return WriteTime(arrived_at, arrived_at)
     return WriteTime(record.data_time, arrived_at)
 
 
 def check_age(record: ContactImport, report: Report) -> Iterator[Risk]:
     """Yield a risk if the import could undo newer data. Objections cannot, because they only ever add."""
     if record.target == ImportTarget.OBJECTIONS or record.source == ImportSource.FIELD or not report.has_changes:
+        return
+    if has_only_opt_outs(record):
         return
     if record.target == ImportTarget.LIST and not report.counts["deleted"]:
         has_deleted_before = _find_same_target(record).filter(deleted__gt=0).exists()

@@ -21,9 +21,10 @@ from exports.imports.mapping import (
     resolve_settings,
     suggest_roles,
 )
-from exports.imports.pipeline import Pipeline
+from exports.imports.pipeline import OptOutPipeline, Pipeline
 from exports.imports.reading.tables import Table, open_table
 from exports.imports.report import Report, Risk
+from exports.imports.sync_files import has_only_opt_outs
 from exports.models import ContactField, ImportMode
 
 
@@ -102,7 +103,12 @@ def _save_rows(importer: Importer, table: Table, report: Report, time: WriteTime
     tenant_id = importer.record.tenant_id
     _detect_currencies(importer, table, report)
     is_full = importer.record.mode == ImportMode.FULL
-    pipeline = Pipeline(tenant_id, table, report, is_full=is_full, checkpoint=importer.checkpoint)
+    pipeline: Pipeline
+    if has_only_opt_outs(importer.record):
+        table.notes.append("This running list equals the last one. Only its opt-outs in marked fields count again.")
+        pipeline = OptOutPipeline(tenant_id, table, report, checkpoint=importer.checkpoint)
+    else:
+        pipeline = Pipeline(tenant_id, table, report, is_full=is_full, checkpoint=importer.checkpoint)
     with open_temporary() as spool:
         # Parsing is slow, so it comes before the lock that makes other writers wait.
         pipeline.scan(spool)

@@ -151,8 +151,7 @@ class Pipeline:
             for rows, percent in _read_spool(spool):
                 batch = self._load(rows, writer, unwritten)
                 unwritten = batch.changes
-                if newer:
-                    batch = self._drop_covered(batch, newer)
+                batch = self._drop_covered(batch, newer)
                 result = parser.submit(writer.prepare, list(batch.changes.values()), batch.stored)
                 if previous:
                     self._write_batch(previous, writer, checks)
@@ -283,8 +282,10 @@ class Pipeline:
                 self._skip_duplicate(lines.pop(external_id), is_identical=self._is_same_row(change, contact))
         return _Loaded(lines, changes, stored)
 
-    def _drop_covered(self, batch: _Loaded, newer: NewerWrites) -> _Loaded:
+    def _drop_covered(self, batch: _Loaded, newer: NewerWrites | None) -> _Loaded:
         """Return a batch without the contacts and values that newer writes have covered, except for opt-outs."""
+        if newer is None:
+            return batch
         changes = {}
         for external_id, change in batch.changes.items():
             contact = batch.stored.get(external_id)
@@ -472,6 +473,42 @@ class Pipeline:
             self._report.deleted_numbers += numbers[: MAX_PROBLEM_ROWS - len(self._report.deleted_numbers)]
             self._report.counts["deleted"] += writer.delete(numbers)
             self.report_progress()
+
+
+class OptOutPipeline(Pipeline):
+    """Imports only a table's opt-outs, into the contacts that exist. Its other values have been imported before."""
+
+    def __init__(self, tenant_id: UUID, table: Table, report: Report, *, checkpoint: Progress) -> None:
+        super().__init__(tenant_id, table, report, is_full=False, checkpoint=checkpoint)
+        self._opted_out: defaultdict[str, BitMap64] = defaultdict(BitMap64)
+
+    def get_coverage(self, *, is_running_list: bool) -> Coverage:  # noqa: ARG002 - it always is
+        return Coverage(self._opted_out)
+
+    def _find_changed(self, batch: Batch, _stored: RowHashes, seed: int) -> list[_Row]:
+        """Return all rows, because a known hash does not tell whether its row has an opt-out."""
+        hashes = hash_rows(self._plan.drop_ignored(batch), seed)
+        return list(zip(batch.lines, hashes, batch.records, strict=True))
+
+    def _drop_covered(self, batch: _Loaded, _newer: NewerWrites | None) -> _Loaded:
+        changes = {}
+        for external_id, change in batch.changes.items():
+            contact = batch.stored.get(external_id)
+            if contact is None or not contact.is_live:
+                self._report.skip(batch.lines[external_id], "there is no such contact")
+                continue
+
+            opt_outs = {key: text for key, text in change.values.items() if is_opt_out(self._plan.fields[key], text)}
+            for key in opt_outs:
+                self._opted_out[key].add(contact.number)
+            if any(self._brings_opt_out(change, contact, key) for key in opt_outs):
+                changes[external_id] = Change(external_id, opt_outs)
+                self._overruled_hashes.add(change.row_hash)
+                self._report.late_opt_outs.add(contact.number)
+            else:
+                self._report.counts["unchanged"] += 1
+        lines = {external_id: batch.lines[external_id] for external_id in changes}
+        return _Loaded(lines, changes, batch.stored)
 
 
 def _describe_repeats(lines: list[int]) -> str:

@@ -16,7 +16,17 @@ from django.db.models import Q, QuerySet
 
 from exports.imports.file_times import FileTime, get_file_time, is_dated
 from exports.imports.report import Report
-from exports.models import ContactImport, FileState, ImportMode, ImportStatus, Sync, SyncFile, TimeSource
+from exports.models import (
+    ContactField,
+    ContactImport,
+    FileState,
+    ImportMode,
+    ImportStatus,
+    ImportTarget,
+    Sync,
+    SyncFile,
+    TimeSource,
+)
 from exports.models.imports import HTTPS, IS_OPEN_FAILURE, OPEN_FILE_STATES, SyncFileQuerySet
 
 MAX_DELAY: Final = timedelta(minutes=30)
@@ -138,6 +148,28 @@ def find_original(file: SyncFile) -> SyncFile | None:
     if original.state == FileState.IMPORTED and _confirms_quiet_day(file, original):
         return None
     return original
+
+
+def renews_opt_outs(file: SyncFile) -> bool:
+    """Return whether a file repeats the current running list, and that fills a marked field.
+
+    It is then imported for its opt-outs. Otherwise, another source would undo them on each day without a new one.
+    """
+    sync = file.sync
+    original = find_original(file) if sync.is_running_list else None
+    if original is None or original != _find_last_imported(sync):
+        return False
+    runs = original.imports.filter(status=ImportStatus.COMPLETED, target=ImportTarget.CONTACTS)
+    keys = [column["field"] for columns in runs.values_list("columns", flat=True) for column in columns]
+    return ContactField.objects.filter(tenant_id=sync.tenant_id, key__in=keys).exclude(opt_out_value="").exists()
+
+
+def has_only_opt_outs(record: ContactImport) -> bool:
+    """Return whether a run imports a repeated file. Outside a review, only `renews_opt_outs()` leads to that."""
+    file = record.file
+    if file is None or record.needs_review or file.time_source != TimeSource.EARLIER_VERSION:
+        return False
+    return find_original(file) is not None
 
 
 def _confirms_quiet_day(file: SyncFile, original: SyncFile) -> bool:

@@ -178,11 +178,11 @@ class _Fetcher:
         return candidates[0]
 
     def _accept(self, chosen: SyncFile, digest: str, *, is_only_copy: bool = False) -> None:
-        """Record a complete download. Raise NoNewFileError if it only repeats the last version of its name."""
+        """Record a complete download. Raise NoNewFileError if it is a repeat that need not be imported."""
         with transaction.atomic():
             lock_sync(self._record)
             is_repeat = sync_files.record_download(chosen, digest, is_listed=not is_only_copy)
-            is_needed = self._record.needs_review or not is_repeat
+            is_needed = self._record.needs_review or not is_repeat or sync_files.renews_opt_outs(chosen)
             self._lease.save(file=chosen, as_of=chosen.data_time)
             if is_only_copy and is_needed:  # A mailbox server removes a file once it has been read.
                 self._lease.save(size=store_upload(self._record.id, self._file))
@@ -249,8 +249,11 @@ def finish_without_file(record: ContactImport, error: NoNewFileError, lease: Imp
 
 def finish_file(record: ContactImport, file: SyncFile, sync: Sync, report: Report) -> None:
     """In the transaction that imports a file, end the problems that it solves, and queue the next one."""
-    sync_files.record_import(file, report, is_review=record.needs_review)
-    holds.end_covered(record, report)
+    if sync_files.has_only_opt_outs(record):
+        holds.end_repeated(file)
+    else:
+        sync_files.record_import(file, report, is_review=record.needs_review)
+        holds.end_covered(record, report)
     stalls.check_imported(record, file, sync)
     queue_next_file(sync)
     holds.end_outages(sync)

@@ -98,3 +98,40 @@ def test_running_list_of_unsubscribes_outlasts_each_older_full_file(make_office:
         import_text(office.tenant, full_file, "--full", f"--as-of={at(day, 2).isoformat()}")
 
         assert_sends(office, PEOPLE[day + 1 :])
+
+
+@pytest.mark.parametrize("naming", ["overwritten", "https"])
+@pytest.mark.parametrize("is_list_first", [True, False])
+def test_running_list_counts_on_nights_without_a_new_unsubscribe(
+    naming: str, make_office: MakeOffice, *, is_list_first: bool
+) -> None:
+    office = make_office("changes", naming)
+    office.mark_consent()
+    full_file = "external_id,consent\n" + "".join(f"{person},yes\n" for person in PEOPLE)
+    for day in (1, 2, 40, 41):  # The write log forgets the first nights.
+        office.clock.set(at(day, 3))
+        office.source.put(day, list_unsubscribes(1))
+        if is_list_first:
+            office.clock.set(at(day, 5.1))
+            run_imports()
+
+        import_text(office.tenant, full_file, "--full", f"--as-of={at(day, 2).isoformat()}")
+        office.clock.set(at(day, 5.2))
+
+        assert_sends(office, PEOPLE[2:])
+
+
+def test_equal_running_list_repeats_nothing_but_its_opt_outs(make_office: MakeOffice) -> None:
+    office = make_office("changes", "overwritten")  # In its list, p00 opts out, and the next two consent.
+    office.mark_consent()
+    office.post_merge("external_id,consent\np00,yes\np01,no\np02,no\n")
+    run_imports()
+    office.begin_day()
+    office.source.put(0)
+    assert_sends(office, PEOPLE[3:])
+    run = Sync.objects.get().imports.latest("created_at")
+    assert "Only its opt-outs" in text_of(office.user.get(f"/admin/imports/{run.id}/"))
+
+    import_text(office.tenant, "external_id,consent\np02,yes\n", f"--as-of={at(1, 2).isoformat()}")
+
+    assert_sends(office, PEOPLE[2:])
