@@ -93,7 +93,7 @@ def test_process_is_given_the_secrets_that_its_code_reads_and_all_other_settings
 def test_every_setting_that_is_named_like_a_secret_is_treated_as_one() -> None:
     suspects = {name for name in VARIABLES if re.search(r"SECRET|PASSWORD|TOKEN|_KEY|_URL", name)}
 
-    assert suspects - SECRETS == {"PUBLIC_URL", "OIDC_URL", "BACKUP_PGP_KEY"}
+    assert suspects - SECRETS == {"PUBLIC_URL", "OIDC_URL", "BACKUP_PGP_KEY", "DATABASE_UNHASHED_PASSWORDS"}
 
 
 @pytest.mark.processes
