@@ -97,9 +97,10 @@ class AnswerPage(ExportAction):
         messages.success(self.request, "The answer is saved. The outcome has not changed.")
         return redirect(self.request.path)
 
-    def respond(self, result: DecisionResult, success_message: str) -> HttpResponse:
+    def respond(self, result: DecisionResult) -> HttpResponse:
         if result is DecisionResult.RECORDED:
-            messages.success(self.request, success_message)
+            # It names no outcome, because it appears on whichever page loads next, which may be another export's.
+            messages.success(self.request, "Your decision was recorded.")
             return redirect(self.get_back_url())
         if result is DecisionResult.NO_RESPONSE:
             return render_busy(self.request, BUSY_UNKNOWN, export_url(self.record.id))

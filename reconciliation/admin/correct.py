@@ -13,7 +13,6 @@ from exports.admin.base.views import Notice
 from exports.admin.exports.action_page import export_url
 from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.situations import Situation
-from exports.admin.status_text import BADGES
 from exports.models import ExportJob
 from exports.queries.delivery_case import load_case
 from exports.queries.history import History
@@ -169,7 +168,7 @@ class CorrectView(AnswerPage):
             evidence_ref=reference,
             reason=reason,
         )
-        return self.respond(correct_outcome(decision), f"The record was corrected to: {BADGES[form.new_status].label}.")
+        return self.respond(correct_outcome(decision))
 
 
 class LateAnswerView(AnswerPage):

@@ -7,7 +7,6 @@ from django.utils.html import format_html
 
 from exports.admin.base.forms import conditional, long_text, radio_choice
 from exports.admin.base.views import Notice
-from exports.admin.status_text import BADGES
 from exports.queries.evidence_text import find_cause
 from exports.queries.history import History
 from exports.states import EventKind, FailureReason, Status
@@ -129,4 +128,4 @@ class ReconcileView(AnswerPage):
             reason=grounds.reason,
         )
         justification = "" if form.is_proven else "Decided for the reason given."
-        return self.respond(reconcile_outcome(decision, justification), f"Recorded: {BADGES[status].label}.")
+        return self.respond(reconcile_outcome(decision, justification))
