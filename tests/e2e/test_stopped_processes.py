@@ -17,7 +17,7 @@ from config.dev.stack import Stack
 from config.processes import PROCESSES
 from exports.background.heartbeats import MAX_AGE_SECONDS
 from tests.support.alerts import read_labels, scrape_metrics
-from tests.support.console.pages import EXPORTS, sign_in_as, text_of
+from tests.support.console.pages import EXPORTS, sign_in_as, sign_in_with_all_roles, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory, Recipient
 from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
@@ -102,9 +102,11 @@ def test_each_stopped_process_is_named_as_the_cause(
                 CREATE_WORK[work](partner, 125)
 
             scraped = scrape_metrics()
-            overview = text_of(sign_in_as("Export viewers", partner.tenant).get("/admin/"))
+            overview = text_of(sign_in_with_all_roles(partner.tenant).get("/admin/"))
+            viewers_overview = text_of(sign_in_as("Export viewers", partner.tenant).get("/admin/"))
 
             os.killpg(processes[name].pid, signal.SIGCONT)
             assert read_labels(scraped, "exports_component_down") == {(component,)}
             assert (component, work) in read_labels(scraped, "exports_stalled_seconds")
-            assert overview.count(reason) == 2, overview
+            assert overview.count(reason) == 2, overview  # the outage, and the work
+            assert reason in viewers_overview
