@@ -12,6 +12,7 @@ def press(page: Page, name: str) -> None:
 def navigate(page: Page, section: str, link: str) -> None:
     page.get_by_role("navigation", name="Console").get_by_role("link", name=section, exact=True).click()
     page.get_by_role("link", name=link).first.click()
+    page.wait_for_load_state()  # Until its script has run, a form does not react to input.
 
 
 def approve_contract(page: Page) -> None:
