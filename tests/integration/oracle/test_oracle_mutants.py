@@ -37,6 +37,10 @@ def _link_any_match(_person: rules.Person, record: rules.Record, known: set[rule
     return has_near or rules.is_linked(known, record.identifiers, is_new=True)
 
 
+def _ignore_temporary_file(disclosure: Disclosure) -> bool:
+    return not disclosure.is_not_downloaded and (disclosure.export.status != "Failed" or disclosure.failed_but_arrived)
+
+
 FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
     "old keys are removed through a new key column": (
         patch("exports.files.baseline._has_same_key", lambda old, new: old.only_changes and new.only_changes),
@@ -70,7 +74,7 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
     ),
     "retention forgets contacts that a partner holds": (
         patch_function("exports_remove_expired", "x.ended_at < replaced.at", "true"),
-        "I14: no record shows",
+        "I14: (no record shows|.* had .*, not None)",
     ),
     "files contain every tenant's contacts": (
         patch.object(ContactQuery, "_is_live", lambda _: sql.SQL("contact.external_id IS NOT NULL")),
@@ -93,7 +97,7 @@ FAULTS: dict[str, tuple[AbstractContextManager[Any], str]] = {
         "I15: the objectors",
     ),
     "a temporary file that stays is not a disclosure": (
-        patch.object(Disclosure, "may_have_arrived", property(lambda each: each.export.status != "Failed")),
+        patch.object(Disclosure, "may_have_arrived", property(_ignore_temporary_file)),
         "I14",
     ),
     "a download ignores privacy requests": (
