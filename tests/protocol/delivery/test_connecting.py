@@ -67,12 +67,16 @@ def test_unapproved_host_key_is_refused(partner: TestPartner, algorithm: str) ->
 
 
 def test_failed_connection_closes_its_transport(partner: TestPartner, monkeypatch: pytest.MonkeyPatch) -> None:
+    start = create_autospec(Transport.start_client, side_effect=Transport.start_client)
+    monkeypatch.setattr(Transport, "start_client", start)
     close = create_autospec(Transport.close, side_effect=Transport.close)
     monkeypatch.setattr(Transport, "close", close)
 
     get_connect_error(partner, Secret(password="wrong"))
 
-    close.assert_called_once()
+    # Connections that earlier tests left open can be closed at any time, so only this one counts.
+    (own_transport,) = start.call_args_list
+    assert close.call_args_list.count(own_transport) == 1
 
 
 def test_any_approved_host_key_is_accepted(partner: TestPartner) -> None:
