@@ -11,8 +11,9 @@ import sys
 import tempfile
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Any
 
 import psutil
 import psycopg
@@ -44,6 +45,14 @@ class Installation:
     service: Process
     port: int
     metrics_port: int
+    killed: list[str] = field(default_factory=list)
+    """The processes that tests have killed so far. No others may have been restarted."""
+
+    def read_log(self) -> list[dict[str, Any]]:
+        return [json.loads(line) for line in self.service.read_output().splitlines()]
+
+    def list_restarts(self) -> list[str]:
+        return [record["process_type"] for record in self.read_log() if record.get("event") == "process_restarted"]
 
     def get(self, path: str, port: int | None = None, **headers: str) -> urllib3.BaseHTTPResponse:
         with urllib3.PoolManager(timeout=30) as client:
@@ -140,10 +149,10 @@ def test_installation_using_an_external_database_delivers_an_export(installation
     deliver_export(installation.service, installation.port, seeded, partner)
 
     installation.service.wait_for("delivery_ended")
-    records = [json.loads(line) for line in installation.service.read_output().splitlines()]
+    records = installation.read_log()
     assert {"export_claimed", "beat_started"} <= {record.get("event") for record in records}
     assert {record.get("logger") for record in records} & {"gunicorn.error", "gunicorn.access"} == {"gunicorn.error"}
-    assert [record for record in records if record.get("event") == "process_restarted"] == []
+    assert installation.list_restarts() == installation.killed
     counters = installation.get("/metrics", installation.metrics_port).data.decode()
     assert 'exports_last_task_timestamp_seconds{queue="exports"}' in counters
 
@@ -220,6 +229,7 @@ def test_only_the_crashed_process_is_restarted(installation: Installation) -> No
     before = installation.find_children()
 
     before["dispatcher"].kill()
+    installation.killed.append("dispatcher")
 
     installation.service.wait_for("process_restarted")
     wait_for(installation.service, lambda: "dispatcher" in installation.find_children())

@@ -1,9 +1,8 @@
 """SFTP server fixtures. The delivery tests need no database."""
 
-import shutil
 import tempfile
 from collections.abc import Iterator
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, contextmanager
 from pathlib import Path
 
 import pytest
@@ -12,34 +11,37 @@ from tests.support.sftp.partner import TestPartner
 from tests.support.sftp.servers import run_openssh, run_proftpd, run_rclone
 
 
-@pytest.fixture(scope="session")
-def shared_directory() -> Iterator[Path]:
-    """Return a directory that, unlike `tmp_path`, is accessible to servers that run as another user."""
-    path = Path(tempfile.mkdtemp(prefix="contact-exports-partners-"))
-    path.chmod(0o755)
-    yield path
-    shutil.rmtree(path, ignore_errors=True)
+@contextmanager
+def _make_server_directory() -> Iterator[Path]:
+    with tempfile.TemporaryDirectory(prefix="contact-exports-partners-", ignore_cleanup_errors=True) as name:
+        path = Path(name)
+        path.chmod(0o755)
+        yield path
+
+
+@pytest.fixture
+def server_directory() -> Iterator[Path]:
+    """Return an empty directory that, unlike `tmp_path`, is accessible to servers that run as another user."""
+    with _make_server_directory() as directory:
+        yield directory
 
 
 @pytest.fixture(scope="session", params=["openssh", "proftpd", "rclone", "rclone-cached"])
-def partner(request: pytest.FixtureRequest, shared_directory: Path) -> Iterator[TestPartner]:
+def partner(request: pytest.FixtureRequest) -> Iterator[TestPartner]:
     """Run a third-party SFTP server. Tests that use this fixture are repeated for each server."""
-    name = request.param
-    directory = Path(tempfile.mkdtemp(prefix=f"{name}-", dir=shared_directory))
-    directory.chmod(0o755)
-    servers: dict[str, AbstractContextManager[TestPartner]] = {
-        "openssh": run_openssh(directory),
-        "proftpd": run_proftpd(directory),
-        "rclone": run_rclone(directory),
-        "rclone-cached": run_rclone(directory, "--vfs-cache-mode", "full"),
-    }
-    with servers[name] as running:
-        yield running
+    with _make_server_directory() as directory:
+        servers: dict[str, AbstractContextManager[TestPartner]] = {
+            "openssh": run_openssh(directory),
+            "proftpd": run_proftpd(directory),
+            "rclone": run_rclone(directory),
+            "rclone-cached": run_rclone(directory, "--vfs-cache-mode", "full"),
+        }
+        with servers[request.param] as running:
+            yield running
 
 
 @pytest.fixture(scope="session")
-def openssh(shared_directory: Path) -> Iterator[TestPartner]:
+def openssh() -> Iterator[TestPartner]:
     """Run a shared OpenSSH server, for tests that do not depend on the server software."""
-    (shared_directory / "sshd").mkdir()
-    with run_openssh(shared_directory / "sshd") as running:
+    with _make_server_directory() as directory, run_openssh(directory) as running:
         yield running

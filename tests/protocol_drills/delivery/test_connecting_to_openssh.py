@@ -13,17 +13,17 @@ from tests.support.sftp.servers import make_key, private_text, public_line, run_
 
 
 @pytest.mark.parametrize("algorithm", ["ssh-ed25519", "ecdsa-sha2-nistp384", "ssh-rsa"])
-def test_authentication_succeeds_with_every_supported_ssh_key_type(shared_directory: Path, algorithm: str) -> None:
+def test_authentication_succeeds_with_every_supported_ssh_key_type(server_directory: Path, algorithm: str) -> None:
     own = make_key(algorithm)
-    with run_openssh(shared_directory / f"keys-{algorithm}", host_key=algorithm) as partner:
-        (shared_directory / f"keys-{algorithm}" / "authorized_keys").write_text(public_line(own) + "\n")
+    with run_openssh(server_directory / f"keys-{algorithm}", host_key=algorithm) as partner:
+        (server_directory / f"keys-{algorithm}" / "authorized_keys").write_text(public_line(own) + "\n")
         connections.connect(partner.terms, Secret(private_key=private_text(own))).close()
         pem = own.export_private_key("pkcs8-pem", passphrase="open sesame").decode()
         connections.connect(partner.terms, Secret(private_key=pem, passphrase="open sesame")).close()
 
 
-def test_ssh_certificate_requires_the_matching_private_key(shared_directory: Path) -> None:
-    directory = shared_directory / "certificates"
+def test_ssh_certificate_requires_the_matching_private_key(server_directory: Path) -> None:
+    directory = server_directory / "certificates"
     directory.mkdir()
     authority = make_key()
     user = make_key()
@@ -49,16 +49,16 @@ def test_ssh_certificate_requires_the_matching_private_key(shared_directory: Pat
         ("MaxSessions 0", "opened no SFTP session"),
     ],
 )
-def test_incompatible_server_error_names_the_missing_feature(shared_directory: Path, line: str, message: str) -> None:
-    with run_openssh(shared_directory / line.replace("@", ""), line, host_key="ssh-rsa") as partner:
+def test_incompatible_server_error_names_the_missing_feature(server_directory: Path, line: str, message: str) -> None:
+    with run_openssh(server_directory / line.replace("@", ""), line, host_key="ssh-rsa") as partner:
         assert message in str(get_connect_error(partner))
 
 
 def test_client_does_not_offer_ssh_keys_from_the_home_directory(
-    shared_directory: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    server_directory: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / ".ssh").mkdir()
     write_private(tmp_path / ".ssh" / "id_ed25519", private_text(make_key()))
     monkeypatch.setenv("HOME", str(tmp_path))
-    with run_openssh(shared_directory / "home", "MaxAuthTries 1") as partner, partner.session() as session:
+    with run_openssh(server_directory / "home", "MaxAuthTries 1") as partner, partner.session() as session:
         assert session.list_names()

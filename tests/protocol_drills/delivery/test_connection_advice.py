@@ -102,15 +102,15 @@ def deliver(partner: TestPartner) -> None:
 
 
 @pytest.mark.parametrize("kind", SERVERS)
-def test_advice_leads_to_a_delivery(shared_directory: Path, kind: str) -> None:
-    with SERVERS[kind](shared_directory / f"advice-{kind}") as partner:
+def test_advice_leads_to_a_delivery(server_directory: Path, kind: str) -> None:
+    with SERVERS[kind](server_directory / f"advice-{kind}") as partner:
         assert follow_advice(partner.with_terms(may_read=True)).problem == ""
 
 
 @pytest.mark.soak
 @pytest.mark.parametrize("kind", SERVERS)
-def test_advice_leads_from_any_contract_to_a_delivery(shared_directory: Path, kind: str) -> None:
-    with SERVERS[kind](shared_directory / f"any-advice-{kind}") as partner:
+def test_advice_leads_from_any_contract_to_a_delivery(server_directory: Path, kind: str) -> None:
+    with SERVERS[kind](server_directory / f"any-advice-{kind}") as partner:
         for publishing, proof in product(["rename", "direct"], PROOFS):
             assert follow_advice(partner.with_terms(publishing=publishing, **proof)).problem == ""
 

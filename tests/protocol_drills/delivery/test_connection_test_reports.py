@@ -32,25 +32,25 @@ def test_connection_test_leaves_no_files_on_the_server(partner: TestPartner) -> 
 
 
 def test_connection_test_detects_that_the_server_hides_files(
-    shared_directory: Path,
+    server_directory: Path,
 ) -> None:
-    with run_openssh(shared_directory / "box", HIDES_FILES) as partner:
+    with run_openssh(server_directory / "box", HIDES_FILES) as partner:
         report, changes = get_advice(partner)
         assert list(partner.root.iterdir()) == []
     assert "could not tell whether a file exists" in report.problem
     assert changes == {"existence_check": ExistenceCheck.NOT_ALLOWED, "accepted_is_delivered": True}
 
 
-def test_direct_uploads_are_suggested_if_the_server_forbids_renaming(shared_directory: Path) -> None:
+def test_direct_uploads_are_suggested_if_the_server_forbids_renaming(server_directory: Path) -> None:
     forbidden = ("AllowOverwrite on", "<Limit RNFR RNTO>", "DenyAll", "</Limit>")
-    with run_proftpd(shared_directory / "no-rename", *forbidden) as partner:
+    with run_proftpd(server_directory / "no-rename", *forbidden) as partner:
         report, changes = get_advice(partner, may_read=True, temporary_folder=str(partner.root))
     assert failed_steps(report) == [StepName.RENAME]
     assert changes == {"publishing": Publishing.DIRECT, "temporary_folder": ""}
 
 
-def test_connection_test_detects_that_the_server_forbids_deletion(shared_directory: Path) -> None:
-    with run_openssh(shared_directory / "no-remove", "ForceCommand internal-sftp -P remove") as partner:
+def test_connection_test_detects_that_the_server_forbids_deletion(server_directory: Path) -> None:
+    with run_openssh(server_directory / "no-remove", "ForceCommand internal-sftp -P remove") as partner:
         report, changes = get_advice(partner, may_read=True)
         left = [path.name for path in partner.root.iterdir()]
     assert changes == {"may_remove": False}

@@ -64,25 +64,25 @@ def test_outcome_is_unknown_if_an_overwrite_cannot_be_verified(partner: TestPart
     assert original.replace(may_overwrite=True).deliver().conclusion is Conclusion.OUTCOME_UNKNOWN
 
 
-def test_delivery_does_not_exceed_the_maximum_number_of_sftp_requests(shared_directory: Path) -> None:
+def test_delivery_does_not_exceed_the_maximum_number_of_sftp_requests(server_directory: Path) -> None:
     """The SFTP requests are counted in OpenSSH's debug log. The version negotiation is not counted."""
-    log = shared_directory / "requests.log"
+    log = server_directory / "requests.log"
     logging = f"ForceCommand /usr/lib/openssh/sftp-server -e -l DEBUG3 2>>{log}"
-    with run_openssh(shared_directory / "counting", logging) as partner:
+    with run_openssh(server_directory / "counting", logging) as partner:
         DeliveryAttempt(partner, content=b"contact" * 4_000).deliver_completely()
     requests = dict(re.findall(r"request (\d+): (?!sent)(\S+)", log.read_text()))
     assert "rename" in requests.values()
     assert len(requests) <= MAX_REQUESTS, requests
 
 
-def test_failed_upload_closes_all_handles(shared_directory: Path) -> None:
+def test_failed_upload_closes_all_handles(server_directory: Path) -> None:
     """After a failed upload, the client must close its file handles so that the server can free the disk space.
 
     A deleted file keeps using disk space while any handle to it is open.
     """
-    log = shared_directory / "requests.log"
+    log = server_directory / "requests.log"
     logging = f"ForceCommand /usr/lib/openssh/sftp-server -e -l DEBUG3 -P write 2>>{log}"
-    with run_openssh(shared_directory / "refusing", logging) as partner:
+    with run_openssh(server_directory / "refusing", logging) as partner:
         export = DeliveryAttempt(partner.with_terms(may_read=True))
         assert export.deliver_until_held().conclusion is Conclusion.NOT_DELIVERED
     handles = re.findall(r"request \d+: (open|close)\b", log.read_text())
@@ -90,12 +90,12 @@ def test_failed_upload_closes_all_handles(shared_directory: Path) -> None:
 
 
 def test_file_is_not_delivered_if_it_exceeds_the_proftpd_quota(
-    shared_directory: Path, monkeypatch: pytest.MonkeyPatch
+    server_directory: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """ProFTPD reports success for every write and close request, but then deletes a file that exceeds the quota."""
     monkeypatch.setattr(new_files, "MAX_VISIBILITY_DELAY_SECONDS", 0.5)
-    limits = shared_directory / "limits"
-    used = shared_directory / "used"
+    limits = server_directory / "limits"
+    used = server_directory / "used"
     quota = "--name=partner --quota-type=user --limit-type=hard --units=byte --bytes-upload=50000"
     for arguments in (
         f"--create-table --type=limit --table-path={limits}",
@@ -105,7 +105,7 @@ def test_file_is_not_delivered_if_it_exceeds_the_proftpd_quota(
         subprocess.run([require_program("ftpquota"), *arguments.split()], check=True, timeout=20)
     configuration = ("QuotaEngine on", f"QuotaLimitTable file:{limits}", f"QuotaTallyTable file:{used}")
     modules = ("mod_quotatab.c", "mod_quotatab_file.c")
-    with run_proftpd(shared_directory / "quota", *configuration, modules=modules) as partner:
+    with run_proftpd(server_directory / "quota", *configuration, modules=modules) as partner:
         DeliveryAttempt(partner, content=b"short").deliver_completely()
         export = DeliveryAttempt(partner)
         assert export.deliver_until_held().conclusion is Conclusion.NOT_DELIVERED
