@@ -543,7 +543,11 @@ class Person:
             held = record.identifiers | record.former_emails
             if find_common_kinds(known, held) <= {IdentifierKind.ID, IdentifierKind.NEAR}:
                 return False
-        return is_linked(known, record.identifiers, is_new=is_new)
+        # A rejected contact can return under a new ID. A user has said that its email address proves nothing.
+        return is_linked(known, record.identifiers, is_new=is_new and not self._has_rejected_name(record))
+
+    def _has_rejected_name(self, record: Record) -> bool:
+        return record.name is not None and any(link.rejected_name == record.name for link in self.links.values())
 
     def _classify_unlinked(self, record: Record, known: AbstractSet[Identifier]) -> LinkState | None:
         """Return the state of a contact that is not linked (rule 3), or None if it does not match."""

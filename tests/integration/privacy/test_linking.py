@@ -264,6 +264,22 @@ def test_rejected_namesake_stays_released(crm: Crm) -> None:
     assert crm.send() == {"N"}
 
 
+@pytest.mark.parametrize(("kind", "stored"), [("Objection", {"T", "Z"}), ("Erasure", {"T"})])
+def test_rejected_relative_with_a_new_id_is_not_taken_for_a_nameless_person(
+    crm: Crm, kind: str, stored: set[str]
+) -> None:
+    crm.upload("A,,,lees@example.org", "S,Sam,Lee,lees@example.org")
+    request = crm.post(kind=kind, external_id="A", contacts=[Contact.objects.get(external_id="A").id])
+    crm.decide(request, "S", is_same_person=False)
+
+    crm.upload("T,Sam,Lee,lees@example.org")
+    crm.upload("T,Sam,Lee,lees@example.org", "Z,,,lees@example.org")
+
+    assert (list_stored(), crm.send()) == (stored, set())
+    crm.decide(request, "T", is_same_person=False)
+    assert crm.send() == {"T"}
+
+
 def test_objector_is_left_out_when_their_id_returns_from_a_rejected_stranger(crm: Crm) -> None:
     crm.upload(f"A,{PAT}")
     request = crm.object(external_id="A")
