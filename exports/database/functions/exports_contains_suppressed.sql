@@ -2,8 +2,8 @@
 -- VOLATILE, so that it sees what was committed while its caller waited for a lock.
 -- Locks: none.
 -- Role: the caller's.
--- Returns: whether the file contains a contact that is left out now, or one that may have dropped a request's address
--- only after the build's snapshot.
+-- Returns: whether the file contains a contact that is left out now, or one that may have been a request's person
+-- at the build's snapshot: it has since dropped their address, or its ID has gone to someone else.
 CREATE OR REPLACE FUNCTION exports_contains_suppressed(tenant uuid, built_revision bigint, parts int[], members bytea) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
@@ -11,7 +11,9 @@ BEGIN
         SELECT FROM public.privacy_requests r JOIN public.privacy_links l ON l.request_id = r.id
         WHERE r.tenant_id = tenant AND r.lifted_at IS NULL
           AND get_bit(members, (array_position(parts, (l.contact_id >> 16)::int) - 1) * 65536 + (l.contact_id & 65535)) = 1
-          AND (l.excluded_at IS NOT NULL OR l.state = 'Former' AND EXISTS (
+          AND (l.excluded_at IS NOT NULL
+               OR l.confirmed_at IS NOT NULL AND built_revision BETWEEN l.first_revision AND l.last_revision
+               OR l.state = 'Former' AND EXISTS (
                    SELECT FROM public.former_identifiers f
                    WHERE f.contact_id = l.contact_id AND f.last_revision >= built_revision OFFSET 0)));
 END $$;

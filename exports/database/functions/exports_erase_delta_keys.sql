@@ -18,6 +18,17 @@ LANGUAGE sql AS $$
           AND ((f.destination_id, r.key) IN (SELECT destination_id, key FROM sent)
                OR NOT EXISTS (SELECT FROM public.contacts WHERE id = r.contact_id AND external_id IS NOT NULL))
         UNION
+        -- If the ID was reused, the person can also be in files that never arrived, which `sent` omits.
+        SELECT f.destination_id, r.key, r.ctid
+        FROM public.delta_rows r
+        JOIN public.contacts holder ON holder.id = r.contact_id
+        JOIN public.delta_files f ON f.id = r.file_id
+        JOIN public.exports_delta_files(f.destination_id) s ON s.id = f.id
+        WHERE r.contact_id = ANY (contact_ids)
+          AND (s.state = 'Obsolete' OR s.state = 'Failed' AND NOT EXISTS (
+                   SELECT FROM public.authorized_files built
+                   WHERE built.attempt_id = f.attempt_id AND built.revision >= holder.first_revision))
+        UNION
         -- Earlier rows of other contacts under the same key would otherwise become its latest row again.
         SELECT f.destination_id, sent.key, r.row_id
         FROM sent, public.exports_rows_of_key(sent.key_hash, sent.key) r, public.delta_files f

@@ -24,7 +24,7 @@ from exports.models import (
     StoredFileChunk,
 )
 from exports.privacy import processing
-from exports.privacy.requests import lift_request
+from exports.privacy.requests import decide_match, lift_request
 from exports.sql import execute
 from exports.states import FailureReason, Status
 from exports.support.credentials import new_key
@@ -160,6 +160,21 @@ def test_only_the_recipient_gets_the_file(shop: PrintShop, local_worker: LocalWo
     assert file_url(job) not in others["colleague"].get(f"{EXPORTS}{job.id}/change/").content.decode()
     assert file_url(job) in shop.client.get(f"{EXPORTS}{job.id}/change/").content.decode()
     assert not Download.objects.exists()
+
+
+def test_file_with_an_objector_stays_blocked_when_a_stranger_gets_their_id(
+    shop: PrintShop, local_worker: LocalWorker
+) -> None:
+    tenant = shop.destination.tenant
+    save_contacts(tenant.id, {"A": {"given_name": "Pat", "family_name": "Lee", "email": "pat@example.org"}})
+    earlier = shop.store(local_worker)
+    request = suppress(tenant, external_id="A")
+
+    (saved,) = save_contacts(tenant.id, {"A": {"given_name": "Sam", "family_name": "Roe", "email": "sam@example.org"}})
+    decide_match(request, saved.number or 0, "user:dora", is_same_person=False)
+
+    assert shop.download(earlier) is None
+    assert b"sam@example.org" in (shop.download(shop.store(local_worker)) or b"")
 
 
 def _update(row: Any, **values: object) -> None:

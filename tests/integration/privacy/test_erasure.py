@@ -178,6 +178,29 @@ def test_erasure_forgets_the_persons_key_even_if_a_stranger_gets_their_id(
     assert recipient.file_path(deliver(recipient, local_worker)).read_text() == "email,op\n"
 
 
+@pytest.mark.parametrize("point", ["build.after", "delivery.after_close"])
+def test_erasure_forgets_the_key_in_an_undelivered_delta_even_if_a_stranger_gets_the_id(
+    stack: Stack, partner: PartnerAccount, local_worker: LocalWorker, point: str
+) -> None:
+    recipient = RecipientFactory.create(account=partner, terms=DELTAS)
+    import_person(recipient)
+    job = ExportFactory.create(destination=recipient.destination)
+    with paused_at(point) as pause:
+        attempt = local_worker.start(job)
+        pause.wait()
+        request = erase(recipient.tenant, email=PERSON["email"])
+        stranger = {"family_name": "Roe", "email": "sam@example.org"}
+        (saved,) = save_contacts(recipient.tenant.id, {PERSON["external_id"]: stranger})
+        decide_match(request, saved.number or 0, "user:dora", is_same_person=False)
+    attempt.result(WAIT_TIMEOUT_SECONDS)
+    run_as("worker", recover)
+    assert not recipient.file_path(job).exists()
+
+    collect_notices(recipient)
+
+    assert (PrivacyRequest.objects.get().status, find_in_dump(stack)) == ("Completed", {PERSON["external_id"]})
+
+
 def test_erasure_completes_once_the_pending_removal_is_dismissed(
     stack: Stack, partner: PartnerAccount, local_worker: LocalWorker
 ) -> None:
