@@ -33,7 +33,7 @@ services:
     # start.sh pulls updates. Another Debian release could sort text differently, which would corrupt the indexes.
     image: postgres:18-trixie
     restart: unless-stopped
-    command: [postgres, -c, max_connections=200]
+    command: [postgres, -c, max_connections=200, -c, wal_compression=lz4]
     shm_size: 256mb
     environment:
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD}

@@ -25,6 +25,7 @@ ADMIN = "postgres"
 
 NON_DURABLE_OPTIONS = ("fsync=off", "synchronous_commit=off", "full_page_writes=off", "autovacuum=off")
 """PostgreSQL settings that trade durability for speed. An operating system crash may corrupt the data."""
+WAL_COMPRESSION = "wal_compression=lz4"
 
 
 def find_postgres_programs() -> Path:
@@ -90,7 +91,7 @@ class Postgres:
         _remove_stale_pid_file(data)
 
         settings = []
-        for option in self._options:
+        for option in (*_choose_wal_compression(programs, data, account), *self._options):
             settings += ["-c", option]
         self.port = self._directory.start_server(
             "postgres",
@@ -196,6 +197,13 @@ class Postgres:
         self._directory.processes.run("initdb", command, cwd="/", **account)
         password.unlink()
         temporary.rename(data)
+
+
+def _choose_wal_compression(programs: Path, data: Path, account: dict[str, Any]) -> list[str]:
+    """Return the option that compresses the write-ahead log, if this build has LZ4. `pglz` would slow down imports."""
+    # With -C, the server only checks its options and prints one of them.
+    probe: list[str | Path] = [programs / "postgres", "-D", data, "-c", WAL_COMPRESSION, "-C", "wal_compression"]
+    return [WAL_COMPRESSION] if can_run(probe, account) else []
 
 
 def _remove_stale_pid_file(data: Path) -> None:

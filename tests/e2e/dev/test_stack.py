@@ -45,6 +45,19 @@ def test_devstack_shuts_down_cleanly_on_a_stop_signal(directory: Path, number: s
     assert not any(is_listening(address.port) for address in listening)
 
 
+@pytest.mark.parametrize("source", ["", "wheels"], ids=["default", "wheels"])
+def test_write_ahead_log_is_compressed_if_the_build_has_lz4(
+    directory: Path, source: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("EMBEDDED_SERVERS", source)
+    with run_stack(directory), psycopg.connect(get_database_url(directory)) as connection:
+        ((method, methods),) = connection.execute(
+            "SELECT setting, enumvals FROM pg_settings WHERE name = 'wal_compression'"
+        )
+
+    assert method == ("lz4" if "lz4" in methods else "off")
+
+
 def test_devstack_restarts_cleanly_after_sigkill(directory: Path) -> None:
     with run_stack(directory) as run:
         write_row(directory)
