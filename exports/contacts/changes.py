@@ -17,7 +17,7 @@ from exports.choices import FieldType
 from exports.contacts.fields import EXTERNAL_ID
 from exports.contacts.matching.identifiers import Hasher, IdentifierReader, Identifiers
 from exports.contacts.normalization import PARSER_VERSION, ParseOptions
-from exports.contacts.parsing import ValueParser, Values, index_fields, make_getter
+from exports.contacts.parsing import Value, ValueChange, ValueParser, Values, index_fields, make_getter
 from exports.contacts.search import is_searchable, split_terms
 from exports.models import ContactField
 
@@ -74,7 +74,7 @@ class Saved:
 
     Attributes:
         number: None for an erased person, and for a new contact until it is written.
-        changed: The indexes of a live contact's values that differ from those in `before`.
+        changed: A live contact's values that differ from those in `before`, by index.
         invalid: The keys of the fields whose values could not be parsed.
     """
 
@@ -83,7 +83,7 @@ class Saved:
     before: Stored
     originals: Values
     normalized: Values
-    changed: list[int]
+    changed: dict[int, ValueChange]
     invalid: list[str]
 
 
@@ -107,15 +107,15 @@ class ChangeReader:
         self._emails = index_fields(fields, FieldType.EMAIL)
         self._phones = index_fields(fields, FieldType.PHONE)
         self._get_searchable = make_getter([field.position - 1 for field in fields if is_searchable(field)])
-        self._get_identifying = make_getter([field.position - 1 for field in fields if _is_identifying(field)])
+        self._get_identifying = make_getter([field.position - 1 for field in fields if is_identifying(field)])
         self._seed = make_keys_seed(hasher, all_fields)
 
     def read_values(self, change: Change, stored: Stored) -> Saved:
         originals, normalized = self._parser.merge(change.values, stored.originals, stored.normalized)
-        changed = []
+        changed = {}
         outcome = Outcome.ADDED
         if stored.is_live:
-            changed = _list_changed(stored, originals, normalized)
+            changed = _find_changed(stored, originals, normalized)
             outcome = Outcome.CHANGED if changed else Outcome.UNCHANGED
         invalid = self._parser.list_invalid(originals, normalized)
         return Saved(outcome, stored.number or None, stored, originals, normalized, changed, invalid)
@@ -178,22 +178,23 @@ class ChangeReader:
 
 def make_keys_seed(hasher: Hasher, fields: Mapping[str, ContactField]) -> int:
     """Return a secret 64-bit number that changes whenever the same values could give a tenant's contacts other keys."""
-    identifying = [(field.position, field.type, field.role) for field in fields.values() if _is_identifying(field)]
+    identifying = [(field.position, field.type, field.role) for field in fields.values() if is_identifying(field)]
     return hasher.hash_id(repr((PARSER_VERSION, identifying))) % 2**64
 
 
-def _is_identifying(field: ContactField) -> bool:
+def is_identifying(field: ContactField) -> bool:
     """Return whether a field's value can affect a contact's keys."""
     return bool(field.role) or field.type in _IDENTIFYING_TYPES
 
 
-def _list_changed(stored: Stored, originals: Values, normalized: Values) -> list[int]:
+def _find_changed(stored: Stored, originals: Values, normalized: Values) -> dict[int, ValueChange]:
     old_originals, old_normalized = stored.originals, stored.normalized
-    return [
-        index
-        for index in range(len(originals))
-        if originals[index] != old_originals[index] or normalized[index] != old_normalized[index]
-    ]
+    changed = {}
+    for index in range(len(originals)):
+        if originals[index] != old_originals[index] or normalized[index] != old_normalized[index]:
+            old = Value(old_originals[index], old_normalized[index])
+            changed[index] = ValueChange(old, Value(originals[index], normalized[index]))
+    return changed
 
 
 def _keeps_unstored(keys: Mapping[int, str], change: Change, saved: Saved) -> bool:

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import lru_cache, partial
 from operator import itemgetter
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from exports.choices import FieldType
 from exports.contacts.field_types import get_parser
@@ -20,6 +20,22 @@ _REPETITIVE_TYPES: Final = (FieldType.BOOLEAN, FieldType.COUNTRY, FieldType.DATE
 
 Values = list[str | None]
 """A contact's original or normalized values. A field's index is its position minus one."""
+
+
+class Value(NamedTuple):
+    """A contact's value in one field. Both texts are None if it is empty."""
+
+    original: str | None
+    normalized: str | None
+
+    @property
+    def is_invalid(self) -> bool:
+        return self.original is not None and self.normalized is None
+
+
+class ValueChange(NamedTuple):
+    old: Value
+    new: Value
 
 
 class ValueParser:
@@ -64,6 +80,12 @@ class ValueParser:
             if phone and (key in values or has_new_country):
                 normalized[index] = normalize_phone(phone, country)
         return originals, normalized
+
+    def parse(self, key: str, text: str) -> Value:
+        """Return one value as `merge()` stores it. Not for phone numbers, which depend on other values."""
+        _, parse = self._parsers[key]
+        normalized = parse(text)
+        return Value(None, None) if normalized == "" else Value(text, normalized)
 
     def list_invalid(self, originals: Values, normalized: Values) -> list[str]:
         """Return the keys of the fields whose values could not be parsed."""

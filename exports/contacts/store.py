@@ -3,6 +3,7 @@
 Contacts are added and updated through `ContactWriter`, so values from all sources are parsed the same way.
 """
 
+from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from typing import Final, NamedTuple
@@ -19,7 +20,7 @@ from exports.contacts.locks import lock_store
 from exports.contacts.matching.identifiers import Identifiers, get_hasher
 from exports.contacts.matching.links import Linker
 from exports.contacts.normalization import DEFAULT_OPTIONS, ParseOptions
-from exports.contacts.parsing import Values
+from exports.contacts.parsing import ValueChange, Values
 from exports.contacts.values import SPREADSHEET_ERRORS
 from exports.models import ContactStore
 from exports.sql import Row, execute
@@ -40,6 +41,15 @@ _SELECT: Final = f"""
 SELECT originals, normalized, id, external_id IS NOT NULL, row_hash, keys_digest, {_HASHES}
 FROM contacts WHERE id_hash = ANY (%(hashes)s::bigint[]) AND (tenant_id = %(tenant_id)s) IS TRUE
 """
+_IDS: Final = {"external_id": "text"}
+# OFFSET 0 makes the planner look up each ID on its own. The slice decompresses a long array once for all its values.
+_SELECT_TEXTS: Final = f"""
+SELECT external_id, id, row_hash, {{texts}}
+FROM ({compose_rows(_IDS)}) given,
+LATERAL (SELECT id, row_hash, has_invalid, originals[:] FROM contacts
+         WHERE tenant_id = %(tenant_id)s AND external_id = given.external_id OFFSET 0) contact
+WHERE row_hash IS NOT NULL AND NOT has_invalid
+"""
 _VALUES: Final = {
     "id": "bigint",
     "originals": "text[]",
@@ -48,6 +58,7 @@ _VALUES: Final = {
     "row_hash": "bytea",
     "is_changed": "boolean",
 }
+_CHANGED_VALUES: Final = {**_VALUES, "positions": "bigint[]"}
 _VALUES_AND_KEYS: Final = {
     **_VALUES,
     "external_id": "text",
@@ -66,18 +77,28 @@ indexed AS (
     SELECT inserted.id, hashes, array_to_tsvector(search_terms) FROM given JOIN inserted USING (id_hash))
 SELECT external_id, id FROM inserted
 """
-_SET_VALUES: Final = """
-originals = given.originals, normalized = given.normalized, has_invalid = given.has_invalid, row_hash = given.row_hash,
+_SET_STATE: Final = """
+has_invalid = given.has_invalid, row_hash = given.row_hash,
 updated_at = CASE WHEN given.is_changed THEN clock_timestamp() ELSE contacts.updated_at END
 """
 # With a plain equality, the planner may choose a join that reads all contacts for each batch.
 _IS_GIVEN: Final = "contacts.id = ANY (ARRAY[given.id])"
-_UPDATE_VALUES: Final = f"UPDATE contacts SET {_SET_VALUES} FROM ({compose_rows(_VALUES)}) given WHERE {_IS_GIVEN}"
+# An empty array would start at the first position that is assigned to, so that must be 1.
+_UPDATE_VALUES: Final = f"""
+UPDATE contacts
+SET originals[1] = contacts.originals[1], normalized[1] = contacts.normalized[1], {{assignments}} {_SET_STATE}
+FROM ({compose_rows(_CHANGED_VALUES)}) given
+WHERE {_IS_GIVEN}
+"""
+_ASSIGN_VALUE: Final = """
+originals[given.positions[{nth}]] = given.originals[{nth}],
+normalized[given.positions[{nth}]] = given.normalized[{nth}],
+"""
 # The lookup hashes come from the updated row, because a trigger adds its former email addresses.
 _UPDATE_VALUES_AND_KEYS: Final = f"""
 WITH updated AS (
     UPDATE contacts
-    SET {_SET_VALUES}, {_SET_HASHES},
+    SET originals = given.originals, normalized = given.normalized, {_SET_STATE}, {_SET_HASHES},
         keys_digest = given.keys_digest, external_id = given.external_id, deleted_at = NULL
     FROM ({compose_rows(_VALUES_AND_KEYS)}) given
     WHERE {_IS_GIVEN}
@@ -100,6 +121,23 @@ unindexed AS (
     UPDATE contact_lookups SET search_terms = NULL WHERE contact_id = ANY (ARRAY(SELECT id FROM deleted)))
 SELECT {_HASHES} FROM deleted
 """
+
+
+class StoredTexts(NamedTuple):
+    """Some original values of a live contact. An empty one is "", as in a file."""
+
+    number: int
+    row_hash: bytes
+    originals: Sequence[str]
+
+
+class ValueUpdate(NamedTuple):
+    """A change to a live contact that leaves its keys as they are. `changed` is keyed by index, and may be empty."""
+
+    number: int
+    changed: Mapping[int, ValueChange]
+    row_hash: bytes | None
+    has_invalid: bool
 
 
 class _Write(NamedTuple):
@@ -150,6 +188,21 @@ class ContactWriter:
             external_id = ids_by_hash[identifiers.id_hash]
             found[external_id] = Stored(originals, normalized, number, is_live, row_hash, keys_digest, identifiers)
         return found
+
+    def load_texts(self, external_ids: Sequence[str], indexes: Sequence[int]) -> dict[str, StoredTexts]:
+        """Return the values at `indexes` of the contacts that have a row hash and no invalid value.
+
+        The result is keyed by ID. Neither argument may be empty.
+        """
+        texts = ", ".join(f"coalesce(originals[{index + 1}], '')" for index in indexes)
+        given = pack_rows(_IDS, [(external_id,) for external_id in external_ids])
+        rows = self._execute(_SELECT_TEXTS.format(texts=texts), **given)
+        return {row[0]: StoredTexts(row[1], row[2], row[3:]) for row in rows}
+
+    def update_values(self, updates: Sequence[ValueUpdate]) -> None:
+        """Save values that are already parsed, without `prepare()` and `write()`."""
+        for statement, parameters in _plan_value_updates(updates):
+            self._execute(statement, **parameters)
 
     def prepare(self, changes: Sequence[Change], stored: Mapping[str, Stored]) -> Prepared:
         """Parse changes, each of which must have a different external ID.
@@ -216,26 +269,46 @@ def _plan_writes(changes: Sequence[Change], results: Mapping[str, Saved], new_ke
         saved = results[change.external_id]
         if saved.outcome is Outcome.ERASED:
             continue
-        # The rows are in the order of `_VALUES` and `_VALUES_AND_KEYS`.
-        is_changed = saved.outcome is not Outcome.UNCHANGED
-        values = (saved.number, saved.originals, saved.normalized, bool(saved.invalid), change.row_hash, is_changed)
+        has_invalid = bool(saved.invalid)
         keys = new_keys.get(change.external_id)
         if keys is None:
-            value_updates.append(values)
+            value_updates.append(ValueUpdate(saved.before.number, saved.changed, change.row_hash, has_invalid))
             continue
+
+        # The row is in the order of `_VALUES_AND_KEYS`.
+        is_changed = saved.outcome is not Outcome.UNCHANGED
+        values = (saved.number, saved.originals, saved.normalized, has_invalid, change.row_hash, is_changed)
         row = (*values, change.external_id, keys.search_terms, keys.digest, *keys.identifiers)
         if saved.number:
             key_updates.append(row)
         else:
             inserts.append(row)
 
-    writes = []
-    if value_updates:
-        writes.append(_Write(_UPDATE_VALUES, pack_rows(_VALUES, value_updates)))
+    writes = _plan_value_updates(value_updates)
     if key_updates:
         writes.append(_Write(_UPDATE_VALUES_AND_KEYS, pack_rows(_VALUES_AND_KEYS, key_updates)))
     if inserts:
         writes.append(_Write(_INSERT, pack_rows(_VALUES_AND_KEYS, inserts)))
+    return writes
+
+
+def _plan_value_updates(updates: Sequence[ValueUpdate]) -> list[_Write]:
+    """Return the statements that write only the changed values: one for each number of them that a contact has."""
+    rows_by_count = defaultdict(list)
+    for number, changed, row_hash, has_invalid in updates:
+        originals, normalized, positions = [], [], []
+        for index, (_old, new) in changed.items():
+            originals.append(new.original)
+            normalized.append(new.normalized)
+            positions.append(index + 1)
+        # The row is in the order of `_CHANGED_VALUES`.
+        row = (number, originals, normalized, has_invalid, row_hash, bool(changed), positions)
+        rows_by_count[len(changed)].append(row)
+
+    writes = []
+    for count, rows in rows_by_count.items():
+        assignments = "".join(_ASSIGN_VALUE.format(nth=nth) for nth in range(1, count + 1))
+        writes.append(_Write(_UPDATE_VALUES.format(assignments=assignments), pack_rows(_CHANGED_VALUES, rows)))
     return writes
 
 

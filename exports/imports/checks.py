@@ -5,11 +5,11 @@ tenant with ten contacts.
 """
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from itertools import chain, islice, pairwise
-from typing import Final, NamedTuple
+from typing import Final
 from uuid import UUID
 
 from django.db.models import Max
@@ -19,6 +19,7 @@ from exports.choices import NAME_ROLES, FieldRole, FieldType, Operator
 from exports.contacts.changes import Saved
 from exports.contacts.conditions import Condition, FilterEntry, walk
 from exports.contacts.fields import get_fields, normalized_sql
+from exports.contacts.parsing import Value, ValueChange
 from exports.contacts.spreadsheets import IdSpellings
 from exports.contacts.store import BATCH_SIZE
 from exports.contracts.versions import read_contract
@@ -60,16 +61,6 @@ FROM (SELECT {tenant}::uuid AS tenant_id, number, array_fill(original, ARRAY[1],
       FROM unnest({originals}::text[], {normalized}::text[])
            WITH ORDINALITY value (original, normalized, number)) contact
 ORDER BY number""")
-
-
-class _Value(NamedTuple):
-    original: str | None
-    normalized: str | None
-
-
-class _Change(NamedTuple):
-    old: _Value
-    new: _Value
 
 
 @dataclass(slots=True)
@@ -156,16 +147,17 @@ class Checks:
                     watch.conditions[predicate.as_string()] = _Shift(predicate)
                 yield watch
 
-    def observe(self, changed: Sequence[Saved], added_ids: Sequence[str]) -> None:
+    def observe_people(self, changed: Sequence[Saved], added_ids: Sequence[str]) -> None:
+        """Note the contacts of a batch that are new, or that may have become someone else."""
         self._added_ids += added_ids[: MAX_COMPARED_IDS - len(self._added_ids)]
+        self._strangers += sum(map(self._is_someone_else, changed))
+
+    def observe_values(self, contacts: Iterable[Mapping[int, ValueChange]]) -> None:
+        """Note the changed values of each contact of a batch, by index. The contacts must be in the file's order."""
         changes_by_index = defaultdict(list)
-        for saved in changed:
-            if self._is_someone_else(saved):
-                self._strangers += 1
-            for index in saved.changed:
-                old = _Value(saved.before.originals[index], saved.before.normalized[index])
-                new = _Value(saved.originals[index], saved.normalized[index])
-                changes_by_index[index].append(_Change(old, new))
+        for changed in contacts:
+            for index, change in changed.items():
+                changes_by_index[index].append(change)
         for watch in self._watches.values():
             self._observe_field(watch, changes_by_index[watch.contact_field.position - 1])
 
@@ -180,7 +172,7 @@ class Checks:
                 replaced += 1
         return replaced > 1
 
-    def _observe_field(self, watch: _Watch, in_order: list[_Change]) -> None:
+    def _observe_field(self, watch: _Watch, in_order: list[ValueChange]) -> None:
         """Count a field's changes, given in the order of the file."""
         if _is_identity(watch.contact_field):
             watch.slipped += _count_slipped(in_order) + _count_slipped(in_order[::-1])
@@ -194,7 +186,7 @@ class Checks:
         if watch.conditions:
             self._observe_conditions(watch, changes)
 
-    def _observe_conditions(self, watch: _Watch, changes: Counter[_Change]) -> None:
+    def _observe_conditions(self, watch: _Watch, changes: Counter[ValueChange]) -> None:
         """Count the contacts that begin, or cease, to meet each condition on a field."""
         relevant = list(changes)
         if watch.contact_field.type == FieldType.DATE:
@@ -210,8 +202,8 @@ class Checks:
                 shift.count(before=is_met[change.old], after=is_met[change.new], contacts=changes[change])
 
     def _evaluate(
-        self, predicate: sql.Composable, contact_field: ContactField, values: Sequence[_Value]
-    ) -> dict[_Value, bool]:
+        self, predicate: sql.Composable, contact_field: ContactField, values: Sequence[Value]
+    ) -> dict[Value, bool]:
         """Return, for each of a field's values, whether a contact with that value satisfies `predicate`."""
         query = _EVALUATE.format(
             predicate=predicate,
@@ -373,7 +365,7 @@ def _check_deleted(report: Report, existing: int) -> Iterator[Risk]:
         yield Risk(f"{summary}, more than {MAX_DELETED_PERCENT}%.")
 
 
-def _observe_dates(watch: _Watch, changes: Counter[_Change]) -> None:
+def _observe_dates(watch: _Watch, changes: Counter[ValueChange]) -> None:
     for (old, new), contacts in changes.items():
         if _is_later_date(new, old):
             watch.later_dates += contacts
@@ -381,7 +373,7 @@ def _observe_dates(watch: _Watch, changes: Counter[_Change]) -> None:
             watch.earlier_dates += contacts
 
 
-def _is_later_date(value: _Value, other: _Value) -> bool:
+def _is_later_date(value: Value, other: Value) -> bool:
     if not value.normalized or not other.normalized:
         return False
     return value.normalized > other.normalized  # ISO dates sort as text.
@@ -392,7 +384,7 @@ def _is_identity(contact_field: ContactField) -> bool:
     return is_name_or_address or contact_field.type in {FieldType.EMAIL, FieldType.PHONE}
 
 
-def _count_slipped(changes: Sequence[_Change]) -> int:
+def _count_slipped(changes: Sequence[ValueChange]) -> int:
     """Count the values that have moved on by one row, in long runs. Reverse `changes` for the other direction.
 
     That happens below a cell that was inserted or deleted in a spreadsheet, however small a part of the file it is.

@@ -11,7 +11,7 @@ from exports.contacts.store import is_valid_id
 from exports.import_settings import ImportSettings
 from exports.imports.mapping import FALLBACK_TYPES, get_parse_options
 from exports.imports.reading.phone_columns import SplitPhone, find_code_columns, find_split_phones
-from exports.imports.reading.readers import SEPARATOR, Batch
+from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
 from exports.imports.reading.tables import Table
 from exports.models import ContactField
 
@@ -26,6 +26,17 @@ class Column(NamedTuple):
     cell_index: int
     field: ContactField
     type: FieldType
+
+
+class Choice(NamedTuple):
+    """What a row gives the fields that can have several values. See `Change` for `unstored` and `complete`."""
+
+    values: dict[str, str]
+    """The first value of each field, by key."""
+    unstored: list[tuple[FieldType, str]]
+    complete: list[str]
+    surplus_keys: list[str]
+    """The field's key, for each cell with a value that is not stored."""
 
 
 class ColumnPlan:
@@ -103,12 +114,38 @@ class ColumnPlan:
             return None
         return normalize_id(text)
 
+    def choose_values(self, cells: Sequence[str]) -> Choice:
+        """Choose the first of a row's email addresses or phone numbers for each field."""
+        chosen: dict[str, str] = {}
+        unstored, complete, surplus_keys = [], [], []
+        for column in self.alternatives:
+            key = column.field.key
+            text = cells[column.cell_index]
+            if text == ABSENT:
+                continue
+            first, _, more = text.strip().partition(VALUE_SEPARATOR)
+            if more or key in chosen:  # A source with room for several values is taken to give them all.
+                complete.append(key)
+            if not chosen.get(key):
+                chosen[key] = first
+            if more or (first and first != chosen[key]):
+                unstored += [(column.type, value) for value in text.split(VALUE_SEPARATOR)]
+                surplus_keys.append(key)
+        return Choice(chosen, unstored, complete, surplus_keys)
+
+    def may_have_surplus(self, record: str) -> bool:
+        """Return whether `choose_values()` could find several values for a field. This is much faster."""
+        return self._has_shared_field or VALUE_SEPARATOR in record
+
     def drop_ignored(self, batch: Batch) -> Iterable[str]:
         """Return the records without ignored columns. The time of the export would make every row look changed."""
         if not self.ignores_columns:
             return batch.records
-        get_used_cells = make_getter(self._cell_indexes + self.code_indexes)
-        return map(SEPARATOR.join, map(get_used_cells, batch.list_rows()))
+        return map(self.join_used, batch.list_rows())
+
+    def join_used(self, cells: list[str]) -> str:
+        """Return one row's record as `drop_ignored()` does."""
+        return SEPARATOR.join(self._get_used_cells(cells) if self.ignores_columns else cells)
 
     def describe(self, *, is_full: bool) -> str:
         """Return a text that is equal for two plans only if they read a record from `drop_ignored()` the same way."""
@@ -125,6 +162,14 @@ class ColumnPlan:
     @cached_property
     def _cell_indexes(self) -> list[int]:
         return [self.id_index] + [column.cell_index for column in self.columns]
+
+    @cached_property
+    def _get_used_cells(self) -> Callable[[list[str]], Sequence[str]]:
+        return make_getter(self._cell_indexes + self.code_indexes)
+
+    @cached_property
+    def _has_shared_field(self) -> bool:
+        return len(set(self.keys)) < len(self.keys)
 
     @cached_property
     def _is_id_email(self) -> bool:

@@ -2,12 +2,13 @@
 
 Each contact stores a hash of the row that it was imported from. The first step finds the rows with unknown hashes, and
 writes them to a temporary file. The second step parses and saves those rows. A daily import therefore takes little
-longer than reading the file, and contacts are locked only briefly.
+longer than reading the file, and contacts are locked only briefly. Of a row whose identifiers are unchanged, only the
+other changed cells are parsed; see `exports.imports.changed_cells`.
 """
 
 import pickle
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
 from itertools import chain, islice
 from operator import attrgetter
@@ -21,12 +22,14 @@ from exports.choices import FieldType
 from exports.contacts.changes import Change, Outcome, Saved, Stored, make_keys_seed
 from exports.contacts.fields import ContactDataError, MappingError, get_fields, is_opt_out
 from exports.contacts.matching.identifiers import get_hasher
+from exports.contacts.parsing import ValueChange
 from exports.contacts.spreadsheets import ROUNDED_ID, IdSpellings, is_rounded, may_be_wrapped, unwrap, unwrap_cells
-from exports.contacts.store import BATCH_SIZE, ContactWriter, Prepared
+from exports.contacts.store import BATCH_SIZE, ContactWriter, Prepared, ValueUpdate
 from exports.contacts.values import describe_unreadable, is_readable, read_array
 from exports.contacts.write_log import Coverage, NewerWrites
+from exports.imports.changed_cells import CellComparer, Row
 from exports.imports.checks import Checks
-from exports.imports.column_plan import VALUE_SEPARATOR, ColumnPlan
+from exports.imports.column_plan import ColumnPlan
 from exports.imports.lease import Progress
 from exports.imports.reading.phone_columns import join_split_phones
 from exports.imports.reading.readers import ABSENT, SEPARATOR, Batch
@@ -47,7 +50,7 @@ SELECT id, position, originals[position] FROM contacts, unnest(%(positions)s::in
 WHERE id = ANY (%(numbers)s::bigint[]) AND originals[position] IS NOT NULL AND coalesce(normalized[position], '') = ''
 """
 
-_Row = tuple[int, int, str]
+_Spooled = tuple[int, int, str]
 """A row whose hash is unknown, as (line number, hash, record). A named tuple takes several times as long to pickle."""
 
 
@@ -84,6 +87,8 @@ class Pipeline:
         self._plan = ColumnPlan(table, report.settings, get_fields(tenant_id))
         self._report = report
         self._is_full = is_full
+        self._seed = self._make_seed()
+        self._comparer = CellComparer(self._plan, self._seed)
         self._checkpoint = checkpoint
         self._rows_read = 0
         self._percent = 0
@@ -106,7 +111,6 @@ class Pipeline:
             ContactDataError: The file is malformed.
         """
         self._report_columns()
-        seed = self._make_seed()
         batches = self._table.read(self._report.settings, self._report, self._plan.list_headers(FieldType.TAGS))
         first = list(islice(batches, _FEW_BATCHES))
         only_ids = None
@@ -115,10 +119,10 @@ class Pipeline:
         stored = RowHashes(self._tenant_id, only_ids, self.report_progress)
 
         # Changed rows are collected across batches: each write statement has a fixed cost, and usually few rows change.
-        pending: list[_Row] = []
+        pending: list[_Spooled] = []
         pending_size = 0
         for batch in chain(first, batches):
-            changed = self._find_changed(batch, stored, seed)
+            changed = self._find_changed(batch, stored)
             self._table.note_null_marker([record for _, _, record in changed])
             for line, row_hash, record in changed:
                 pending.append((line, row_hash, record))
@@ -147,10 +151,11 @@ class Pipeline:
         execute("SET CONSTRAINTS ALL IMMEDIATE", prepare=False)
         with ThreadPoolExecutor(1, "import-parser") as parser:
             previous = None
-            unwritten: dict[str, Change] = {}
-            for rows, percent in _read_spool(spool):
-                batch = self._load(rows, writer, unwritten)
-                unwritten = batch.changes
+            rows: dict[str, Row] = {}
+            for spooled, percent in _read_spool(spool):
+                rows, unreadable_ids = self._read(spooled, previous_rows=rows)
+                remaining = self._save_changed_cells(rows, writer, checks, newer)
+                batch = self._load(remaining, unreadable_ids, writer)
                 batch = self._drop_covered(batch, newer)
                 result = parser.submit(writer.prepare, list(batch.changes.values()), batch.stored)
                 if previous:
@@ -206,9 +211,9 @@ class Pipeline:
         external_ids = map(self._plan.read_id, spellings)
         return [external_id for external_id in external_ids if external_id]
 
-    def _find_changed(self, batch: Batch, stored: RowHashes, seed: int) -> list[_Row]:
+    def _find_changed(self, batch: Batch, stored: RowHashes) -> list[_Spooled]:
         """Return the rows with unknown hashes, and count the others. This is most of a daily import's work."""
-        hashes = hash_rows(self._plan.drop_ignored(batch), seed)
+        hashes = hash_rows(self._plan.drop_ignored(batch), self._seed)
         matches = stored.match(hashes)
         unchanged = BitMap64(filter(None, matches))
         self._imported |= unchanged
@@ -244,31 +249,73 @@ class Pipeline:
             self._report.columns[keys[position]].count("invalid", lines[number], text, number)
         self._report.counts["invalid"] += len({number for number, _, _ in found})
 
-    def _load(self, rows: list[_Row], writer: ContactWriter, unwritten: dict[str, Change]) -> _Loaded:
-        """Read a batch, and load its contacts. `unwritten` has the changes of the previous batch."""
-        lines: dict[str, int] = {}
-        changes: dict[str, Change] = {}
+    def _read(self, spooled: list[_Spooled], previous_rows: dict[str, Row]) -> tuple[dict[str, Row], list[str]]:
+        """Return a batch's usable rows by ID, and the IDs in its unreadable rows.
+
+        `previous_rows` are those of the previous batch, which may not be in the database yet.
+        """
+        records = [record for _, _, record in spooled]
+        raw_rows = [record.split(SEPARATOR) for record in records]
+        clean_rows = self._clean(records, raw_rows)
+
+        rows: dict[str, Row] = {}
         unreadable_ids = []
-        split_rows = self._split([record for _, _, record in rows])
-        for (line, digest, record), row in zip(rows, split_rows, strict=True):
+        for (line, digest, record), raw_cells, cells in zip(spooled, raw_rows, clean_rows, strict=True):
             row_hash = digest.to_bytes(HASH_BYTES)
-            external_id = self._plan.read_id(row[self._plan.id_index])
-            cells = self._plan.get_cells(row)
+            external_id = self._plan.read_id(cells[self._plan.id_index])
+            imported_cells = self._plan.get_cells(cells)
             if external_id is None:
                 self._report.reject(line, "the ID is missing or malformed")
             elif is_rounded(external_id):
                 self._report.reject(line, ROUNDED_ID)
-            elif not is_readable("".join(cells)):
-                self._report.reject(line, describe_unreadable(cells))
+            elif not is_readable("".join(imported_cells)):
+                self._report.reject(line, describe_unreadable(imported_cells))
                 unreadable_ids.append(external_id)
-            elif earlier := changes.get(external_id, unwritten.get(external_id)):
+            elif earlier := rows.get(external_id, previous_rows.get(external_id)):
                 self._skip_duplicate(line, is_identical=earlier.row_hash == row_hash)
             else:
-                values = dict(zip(self._plan.keys, cells[1:], strict=True))
-                if ABSENT in record:
-                    values = self._resolve_absent(values)
-                lines[external_id] = line
-                changes[external_id] = self._make_change(line, external_id, values, row, row_hash)
+                rows[external_id] = Row(line, row_hash, raw_cells, cells, ABSENT in record)
+                if self._plan.may_have_surplus(record):
+                    for key in self._plan.choose_values(cells).surplus_keys:
+                        self._report.remark(line, f"Several values for {key}. The first was imported.")
+        return rows, unreadable_ids
+
+    def _save_changed_cells(
+        self, rows: dict[str, Row], writer: ContactWriter, checks: Checks, newer: NewerWrites | None
+    ) -> dict[str, Row]:
+        """Save the rows that need not be parsed in full, and return the others."""
+        if not (rows and self._total and self._comparer.indexes):
+            return rows
+
+        contacts = writer.load_texts(list(rows), self._comparer.indexes)
+        updates = []
+        remaining = {}
+        for external_id, row in rows.items():
+            contact = contacts.get(external_id)
+            # The rules for missing keys, repeated IDs and newer data apply to whole rows.
+            if (
+                contact is None
+                or row.has_absent
+                or contact.number in self._imported
+                or (newer and newer.concerns(external_id, contact.number))
+            ):
+                remaining[external_id] = row
+            elif changed := self._comparer.compare(row, contact):
+                updates.append(ValueUpdate(contact.number, changed, row.row_hash, has_invalid=False))
+                self._imported.add(contact.number)
+                self._count_changes(row.line, contact.number, changed)
+            else:
+                remaining[external_id] = row
+
+        writer.update_values(updates)
+        self._report.counts["changed"] += len(updates)
+        checks.observe_values(update.changed for update in updates)
+        return remaining
+
+    def _load(self, rows: dict[str, Row], unreadable_ids: list[str], writer: ContactWriter) -> _Loaded:
+        """Return the changes that whole rows make, with their contacts."""
+        lines = {external_id: row.line for external_id, row in rows.items()}
+        changes = {external_id: self._make_change(external_id, row) for external_id, row in rows.items()}
 
         # A full import must not delete a contact just because its row is unreadable.
         stored = writer.load([*changes, *unreadable_ids])
@@ -323,9 +370,9 @@ class Pipeline:
         values = {key: text for key, text in change.values.items() if key not in keys}
         return change._replace(values=values, row_hash=None, complete=set(change.complete) - keys)
 
-    def _split(self, records: list[str]) -> list[list[str]]:
+    def _clean(self, records: list[str], raw_rows: list[list[str]]) -> list[list[str]]:
         """Return each record's cells, without wrappers, and with whole phone numbers."""
-        rows = [record.split(SEPARATOR) for record in records]
+        rows = [cells.copy() for cells in raw_rows]
         self._unwrap([row for row, record in zip(rows, records, strict=True) if may_be_wrapped(record)])
         for column in self._plan.columns:
             if column.type == FieldType.TAGS and self._report.settings.is_json_lines:
@@ -366,30 +413,14 @@ class Pipeline:
                 resolved[key] = text.replace(ABSENT, "")
         return resolved
 
-    def _make_change(
-        self, line: int, external_id: str, values: dict[str, str], row: list[str], row_hash: bytes
-    ) -> Change:
-        """Return a row's change. Of several email addresses or phone numbers for one field, it stores the first."""
-        chosen: dict[str, str] = {}
-        unstored = []
-        complete = []
-        for column in self._plan.alternatives:
-            key = column.field.key
-            text = row[column.cell_index]
-            if text == ABSENT:
-                continue
-            first, _, more = text.strip().partition(VALUE_SEPARATOR)
-            if more or key in chosen:  # A source with room for several values is taken to give them all.
-                complete.append(key)
-            if not chosen.get(key):
-                chosen[key] = first
-            if more or (first and first != chosen[key]):
-                unstored += [(column.type, value) for value in text.split(VALUE_SEPARATOR)]
-                self._report.remark(line, f"Several values for {key}. The first was imported.")
-        if self._is_full:
-            complete = self._plan.keys
-        values.update(chosen)
-        return Change(external_id, values, row_hash, unstored, complete)
+    def _make_change(self, external_id: str, row: Row) -> Change:
+        values = dict(zip(self._plan.keys, self._plan.get_cells(row.cells)[1:], strict=True))
+        if row.has_absent:
+            values = self._resolve_absent(values)
+        choice = self._plan.choose_values(row.cells)
+        values.update(choice.values)
+        complete = self._plan.keys if self._is_full else choice.complete
+        return Change(external_id, values, row.row_hash, choice.unstored, complete)
 
     def _skip_duplicate(self, line: int, *, is_identical: bool) -> None:
         if not is_identical and self._report.settings.is_query_result:
@@ -418,33 +449,33 @@ class Pipeline:
                 self._added.add(saved.number)
                 added_ids.append(change.external_id)
             elif saved.outcome is Outcome.CHANGED:
-                self._changed.add(saved.number)
                 changed.append(saved)
-                self._count_changes(line, saved)
+                self._count_changes(line, saved.number, saved.changed)
             if self._may_omit_keys:
                 for key in self._plan.keys - change.values.keys():
                     self._omitted[key].add(saved.number)
             if saved.invalid:
                 self._count_invalid(line, saved, saved.number)
-        checks.observe(changed, added_ids)
+        checks.observe_people(changed, added_ids)
+        checks.observe_values(saved.changed for saved in changed)
         self._percent = batch.percent
         self.report_progress()
 
-    def _count_changes(self, line: int, saved: Saved) -> None:
-        for index in saved.changed:
+    def _count_changes(self, line: int, number: int, changed: Mapping[int, ValueChange]) -> None:
+        self._changed.add(number)
+        for index, (old, new) in changed.items():
             key = self._plan.affected_keys[index]
             if key not in self._report.columns:  # a phone number that a new country has changed
                 self._report.columns[key] = ColumnReport(self._plan.list_headers(FieldType.COUNTRY))
             column = self._report.columns[key]
-            if text := saved.originals[index]:
-                column.count("changed", line, text, saved.before.number)
+            if new.original:
+                column.count("changed", line, new.original, number)
             else:
-                column.count("emptied", line, "", saved.before.number)
+                column.count("emptied", line, "", number)
 
-            old_text = saved.before.originals[index]
-            if old_text is not None:
+            if old.original is not None:
                 column.overwritten += 1
-            self._report.record_replaced((line, key, old_text))
+            self._report.record_replaced((line, key, old.original))
 
     def _count_invalid(self, line: int, saved: Saved, number: int) -> None:
         """Count a contact's invalid values, except those that this import has neither given nor changed."""
@@ -485,10 +516,14 @@ class OptOutPipeline(Pipeline):
     def get_coverage(self, *, is_running_list: bool) -> Coverage:  # noqa: ARG002 - it always is
         return Coverage(self._opted_out)
 
-    def _find_changed(self, batch: Batch, _stored: RowHashes, seed: int) -> list[_Row]:
+    def _find_changed(self, batch: Batch, _stored: RowHashes) -> list[_Spooled]:
         """Return all rows, because a known hash does not tell whether its row has an opt-out."""
-        hashes = hash_rows(self._plan.drop_ignored(batch), seed)
+        hashes = hash_rows(self._plan.drop_ignored(batch), self._seed)
         return list(zip(batch.lines, hashes, batch.records, strict=True))
+
+    def _save_changed_cells(self, rows: dict[str, Row], *_: object) -> dict[str, Row]:
+        """Save none, because a changed cell may be anything but an opt-out."""
+        return rows
 
     def _drop_covered(self, batch: _Loaded, _newer: NewerWrites | None) -> _Loaded:
         changes = {}
@@ -519,7 +554,7 @@ def _describe_repeats(lines: list[int]) -> str:
     return f"{len(lines):,} rows repeat {fault}: {listed}. Remove them, or choose another ID column."
 
 
-def _read_spool(spool: IO[bytes]) -> Iterator[tuple[list[_Row], int]]:
+def _read_spool(spool: IO[bytes]) -> Iterator[tuple[list[_Spooled], int]]:
     """Yield each batch, with the import's percentage once the batch is saved."""
     size = spool.tell()
     spool.seek(0)

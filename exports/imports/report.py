@@ -4,12 +4,12 @@ import json
 from collections import Counter, defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from hashlib import blake2b
 from heapq import nsmallest
 from operator import itemgetter
 from typing import Any, Final, NamedTuple
 
 from pyroaring import BitMap64
+from xxhash import xxh3_128_intdigest
 
 from exports.choices import DateOrder
 from exports.contacts.matching.identifiers import Hasher
@@ -55,10 +55,11 @@ class ColumnReport:
     examples: dict[Effect, Example] = field(default_factory=dict)
 
     def count(self, effect: Effect, line: int, text: str, number: int) -> None:
+        """Count one cell. The lines may come in any order."""
         self.counts[effect] += 1
         if effect == "invalid":
-            self.invalid_lines.append(line)  # not in order: unchanged rows are counted before changed ones
-        if effect not in self.examples:
+            self.invalid_lines.append(line)
+        if effect not in self.examples or line < self.examples[effect].line:
             self.examples[effect] = Example(effect, line, text[:MAX_EXAMPLE_LENGTH], number)
 
     def summarize(self, key: str) -> ColumnSummary:
@@ -86,7 +87,7 @@ class Report:
     late_opt_outs: BitMap64 = field(default_factory=BitMap64)
     """The numbers of the contacts for which an opt-out has replaced a newer value."""
     _lines: defaultdict[str, list[int]] = field(default_factory=lambda: defaultdict(list))
-    _replaced: blake2b = field(default_factory=lambda: blake2b(digest_size=16))
+    _replaced: int = 0
 
     @property
     def imported(self) -> int:
@@ -133,9 +134,10 @@ class Report:
     def record_replaced(self, data: object) -> None:
         """Include stored data that the import overwrites or deletes in the preview's digest.
 
-        A confirmation then applies only while that data is as it was in the preview.
+        A confirmation then applies only while that data is as it was in the preview. The digest is a sum, because
+        the order in which rows are saved can differ between the two runs.
         """
-        self._replaced.update(repr(data).encode())
+        self._replaced += xxh3_128_intdigest(repr(data).encode())
 
     def choose_examples(self) -> dict[str, Example]:
         """Return the most telling example for each field. Unlike the rest of the report, examples contain values."""
@@ -154,7 +156,7 @@ class Report:
         counts = {name: self.counts[name] for name in COUNTS}
         settings = self.settings
         flagged = [(risk.field, risk.effect) for risk in self.risks if risk.field]
-        previewed = json.dumps([settings.as_json(), counts, flagged, self._replaced.hexdigest()], sort_keys=True)
+        previewed = json.dumps([settings.as_json(), counts, flagged, self._replaced], sort_keys=True)
 
         layout = list(table.layout)
         if settings.date_order in _DATE_ORDERS:

@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 from uuid import UUID
 
 from pyroaring import BitMap64
-from xxhash import xxh3_64_intdigest
+from xxhash import xxh3_64_digest, xxh3_64_intdigest
 
 from exports.models import Contact
 from exports.sql import execute
@@ -37,6 +37,11 @@ class _Page(NamedTuple):
 def hash_rows(records: Iterable[str], seed: int) -> list[int]:
     """Return an unsigned 64-bit hash of each record. `seed` must be secret, because XXH3 is not cryptographic."""
     return [xxh3_64_intdigest(record.encode("utf-8", "surrogatepass"), seed) for record in records]
+
+
+def hash_row(record: str, seed: int) -> bytes:
+    """Return one hash of `hash_rows()`, as it is stored."""
+    return xxh3_64_digest(record.encode("utf-8", "surrogatepass"), seed)
 
 
 class RowHashes:

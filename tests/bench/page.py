@@ -30,6 +30,7 @@ TABLES = {
         Row("CPU time of the first import", "imports", "first import *, CPU time"),
         Row("CPU time on the best night", "imports", "daily *, CPU time"),
         Row("CPU time on the worst night", "imports", "* every row, CPU time"),
+        Row("The same, compared with the plain script", "imports", "* every row"),
         Row("Peak memory of an import", "imports", "worker's peak memory"),
         Row("Database space for the contacts", "imports", "database space *"),
         Row("Further space after the worst night", "imports", "database growth *"),

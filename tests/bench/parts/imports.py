@@ -9,6 +9,7 @@ import os
 import time
 from collections.abc import Iterator
 from concurrent.futures import Executor
+from itertools import pairwise
 from pathlib import Path
 from statistics import median
 from typing import NamedTuple
@@ -35,6 +36,7 @@ SAMPLED_CONTACTS = 20
 MAX_FIRST_RATIO_TO_COPY = 10
 MAX_RATIO_TO_COPY = 0.9
 MIN_SPEEDUP_OVER_SCRIPT = 2.5
+MAX_CPU_RATIO_TO_SCRIPT = 1.8
 MAX_BYSTANDER_SECONDS = 5
 MAX_MEMORY_MIB = 300
 MAX_PAGE_MS = 300
@@ -48,6 +50,10 @@ class Cost(NamedTuple):
     python_seconds: float
     database_seconds: float
     wal_mib: float
+
+    @property
+    def cpu_seconds(self) -> float:
+        return self.python_seconds + self.database_seconds
 
 
 def run(bench: Bench) -> Iterator[Figure]:
@@ -142,18 +148,33 @@ def _measure_daily_job(bench: Bench, tenant: Tenant, worker: Executor) -> Iterat
 
 
 def _measure_worst_night(bench: Bench, tenant: Tenant, worker: Executor) -> Iterator[Figure]:
-    """Measure the imports from a CRM that recomputes every contact's score."""
+    """Measure the imports from a CRM that recomputes every contact's score, beside the script on the same files."""
     count = bench.sizes.contacts
     last_day = bench.rounds % 2
-    size_before = _get_database_mib(bench)
+    script_output = bench.directory / "script.csv"
+    sizes = [_get_database_mib(bench)]
     costs = []
-    for night in range(1, bench.rounds + 1):
-        upload(tenant, get_crm_file(bench.directory, count, last_day, score_increase=night % 2))
-        costs.append(_run_import(bench, worker))
-        assert ContactImport.objects.latest("created_at").changed == count
-        vacuum(bench)
-    yield _describe_costs("full import, one number changed in every row", costs)
-    yield Figure("database growth on those nights", _get_database_mib(bench) - size_before, "MiB")
+    cpu_seconds = []
+    with run_partner() as partner:
+        for night in range(1, bench.rounds + 1):
+            file = get_crm_file(bench.directory, count, last_day, score_increase=night % 2)
+            upload(tenant, file)
+            cost = _run_import(bench, worker)
+            costs.append(cost)
+            assert ContactImport.objects.latest("created_at").changed == count
+            vacuum(bench)
+            sizes.append(_get_database_mib(bench))
+
+            start = time.process_time()
+            deliver_with_script(file, script_output, partner)
+            cpu_seconds.append((cost.cpu_seconds, time.process_time() - start))
+    script_output.unlink()
+
+    title = "full import, one number changed in every row"
+    yield compare(title, "times the script's CPU time", cpu_seconds, at_most=MAX_CPU_RATIO_TO_SCRIPT)
+    yield _describe_costs(title, costs)
+    detail = "night by night: " + ", ".join(f"{after - before:,.0f}" for before, after in pairwise(sizes))
+    yield Figure("database growth on those nights", sizes[-1] - sizes[0], "MiB", detail=detail)
 
 
 def _measure_idle_merge(bench: Bench, tenant: Tenant, worker: Executor) -> Figure:
@@ -188,7 +209,7 @@ def _describe_costs(title: str, costs: list[Cost]) -> Figure:
         f"Python {usual.python_seconds:.2f} s, PostgreSQL {usual.database_seconds:.2f} s; "
         f"{usual.seconds:.2f} s elapsed; {usual.wal_mib:,.0f} MiB of WAL"
     )
-    return Figure(f"{title}, CPU time", usual.python_seconds + usual.database_seconds, "s", detail=detail)
+    return Figure(f"{title}, CPU time", usual.cpu_seconds, "s", detail=detail)
 
 
 def _get_database_mib(bench: Bench) -> float:

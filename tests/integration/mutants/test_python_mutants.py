@@ -33,6 +33,7 @@ _DOWNLOAD_REJECTIONS = "protocol/admin/test_download_rejections.py"
 _BUCKETS = "integration/s3/test_faults.py::test_"
 _FAULTY_RESPONSES = f"{_BUCKETS}no_faulty_response_causes_a_duplicate_or_a_false_outcome"
 _UNCHANGED_DATA = "integration/contacts/test_unchanged_data.py"
+_CHANGED_CELLS = "features/contacts/test_changed_cells.py"
 _POSTAL_LISTS = "features/lists/test_postal_lists.py"
 _NEWEST = "integration/contacts/test_newest_data.py::test_"
 _OTHER_FIELD = f"{_NEWEST}newer_write_does_not_hide_an_opt_out_in_a_field_that_it_lacks"
@@ -81,6 +82,15 @@ GUARDS = [
     ("contacts.changes", "country, change.unstored))", "country))", _UNCHANGED_DATA),
     ("contacts.changes", "(PARSER_VERSION, identifying)", "PARSER_VERSION", _UNCHANGED_DATA),
     ("contacts.changes", "search_terms, None)", "search_terms, digest)", _UNCHANGED_DATA),
+    ("imports.changed_cells", "self._seed) != contact.row_hash", "self._seed) is None", _CHANGED_CELLS),
+    ("imports.changed_cells", "not is_identifying(column.field) and ", "", _CHANGED_CELLS),
+    ("imports.changed_cells", "plan.id_index, *plan.code_indexes", "plan.id_index", _CHANGED_CELLS),
+    ("imports.changed_cells", "if new.is_invalid:", "if False:", _CHANGED_CELLS),
+    ("imports.pipeline", "or row.has_absent", "", _CHANGED_CELLS),
+    ("imports.pipeline", "or contact.number in self._imported", "", _CHANGED_CELLS),
+    ("contacts.write_log", " or number in self._with_values", "", _CHANGED_CELLS),
+    ("contacts.store", " AND NOT has_invalid", "", _CHANGED_CELLS),
+    ("contacts.store", "originals[1] = contacts.originals[1], ", "", _CHANGED_CELLS),
     ("imports.column_plan", "[get_parse_options(self.settings), ", "[", _UNCHANGED_DATA),
     (
         "transports.s3.abandoned_uploads",

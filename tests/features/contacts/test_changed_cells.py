@@ -1,0 +1,275 @@
+"""An import parses only the changed cells of a row whose identifiers are unchanged. Nothing else may depend on that."""
+
+import csv
+import io
+import json
+import random
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import datetime
+from typing import Any
+from unittest.mock import MagicMock, patch
+
+import pytest
+from django.core.management import CommandError
+from django.forms import model_to_dict
+from django.utils import timezone
+
+from exports.choices import FieldType
+from exports.contacts.fields import MAX_FIELDS, get_fields
+from exports.contacts.matching.identifiers import get_store
+from exports.contacts.parsing import ValueParser
+from exports.import_settings import ImportSettings
+from exports.imports.changed_cells import CellComparer
+from exports.imports.lifecycle import cancel_import, confirm_import
+from exports.imports.report import Example
+from exports.imports.uploads import DELETED, find_problem_rows, read_excerpt
+from exports.models import Contact, ContactChange, ContactImport, ContactStore, ImportMode, ImportStatus, Tenant
+from tests.support.audit import find_violations
+from tests.support.contacts import import_text, queue, read_values, run_imports
+from tests.support.factories import ContactFieldFactory, TenantFactory
+from tests.support.scale import SCALE, SEED
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "auditor"])
+
+FIELDS = {
+    "score": FieldType.NUMBER,
+    "tags": FieldType.TAGS,
+    "blocked": FieldType.BOOLEAN,
+    "area_code": FieldType.TEXT,
+    "customer": FieldType.TEXT,
+}
+# For each header: its usual cells, and its awkward ones.
+IDENTIFYING = {
+    "email": (["ann@example.org", "Bo@Example.org"], ["ann@example.org ::: ann@work.example", "nobody"]),
+    "email 2": ([""], ["ann@home.example"]),
+    "family_name": (["Adler", "Müller", "Berg"], ["O'Neil"]),
+    "Area code": (["030", "040"], ["'089"]),
+    "Phone": (["1234567", "7654321"], ["+1 202 555 0102"]),
+    "country": (["DE", "Austria"], ["Atlantis"]),
+    "postal_code": (["10115", "'02134"], ['="01067"']),
+}
+OTHERS = {
+    "score": (["7", "1,5", "1.000", "12"], ["'7", "7 ", "many", "#DIV/0!"]),
+    "birthday": (["05/06/2007", "2007-06-05", "1999-01-31"], ["31/02/2007"]),
+    "notes": (["Flat 4", "called", "Größe"], ["a\x1fb", "\x1e", 'a "b", \\c', "two\nlines", "{NULL}", '="\'12"']),
+    "tags": (["donor; volunteer", "member"], ["[]", ";"]),
+    "blocked": (["yes", "no"], ["perhaps"]),
+    "exported_at": (["Monday", "Tuesday"], ["never"]),
+}
+CELLS = IDENTIFYING | OTHERS
+BLANKS = ["", " ", "NULL"]
+KEYS = {"email 2": "email", "Area code": "area_code", "Phone": "phone", "id": "customer"}
+CONTACTS = 40
+NIGHTS = 6
+
+
+class Crm:
+    """Makes up a file for each night, in which one or two columns have changed in most rows, and others in a few."""
+
+    def __init__(self, seed: int, *, is_json_lines: bool, ignores_column: bool) -> None:
+        self.random = random.Random(seed)  # noqa: S311 - test data
+        self.rows = [{"id": f"C-{n}"} | {header: self.make_cell(header) for header in CELLS} for n in range(CONTACTS)]
+        columns = {header: KEYS.get(header, header) for header in ["id", *CELLS]}
+        columns["exported_at"] = ""
+        self.header = list(columns) if ignores_column else list(columns)[:-1]
+        self.settings = ImportSettings(
+            is_json_lines=is_json_lines,
+            id_column="id",
+            columns={header: columns[header] for header in self.header},
+            null_marker="NULL",
+            date_order="dmy",
+            decimal_separator=",",
+            tag_separator=";",
+            default_country="DE",
+        )
+
+    def make_cell(self, header: str) -> str:
+        usual, awkward = CELLS[header]
+        return self.random.choice(usual if self.random.random() < 0.93 else awkward + BLANKS)
+
+    def make_file(self, count: int = CONTACTS - 1) -> str:
+        """Return the next night's file, with `count` contacts. Three of its rows are repeated."""
+        recomputed = self.random.sample(list(OTHERS), self.random.randint(1, 2))
+        for row in self.rows:
+            edited = [header for header in CELLS if self.random.random() < 0.02]
+            row.update({header: self.make_cell(header) for header in recomputed + edited})
+        chosen = self.random.sample(self.rows, count)
+        rows = [{header: row[header] for header in self.header} for row in chosen + self.random.sample(chosen, 3)]
+
+        file = io.StringIO()
+        if self.settings.is_json_lines:
+            for row in rows:  # Many serializers omit what is null.
+                print(json.dumps({header: cell for header, cell in row.items() if cell != "NULL"}), file=file)
+        else:
+            writer = csv.DictWriter(file, self.header)
+            writer.writeheader()
+            writer.writerows(rows)
+        return file.getvalue()
+
+
+@contextmanager
+def parsing_whole_rows() -> Iterator[None]:
+    with patch.object(CellComparer, "compare", return_value={}):
+        yield
+
+
+@pytest.fixture
+def parse_row() -> Iterator[MagicMock]:
+    """Count the rows that are parsed in full."""
+    with patch.object(ValueParser, "merge", autospec=True, side_effect=ValueParser.merge) as merge:
+        yield merge
+
+
+def preview(tenant: Tenant, content: str, **values: Any) -> ContactImport:
+    record = queue(tenant, content, needs_review=True, **values)
+    run_imports()
+    record.refresh_from_db()
+    assert record.status == ImportStatus.WAITING, record.detail
+    return record
+
+
+def describe(record: ContactImport) -> dict[str, object]:
+    """Return all that a preview shows and offers to download."""
+    report = {name: value for name, value in model_to_dict(record).items() if not isinstance(value, datetime)}
+    for name in ("id", "attempt_id", "waited"):
+        report.pop(name, None)
+    problem_rows = [bytes(chunk.data) for chunk in find_problem_rows(record.id)]
+    examples = read_excerpt(record.id)
+    report["deleted_numbers"] = examples.pop(DELETED)
+    # A contact that a preview adds gets another number each time.
+    examples = {key: Example(*example)._replace(number=0) for key, example in examples.items()}
+    return {**report, "examples": examples, "problem_rows": problem_rows}
+
+
+def complete(record: ContactImport) -> None:
+    assert confirm_import(record, record.preview_digest, "user:ann")
+    run_imports()
+    record.refresh_from_db()
+    assert record.status == ImportStatus.COMPLETED, record.detail
+
+
+def read_contacts(tenant: Tenant) -> dict[str, dict[str, object]]:
+    """Return all that is stored about each live contact, and the revisions in which it was logged as changed."""
+    changes = list(ContactChange.objects.filter(tenant=tenant).order_by("last_revision"))
+    contacts = {}
+    for contact in Contact.objects.filter(tenant=tenant).select_related("lookup"):
+        state = model_to_dict(contact, exclude=["id", "tenant", "updated_at", "keys_digest"])
+        state["row_hash"] = contact.row_hash and bytes(contact.row_hash)
+        state["lookup"] = (contact.lookup.hashes, contact.lookup.search_terms)
+        state["changed_in"] = [change.last_revision for change in changes if contact.id in change.contact_ids]
+        contacts[str(contact)] = state
+    return contacts
+
+
+@pytest.mark.parametrize("seed", [SEED, *(pytest.param(SEED + n, marks=pytest.mark.soak) for n in range(1, 4 * SCALE))])
+@pytest.mark.parametrize(
+    ("mode", "is_json_lines", "ignores_column"),
+    [(ImportMode.FULL, False, False), (ImportMode.MERGE, False, True), (ImportMode.MERGE, True, False)],
+)
+def test_any_night_gives_the_same_preview_and_contacts_as_parsing_whole_rows(
+    tenant: Tenant, parse_row: MagicMock, seed: int, mode: ImportMode, *, is_json_lines: bool, ignores_column: bool
+) -> None:
+    twin = TenantFactory.create()
+    get_store(twin.id)
+    ContactStore.objects.filter(tenant=twin).update(ciphertext=get_store(tenant.id).ciphertext)
+    for owner in (tenant, twin):
+        for key, field_type in FIELDS.items():
+            mark = {"opt_out_value": "true"} if field_type == FieldType.BOOLEAN else {}
+            ContactFieldFactory.create(tenant=owner, key=key, type=field_type, **mark)
+    crm = Crm(seed, is_json_lines=is_json_lines, ignores_column=ignores_column)
+    rows_not_parsed = 0
+
+    for night in range(NIGHTS):
+        content = crm.make_file()
+        values = {"mode": mode, "settings": crm.settings, "as_of": timezone.now()}
+        if night % 3 == 2:  # A newer file overtakes this one.
+            newer = crm.make_file(count=CONTACTS - 1 if mode == ImportMode.FULL else 10)
+            for owner in (tenant, twin):
+                complete(preview(owner, newer, mode=mode, settings=crm.settings))
+        Contact.objects.filter(tenant=twin).update(keys_digest=None)  # so that it writes whole rows too
+
+        with patch("exports.imports.pipeline.BATCH_SIZE", 16):
+            with parsing_whole_rows():
+                complete(preview(twin, content, **values))
+                parse_row.reset_mock()
+                record = preview(tenant, content, **values)
+            expected = describe(record)
+            cancel_import(record, "user:ann")
+            rows_not_parsed += parse_row.call_count
+
+            parse_row.reset_mock()
+            record = preview(tenant, content, **values)
+            rows_not_parsed -= parse_row.call_count
+            assert describe(record) == expected
+            complete(record)
+        assert read_contacts(tenant) == read_contacts(twin)
+
+    assert rows_not_parsed > 0
+    assert not find_violations()
+
+
+def test_recomputed_score_is_saved_without_parsing_its_row(tenant: Tenant, parse_row: MagicMock) -> None:
+    ContactFieldFactory.create(tenant=tenant, key="score", type=FieldType.NUMBER)
+    import_text(tenant, "id,family_name,postal_code,score\n1,Adler,'02134,5\n2,Berg,10115,5\n3,Conti,10115,5\n")
+    parse_row.reset_mock()
+    content = "id,family_name,postal_code,score\n1,Adler,'02134,6\n2,Brandt,10115,7\n3,Conti,10115,\n"
+
+    assert "3 changed" in import_text(tenant, content)
+
+    assert [call.args[1]["family_name"] for call in parse_row.call_args_list] == ["Brandt"]
+    assert read_values(tenant, "score") == {"1": "6", "2": "7", "3": None}
+    assert read_values(tenant, "family_name") == {"1": "Adler", "2": "Brandt", "3": "Conti"}
+    assert "3 unchanged" in import_text(tenant, content)
+    assert parse_row.call_count == 1
+
+
+def test_new_area_code_changes_the_phone_number_even_if_it_has_a_field_of_its_own(tenant: Tenant) -> None:
+    ContactFieldFactory.create(tenant=tenant, key="area_code")
+    columns = {"Area code": "area_code", "Phone": "phone"}
+    settings = ImportSettings(id_column="id", columns=columns, default_country="DE")
+
+    for code in ("030", "040"):
+        complete(preview(tenant, f"id,Area code,Phone\n1,{code},1234567\n", settings=settings))
+
+    assert read_values(tenant, "phone", normalized=True) == {"1": "+49401234567"}
+
+
+def test_every_value_of_the_widest_contact_can_change(tenant: Tenant) -> None:
+    keys = [
+        field.key for field in ContactFieldFactory.create_batch(MAX_FIELDS - len(get_fields(tenant.id)), tenant=tenant)
+    ]
+
+    for day in ("Monday", "Tuesday"):
+        cells = [f"{key} on {day}" for key in keys]
+        import_text(tenant, f"id,{','.join(keys)}\n1,{','.join(cells)}\n")
+
+    values = Contact.objects.get().values
+    assert [values[key] for key in keys] == cells
+
+
+def test_contact_without_any_stored_value_gets_a_new_one_in_the_right_field(tenant: Tenant) -> None:
+    import_text(tenant, "id,notes\n1,\n")
+    Contact.objects.update(originals=[], normalized=[])  # as if the tenant had had only one field
+
+    import_text(tenant, "id,notes\n1,called\n")
+
+    assert read_values(tenant, "notes") == read_values(tenant, "notes", normalized=True) == {"1": "called"}
+
+
+def test_key_that_a_merged_json_object_now_lacks_keeps_its_value(tenant: Tenant) -> None:
+    settings = ImportSettings(is_json_lines=True, id_column="id", columns={"notes": "notes"})
+    complete(preview(tenant, '{"id": "1", "notes": "called"}\n{"id": "2", "notes": "called"}\n', settings=settings))
+
+    complete(preview(tenant, '{"id": "1", "notes": "moved"}\n{"id": "2"}\n', settings=settings))
+
+    assert read_values(tenant, "notes") == {"1": "moved", "2": "called"}
+
+
+def test_changed_row_does_not_overwrite_an_unchanged_one_with_the_same_id(tenant: Tenant) -> None:
+    import_text(tenant, "id,notes\n1,called\n")
+
+    with pytest.raises(CommandError, match="Line 3 repeats the ID of another row with different values"):
+        import_text(tenant, "id,notes\n1,called\n1,moved\n")
+
+    assert read_values(tenant, "notes") == {"1": "called"}
