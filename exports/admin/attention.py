@@ -27,7 +27,7 @@ from exports.admin.status_text import label_hold
 from exports.admin.system.health import get_stalls, list_outages, list_stalls
 from exports.admin.system.holds import find_remedy_link, freeze_links, list_active_holds
 from exports.admin.system.rewinds import list_open_rewind
-from exports.contracts.versions import load_authors
+from exports.contracts.versions import load_versions_without_terms
 from exports.models import Destination, ExportJob
 from exports.operations.health import OUTAGES, Stall, Work
 from exports.queries.attention import (
@@ -57,14 +57,14 @@ def _list_blocked_partners(request: HttpRequest, scope: TenantScope) -> Iterator
 
     queues = {stall.item.destination.id: stall for stall in get_stalls(request) if stall.work is Work.EXPORTS}
     proposals = find_proposals(scope) if may(request, "confirm_destinationcontract") else ()
-    authors = load_authors([version.destination for version in proposals])
+    versions = load_versions_without_terms([version.destination for version in proposals])
     own_names = find_possible_aliases(actor_name(request.user)) if proposals else set()
 
     for version in proposals:
         partner = version.destination
         action = "Review"
         summary = f"Contract version {version.version} needs approval."
-        if own_names.intersection(authors[partner.id]) and not partner.tenant.allows_self_approval:
+        if own_names.intersection(versions[partner.id].authors) and not partner.tenant.allows_self_approval:
             action = "Open"
             summary += " You count as one of its authors, so you cannot approve it."
         if partner.active_contract_id is None and partner.id in queues:

@@ -108,7 +108,7 @@ def _build_overview_context(request: HttpRequest) -> dict[str, Any]:
     exports = scope.narrow(ExportJob.objects.all())
     delivered = exports.filter(status=Status.COMPLETED)
     stores = list(scope.narrow(ContactStore.objects.only("revision", "imported_at")))
-    contacts = sum(count_contacts(store) for store in stores)
+    contacts = count_contacts(stores)
     partners = _load_partners(scope)
     is_set_up = any(partner.last_delivered_at for partner in partners) or delivered.exists()
 

@@ -1,7 +1,7 @@
 """A tenant's contact fields, and the SQL expressions that read their values."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Final
 from uuid import UUID
 
@@ -38,9 +38,18 @@ def get_fields(tenant_id: UUID) -> dict[str, ContactField]:
 
     The first field is the external ID. It is an unsaved `ContactField` of type text, at position 0.
     """
-    external_id = ContactField(tenant_id=tenant_id, key=EXTERNAL_ID, label="ID", type=FieldType.TEXT, position=0)
-    stored = ContactField.objects.filter(tenant_id=tenant_id)
-    return {field.key: field for field in (external_id, *stored)}
+    return load_fields([tenant_id])[tenant_id]
+
+
+def load_fields(tenant_ids: Collection[UUID]) -> dict[UUID, dict[str, ContactField]]:
+    """Return the result of `get_fields()` by tenant ID, in one query."""
+    fields = {}
+    for tenant_id in tenant_ids:
+        external_id = ContactField(tenant_id=tenant_id, key=EXTERNAL_ID, label="ID", type=FieldType.TEXT, position=0)
+        fields[tenant_id] = {EXTERNAL_ID: external_id}
+    for field in ContactField.objects.filter(tenant_id__in=tenant_ids):
+        fields[field.tenant_id][field.key] = field
+    return fields
 
 
 def get_roles(fields: Mapping[str, ContactField]) -> dict[FieldRole, ContactField]:

@@ -1,10 +1,12 @@
 """Contact counts, and search by ID, email address, phone number, name or company."""
 
 import re
-from functools import lru_cache
-from typing import Final
+from collections.abc import Collection
+from typing import Final, NamedTuple
 from uuid import UUID
 
+from django.db.models import Count, OuterRef, Subquery
+from django.db.models.functions import Coalesce
 from psycopg import sql
 
 from exports.choices import NAME_ROLES, FieldRole, FieldType
@@ -36,14 +38,33 @@ SELECT id FROM matching LIMIT {}
 _CONTACTS_BY_LOOKUP: Final = sql.SQL("contact_lookups, LATERAL (SELECT * FROM contacts WHERE id = contact_id OFFSET 0)")
 
 
-def count_contacts(store: ContactStore) -> int:
-    """Return the number of a tenant's contacts. It is cached until they change, because counting reads them all."""
-    return _count_contacts(store.tenant_id, store.revision)
+class _Count(NamedTuple):
+    revision: int
+    contacts: int
 
 
-@lru_cache(maxsize=1_024)
-def _count_contacts(tenant_id: UUID, _revision: int) -> int:
-    return Contact.objects.filter(tenant_id=tenant_id).count()
+_counts: Final[dict[UUID, _Count]] = {}
+"""Each tenant's latest count, by its ID."""
+
+
+def count_contacts(stores: Collection[ContactStore]) -> int:
+    """Return the total of the tenants' contacts. Each tenant's count is cached until its contacts change."""
+    changed = []
+    for store in stores:
+        cached = _counts.get(store.tenant_id)
+        if cached is None or cached.revision != store.revision:
+            changed.append(store.tenant_id)
+
+    contacts = Contact.objects.filter(tenant_id=OuterRef("tenant_id")).values("tenant_id")
+    counted = Subquery(contacts.annotate(count=Count("*")).values("count"))
+    rows = ContactStore.objects.filter(tenant_id__in=changed).values_list("tenant_id", "revision", Coalesce(counted, 0))
+    for tenant_id, revision, count in rows:
+        _counts[tenant_id] = _Count(revision, count)
+    return sum(_counts[store.tenant_id].contacts for store in stores)
+
+
+def forget_counts() -> None:
+    _counts.clear()
 
 
 def is_searchable(field: ContactField) -> bool:

@@ -1,21 +1,30 @@
 """Loads the versions of a destination's contract, with their authors and approval decisions."""
 
 from collections import defaultdict
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
-from functools import lru_cache
 from itertools import takewhile
-from typing import Any
+from typing import Any, Final
 from uuid import UUID
+
+from django.db.models import JSONField
+from django.db.models.functions import Cast
 
 from exports.choices import Approval
 from exports.contracts.connection import get_terms_class
 from exports.contracts.contract import Contract, flatten
 from exports.contracts.stored import restore_contract
+from exports.errors import NewerDataError
 from exports.models import ContractDecision, Destination, DestinationContract
+from exports.stored_formats import CONTRACT
+
+MAX_CACHED_CONTRACTS: Final = 1_024
+
+_contracts: Final[dict[UUID, Contract | None]] = {}
+"""The results of `read_contract()`. Unlike an `lru_cache`, a dictionary can be filled from one query."""
 
 
-@lru_cache(maxsize=1_024)
 def read_contract(version_id: UUID | None) -> Contract | None:
     """Return the terms of a contract version, or None if the version is missing or damaged.
 
@@ -23,9 +32,47 @@ def read_contract(version_id: UUID | None) -> Contract | None:
     """
     if version_id is None:
         return None
+    with suppress(KeyError):
+        return _contracts[version_id]
+
+    _make_room()
+    stored = _load_terms([version_id])
+    contract = _restore(stored[version_id]) if stored else None
+    _contracts[version_id] = contract
+    return contract
+
+
+def prefetch_contracts(version_ids: Iterable[UUID | None]) -> None:
+    """Cache the results of `read_contract()` for many versions, in at most one query."""
+    wanted = {version_id for version_id in version_ids if version_id}
+    if all(version_id in _contracts for version_id in wanted):
+        return
+
+    _make_room()
+    missing = [version_id for version_id in wanted if version_id not in _contracts]
+    for version_id, stored in _load_terms(missing).items():
+        with suppress(NewerDataError):  # `read_contract()` raises it, if the version is needed.
+            _contracts[version_id] = _restore(stored)
+
+
+def forget_contracts() -> None:
+    _contracts.clear()
+
+
+def _make_room() -> None:
+    if len(_contracts) >= MAX_CACHED_CONTRACTS:
+        forget_contracts()
+
+
+def _load_terms(version_ids: list[UUID]) -> dict[UUID, Any]:
+    # As plain JSON, because the field would fail the whole query if it could not upgrade one version.
+    return dict(DestinationContract.objects.filter(id__in=version_ids).values_list("id", Cast("terms", JSONField())))
+
+
+def _restore(stored: Mapping[str, Any]) -> Contract | None:
     try:
-        return restore_contract(DestinationContract.objects.get(id=version_id).terms)
-    except (ValueError, DestinationContract.DoesNotExist):
+        return restore_contract(CONTRACT.upgrade(stored))
+    except ValueError:
         return None
 
 
@@ -119,14 +166,14 @@ def load_versions(destination: Destination) -> Versions:
     return _build_versions(destination, tuple(rows.select_related("decision").order_by("-version")))
 
 
-def load_authors(destinations: Collection[Destination]) -> dict[UUID, tuple[str, ...]]:
-    """Return `Versions.authors` by destination ID, in one query that reads no terms."""
+def load_versions_without_terms(destinations: Collection[Destination]) -> dict[UUID, Versions]:
+    """Return the versions by destination ID, in one query. Use `read_contract()` for the terms of any of them."""
     rows = DestinationContract.objects.filter(destination__in=destinations).defer("terms")
     by_destination = defaultdict(list)
     for version in rows.select_related("decision").order_by("-version"):
         by_destination[version.destination_id].append(version)
     return {
-        destination.id: _build_versions(destination, tuple(by_destination[destination.id])).authors
+        destination.id: _build_versions(destination, tuple(by_destination[destination.id]))
         for destination in destinations
     }
 

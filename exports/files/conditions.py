@@ -32,8 +32,8 @@ from exports.contacts.matching.rules import MIN_SHARING_NAMES
 from exports.contacts.normalization import ParseOptions, normalize_id
 from exports.contacts.tags import strip_notation
 from exports.errors import SelectionError
-from exports.files.list_conditions import compose_list_condition
-from exports.models import ContactField
+from exports.files.list_conditions import compose_list_condition, get_list
+from exports.models import ContactField, IdentifierList
 
 Fields = Mapping[str, ContactField]
 
@@ -80,7 +80,12 @@ def get_field(key: str, fields: Fields) -> ContactField:
 
 
 def compose_entry(
-    entry: FilterEntry, fields: Fields, time_zone: str = "UTC", *, or_invalid: bool = False
+    entry: FilterEntry,
+    fields: Fields,
+    time_zone: str = "UTC",
+    *,
+    or_invalid: bool = False,
+    lists: Sequence[IdentifierList] | None = None,
 ) -> sql.Composed:
     """Translate a condition or a group to a predicate that is true for a matching `contact`, and else false or NULL.
 
@@ -88,6 +93,7 @@ def compose_entry(
         entry: Its values are normalized like imported values.
         time_zone: Determines the current date for comparisons that count days.
         or_invalid: Whether invalid values match too.
+        lists: The tenant's lists, if they are already loaded.
 
     Raises:
         SelectionError: A field or list is unknown, or an operator or a value is not valid for the field's type.
@@ -95,7 +101,8 @@ def compose_entry(
     predicates: list[sql.Composable] = []
     for condition in walk([entry]):
         if condition.field in LIST_FIELDS:
-            predicates.append(compose_list_condition(condition, fields, or_invalid=or_invalid))
+            target = get_list(condition, fields, lists)
+            predicates.append(compose_list_condition(condition, target, fields, or_invalid=or_invalid))
         else:
             predicates.append(_compose_comparison(condition, fields, time_zone))
             if or_invalid:

@@ -5,7 +5,7 @@ fails for a similar name and address, for a small listed building, and for an in
 nobody can tell whether that value is listed.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Final
 from uuid import UUID
 
@@ -44,23 +44,35 @@ _VERSIONS: Final = sql.SQL("""
  FROM unnest({ids}::uuid[], {names}::text[]) used (id, name) LEFT JOIN lists USING (id))""")
 
 
-def get_list(condition: Condition, fields: Mapping[str, ContactField]) -> IdentifierList:
-    """Return the list that a condition tests, or raise SelectionError."""
+def load_lists(tenant_ids: Collection[UUID]) -> dict[UUID, list[IdentifierList]]:
+    """Return each tenant's lists in the order of their names, by tenant ID."""
+    lists: dict[UUID, list[IdentifierList]] = {tenant_id: [] for tenant_id in tenant_ids}
+    for target in IdentifierList.objects.filter(tenant_id__in=tenant_ids).order_by("name"):
+        lists[target.tenant_id].append(target)
+    return lists
+
+
+def get_list(
+    condition: Condition, fields: Mapping[str, ContactField], lists: Sequence[IdentifierList] | None = None
+) -> IdentifierList:
+    """Return the list that a condition tests, or raise SelectionError. Pass the tenant's `lists` to save a query."""
+    if lists is None:
+        tenant_id = fields[EXTERNAL_ID].tenant_id
+        lists = load_lists([tenant_id])[tenant_id]
     kind = LIST_FIELDS[condition.field]
-    lists = IdentifierList.objects.filter(tenant_id=fields[EXTERNAL_ID].tenant_id, kind=kind)
-    found = lists.filter(name=condition.values[0]).first()
+    by_name = {target.name: target for target in lists if target.kind == kind}
+    found = by_name.get(condition.values[0])
     if found is None:
-        names = ", ".join(lists.order_by("name").values_list("name", flat=True))
+        names = ", ".join(by_name)
         advice = f"Choose one of: {names}." if names else "Create one under Lists."
         raise SelectionError(f"{kind.label}: there is no list of this kind with that name.", advice)
     return found
 
 
 def compose_list_condition(
-    condition: Condition, fields: Mapping[str, ContactField], *, or_invalid: bool = False
+    condition: Condition, target: IdentifierList, fields: Mapping[str, ContactField], *, or_invalid: bool = False
 ) -> sql.Composed:
-    """Return the predicate of a condition on a list. With `or_invalid`, an invalid value does not make it fail."""
-    target = get_list(condition, fields)
+    """Return the predicate of a condition on `target`. With `or_invalid`, an invalid value does not make it fail."""
     is_invalid = compose_is_invalid(condition, fields)
     if condition.operator is Operator.ON_LIST:
         also_passes = is_invalid if or_invalid else sql.SQL("false")

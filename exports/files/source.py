@@ -39,6 +39,7 @@ from exports.files.conditions import (
 )
 from exports.files.counts import StepKind
 from exports.files.list_conditions import compose_is_invalid, compose_versions
+from exports.models import IdentifierList
 from exports.sql import execute
 
 SUPPRESSED: Final = sql.SQL("SELECT exports_suppressed_contacts({tenant})")
@@ -123,6 +124,7 @@ class ContactQuery:
         numbers: If given, only contacts with these contact numbers (primary keys) can be selected. None
             means no restriction. An empty list selects no contacts.
         one_row_per: The export's rule, which applies only if the contract has none.
+        lists: The tenant's lists, if they are already loaded.
     """
 
     tenant_id: UUID
@@ -131,6 +133,7 @@ class ContactQuery:
     conditions: Sequence[FilterEntry] = ()
     numbers: Sequence[int] | None = None
     one_row_per: OneRowPer | None = None
+    lists: Sequence[IdentifierList] | None = None
 
     @classmethod
     def load(
@@ -164,7 +167,7 @@ class ContactQuery:
         for index, entry in enumerate(entries):
             is_from_contract = index < len(self.contract.filters)
             kind = StepKind.CONTRACT_CONDITION if is_from_contract else StepKind.EXPORT_CONDITION
-            passes = compose_entry(entry, self.fields, self.contract.time_zone)
+            passes = compose_entry(entry, self.fields, self.contract.time_zone, lists=self.lists)
             steps.append(Step(kind, labels[index], passes, entry))
 
         if self.numbers is not None:

@@ -8,6 +8,7 @@ a short one. If it turns out long while the other threads run long ones, it is r
 import threading
 import time
 import uuid
+from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import Final, cast
 
@@ -68,11 +69,23 @@ def run_queued_imports() -> None:
 
 
 def describe_wait(record: ContactImport) -> str:
-    # A worker may have claimed the record since it was read.
-    if _find_ahead(record.tenant_id, record.created_at).exclude(id=record.id).exists():
-        return "An earlier import must finish first."
+    return describe_waits([record])[record.id]
+
+
+def describe_waits(records: Sequence[ContactImport]) -> dict[uuid.UUID, str]:
+    """Return why each queued import has not started, by its ID."""
+    # A worker may have claimed a record since it was read.
+    ahead = _find_ahead(OuterRef("tenant_id"), OuterRef("created_at")).exclude(id=OuterRef("id"))
+    behind = ContactImport.objects.filter(Exists(ahead), id__in=[record.id for record in records])
+    behind_ids = set(behind.values_list("id", flat=True))
     running = ContactImport.objects.filter(status=ImportStatus.RUNNING, lease_expires_at__gt=ClockTimestamp())
     busy = running.exclude(source=ImportSource.COMMAND, size=None).count()  # the command is its own process
+    return {record.id: _describe_wait(record, busy, is_behind=record.id in behind_ids) for record in records}
+
+
+def _describe_wait(record: ContactImport, busy: int, *, is_behind: bool) -> str:
+    if is_behind:
+        return "An earlier import must finish first."
     if record.is_long and busy >= IMPORT_THREADS - 1:
         return "This is a long import. It starts when a long import of another organization ends."
     if busy >= IMPORT_THREADS:

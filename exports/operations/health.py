@@ -5,7 +5,7 @@ are computed from the work's own rows when somebody asks, so a stopped process c
 installation is idle. To cover a new kind of work, add it to `Work` and its query to `_FINDERS`.
 """
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from enum import Enum, StrEnum, auto
@@ -26,7 +26,7 @@ from exports.background.heartbeats import BEAT, MAX_PROCESS_AGE_SECONDS, Compone
 from exports.choices import HoldCause
 from exports.conf import QUEUES, RETENTION_EVERY_SECONDS
 from exports.errors import INTERNAL_ERROR
-from exports.imports.background import INTERRUPTED, QUEUED, SYNCS, describe_wait
+from exports.imports.background import INTERRUPTED, QUEUED, SYNCS, describe_waits
 from exports.models import (
     BackgroundJob,
     BulkActionItem,
@@ -56,7 +56,7 @@ from exports.queries.attention import (
 from exports.queries.backups import find_overdue_backup
 from exports.queries.exports import visible_exports
 from exports.queries.rewinds import find_open_rewind
-from exports.queue.problems import find_export_problem
+from exports.queue.problems import find_export_problems
 from exports.queue.sources import find_long_waits
 from exports.states import TERMINAL, Status
 
@@ -238,22 +238,28 @@ def _blame_outage(stall: Stall, outages: Sequence[Outage]) -> Stall:
     return stall
 
 
-def _blame_exception(stall: Stall, exports: Q) -> Stall:
-    error_type = find_export_problem(ExportJob.objects.filter(exports))
+def _blame_exception(stall: Stall, error_type: str | None) -> Stall:
     if not error_type:
         return stall
     return _blame(stall, INTERNAL_ERROR.format(error_type))
 
 
-def _blame_rewind(stall: Stall) -> Stall:
-    if stall.cause is Cause.UNKNOWN and find_open_rewind():
-        return replace(stall, cause=Cause.HOLD, reason="It waits for the review of a database rewind.")
-    return stall
+def _blame_rewind(stalls: list[Stall]) -> Iterator[Stall]:
+    rewind = find_open_rewind() if stalls else None
+    for stall in stalls:
+        if rewind and stall.cause is Cause.UNKNOWN:
+            yield replace(stall, cause=Cause.HOLD, reason="It waits for the review of a database rewind.")
+        else:
+            yield stall
 
 
 def _find_exports(scope: TenantScope) -> Iterator[Stall]:
+    queues = find_waiting(scope)
+    queued = ExportJob.objects.filter(destination__in=[waiting.destination for waiting in queues], status=Status.QUEUED)
+    error_types = find_export_problems(queued, "destination_id")
+
     is_busy = None
-    for waiting in find_waiting(scope):
+    for waiting in queues:
         stall = Stall(Work.EXPORTS, waiting, waiting.destination.name, waiting.since)
         held = waiting.held
         if held and not held.is_full:
@@ -266,7 +272,7 @@ def _find_exports(scope: TenantScope) -> Iterator[Stall]:
                 stall = replace(stall, cause=Cause.BUSY, reason="The partner's limit of concurrent exports is reached.")
             elif is_busy:
                 stall = replace(stall, cause=Cause.BUSY, reason="Our system is busy with other exports.")
-            yield _blame_exception(stall, Q(destination_id=waiting.destination.id, status=Status.QUEUED))
+            yield _blame_exception(stall, error_types.get(waiting.destination.id))
 
 
 def _find_attempts(scope: TenantScope) -> QuerySet[ExportJob]:
@@ -296,22 +302,27 @@ def _find_source_waits(scope: TenantScope) -> Iterator[Stall]:
 
 
 def _find_expired_attempts(scope: TenantScope) -> Iterator[Stall]:
-    for job in _list_overdue(_find_attempts(scope), F("lease_expires_at")):
+    jobs = _list_overdue(_find_attempts(scope), F("lease_expires_at"))
+    error_types = find_export_problems(ExportJob.objects.filter(id__in=[job.id for job in jobs]), "id")
+    for job in jobs:
         reason = "Our system was interrupted, and has not taken the export up again."
         if job.status == Status.DELIVERING:
             reason += " Recovery may be waiting for the partner's server."
-        yield _blame_exception(Stall(Work.RECOVERY, job, job.destination.name, job.due, reason=reason), Q(id=job.id))
+        stall = Stall(Work.RECOVERY, job, job.destination.name, job.due, reason=reason)
+        yield _blame_exception(stall, error_types.get(job.id))
 
 
 def _find_schedules(scope: TenantScope) -> Iterator[Stall]:
     enabled = scope.narrow(SCHEDULES.rows.exclude(next_run_at=None), "destination__tenant_id")
     runs = ScheduleRun.objects.filter(schedule=OuterRef("id")).order_by("-due_at")
     previous = Subquery(runs.filter(outcome=RunOutcome.STARTED).values("job__status")[:1])
+    late = []
     for schedule in _list_overdue(enabled.annotate(previous=previous), SCHEDULES.due_at, or_failed=~Q(problem="")):
         stall = Stall(Work.SCHEDULES, schedule, schedule.destination.name, schedule.due)
         if schedule.waits and schedule.previous not in {None, *TERMINAL}:
             stall = replace(stall, cause=Cause.BUSY, reason="It waits until its previous export has ended.")
-        yield _blame_rewind(_blame(stall, schedule.problem))
+        late.append(_blame(stall, schedule.problem))
+    yield from _blame_rewind(late)
 
     # A missed run is reported until the partner's next export, whoever starts it.
     latest = enabled.annotate(outcome=Subquery(runs.values("outcome")[:1]), due=Subquery(runs.values("due_at")[:1]))
@@ -327,9 +338,11 @@ def _find_bulk_actions(scope: TenantScope) -> Iterator[Stall]:
     pending = BULK_ACTIONS.rows
     items = scope.narrow(BulkActionItem.objects.filter(action=OuterRef("id")), "job__tenant_id")
     visible = pending.annotate(item=Subquery(items.values("id")[:1])).filter(item__isnull=False)
-    for action in _list_overdue(visible, BULK_ACTIONS.due_at):
+    actions = _list_overdue(visible, BULK_ACTIONS.due_at)
+    is_busy = bool(actions) and pending.filter(lease_expires_at__gt=Now()).exists()
+    for action in actions:
         stall = Stall(Work.BULK_ACTIONS, action, f"{action.kind.capitalize()} exports", action.due)
-        if pending.filter(lease_expires_at__gt=Now()).exists():
+        if is_busy:
             stall = replace(stall, cause=Cause.BUSY, reason="It waits for an earlier bulk action.")
         yield stall
 
@@ -342,10 +355,13 @@ def _find_connection_tests(scope: TenantScope) -> Iterator[Stall]:
 
 def _find_imports(scope: TenantScope) -> Iterator[Stall]:
     records = scope.narrow(ContactImport.objects.defer("sample", "problems", "settings"))
-    for record in _list_overdue(records & QUEUED.rows, QUEUED.due_at):
+    queued = _list_overdue(records & QUEUED.rows, QUEUED.due_at)
+    running = ContactImport.objects.filter(status=ImportStatus.RUNNING, lease_expires_at__gt=Now())
+    waits = describe_waits(queued) if queued and running.exists() else {}
+    for record in queued:
         stall = Stall(Work.IMPORTS, record, record.name or str(record), record.due)
-        if ContactImport.objects.filter(status=ImportStatus.RUNNING, lease_expires_at__gt=Now()).exists():
-            stall = replace(stall, cause=Cause.BUSY, reason=describe_wait(record))
+        if record.id in waits:
+            stall = replace(stall, cause=Cause.BUSY, reason=waits[record.id])
         yield stall
     for record in _list_overdue(records & INTERRUPTED.rows, INTERRUPTED.due_at):
         reason = "Its process stopped, and it has not been restarted."
@@ -375,10 +391,12 @@ def _find_privacy_requests(scope: TenantScope) -> Iterator[Stall]:
 
 def _find_notices(scope: TenantScope) -> Iterator[Stall]:
     unsent = scope.narrow(NOTICES.rows.select_related("destination"), "destination__tenant_id")
+    late = []
     # Not `due_at`, which each try postpones.
     for notice in _list_overdue(unsent, F("created_at"), or_failed=~Q(problem="")):
         stall = Stall(Work.NOTICES, notice, notice.destination.name, notice.due)
-        yield _blame_rewind(_blame(stall, notice.problem))
+        late.append(_blame(stall, notice.problem))
+    yield from _blame_rewind(late)
 
 
 def _find_expired_files(scope: TenantScope) -> Iterator[Stall]:
@@ -417,8 +435,9 @@ def _find_jobs(scope: TenantScope, down: set[str]) -> Iterator[Stall]:
     """
     tasks = {task.name: task for task in settings.BACKGROUND_JOBS}
     up_since = dict(ProcessHeartbeat.objects.filter(pk__in=(BEAT, *QUEUES)).values_list("pk", "started_at"))
-    rows = BackgroundJob.objects.filter(Q(name__in=tasks) | ~Q(problem="")).annotate(now=Now())
-    for row in rows.order_by("name"):
+    rows = BackgroundJob.objects.filter(Q(name__in=tasks) | ~Q(problem="")).annotate(now=Now()).order_by("name")
+    partners = _name_polled_partners(scope, rows)
+    for row in rows:
         task = tasks.get(row.name)  # None for a partner's poll.
         queue = task.queue if task else "acknowledgments"
         if row.succeeded_at:
@@ -432,7 +451,7 @@ def _find_jobs(scope: TenantScope, down: set[str]) -> Iterator[Stall]:
 
         is_queue_down = queue is not None and ("broker" in down or queue in down)
         if row.problem and since <= row.now - STALLED_AFTER and not is_queue_down:
-            subject = row.name if task else _find_polled_partner(scope, row)
+            subject = row.name if task else partners.get(row.name)
             if subject:
                 reason = f"Its last run ended with an internal error ({row.problem}). See the log."
                 yield Stall(Work.JOBS, row, subject, since, Cause.FAILED, reason)
@@ -442,15 +461,17 @@ def _find_jobs(scope: TenantScope, down: set[str]) -> Iterator[Stall]:
                 yield Stall(Work.JOBS, row, row.name, due, reason="No run has finished since it became due.")
 
 
-def _find_polled_partner(scope: TenantScope, poll: BackgroundJob) -> str | None:
-    """Return the name of a failed poll's partner, unless it is no longer polled, so that no success could follow."""
-    kind, _, destination_id = poll.name.partition(":")
-    if kind != "poll" or (poll.started_at and poll.started_at < timezone.now() - MAX_POLL_AGE):
-        return None
-    partners = scope.narrow(
-        Destination.objects.filter(id=UUID(destination_id), is_enabled=True, tenant__is_active=True)
-    )
-    return partners.values_list("name", flat=True).first()
+def _name_polled_partners(scope: TenantScope, jobs: Iterable[BackgroundJob]) -> dict[str, str]:
+    """Map the name of each poll to its partner's, unless that is no longer polled, so that no success could follow."""
+    polls = {}
+    for job in jobs:
+        kind, _, destination_id = job.name.partition(":")
+        is_abandoned = job.started_at and job.started_at < timezone.now() - MAX_POLL_AGE
+        if kind == "poll" and not is_abandoned:
+            polls[UUID(destination_id)] = job.name
+
+    partners = scope.narrow(Destination.objects.filter(id__in=polls, is_enabled=True, tenant__is_active=True))
+    return {polls[partner_id]: name for partner_id, name in partners.values_list("id", "name")}
 
 
 _FINDERS: Final[tuple[Callable[[TenantScope], Iterator[Stall]], ...]] = (

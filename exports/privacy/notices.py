@@ -21,7 +21,7 @@ from django.db.models import F, QuerySet
 from exports.background.backlogs import Backlog, claim_next
 from exports.contracts.contract import Contract
 from exports.contracts.file_format import Compression
-from exports.contracts.versions import load_versions, read_contract
+from exports.contracts.versions import Versions, load_versions, read_contract
 from exports.errors import ExportError, describe_internal_error, redact
 from exports.files.baseline import resend_keys
 from exports.files.packing import pack
@@ -193,7 +193,7 @@ def find_obstacle(notice: PrivacyNotice, content: Content) -> NoticeError | None
     """Return the error with which a try would end, if the records already show that it cannot succeed."""
     try:
         _check_content(notice, content)
-        find_contract(notice)
+        find_contract(notice, load_versions(notice.destination))
     except NoticeError as error:
         return error
     return None
@@ -211,7 +211,7 @@ def _check_content(notice: PrivacyNotice, content: Content) -> None:
 def _send(notice: PrivacyNotice, content: Content) -> str:
     """Send a privacy notice to the partner, and return the address or folder to which it was sent."""
     _check_content(notice, content)
-    contract = find_contract(notice)
+    contract = find_contract(notice, load_versions(notice.destination))
     name = f"person-{notice.id}.json"
     body = _serialize(notice, {"identifiers": content.identifiers, "files": content.files})
     if contract.pgp_keys:
@@ -236,7 +236,7 @@ def _send(notice: PrivacyNotice, content: Content) -> str:
     return contract.notices_to
 
 
-def find_contract(notice: PrivacyNotice) -> Contract:
+def find_contract(notice: PrivacyNotice, versions: Versions) -> Contract:
     """Return the latest approved contract with the account that received the files.
 
     A later account may belong to someone who never had the person, so its terms are not used (invariant I11).
@@ -245,7 +245,7 @@ def find_contract(notice: PrivacyNotice) -> Contract:
         NoAddressError: A new version of the contract could give the notice an address.
         NoticeError: None could.
     """
-    approved = load_versions(notice.destination).approved  # newest first
+    approved = versions.approved  # newest first
     for version in approved:
         contract = read_contract(version.id)
         if contract is None or contract.connection.account != notice.account:
@@ -262,9 +262,9 @@ def find_contract(notice: PrivacyNotice) -> Contract:
     raise NoticeError(f"The former account {notice.account} had no address for notices. Contact the partner.")
 
 
-def find_proposed_address(notice: PrivacyNotice) -> DestinationContract | None:
+def find_proposed_address(notice: PrivacyNotice, versions: Versions) -> DestinationContract | None:
     """Return the contract version that awaits approval, if it would give a notice its address."""
-    proposed = load_versions(notice.destination).proposed
+    proposed = versions.proposed
     contract = read_contract(proposed.id) if proposed else None
     if contract and contract.notices_to and contract.connection.account == notice.account:
         return proposed

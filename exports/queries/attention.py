@@ -15,7 +15,7 @@ from exports.access import TenantScope
 from exports.background.backlogs import Backlog
 from exports.choices import HoldCause
 from exports.contracts.pgp import find_expiry
-from exports.contracts.versions import read_contract
+from exports.contracts.versions import prefetch_contracts, read_contract
 from exports.delivery.statements import find_current_statement
 from exports.models import (
     AttemptProgress,
@@ -93,8 +93,9 @@ def describe_stalled_source(record: Any) -> tuple[str, str]:
 
 def find_expiring_keys(scope: TenantScope) -> Iterator[tuple[Destination, datetime]]:
     """Yield each enabled partner whose last PGP key expires soon or has expired, with the time of expiry."""
-    partners = Destination.objects.filter(is_enabled=True, active_contract__is_encrypted=True)
-    for partner in scope.narrow(partners):
+    partners = scope.narrow(Destination.objects.filter(is_enabled=True, active_contract__is_encrypted=True))
+    prefetch_contracts(partner.active_contract_id for partner in partners)
+    for partner in partners:
         contract = read_contract(partner.active_contract_id)
         if contract is None:
             continue

@@ -11,7 +11,7 @@ from django.db.models import Model, Q, QuerySet, Window
 from django.db.models.functions import RowNumber
 
 from exports.contracts.contract import Contract
-from exports.contracts.versions import read_contract
+from exports.contracts.versions import prefetch_contracts, read_contract
 from exports.delivery.evidence import Evidence, NameTaken, Published, decode
 from exports.models import (
     AttemptProgress,
@@ -249,17 +249,17 @@ class History:
     @property
     def contract(self) -> Contract | None:
         """The terms of `contract_version`, or None if it is missing or damaged."""
-        return read_contract(self._contract_id)
+        return read_contract(self.contract_id)
 
     @cached_property
     def contract_version(self) -> DestinationContract | None:
         """The contract version that applied when a worker claimed the export for its current attempt."""
-        if self._contract_id is None:
+        if self.contract_id is None:
             return None
-        return DestinationContract.objects.select_related("decision").filter(id=self._contract_id).first()
+        return DestinationContract.objects.select_related("decision").filter(id=self.contract_id).first()
 
     @property
-    def _contract_id(self) -> UUID | None:
+    def contract_id(self) -> UUID | None:
         claimed = self.find_event(EventKind.CLAIMED)
         return claimed.contract_id if claimed else None
 
@@ -308,6 +308,14 @@ def prefetch_decisions(histories: Collection[History]) -> None:
         history.dismissals = dismissals[history.job.id]
         history.recalls = recalls[history.job.id]
         history.related = [job for job in by_original[history.job.original_id] if job != history.job]
+
+
+def prefetch_contract_terms(histories: Iterable[History]) -> None:
+    """Cache the `contract` of many `History` objects at once, and the active contracts of their partners."""
+    version_ids = []
+    for history in histories:
+        version_ids += [history.contract_id, history.job.destination.active_contract_id]
+    prefetch_contracts(version_ids)
 
 
 def _load_recalls(histories: Iterable[History]) -> dict[UUID, list[Recall]]:

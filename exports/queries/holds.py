@@ -16,6 +16,7 @@ from django.db.models import Q, QuerySet
 
 from exports.access import TenantScope
 from exports.choices import HoldCause
+from exports.contracts.versions import prefetch_contracts
 from exports.models import ExportJob, Hold
 from exports.models.for_policy import find_for_policy
 from exports.queue import policy
@@ -96,6 +97,7 @@ def list_holds(jobs: Iterable[ExportJob]) -> dict[UUID, list[ActiveHold]]:
         if waiting[hold.held_job_id].status == Status.QUEUED or hold.cause in _PARTNER_ERRORS:
             holds_by_job[hold.held_job_id].append(hold)
 
+    prefetch_contracts(job.destination.active_contract_id for job in waiting.values() if job.status == Status.QUEUED)
     held = {}
     for job in waiting.values():
         active = [_to_active_hold(hold) for hold in sorted(holds_by_job[job.id], key=_rank_hold)]

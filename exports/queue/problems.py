@@ -1,5 +1,7 @@
 """Records the exception that keeps an export from being claimed or taken over, so that the console can name it."""
 
+from uuid import UUID
+
 from django.db.models import F, QuerySet
 
 from exports.models import ExportJob, ExportProblem
@@ -15,9 +17,14 @@ def record_export_problem(job: ExportJob, error: Exception) -> None:
     )
 
 
-def find_export_problem(jobs: QuerySet[ExportJob]) -> str:
-    """Return the type of an exception that was recorded for one of `jobs` in its present state, or ""."""
+def find_export_problems(jobs: QuerySet[ExportJob], key: str) -> dict[UUID, str]:
+    """Return the types of the exceptions that were recorded for `jobs` in their present state.
+
+    Args:
+        key: The column of `jobs` whose values are the result's keys. If exports share a value, one stands for all.
+    """
     problems = ExportProblem.objects.filter(
         job__in=jobs, status=F("job__status"), attempt_count=F("job__attempt_count")
     )
-    return problems.values_list("error_type", flat=True).first() or ""
+    path = f"job__{key}"
+    return dict(problems.order_by(path, "job_id").distinct(path).values_list(path, "error_type"))

@@ -1,17 +1,18 @@
 """Words advice for its reader: the step itself, the name of someone who may take it, or else the way out."""
 
 from collections.abc import Collection
-from typing import Final
+from typing import Any, Final
 from uuid import UUID
 
 from django.contrib.auth.models import User
-from django.db.models import Q
+from django.contrib.postgres.expressions import ArraySubquery
+from django.db.models import OuterRef
 from django.http import HttpRequest
 from django.urls import reverse
 from django.utils.text import capfirst, get_text_list
 
 from exports.access import actor_name, find_possible_aliases, name_roles
-from exports.admin.base.access import may
+from exports.admin.base.access import may, per_request
 from exports.admin.base.views import Notice
 from exports.models import Membership, Tenant
 from exports.notifications.subscribe import AUTH_BACKEND
@@ -48,13 +49,27 @@ def name_colleagues(
     if other_than:
         barred |= find_possible_aliases(*other_than)
 
-    has_access = Q(is_superuser=True)
-    if tenant_id:
-        has_access |= Q(id__in=Membership.objects.filter(tenant_id=tenant_id).values("user_id"))
-    users = User.objects.with_perm(f"exports.{permission}", backend=AUTH_BACKEND)
-    users = users.filter(has_access, is_staff=True).order_by("is_superuser", "username")
-    names = [user.get_username() for user in users if actor_name(user) not in barred]
+    names = []
+    for user in _load_holders(request, permission):
+        has_access = user.is_superuser or tenant_id in user.tenant_ids
+        if has_access and actor_name(user) not in barred:
+            names.append(user.get_username())
     return str(get_text_list(names[:MAX_NAMES], "or"))
+
+
+@per_request
+def _get_loaded_holders(_request: HttpRequest) -> dict[str, list[Any]]:
+    return {}
+
+
+def _load_holders(request: HttpRequest, permission: str) -> list[Any]:
+    """Return the active users with a permission, each with its `tenant_ids`. A list may ask about many tenants."""
+    loaded = _get_loaded_holders(request)
+    if permission not in loaded:
+        tenant_ids = ArraySubquery(Membership.objects.filter(user=OuterRef("id")).values("tenant_id"))
+        users = User.objects.with_perm(f"exports.{permission}", backend=AUTH_BACKEND).filter(is_staff=True)
+        loaded[permission] = list(users.annotate(tenant_ids=tenant_ids).order_by("is_superuser", "username"))
+    return loaded[permission]
 
 
 def ask_second_person(

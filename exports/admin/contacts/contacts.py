@@ -129,7 +129,7 @@ class ContactListView(Page[Any]):
         action = "Listed contacts" if "page" in context else "Searched contacts"
         AuditEntry.objects.record_contact_access(self.actor, action, self.tenant.id, format_contact_numbers(numbers))
         return super().get_context_data(
-            total=sum(map(count_contacts, ContactStore.objects.filter(tenant=self.tenant).only("revision"))),
+            total=count_contacts(ContactStore.objects.filter(tenant=self.tenant).only("revision")),
             search=search,
             columns=columns,
             rows=rows,

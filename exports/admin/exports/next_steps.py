@@ -344,5 +344,12 @@ def _open(label: str, other: ExportJob) -> Advice:
 
 
 def list_next_steps(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[NextSteps]:
-    """Return the user's choices for each export. Only a row whose record is in doubt takes queries of its own."""
+    """Return the user's choices for each export.
+
+    Only these rows take queries of their own:
+
+    - One whose record is in doubt.
+    - A failed delivery whose proof needs other records: a replaced file, files of the same name, or a row count.
+    - A failure that its contract's encoding may have caused. The result of that search is cached.
+    """
     return [NextSteps(request, situation) for situation in load_situations(jobs)]

@@ -1,9 +1,9 @@
 """Finds the failures that sending again would not fix, and the action that does."""
 
-from collections.abc import Callable, Sequence
-from dataclasses import replace
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
 from enum import Enum, auto
-from functools import cache, partial
+from functools import cache, cached_property, partial
 from typing import NamedTuple
 from uuid import UUID
 
@@ -11,14 +11,15 @@ from django.core.cache import cache as shared_cache
 from django.db import OperationalError
 from django.urls import reverse
 
-from exports.contacts.fields import get_fields
+from exports.contacts.fields import load_fields
 from exports.contracts.file_format import Encoding
 from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
 from exports.files.conditions import Fields
+from exports.files.list_conditions import load_lists
 from exports.files.selections import get_conditions, get_rule
 from exports.files.source import ContactQuery
-from exports.models import ContactStore, Destination, ExportJob, Schedule, Selection
+from exports.models import ContactStore, Destination, ExportJob, IdentifierList, Schedule, Selection
 from exports.queries.history import History
 from exports.states import Status
 
@@ -44,6 +45,25 @@ class _Fault(Enum):
     ENCODING = auto()
 
 
+@dataclass
+class _Tenants:
+    """What the checks need to know about some tenants, by tenant ID. Each kind takes one query, on first use."""
+
+    ids: set[UUID]
+
+    @cached_property
+    def fields(self) -> Mapping[UUID, Fields]:
+        return load_fields(self.ids)
+
+    @cached_property
+    def lists(self) -> dict[UUID, list[IdentifierList]]:
+        return load_lists(self.ids)
+
+    @cached_property
+    def revisions(self) -> dict[UUID, int]:
+        return dict(ContactStore.objects.filter(tenant_id__in=self.ids).values_list("tenant_id", "revision"))
+
+
 def repeat_url(job: ExportJob) -> str:
     """Return the URL of "New export", filled in with an export's partner, name and selection."""
     return f"{reverse('admin:exports_exportjob_start')}?destination={job.destination_id}&again={job.id}"
@@ -56,8 +76,9 @@ def find_remedies(histories: Sequence[History]) -> dict[UUID, Remedy]:
     """
     selections = [history.selection for history in histories if history.selection]
     schedules = dict(Schedule.objects.filter(selection__in=selections).values_list("selection_id", "id"))
-    # Many exports of a list share a partner and a selection. These caches last for this call only.
-    find_fault = cache(partial(_find_fault, cache(get_fields)))
+    tenants = _Tenants({history.job.tenant_id for history in histories})
+    # Many exports of a list share a partner and a selection. This cache lasts for this call only.
+    find_fault = cache(partial(_find_fault, tenants))
 
     remedies = {}
     for history in histories:
@@ -118,13 +139,14 @@ def _describe_remedy(fault: _Fault, job: ExportJob, schedule_id: UUID | None) ->
 
 
 def _find_fault(
-    read_fields: Callable[[UUID], Fields], partner: Destination, selection: Selection | None, *, checks_encoding: bool
+    tenants: _Tenants, partner: Destination, selection: Selection | None, *, checks_encoding: bool
 ) -> _Fault | None:
     contract = read_contract(partner.active_contract_id)
     if contract is None:
         return None
 
-    query = ContactQuery(partner.tenant_id, contract, read_fields(partner.tenant_id))
+    tenant_id = partner.tenant_id
+    query = ContactQuery(tenant_id, contract, tenants.fields[tenant_id], lists=tenants.lists[tenant_id])
     try:
         query.validate()
     except SelectionError:
@@ -138,20 +160,21 @@ def _find_fault(
         except SelectionError:
             return _Fault.SELECTION
 
-    if checks_encoding and _has_unencodable_contact(query, partner, selection):
+    if checks_encoding and _has_unencodable_contact(tenants, query, partner, selection):
         return _Fault.ENCODING
     return None
 
 
-def _has_unencodable_contact(query: ContactQuery, partner: Destination, selection: Selection | None) -> bool:
+def _has_unencodable_contact(
+    tenants: _Tenants, query: ContactQuery, partner: Destination, selection: Selection | None
+) -> bool:
     if query.contract.encoding in {Encoding.UTF_8, Encoding.UTF_8_SIG}:
         return False
 
     # Cached, because the search can read every contact, and the pages that ask refresh themselves.
-    revisions = ContactStore.objects.filter(tenant_id=partner.tenant_id).values_list("revision", flat=True)
     selection_id = selection.id if selection else None
     try:
-        key = f"unencodable:{partner.active_contract_id}:{selection_id}:{revisions.first()}"
+        key = f"unencodable:{partner.active_contract_id}:{selection_id}:{tenants.revisions.get(partner.tenant_id)}"
         count = shared_cache.get_or_set(key, lambda: len(query.find_unencodable(1)), ENCODING_CACHE_SECONDS)
     except OperationalError:  # Nothing is known to be wrong.
         return False

@@ -22,7 +22,14 @@ from exports.models import AttemptProgress, CancellationRequest, ExportJob
 from exports.queries.attention import find_open_recall, is_dismissed
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.evidence_text import find_contradiction, find_partner_answer, is_user_decision
-from exports.queries.history import History, load_histories, prefetch_attempts, prefetch_decisions, prefetch_requests
+from exports.queries.history import (
+    History,
+    load_histories,
+    prefetch_attempts,
+    prefetch_contract_terms,
+    prefetch_decisions,
+    prefetch_requests,
+)
 from exports.queries.holds import ActiveHold, ask_policy, choose_shown_hold, list_holds
 from exports.queries.mailings import DROPPED, Mailing, Repeat, build_mailing, find_other_exports
 from exports.queries.replacements import find_proven_unsent, find_rewound
@@ -319,6 +326,7 @@ def load_situations(jobs: Sequence[ExportJob]) -> list[Situation]:
     prefetch_attempts(histories.values())
     prefetch_requests(histories.values())
     prefetch_decisions(histories.values())
+    prefetch_contract_terms(histories.values())
     holds_by_job = list_holds(history.job for history in histories.values())
 
     situations = {}

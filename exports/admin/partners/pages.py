@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import asdict
-from functools import cache
 from typing import Any, Final, assert_never
 
 from django.contrib import admin
@@ -34,10 +33,10 @@ from exports.admin.partners.states import PartnerState, describe_obstacle, descr
 from exports.admin.partners.summary import Summary
 from exports.admin.system.holds import end_links
 from exports.choices import Approval, HoldCause, TransportKind
-from exports.contacts.fields import get_fields
+from exports.contacts.fields import load_fields
 from exports.contracts.contract import Contract
 from exports.contracts.pgp import find_expiry
-from exports.contracts.versions import get_decision, read_contract
+from exports.contracts.versions import get_decision, prefetch_contracts, read_contract
 from exports.errors import SelectionError
 from exports.files.source import ContactQuery
 from exports.models import AuditEntry, AuthorizedFile, ConnectionTest, Destination, DestinationContract, ExportJob, Hold
@@ -178,13 +177,14 @@ class PartnerChangeList(KeysetChangeList):
 
     def load_page(self, request: HttpRequest, rows: QuerySet[Model]) -> list[Model]:
         partners: list[Any] = super().load_page(request, rows)
-        get_fields_once = cache(get_fields)
+        prefetch_contracts(partner.active_contract_id for partner in partners)
+        fields = load_fields({partner.tenant_id for partner in partners})
         for partner in partners:
             partner.summary = None
             if partner.archived_at:
                 continue
             if contract := read_contract(partner.active_contract_id):
-                partner.summary = Summary(partner, contract, get_fields_once(partner.tenant_id))
+                partner.summary = Summary(partner, contract, fields[partner.tenant_id])
         return partners
 
 

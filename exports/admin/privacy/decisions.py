@@ -64,7 +64,7 @@ def list_waiting_requests(request: HttpRequest, scope: TenantScope) -> Iterator[
         yield AttentionItem("red", "Overdue", shown.title, summary, shown.created_at, "Review", url)
 
     not_overdue = undecided.exclude(id__in=[shown.id for shown in overdue])
-    waiting = list(not_overdue.order_by("created_at")[: MAX_SEPARATE_ITEMS + 1])
+    waiting = list(not_overdue.prefetch_related("links").order_by("created_at")[: MAX_SEPARATE_ITEMS + 1])
     if len(waiting) > MAX_SEPARATE_ITEMS:
         subject = f"{undecided.count():,} privacy requests"
         summary = "Some contacts may be the people who made them."

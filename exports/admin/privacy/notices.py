@@ -12,6 +12,7 @@ from exports.admin.base.colleagues import advise
 from exports.admin.base.views import AttentionItem
 from exports.admin.privacy.badges import get_notice_badge
 from exports.admin.status_text import Badge
+from exports.contracts.versions import Versions, load_versions, load_versions_without_terms, prefetch_contracts
 from exports.models import NoticeStatus, PrivacyNotice
 from exports.operations.health import Work
 from exports.privacy.notices import (
@@ -67,7 +68,7 @@ def describe_notice(request: HttpRequest, notice: PrivacyNotice) -> NoticeRow:
 
 def _describe_missing_address(request: HttpRequest, notice: PrivacyNotice, content: Content) -> NoticeRow:
     url = ""
-    if proposed := find_proposed_address(notice):
+    if proposed := find_proposed_address(notice, load_versions(notice.destination)):
         advice = f"Contract version {proposed.version} adds one, and is not approved yet."
     else:
         advice = advise(request, notice.destination.tenant_id, ADD_ADDRESS, "add one to its contract")
@@ -90,9 +91,14 @@ def list_missing_addresses(request: HttpRequest, scope: TenantScope) -> Iterator
         return
     failed = scope.narrow(NOTICES.rows.exclude(problem="").select_related("destination"), "destination__tenant_id")
     oldest = failed.order_by("destination_id", "account", "created_at").distinct("destination_id", "account")
-    for notice in oldest[:MAX_PARTNERS]:
+    notices = oldest[:MAX_PARTNERS]
+    by_partner = load_versions_without_terms([notice.destination for notice in notices])
+    prefetch_contracts(version.id for versions in by_partner.values() for version in versions.all)
+
+    for notice in notices:
+        versions = by_partner[notice.destination_id]
         # A proposed address has its own item, which asks for the approval.
-        if _lacks_address(notice) and not find_proposed_address(notice):
+        if _lacks_address(notice, versions) and not find_proposed_address(notice, versions):
             yield AttentionItem(
                 tone="amber",
                 label=Work.NOTICES.label,
@@ -104,9 +110,9 @@ def list_missing_addresses(request: HttpRequest, scope: TenantScope) -> Iterator
             )
 
 
-def _lacks_address(notice: PrivacyNotice) -> bool:
+def _lacks_address(notice: PrivacyNotice, versions: Versions) -> bool:
     try:
-        find_contract(notice)
+        find_contract(notice, versions)
     except NoticeError as error:
         return isinstance(error, NoAddressError)
     return False

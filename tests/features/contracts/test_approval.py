@@ -14,7 +14,7 @@ from django.utils import timezone
 from exports.actions.change_contract import ApprovalResult
 from exports.choices import Approval
 from exports.contracts.columns import derive_columns
-from exports.contracts.versions import load_versions, read_contract
+from exports.contracts.versions import load_versions, prefetch_contracts, read_contract
 from exports.errors import NewerDataError
 from exports.models import (
     ConnectionTest,
@@ -226,6 +226,26 @@ def test_contract_lookup_returns_only_valid_versions(destination: Destination) -
         run_as("worker", read_contract, unknown.id)
     assert run_as("worker", read_contract, damaged.id) is None
     assert run_as("worker", read_contract, None) is None
+
+
+def test_prefetch_caches_all_readable_versions(destination: Destination, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("exports.contracts.versions.MAX_CACHED_CONTRACTS", 1)
+    version = propose(destination)
+    newer, damaged = ContractFactory.create_batch(2, destination=destination)
+    with connections["default"].cursor() as cursor:
+        cursor.execute(
+            "UPDATE destination_contracts SET terms = %s WHERE id = %s", ['{"schema_version": 99}', newer.id]
+        )
+    DestinationContract.objects.filter(id=damaged.id).update(terms={})
+    read_contract(version.id)  # fills the cache
+
+    run_as("api", prefetch_contracts, [version.id, newer.id, damaged.id, None])
+
+    with connections["default"].execute_wrapper(lambda *_: pytest.fail("the contract was not cached")):
+        assert read_contract(version.id) == make_contract(folder="/in/0")
+        assert read_contract(damaged.id) is None
+    with pytest.raises(NewerDataError):
+        read_contract(newer.id)
 
 
 # Concurrency

@@ -18,7 +18,7 @@ from django.db import connection
 from django.db.models import F
 
 from config.dev.stack import Stack
-from exports.contracts.versions import read_contract
+from exports.contracts.versions import forget_contracts, read_contract
 from exports.database.schema import find_mismatch, find_obstacle
 from exports.models import (
     AuditEntry,
@@ -158,7 +158,7 @@ def test_older_data_on_which_nothing_depends_is_upgraded_without_asking(database
 
     manage(database, "setup", **dumps.SETTINGS)
 
-    read_contract.cache_clear()
+    forget_contracts()
     assert {version_id: read_contract(version_id) for version_id in contracts} == contracts
     assert set(map(tuple, ContactLookup.objects.values_list("hashes", flat=True))) == lookups
     assert SyncFile.objects.get().get_time_source_display() == ""

@@ -15,7 +15,7 @@ from django.urls import reverse
 from config.dev.partner import PartnerAccount
 from exports import stored_formats
 from exports.contacts.store import save_contacts
-from exports.contracts.versions import read_contract
+from exports.contracts.versions import forget_contracts
 from exports.delivery.evidence import encode
 from exports.errors import NewerDataError
 from exports.imports.field_changes import rename_field
@@ -69,7 +69,7 @@ def merge(model: type[Model], column: str, changes: Document) -> None:
     """Overwrite keys of a JSON column in all rows, as another release would have written them."""
     with connection.cursor() as cursor:
         cursor.execute(f"UPDATE {model._meta.db_table} SET {column} = {column} || %s::jsonb", [json.dumps(changes)])
-    read_contract.cache_clear()
+    forget_contracts()
 
 
 def add_versions(
@@ -141,7 +141,7 @@ def test_later_release_applies_its_upgrades_in_order(german: GermanPartner, monk
 
     add_versions(monkeypatch, stored_formats.CONTRACT, to_draft_name, to_final_name)
     add_versions(monkeypatch, stored_formats.SELECTION, to_bonn)
-    read_contract.cache_clear()
+    forget_contracts()
 
     assert german.path(german.deliver(job)).read_text() == "external_id,city\nbob,Bonn\n"
     assert german.receive(german.create(selection=IN_BERLIN)) == ["ann", "cy"]  # saved in the new version

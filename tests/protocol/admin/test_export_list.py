@@ -202,10 +202,10 @@ def test_export_event_and_outbox_lists_run_a_fixed_number_of_queries(
     viewer: RoleClient, destination: Destination, path: str
 ) -> None:
     counts = []
-    viewer.get(path)
     for more in (1, 9):
         for _ in range(more):
             cancel(ExportFactory.create(destination=destination, running=True))
+        viewer.get(path)  # fills the caches
         with CaptureQueriesContext(connections["api"]) as queries:
             viewer.get(path)
         counts.append(len(queries))

@@ -33,6 +33,7 @@ from tests.support.factories.destinations import (
     Recipient,
     RecipientFactory,
     ScheduleFactory,
+    ScheduleRunFactory,
 )
 from tests.support.factories.exports import (
     AttemptProgressFactory,
@@ -80,6 +81,7 @@ __all__ = [
     "RecipientFactory",
     "RefusedEventFactory",
     "ScheduleFactory",
+    "ScheduleRunFactory",
     "SessionFactory",
     "StoredFileFactory",
     "SubscriptionFactory",

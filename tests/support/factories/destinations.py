@@ -30,7 +30,9 @@ from exports.models import (
     DestinationSecret,
     ExportJob,
     OverwriteAgreement,
+    RunOutcome,
     Schedule,
+    ScheduleRun,
     Tenant,
 )
 from exports.support.credentials import Secret, encrypt
@@ -220,6 +222,17 @@ class ScheduleFactory(DjangoModelFactory[Schedule]):
     time_zone = "UTC"
     next_run_at = factory.LazyFunction(lambda: datetime(timezone.now().year, 1, 1, tzinfo=UTC))
     window_hours = 9_000
+
+
+class ScheduleRunFactory(DjangoModelFactory[ScheduleRun]):
+    """Records that a schedule has just missed a run."""
+
+    class Meta:
+        model = ScheduleRun
+
+    schedule = factory.SubFactory(ScheduleFactory)
+    due_at = factory.LazyFunction(timezone.now)
+    outcome = RunOutcome.MISSED
 
 
 @dataclass(frozen=True)

@@ -19,7 +19,7 @@ from psycopg.conninfo import make_conninfo
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from config.embedded.processes import PROJECT
-from exports.contracts.versions import read_contract
+from exports.contracts.versions import forget_contracts
 from tests.support.database.scratch import ScratchDatabase, scratch_database
 from tests.support.servers.clusters import run_program
 
@@ -104,7 +104,7 @@ def use_empty_database(admin_url: str) -> Iterator[ScratchDatabase]:
     with scratch_database(admin_url) as scratch, pytest.MonkeyPatch.context() as patch:
         with psycopg.connect(admin_url, autocommit=True) as admin:
             admin.execute(sql.SQL("CREATE DATABASE {} OWNER exports_owner").format(sql.Identifier(scratch.name)))
-        read_contract.cache_clear()
+        forget_contracts()
         connections.close_all()
         for connection in connections.all():
             patch.setitem(connection.settings_dict, "NAME", scratch.name)
