@@ -100,15 +100,8 @@ def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: st
     """
     columns = ("at", "who", "what", "subject", "note", "export_id", "owner", "event_id")
     found: list[Any] = []
-    for source_category, source in _list_sources(category):
-        if category and category != source_category:
-            continue
-        rows = scope.narrow(source, "owner").filter(condition).order_by("-at")
-        if actor and source_category is Category.STARTS:
-            rows = rows.filter(who__in=match_creators(actor))
-        elif actor:
-            rows = rows.filter(who__in=expand_actor_name(actor))
-        found += rows.values_list(*columns, named=True)[:limit]
+    for rows in _filter_sources(scope, condition, actor, category):
+        found += rows.order_by("-at").values_list(*columns, named=True)[:limit]
     newest = sorted(found, key=lambda row: row.at, reverse=True)[:limit]
 
     event_ids = [row.event_id for row in newest if row.event_id is not None]
@@ -126,6 +119,28 @@ def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: st
         )
         for row in newest
     ]
+
+
+def has_more_entries(scope: TenantScope, condition: Q, *, actor: str, category: str, limit: int) -> bool:
+    """Return whether more than `limit` entries match, without reading them. See `read_audit_log()`."""
+    count = 0
+    for rows in _filter_sources(scope, condition, actor, category):
+        count += rows.order_by("-at").values("at")[: limit + 1].count()
+        if count > limit:
+            return True
+    return False
+
+
+def _filter_sources(scope: TenantScope, condition: Q, actor: str, category: str) -> Iterator[QuerySet[Any]]:
+    for source_category, source in _list_sources(category):
+        if category and category != source_category:
+            continue
+        rows = scope.narrow(source, "owner").filter(condition)
+        if actor and source_category is Category.STARTS:
+            rows = rows.filter(who__in=match_creators(actor))
+        elif actor:
+            rows = rows.filter(who__in=expand_actor_name(actor))
+        yield rows
 
 
 def _select(rows: QuerySet[Any], **columns: Any) -> QuerySet[Any]:

@@ -20,7 +20,7 @@ from exports.admin.base.views import Page
 from exports.admin.status_text import describe_decision
 from exports.models import Tenant
 from exports.queries import keyset
-from exports.queries.audit_log import Category, LogLine, read_audit_log
+from exports.queries.audit_log import Category, LogLine, has_more_entries, read_audit_log
 
 MAX_DOWNLOAD_ROWS = 50_000
 CSV_HEADER = ("time", "organization", "actor", "action", "subject", "details", "export")
@@ -101,8 +101,8 @@ class AuditDownloadView(AuditLogView):
         if not self.form.is_valid():
             return redirect(log_url)  # That page shows the filter's errors.
 
-        lines = self.read(MAX_DOWNLOAD_ROWS + 1)
-        if len(lines) > MAX_DOWNLOAD_ROWS:
+        lines = self._read_all()
+        if lines is None:
             message = f"More than {MAX_DOWNLOAD_ROWS:,} entries match. Choose a shorter date range."
             messages.warning(self.request, message)
             return redirect(log_url)
@@ -110,6 +110,20 @@ class AuditDownloadView(AuditLogView):
         slugs: dict[object, str] = {tenant.id: tenant.slug for tenant in available_tenants(self.request)}
         rows = [_format_row(line, slugs.get(line.tenant_id)) for line in lines]
         return render_csv("audit-log.csv", [CSV_HEADER, *rows])
+
+    def _read_all(self) -> list[LogLine] | None:
+        """Return the matching entries, or None if there are too many. Counting them is much faster than reading."""
+        if has_more_entries(
+            self._get_scope(),
+            self.form.get_condition(),
+            actor=self.form.cleaned_data["actor"],
+            category=self.form.cleaned_data["category"],
+            limit=MAX_DOWNLOAD_ROWS,
+        ):
+            return None
+
+        lines = self.read(MAX_DOWNLOAD_ROWS + 1)  # Entries may have been added since the count.
+        return None if len(lines) > MAX_DOWNLOAD_ROWS else lines
 
 
 def _format_row(line: LogLine, tenant_slug: str | None) -> tuple[object, ...]:

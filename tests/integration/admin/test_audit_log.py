@@ -172,3 +172,13 @@ def test_auditor_sees_who_has_access_but_changes_nothing(tenant: Tenant) -> None
     for url in (f"/admin/team/{member.id}/", f"/admin/exports/client/{client.id}/change/"):
         assert auditor.get(url).status_code == 200
         assert auditor.post(url, {}).status_code == 403
+
+
+def test_download_limit_covers_the_entries_of_all_tables(tenant: Tenant, monkeypatch: pytest.MonkeyPatch) -> None:
+    auditor = sign_in_as("Export auditors", tenant)
+    AuditEntry.objects.record("user:ada", "Changed organization", tenant, "")
+    ExportFactory.create(destination__tenant=tenant, created_by="user:ada")
+
+    for limit, status in ((2, 200), (1, 302)):
+        monkeypatch.setattr("exports.admin.system.audit_log.MAX_DOWNLOAD_ROWS", limit)
+        assert auditor.get(f"{LOG}download/", {"actor": "ada"}).status_code == status
