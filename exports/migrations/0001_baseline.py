@@ -6,7 +6,7 @@ with `ix_x_` exist only to speed up queries.
 """
 
 import uuid
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from django.conf import settings
@@ -14,6 +14,9 @@ from django.contrib.postgres.fields import ArrayField
 from django.contrib.postgres.indexes import GinIndex
 from django.contrib.postgres.search import SearchVectorField
 from django.db import migrations, models
+from django.db.backends.base.schema import BaseDatabaseSchemaEditor
+from django.db.migrations.operations.base import Operation
+from django.db.migrations.state import ProjectState
 from django.db.models.functions import Cast
 
 from exports.models.base import ClockTimestamp
@@ -341,6 +344,33 @@ CREATE POLICY jobs_write ON background_jobs USING (role = current_user);
 """
 
 
+class CreateSchema(Operation):
+    """Runs `CreateModel` and `RunSQL` operations, all with the models as they are after the last one.
+
+    Django would render all related models again after each operation, which takes several times as long as the SQL.
+    """
+
+    reversible = False
+
+    def __init__(self, steps: Sequence[Operation]) -> None:
+        self.steps = steps
+
+    def state_forwards(self, app_label: str, state: ProjectState) -> None:
+        # Drops the models that the earlier apps' migrations have rendered. Django updates only those that it has.
+        state.clear_delayed_apps_cache()
+        for step in self.steps:
+            step.state_forwards(app_label, state)
+
+    def database_forwards(
+        self, app_label: str, schema_editor: BaseDatabaseSchemaEditor, from_state: ProjectState, to_state: ProjectState
+    ) -> None:
+        for step in self.steps:
+            step.database_forwards(app_label, schema_editor, from_state, to_state)
+
+    def describe(self) -> str:
+        return "Create the schema of release 1.3.0"
+
+
 class Migration(migrations.Migration):
     initial = True
     replaces = [
@@ -370,7 +400,7 @@ class Migration(migrations.Migration):
         migrations.swappable_dependency(settings.AUTH_USER_MODEL),
     ]
 
-    operations = [
+    steps = [
         # Tenants, members and API clients
         migrations.CreateModel(
             name="Tenant",
@@ -483,6 +513,12 @@ class Migration(migrations.Migration):
                 ("polled_at", models.DateTimeField(null=True, editable=False)),
                 ("responses_unread_since", models.DateTimeField(null=True, editable=False)),
                 ("wake_requested_at", models.DateTimeField(null=True, editable=False)),
+                (
+                    "active_contract",
+                    models.ForeignKey(
+                        "exports.destinationcontract", models.PROTECT, blank=True, null=True, related_name="+"
+                    ),
+                ),
             ],
             options={
                 "db_table": "destinations",
@@ -570,13 +606,6 @@ class Migration(migrations.Migration):
                     models.UniqueConstraint(fields=("destination", "version"), name="uq_destination_contracts_version")
                 ],
             },
-        ),
-        migrations.AddField(
-            model_name="destination",
-            name="active_contract",
-            field=models.ForeignKey(
-                "exports.destinationcontract", models.PROTECT, blank=True, null=True, related_name="+"
-            ),
         ),
         migrations.CreateModel(
             name="ContractDecision",
@@ -2111,3 +2140,4 @@ class Migration(migrations.Migration):
         migrations.RunSQL(HEARTBEATS),
         migrations.RunSQL(BACKGROUND_JOBS),
     ]
+    operations = [CreateSchema(steps)]

@@ -3,7 +3,6 @@
 from typing import Any
 
 from django.core.management import BaseCommand
-from django.urls import reverse
 
 from exports.actions.team import make_setup_token
 from exports.conf import get_settings
@@ -22,4 +21,5 @@ class Command(BaseCommand):
         if token is None:
             self.stderr.write("This installation is already set up. Invite more users on the Team page.")
         else:
-            self.stdout.write(get_settings().public_url.rstrip("/") + reverse("setup", args=[token]))
+            # `reverse()` would import every view, which takes a fifth of the time of `manage.py setup`.
+            self.stdout.write(f"{get_settings().public_url.rstrip('/')}/admin/account/link/setup/{token}/")
