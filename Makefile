@@ -39,13 +39,16 @@ help:
 	@echo "make clean         Delete .venv, caches and demo data, but never run-data"
 
 # Stamp files record when each set of requirements was installed.
-.venv/.has-demo: requirements/base.txt requirements/demo.txt requirements/install.sh requirements/install.py
+DEMO_REQUIREMENTS := requirements/base.txt requirements/demo.txt requirements/install.sh requirements/install.py
+
+.venv/.has-demo: $(DEMO_REQUIREMENTS)
 	@sh requirements/install.sh base demo
 	@touch $@
 
-.venv/.has-moto: .venv/.has-demo requirements/moto.txt
-	@sh requirements/install.sh moto
-	@touch $@
+# One run of the installer is faster than two.
+.venv/.has-moto: $(DEMO_REQUIREMENTS) requirements/moto.txt
+	@sh requirements/install.sh base demo moto
+	@touch .venv/.has-demo $@
 
 .venv/.has-test: .venv/.has-moto requirements/test.txt
 	@sh requirements/install.sh test
@@ -54,7 +57,7 @@ help:
 # Recreate the virtual environment if its interpreter no longer runs.
 ifneq ($(shell $(PYTHON) -c "print(1)" 2>/dev/null),1)
 .PHONY: broken
-.venv/.has-demo: broken
+.venv/.has-demo .venv/.has-moto: broken
 endif
 
 install: .venv/.has-test

@@ -6,6 +6,7 @@ Also builds the environment variables that the application needs to connect to t
 import secrets
 import sys
 from collections.abc import Callable, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from types import TracebackType
 from typing import NoReturn, Self
@@ -47,12 +48,13 @@ class Stack:
         self.report = report
 
     def start(self) -> None:
-        """Start the servers. If any of them fails, all are stopped."""
+        """Start the servers, all at once. If any of them fails, all are stopped."""
         try:
             self.report("starting PostgreSQL, a broker and a partner's SFTP server")
-            self.postgres.start()
-            self.broker.start()
-            self.partner.start()
+            with ThreadPoolExecutor() as pool:
+                starts = [pool.submit(server.start) for server in (self.postgres, self.broker, self.partner)]
+            for start in starts:
+                start.result()
         except BaseException:
             self.stop()
             raise

@@ -65,6 +65,9 @@ class _WebhookHandler(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         receiver = cast("WebhookReceiver", self.server)
         body = self.rfile.read(int(self.headers["Content-Length"]))
+        if not receiver.secret:  # The demo's workers start while its subscriptions are being created. They will retry.
+            self.send_error(503)
+            return
         try:
             receiver.events.append(Webhook(receiver.secret).verify(body, dict(self.headers)))
         except WebhookVerificationError as error:

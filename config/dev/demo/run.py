@@ -2,7 +2,6 @@
 
 import contextlib
 import json
-import sys
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
@@ -19,7 +18,7 @@ from config.dev.demo.partners import ANALYTICS, get_account_name
 from config.dev.demo.plan import BUCKET, make_plan
 from config.dev.demo.receivers import MailServer, WebhookReceiver
 from config.dev.demo.samples import DOWNLOAD_TITLE, SAMPLES, Demo, Result, copy_bucket, run_download, run_sample
-from config.dev.stack import DRAIN_SECONDS, Stack, make_environment
+from config.dev.stack import DRAIN_SECONDS, Stack
 from config.embedded.builds import announce_builds
 from config.embedded.directory import LOOPBACK, StackDirectory, is_listening
 from config.embedded.processes import DevstackError, Process, ShutdownRequestedError, wait_until, write_private
@@ -69,29 +68,21 @@ def run_demo(directory: Path, report: Callable[[str], None], *, once: bool, relo
         cleanup.callback(stack.stop)
         progress = Progress.load(directory)
         is_first_start = not progress.seeded
-        if is_first_start:
-            start_warm_up(stack)
-        else:
+        if not is_first_start:
             require_earlier_ports(stack.directory)
 
         stack.start()
-        environment = announce_builds([stack.postgres.build, stack.broker.build], report)
+        stack_environment = announce_builds([stack.postgres.build, stack.broker.build], report)
         mail_server = cleanup.enter_context(MailServer())
         receiver = cleanup.enter_context(WebhookReceiver(port=stack.directory.choose_port("webhook")))
         with ThreadPoolExecutor() as background:
             starting_bucket = background.submit(start_bucket, stack.directory)
-            environment |= stack.prepare() | {"MAIL_URL": mail_server.url}
+            stack_environment |= stack.prepare() | {"MAIL_URL": mail_server.url}
         bucket = starting_bucket.result()
         cleanup.callback(keep_bucket_files, stack.directory, bucket)
 
-        plan = make_plan(stack, bucket, receiver.url)
-        if is_first_start:
-            progress.seeded = seed(stack, environment, plan)
-            progress.save(directory)
-        receiver.secret = progress.seeded["secrets"][receiver.url]
-
         address = f"http://{LOOPBACK}:{port}"
-        environment |= SHORT_TIMINGS
+        environment = stack_environment | SHORT_TIMINGS
         environment |= {
             "DJANGO_SETTINGS_MODULE": "config.settings.demo",
             "WEB_BIND": f"{host}:{port}",
@@ -103,9 +94,16 @@ def run_demo(directory: Path, report: Callable[[str], None], *, once: bool, relo
             names.remove("web")
             console = start_reloading_console(stack.directory, environment, host, port)
             report(f"The console reloads when you save a file. Its log is {console.log}")
-        service = cleanup.enter_context(
-            run_service(stack.directory, environment, (LOOPBACK, port), DRAIN_SECONDS, report, names=names)
-        )
+        serving = run_service(stack.directory, environment, (LOOPBACK, port), DRAIN_SECONDS, report, names=names)
+
+        plan = make_plan(stack, bucket, receiver.url)
+        with ThreadPoolExecutor() as background:
+            starting_service = background.submit(cleanup.enter_context, serving)
+            if is_first_start:
+                progress.seeded = seed(stack, stack_environment, plan)
+                progress.save(directory)
+            receiver.secret = progress.seeded["secrets"][receiver.url]
+        service = starting_service.result()
         demo = Demo(service, address, progress.seeded, bucket)
         report_access(demo, plan["people"], report)
 
@@ -131,12 +129,6 @@ def serve_until_stopped(service: Service, console: Process | None) -> None:
             service.supervise()
             if console and not console.is_running():
                 raise DevstackError(f"The console exited: {console.read_last_lines()}")
-
-
-def start_warm_up(stack: Stack) -> None:
-    """Import the application on a spare core, so that its bytecode is cached before the processes need it."""
-    command = [sys.executable, "-c", "import django; django.setup(); import config.urls, config.preload"]
-    stack.processes.start("warm-up", command, make_environment("config.settings.local"))
 
 
 def start_bucket(directory: StackDirectory) -> BucketAccount:

@@ -207,7 +207,7 @@ def seed_destination(spec: Mapping[str, Any], tenant: Tenant) -> str:
 
 def store_contract(destination: Destination, spec: Mapping[str, Any], latest_number: int) -> None:
     """Store a demo partner's credential and propose a contract version. Approve the version if `spec["is_agreed"]`."""
-    # The proposal's connection test runs later, once a worker has started.
+    # The proposal's connection test runs in a worker, and the approval does not wait for it.
     credential_id = None
     if destination.traits.has_server:
         credential_id = store_credential(destination, _choose_secret(spec), ACTOR).id

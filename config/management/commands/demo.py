@@ -2,12 +2,13 @@
 
 import sys
 from argparse import ArgumentParser
+from contextlib import nullcontext
 from pathlib import Path
 from typing import Any
 
 from django.core.management.base import CommandError
 
-from config.dev.demo.run import run_demo
+from config.dev.demo.warm_up import warm_up
 from config.embedded.processes import DevstackError, ShutdownRequestedError, handle_stop_signals
 from config.management.base import StandaloneCommand
 
@@ -26,7 +27,10 @@ class Command(StandaloneCommand):
         """Run the demo. Exit with status 1 if it cannot start or a sample export has an unexpected outcome."""
         handle_stop_signals()
         try:
-            succeeded = run_demo(directory, self.report, once=once, reload=reload)
+            with nullcontext() if directory.exists() else warm_up():
+                from config.dev.demo.run import run_demo  # noqa: PLC0415 - takes seconds, which the warm-up can use
+
+                succeeded = run_demo(directory, self.report, once=once, reload=reload)
         except ShutdownRequestedError:
             sys.exit(130)  # The conventional status after Ctrl-C.
         except (DevstackError, OSError) as error:

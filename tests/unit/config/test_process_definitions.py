@@ -9,6 +9,7 @@ import pytest
 from django.conf import settings
 
 from config.celery import PING, app
+from config.dev.demo import warm_up
 from config.processes import PROCESSES
 from exports.background import jobs
 from exports.background.backlogs import Backlog
@@ -28,6 +29,12 @@ def test_every_queue_has_a_consumer_with_the_right_database_role() -> None:
     }
     assert consumed >= {(role, queue) for role, queues in QUEUES_BY_ROLE.items() for queue in queues}
     assert {entry["options"]["queue"] for entry in app.conf.beat_schedule.values()} <= {queue for _, queue in consumed}
+
+
+def test_warm_up_of_the_demo_needs_no_installation() -> None:
+    """The demo ignores its errors, and would only start more slowly."""
+    result = run_python(warm_up.ENVIRONMENT, "-c", warm_up.IMPORTS)
+    assert result.returncode == 0, result.stderr
 
 
 def test_preload_module_reads_no_settings_and_starts_no_threads() -> None:
