@@ -35,9 +35,9 @@ def read_contract(version_id: UUID | None) -> Contract | None:
     with suppress(KeyError):
         return _contracts[version_id]
 
-    _make_room()
-    stored = _load_terms([version_id])
-    contract = _restore(stored[version_id]) if stored else None
+    _clear_if_full()
+    terms_by_id = _load_terms([version_id])
+    contract = _restore(terms_by_id[version_id]) if terms_by_id else None
     _contracts[version_id] = contract
     return contract
 
@@ -48,7 +48,7 @@ def prefetch_contracts(version_ids: Iterable[UUID | None]) -> None:
     if all(version_id in _contracts for version_id in wanted):
         return
 
-    _make_room()
+    _clear_if_full()  # This may drop wanted versions too.
     missing = [version_id for version_id in wanted if version_id not in _contracts]
     for version_id, stored in _load_terms(missing).items():
         with suppress(NewerDataError):  # `read_contract()` raises it, if the version is needed.
@@ -59,7 +59,7 @@ def forget_contracts() -> None:
     _contracts.clear()
 
 
-def _make_room() -> None:
+def _clear_if_full() -> None:
     if len(_contracts) >= MAX_CACHED_CONTRACTS:
         forget_contracts()
 

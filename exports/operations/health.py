@@ -256,7 +256,8 @@ def _blame_rewind(stalls: list[Stall]) -> Iterator[Stall]:
 def _find_exports(scope: TenantScope) -> Iterator[Stall]:
     queues = find_waiting(scope)
     queued = ExportJob.objects.filter(destination__in=[waiting.destination for waiting in queues], status=Status.QUEUED)
-    error_types = find_export_problems(queued, "destination_id")
+    problems = find_export_problems(queued).order_by("job__destination_id", "job_id").distinct("job__destination_id")
+    error_types = dict(problems.values_list("job__destination_id", "error_type"))
 
     is_busy = None
     for waiting in queues:
@@ -303,7 +304,8 @@ def _find_source_waits(scope: TenantScope) -> Iterator[Stall]:
 
 def _find_expired_attempts(scope: TenantScope) -> Iterator[Stall]:
     jobs = _list_overdue(_find_attempts(scope), F("lease_expires_at"))
-    error_types = find_export_problems(ExportJob.objects.filter(id__in=[job.id for job in jobs]), "id")
+    problems = find_export_problems(ExportJob.objects.filter(id__in=[job.id for job in jobs]))
+    error_types = dict(problems.values_list("job_id", "error_type"))
     for job in jobs:
         reason = "Our system was interrupted, and has not taken the export up again."
         if job.status == Status.DELIVERING:
@@ -462,7 +464,10 @@ def _find_jobs(scope: TenantScope, down: set[str]) -> Iterator[Stall]:
 
 
 def _name_polled_partners(scope: TenantScope, jobs: Iterable[BackgroundJob]) -> dict[str, str]:
-    """Map the name of each poll to its partner's, unless that is no longer polled, so that no success could follow."""
+    """Return the partners' names by the name of their poll.
+
+    A partner that is no longer polled is omitted, because no success could follow its failure.
+    """
     polls = {}
     for job in jobs:
         kind, _, destination_id = job.name.partition(":")

@@ -1,7 +1,5 @@
 """Records the exception that keeps an export from being claimed or taken over, so that the console can name it."""
 
-from uuid import UUID
-
 from django.db.models import F, QuerySet
 
 from exports.models import ExportJob, ExportProblem
@@ -17,14 +15,6 @@ def record_export_problem(job: ExportJob, error: Exception) -> None:
     )
 
 
-def find_export_problems(jobs: QuerySet[ExportJob], key: str) -> dict[UUID, str]:
-    """Return the types of the exceptions that were recorded for `jobs` in their present state.
-
-    Args:
-        key: The column of `jobs` whose values are the result's keys. If exports share a value, one stands for all.
-    """
-    problems = ExportProblem.objects.filter(
-        job__in=jobs, status=F("job__status"), attempt_count=F("job__attempt_count")
-    )
-    path = f"job__{key}"
-    return dict(problems.order_by(path, "job_id").distinct(path).values_list(path, "error_type"))
+def find_export_problems(jobs: QuerySet[ExportJob]) -> QuerySet[ExportProblem]:
+    """Return the problems that were recorded for `jobs` in their present state."""
+    return ExportProblem.objects.filter(job__in=jobs, status=F("job__status"), attempt_count=F("job__attempt_count"))

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from datetime import timedelta
 from functools import wraps
-from typing import TypeVar
+from typing import TypeVar, TypeVarTuple
 from uuid import UUID
 
 from django.contrib.auth.models import User
@@ -21,6 +21,7 @@ TENANT_FIELD = "_tenant"
 
 PREVIEW_AUDIT_INTERVAL = timedelta(minutes=10)
 
+Arguments = TypeVarTuple("Arguments")
 Result = TypeVar("Result")
 
 
@@ -31,15 +32,16 @@ class TenantRequiredError(Exception):
     """
 
 
-def per_request(function: Callable[[HttpRequest], Result]) -> Callable[[HttpRequest], Result]:
-    """Cache the result of `function` on the request, so that it runs at most once for each."""
+def per_request(function: Callable[[HttpRequest, *Arguments], Result]) -> Callable[[HttpRequest, *Arguments], Result]:
+    """Cache the results of `function` on the request, so that it runs at most once for the same arguments."""
 
     @wraps(function)
-    def cached(request: HttpRequest) -> Result:
+    def cached(request: HttpRequest, *arguments: *Arguments) -> Result:
         results: dict[object, Result] = vars(request).setdefault("console_cache", {})
-        if function not in results:
-            results[function] = function(request)
-        return results[function]
+        key = (function, arguments)
+        if key not in results:
+            results[key] = function(request, *arguments)
+        return results[key]
 
     return cached
 

@@ -58,18 +58,11 @@ def name_colleagues(
 
 
 @per_request
-def _get_loaded_holders(_request: HttpRequest) -> dict[str, list[Any]]:
-    return {}
-
-
-def _load_holders(request: HttpRequest, permission: str) -> list[Any]:
+def _load_holders(_request: HttpRequest, permission: str) -> list[Any]:
     """Return the active users with a permission, each with its `tenant_ids`. A list may ask about many tenants."""
-    loaded = _get_loaded_holders(request)
-    if permission not in loaded:
-        tenant_ids = ArraySubquery(Membership.objects.filter(user=OuterRef("id")).values("tenant_id"))
-        users = User.objects.with_perm(f"exports.{permission}", backend=AUTH_BACKEND).filter(is_staff=True)
-        loaded[permission] = list(users.annotate(tenant_ids=tenant_ids).order_by("is_superuser", "username"))
-    return loaded[permission]
+    tenant_ids = ArraySubquery(Membership.objects.filter(user=OuterRef("id")).values("tenant_id"))
+    users = User.objects.with_perm(f"exports.{permission}", backend=AUTH_BACKEND).filter(is_staff=True)
+    return list(users.annotate(tenant_ids=tenant_ids).order_by("is_superuser", "username"))
 
 
 def ask_second_person(

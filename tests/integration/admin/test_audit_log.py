@@ -4,6 +4,7 @@ import csv
 import io
 from datetime import timedelta
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 from django.contrib.auth.models import Group
@@ -179,6 +180,17 @@ def test_download_limit_covers_the_entries_of_all_tables(tenant: Tenant, monkeyp
     AuditEntry.objects.record("user:ada", "Changed organization", tenant, "")
     ExportFactory.create(destination__tenant=tenant, created_by="user:ada")
 
-    for limit, status in ((2, 200), (1, 302)):
-        monkeypatch.setattr("exports.admin.system.audit_log.MAX_DOWNLOAD_ROWS", limit)
-        assert auditor.get(f"{LOG}download/", {"actor": "ada"}).status_code == status
+    def download() -> int:
+        return auditor.get(f"{LOG}download/", {"actor": "ada"}).status_code
+
+    monkeypatch.setattr("exports.admin.system.audit_log.MAX_DOWNLOAD_ROWS", 2)
+    assert download() == 200
+
+    monkeypatch.setattr("exports.admin.system.audit_log.MAX_DOWNLOAD_ROWS", 1)
+    with patch("exports.admin.system.audit_log.read_audit_log") as read:
+        assert download() == 302
+    read.assert_not_called()
+
+    # An entry may be added after the count.
+    with patch("exports.admin.system.audit_log.has_more_entries", return_value=False):
+        assert download() == 302
