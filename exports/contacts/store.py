@@ -30,6 +30,8 @@ BATCH_SIZE: Final = 1_000
 
 Batching saves round trips. A larger batch takes more memory, and is no faster.
 """
+MAX_CHANGED_VALUES: Final = 16
+"""The most values in a `ValueUpdate`. PostgreSQL copies a contact's arrays for each one that it assigns."""
 MAX_ID_LENGTH: Final = 255
 
 _HASHES: Final = ", ".join(Identifiers._fields)
@@ -58,7 +60,7 @@ _VALUES: Final = {
     "row_hash": "bytea",
     "is_changed": "boolean",
 }
-_CHANGED_VALUES: Final = {**_VALUES, "positions": "bigint[]"}
+_VALUES_AND_POSITIONS: Final = {**_VALUES, "positions": "bigint[]"}
 _VALUES_AND_KEYS: Final = {
     **_VALUES,
     "external_id": "text",
@@ -77,28 +79,25 @@ indexed AS (
     SELECT inserted.id, hashes, array_to_tsvector(search_terms) FROM given JOIN inserted USING (id_hash))
 SELECT external_id, id FROM inserted
 """
-_SET_STATE: Final = """
+_SET_METADATA: Final = """
 has_invalid = given.has_invalid, row_hash = given.row_hash,
 updated_at = CASE WHEN given.is_changed THEN clock_timestamp() ELSE contacts.updated_at END
 """
+_SET_ALL_VALUES: Final = "originals = given.originals, normalized = given.normalized"
+_SET_NTH_VALUE: Final = """
+originals[given.positions[{nth}]] = given.originals[{nth}],
+normalized[given.positions[{nth}]] = given.normalized[{nth}]
+"""
+# Assigning to [n] of an empty array would make n its lower bound.
+_KEEP_LOWER_BOUND: Final = "originals[1] = contacts.originals[1], normalized[1] = contacts.normalized[1]"
 # With a plain equality, the planner may choose a join that reads all contacts for each batch.
 _IS_GIVEN: Final = "contacts.id = ANY (ARRAY[given.id])"
-# An empty array would start at the first position that is assigned to, so that must be 1.
-_UPDATE_VALUES: Final = f"""
-UPDATE contacts
-SET originals[1] = contacts.originals[1], normalized[1] = contacts.normalized[1], {{assignments}} {_SET_STATE}
-FROM ({compose_rows(_CHANGED_VALUES)}) given
-WHERE {_IS_GIVEN}
-"""
-_ASSIGN_VALUE: Final = """
-originals[given.positions[{nth}]] = given.originals[{nth}],
-normalized[given.positions[{nth}]] = given.normalized[{nth}],
-"""
+_UPDATE_VALUES: Final = f"UPDATE contacts SET {{values}}, {_SET_METADATA} FROM ({{rows}}) given WHERE {_IS_GIVEN}"
 # The lookup hashes come from the updated row, because a trigger adds its former email addresses.
 _UPDATE_VALUES_AND_KEYS: Final = f"""
 WITH updated AS (
     UPDATE contacts
-    SET originals = given.originals, normalized = given.normalized, {_SET_STATE}, {_SET_HASHES},
+    SET {_SET_ALL_VALUES}, {_SET_METADATA}, {_SET_HASHES},
         keys_digest = given.keys_digest, external_id = given.external_id, deleted_at = NULL
     FROM ({compose_rows(_VALUES_AND_KEYS)}) given
     WHERE {_IS_GIVEN}
@@ -132,12 +131,11 @@ class StoredTexts(NamedTuple):
 
 
 class ValueUpdate(NamedTuple):
-    """A change to a live contact that leaves its keys as they are. `changed` is keyed by index, and may be empty."""
+    """New values, by index, for a contact from `load_texts()`. They must be valid, and must not affect its keys."""
 
     number: int
     changed: Mapping[int, ValueChange]
-    row_hash: bytes | None
-    has_invalid: bool
+    row_hash: bytes
 
 
 class _Write(NamedTuple):
@@ -200,9 +198,22 @@ class ContactWriter:
         return {row[0]: StoredTexts(row[1], row[2], row[3:]) for row in rows}
 
     def update_values(self, updates: Sequence[ValueUpdate]) -> None:
-        """Save values that are already parsed, without `prepare()` and `write()`."""
-        for statement, parameters in _plan_value_updates(updates):
-            self._execute(statement, **parameters)
+        """Write only the changed values of contacts, in place of `prepare()` and `write()`."""
+        rows_by_count = defaultdict(list)
+        for number, changed, row_hash in updates:
+            originals, normalized, positions = [], [], []
+            for index, (_old, new) in changed.items():
+                originals.append(new.original)
+                normalized.append(new.normalized)
+                positions.append(index + 1)
+            # The row is in the order of `_VALUES_AND_POSITIONS`.
+            rows_by_count[len(changed)].append((number, originals, normalized, False, row_hash, True, positions))
+
+        # Each value needs its own assignment, so contacts with equally many share a statement.
+        for count, rows in rows_by_count.items():
+            assignments = [_KEEP_LOWER_BOUND, *(_SET_NTH_VALUE.format(nth=nth) for nth in range(1, count + 1))]
+            statement = _UPDATE_VALUES.format(values=", ".join(assignments), rows=compose_rows(_VALUES_AND_POSITIONS))
+            self._execute(statement, **pack_rows(_VALUES_AND_POSITIONS, rows))
 
     def prepare(self, changes: Sequence[Change], stored: Mapping[str, Stored]) -> Prepared:
         """Parse changes, each of which must have a different external ID.
@@ -269,46 +280,27 @@ def _plan_writes(changes: Sequence[Change], results: Mapping[str, Saved], new_ke
         saved = results[change.external_id]
         if saved.outcome is Outcome.ERASED:
             continue
-        has_invalid = bool(saved.invalid)
+        # The rows are in the order of `_VALUES` and `_VALUES_AND_KEYS`.
+        is_changed = saved.outcome is not Outcome.UNCHANGED
+        values = (saved.number, saved.originals, saved.normalized, bool(saved.invalid), change.row_hash, is_changed)
         keys = new_keys.get(change.external_id)
         if keys is None:
-            value_updates.append(ValueUpdate(saved.before.number, saved.changed, change.row_hash, has_invalid))
+            value_updates.append(values)
             continue
-
-        # The row is in the order of `_VALUES_AND_KEYS`.
-        is_changed = saved.outcome is not Outcome.UNCHANGED
-        values = (saved.number, saved.originals, saved.normalized, has_invalid, change.row_hash, is_changed)
         row = (*values, change.external_id, keys.search_terms, keys.digest, *keys.identifiers)
         if saved.number:
             key_updates.append(row)
         else:
             inserts.append(row)
 
-    writes = _plan_value_updates(value_updates)
+    writes = []
+    if value_updates:
+        statement = _UPDATE_VALUES.format(values=_SET_ALL_VALUES, rows=compose_rows(_VALUES))
+        writes.append(_Write(statement, pack_rows(_VALUES, value_updates)))
     if key_updates:
         writes.append(_Write(_UPDATE_VALUES_AND_KEYS, pack_rows(_VALUES_AND_KEYS, key_updates)))
     if inserts:
         writes.append(_Write(_INSERT, pack_rows(_VALUES_AND_KEYS, inserts)))
-    return writes
-
-
-def _plan_value_updates(updates: Sequence[ValueUpdate]) -> list[_Write]:
-    """Return the statements that write only the changed values: one for each number of them that a contact has."""
-    rows_by_count = defaultdict(list)
-    for number, changed, row_hash, has_invalid in updates:
-        originals, normalized, positions = [], [], []
-        for index, (_old, new) in changed.items():
-            originals.append(new.original)
-            normalized.append(new.normalized)
-            positions.append(index + 1)
-        # The row is in the order of `_CHANGED_VALUES`.
-        row = (number, originals, normalized, has_invalid, row_hash, bool(changed), positions)
-        rows_by_count[len(changed)].append(row)
-
-    writes = []
-    for count, rows in rows_by_count.items():
-        assignments = "".join(_ASSIGN_VALUE.format(nth=nth) for nth in range(1, count + 1))
-        writes.append(_Write(_UPDATE_VALUES.format(assignments=assignments), pack_rows(_CHANGED_VALUES, rows)))
     return writes
 
 

@@ -140,23 +140,23 @@ class NewerWrites:
 
     def covers_contact(self, external_id: str, contact: Stored | None) -> bool:
         """Return whether an older row must neither add nor change a contact. `contact` is None if it never existed."""
-        if self._has_deleted(external_id):
+        if self._is_deleted(external_id):
             return True
         if contact is None:
             return self._in_every_full_import is not None
-        if self._has_lacked(contact.number):
+        if self._is_missing_from_full(contact.number):
             return True
         # The newer values went with the contact, and may have been an opt-out. It must not return without them.
         return not contact.is_live and contact.number in self._with_values
 
-    def concerns(self, external_id: str, number: int) -> bool:
-        """Return whether a live contact is covered, or any of its values."""
-        return self._has_deleted(external_id) or self._has_lacked(number) or number in self._with_values
+    def covers_contact_or_values(self, external_id: str, number: int) -> bool:
+        """Return whether newer writes cover a live contact, or any of its values."""
+        return self._is_deleted(external_id) or self._is_missing_from_full(number) or number in self._with_values
 
-    def _has_deleted(self, external_id: str) -> bool:
+    def _is_deleted(self, external_id: str) -> bool:
         return bool(self._deleted_id_hashes) and self._hasher.hash_id(external_id) in self._deleted_id_hashes
 
-    def _has_lacked(self, number: int) -> bool:
+    def _is_missing_from_full(self, number: int) -> bool:
         return self._in_every_full_import is not None and number not in self._in_every_full_import
 
     def list_covered_keys(self, number: int, keys: Iterable[str]) -> Iterator[str]:

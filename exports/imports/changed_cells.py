@@ -9,13 +9,13 @@ from typing import NamedTuple
 
 from exports.contacts.changes import is_identifying
 from exports.contacts.parsing import ValueChange, ValueParser
-from exports.contacts.store import StoredTexts
+from exports.contacts.store import MAX_CHANGED_VALUES, StoredTexts
 from exports.imports.column_plan import ColumnPlan
 from exports.imports.mapping import get_parse_options
 from exports.imports.row_hashes import hash_row
 
 
-class Row(NamedTuple):
+class ChangedRow(NamedTuple):
     """A row with an unknown hash. `raw_cells` are as they were hashed, and `cells` as they are imported."""
 
     line: int
@@ -30,7 +30,7 @@ class CellComparer:
     """Compares the rows of one table with their contacts. `seed` is that of the rows' hashes.
 
     Attributes:
-        indexes: The indexes of the values that identify nobody. `compare()` needs their stored texts, in this order.
+        indexes: The indexes of the values that identify nobody. `find_changes()` needs their texts in this order.
     """
 
     def __init__(self, plan: ColumnPlan, seed: int) -> None:
@@ -48,26 +48,25 @@ class CellComparer:
         self._keys = [column.field.key for column in columns]
         self._parser = ValueParser([column.field for column in columns], get_parse_options(plan.settings))
 
-    def compare(self, row: Row, contact: StoredTexts) -> dict[int, ValueChange]:
-        """Return the values that a row changes, by index.
-
-        The result is empty if the whole row must be parsed: other cells may have changed, or a new value is invalid.
-        """
+    def find_changes(self, row: ChangedRow, contact: StoredTexts) -> dict[int, ValueChange] | None:
+        """Return the values that a row changes, by index, or None if the whole row must be parsed."""
         last_cells = row.raw_cells.copy()
         differing = []
         for nth, cell_index in enumerate(self._cell_indexes):
             old_text = last_cells[cell_index] = contact.originals[nth]
             if row.cells[cell_index] != old_text:
                 differing.append(nth)
+        if len(differing) > MAX_CHANGED_VALUES:
+            return None
         if hash_row(self._plan.join_used(last_cells), self._seed) != contact.row_hash:
-            return {}
+            return None
 
         changed = {}
         for nth in differing:
             old = self._parser.parse(self._keys[nth], contact.originals[nth])
             new = self._parser.parse(self._keys[nth], row.cells[self._cell_indexes[nth]])
             if new.is_invalid:
-                return {}
+                return None
             if new != old:
                 changed[self.indexes[nth]] = ValueChange(old, new)
-        return changed
+        return changed or None

@@ -28,7 +28,7 @@ class Column(NamedTuple):
     type: FieldType
 
 
-class Choice(NamedTuple):
+class ChosenValues(NamedTuple):
     """What a row gives the fields that can have several values. See `Change` for `unstored` and `complete`."""
 
     values: dict[str, str]
@@ -114,7 +114,7 @@ class ColumnPlan:
             return None
         return normalize_id(text)
 
-    def choose_values(self, cells: Sequence[str]) -> Choice:
+    def choose_values(self, cells: Sequence[str]) -> ChosenValues:
         """Choose the first of a row's email addresses or phone numbers for each field."""
         chosen: dict[str, str] = {}
         unstored, complete, surplus_keys = [], [], []
@@ -131,7 +131,7 @@ class ColumnPlan:
             if more or (first and first != chosen[key]):
                 unstored += [(column.type, value) for value in text.split(VALUE_SEPARATOR)]
                 surplus_keys.append(key)
-        return Choice(chosen, unstored, complete, surplus_keys)
+        return ChosenValues(chosen, unstored, complete, surplus_keys)
 
     def may_have_surplus(self, record: str) -> bool:
         """Return whether `choose_values()` could find several values for a field. This is much faster."""
@@ -155,6 +155,8 @@ class ColumnPlan:
             parts.append((field.key, field.position, field.type, field.currency))
         if not self.ignores_columns:  # The cells are still in the file's order.
             parts += [self._cell_indexes, self.code_indexes]
+        if self.code_indexes:  # Their headers say which kind of code each has, and for which number.
+            parts.append([(self._cell_indexes.index(phone.number), list(phone.codes)) for phone in self.split_phones])
         if self.settings.is_json_lines or self.alternatives:  # A merge keeps absent values, and earlier unstored ones.
             parts.append(is_full)
         return repr(parts)

@@ -27,7 +27,7 @@ from exports.contacts.spreadsheets import ROUNDED_ID, IdSpellings, is_rounded, m
 from exports.contacts.store import BATCH_SIZE, ContactWriter, Prepared, ValueUpdate
 from exports.contacts.values import describe_unreadable, is_readable, read_array
 from exports.contacts.write_log import Coverage, NewerWrites
-from exports.imports.changed_cells import CellComparer, Row
+from exports.imports.changed_cells import CellComparer, ChangedRow
 from exports.imports.checks import Checks
 from exports.imports.column_plan import ColumnPlan
 from exports.imports.lease import Progress
@@ -151,7 +151,7 @@ class Pipeline:
         execute("SET CONSTRAINTS ALL IMMEDIATE", prepare=False)
         with ThreadPoolExecutor(1, "import-parser") as parser:
             previous = None
-            rows: dict[str, Row] = {}
+            rows: dict[str, ChangedRow] = {}
             for spooled, percent in _read_spool(spool):
                 rows, unreadable_ids = self._read(spooled, previous_rows=rows)
                 remaining = self._save_changed_cells(rows, writer, checks, newer)
@@ -249,7 +249,9 @@ class Pipeline:
             self._report.columns[keys[position]].count("invalid", lines[number], text, number)
         self._report.counts["invalid"] += len({number for number, _, _ in found})
 
-    def _read(self, spooled: list[_Spooled], previous_rows: dict[str, Row]) -> tuple[dict[str, Row], list[str]]:
+    def _read(
+        self, spooled: list[_Spooled], previous_rows: dict[str, ChangedRow]
+    ) -> tuple[dict[str, ChangedRow], list[str]]:
         """Return a batch's usable rows by ID, and the IDs in its unreadable rows.
 
         `previous_rows` are those of the previous batch, which may not be in the database yet.
@@ -258,7 +260,7 @@ class Pipeline:
         raw_rows = [record.split(SEPARATOR) for record in records]
         clean_rows = self._clean(records, raw_rows)
 
-        rows: dict[str, Row] = {}
+        rows: dict[str, ChangedRow] = {}
         unreadable_ids = []
         for (line, digest, record), raw_cells, cells in zip(spooled, raw_rows, clean_rows, strict=True):
             row_hash = digest.to_bytes(HASH_BYTES)
@@ -274,15 +276,16 @@ class Pipeline:
             elif earlier := rows.get(external_id, previous_rows.get(external_id)):
                 self._skip_duplicate(line, is_identical=earlier.row_hash == row_hash)
             else:
-                rows[external_id] = Row(line, row_hash, raw_cells, cells, ABSENT in record)
+                rows[external_id] = ChangedRow(line, row_hash, raw_cells, cells, ABSENT in record)
+                # Here, because a row that is not parsed in full needs the remark too.
                 if self._plan.may_have_surplus(record):
                     for key in self._plan.choose_values(cells).surplus_keys:
                         self._report.remark(line, f"Several values for {key}. The first was imported.")
         return rows, unreadable_ids
 
     def _save_changed_cells(
-        self, rows: dict[str, Row], writer: ContactWriter, checks: Checks, newer: NewerWrites | None
-    ) -> dict[str, Row]:
+        self, rows: dict[str, ChangedRow], writer: ContactWriter, checks: Checks, newer: NewerWrites | None
+    ) -> dict[str, ChangedRow]:
         """Save the rows that need not be parsed in full, and return the others."""
         if not (rows and self._total and self._comparer.indexes):
             return rows
@@ -297,11 +300,11 @@ class Pipeline:
                 contact is None
                 or row.has_absent
                 or contact.number in self._imported
-                or (newer and newer.concerns(external_id, contact.number))
+                or (newer and newer.covers_contact_or_values(external_id, contact.number))
             ):
                 remaining[external_id] = row
-            elif changed := self._comparer.compare(row, contact):
-                updates.append(ValueUpdate(contact.number, changed, row.row_hash, has_invalid=False))
+            elif changed := self._comparer.find_changes(row, contact):
+                updates.append(ValueUpdate(contact.number, changed, row.row_hash))
                 self._imported.add(contact.number)
                 self._count_changes(row.line, contact.number, changed)
             else:
@@ -312,7 +315,7 @@ class Pipeline:
         checks.observe_values(update.changed for update in updates)
         return remaining
 
-    def _load(self, rows: dict[str, Row], unreadable_ids: list[str], writer: ContactWriter) -> _Loaded:
+    def _load(self, rows: dict[str, ChangedRow], unreadable_ids: list[str], writer: ContactWriter) -> _Loaded:
         """Return the changes that whole rows make, with their contacts."""
         lines = {external_id: row.line for external_id, row in rows.items()}
         changes = {external_id: self._make_change(external_id, row) for external_id, row in rows.items()}
@@ -413,14 +416,14 @@ class Pipeline:
                 resolved[key] = text.replace(ABSENT, "")
         return resolved
 
-    def _make_change(self, external_id: str, row: Row) -> Change:
+    def _make_change(self, external_id: str, row: ChangedRow) -> Change:
         values = dict(zip(self._plan.keys, self._plan.get_cells(row.cells)[1:], strict=True))
         if row.has_absent:
             values = self._resolve_absent(values)
-        choice = self._plan.choose_values(row.cells)
-        values.update(choice.values)
-        complete = self._plan.keys if self._is_full else choice.complete
-        return Change(external_id, values, row.row_hash, choice.unstored, complete)
+        chosen = self._plan.choose_values(row.cells)
+        values.update(chosen.values)
+        complete = self._plan.keys if self._is_full else chosen.complete
+        return Change(external_id, values, row.row_hash, chosen.unstored, complete)
 
     def _skip_duplicate(self, line: int, *, is_identical: bool) -> None:
         if not is_identical and self._report.settings.is_query_result:
@@ -521,8 +524,10 @@ class OptOutPipeline(Pipeline):
         hashes = hash_rows(self._plan.drop_ignored(batch), self._seed)
         return list(zip(batch.lines, hashes, batch.records, strict=True))
 
-    def _save_changed_cells(self, rows: dict[str, Row], *_: object) -> dict[str, Row]:
-        """Save none, because a changed cell may be anything but an opt-out."""
+    def _save_changed_cells(
+        self, rows: dict[str, ChangedRow], _writer: ContactWriter, _checks: Checks, _newer: NewerWrites | None
+    ) -> dict[str, ChangedRow]:
+        """Return all rows unsaved, because their changed cells need not be opt-outs."""
         return rows
 
     def _drop_covered(self, batch: _Loaded, _newer: NewerWrites | None) -> _Loaded:

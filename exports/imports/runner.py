@@ -225,7 +225,7 @@ def _import_rows(importer: Importer, file: IO[bytes] | None, lease: ImportLease)
         # The changes have been rolled back. Their report becomes the preview.
         risks = list(report.risks)
         if record.confirmed_by:
-            risks.insert(0, Risk("The data changed after the preview, so it was computed again."))
+            risks.insert(0, Risk("The preview was out of date, so it was computed again."))
         values["risks"] = risks
         values["detail"] = " ".join(map(str, risks))
         problem_rows = _collect_problem_rows(importer, file, table, report)

@@ -1,4 +1,4 @@
-"""An import parses only the changed cells of a row whose identifiers are unchanged. Nothing else may depend on that."""
+"""An import parses only the changed cells of a row if it can. The result must equal that of parsing whole rows."""
 
 import csv
 import io
@@ -16,9 +16,9 @@ from django.forms import model_to_dict
 from django.utils import timezone
 
 from exports.choices import FieldType
-from exports.contacts.fields import MAX_FIELDS, get_fields
 from exports.contacts.matching.identifiers import get_store
 from exports.contacts.parsing import ValueParser
+from exports.contacts.store import MAX_CHANGED_VALUES
 from exports.import_settings import ImportSettings
 from exports.imports.changed_cells import CellComparer
 from exports.imports.lifecycle import cancel_import, confirm_import
@@ -110,13 +110,13 @@ class Crm:
 
 @contextmanager
 def parsing_whole_rows() -> Iterator[None]:
-    with patch.object(CellComparer, "compare", return_value={}):
+    with patch.object(CellComparer, "find_changes", return_value=None):
         yield
 
 
 @pytest.fixture
-def parse_row() -> Iterator[MagicMock]:
-    """Count the rows that are parsed in full."""
+def merge_spy() -> Iterator[MagicMock]:
+    """Spy on `ValueParser.merge()`, which is called for each row that is parsed in full."""
     with patch.object(ValueParser, "merge", autospec=True, side_effect=ValueParser.merge) as merge:
         yield merge
 
@@ -154,7 +154,7 @@ def read_contacts(tenant: Tenant) -> dict[str, dict[str, object]]:
     changes = list(ContactChange.objects.filter(tenant=tenant).order_by("last_revision"))
     contacts = {}
     for contact in Contact.objects.filter(tenant=tenant).select_related("lookup"):
-        state = model_to_dict(contact, exclude=["id", "tenant", "updated_at", "keys_digest"])
+        state = model_to_dict(contact, exclude=["id", "tenant", "updated_at"])
         state["row_hash"] = contact.row_hash and bytes(contact.row_hash)
         state["lookup"] = (contact.lookup.hashes, contact.lookup.search_terms)
         state["changed_in"] = [change.last_revision for change in changes if contact.id in change.contact_ids]
@@ -168,7 +168,7 @@ def read_contacts(tenant: Tenant) -> dict[str, dict[str, object]]:
     [(ImportMode.FULL, False, False), (ImportMode.MERGE, False, True), (ImportMode.MERGE, True, False)],
 )
 def test_any_night_gives_the_same_preview_and_contacts_as_parsing_whole_rows(
-    tenant: Tenant, parse_row: MagicMock, seed: int, mode: ImportMode, *, is_json_lines: bool, ignores_column: bool
+    tenant: Tenant, merge_spy: MagicMock, seed: int, mode: ImportMode, *, is_json_lines: bool, ignores_column: bool
 ) -> None:
     twin = TenantFactory.create()
     get_store(twin.id)
@@ -178,7 +178,7 @@ def test_any_night_gives_the_same_preview_and_contacts_as_parsing_whole_rows(
             mark = {"opt_out_value": "true"} if field_type == FieldType.BOOLEAN else {}
             ContactFieldFactory.create(tenant=owner, key=key, type=field_type, **mark)
     crm = Crm(seed, is_json_lines=is_json_lines, ignores_column=ignores_column)
-    rows_not_parsed = 0
+    parsed_rows = parsed_rows_without_shortcut = 0
 
     for night in range(NIGHTS):
         content = crm.make_file()
@@ -187,41 +187,40 @@ def test_any_night_gives_the_same_preview_and_contacts_as_parsing_whole_rows(
             newer = crm.make_file(count=CONTACTS - 1 if mode == ImportMode.FULL else 10)
             for owner in (tenant, twin):
                 complete(preview(owner, newer, mode=mode, settings=crm.settings))
-        Contact.objects.filter(tenant=twin).update(keys_digest=None)  # so that it writes whole rows too
 
         with patch("exports.imports.pipeline.BATCH_SIZE", 16):
             with parsing_whole_rows():
                 complete(preview(twin, content, **values))
-                parse_row.reset_mock()
+                merge_spy.reset_mock()
                 record = preview(tenant, content, **values)
             expected = describe(record)
             cancel_import(record, "user:ann")
-            rows_not_parsed += parse_row.call_count
+            parsed_rows_without_shortcut += merge_spy.call_count
 
-            parse_row.reset_mock()
+            merge_spy.reset_mock()
             record = preview(tenant, content, **values)
-            rows_not_parsed -= parse_row.call_count
+            parsed_rows += merge_spy.call_count
             assert describe(record) == expected
             complete(record)
         assert read_contacts(tenant) == read_contacts(twin)
 
-    assert rows_not_parsed > 0
+    assert parsed_rows < parsed_rows_without_shortcut
     assert not find_violations()
 
 
-def test_recomputed_score_is_saved_without_parsing_its_row(tenant: Tenant, parse_row: MagicMock) -> None:
+def test_recomputed_score_is_saved_without_parsing_its_row(tenant: Tenant, merge_spy: MagicMock) -> None:
     ContactFieldFactory.create(tenant=tenant, key="score", type=FieldType.NUMBER)
     import_text(tenant, "id,family_name,postal_code,score\n1,Adler,'02134,5\n2,Berg,10115,5\n3,Conti,10115,5\n")
-    parse_row.reset_mock()
+    merge_spy.reset_mock()
     content = "id,family_name,postal_code,score\n1,Adler,'02134,6\n2,Brandt,10115,7\n3,Conti,10115,\n"
 
     assert "3 changed" in import_text(tenant, content)
 
-    assert [call.args[1]["family_name"] for call in parse_row.call_args_list] == ["Brandt"]
+    assert [call.args[1]["family_name"] for call in merge_spy.call_args_list] == ["Brandt"]
     assert read_values(tenant, "score") == {"1": "6", "2": "7", "3": None}
     assert read_values(tenant, "family_name") == {"1": "Adler", "2": "Brandt", "3": "Conti"}
     assert "3 unchanged" in import_text(tenant, content)
-    assert parse_row.call_count == 1
+    assert merge_spy.call_count == 1
 
 
 def test_new_area_code_changes_the_phone_number_even_if_it_has_a_field_of_its_own(tenant: Tenant) -> None:
@@ -235,17 +234,30 @@ def test_new_area_code_changes_the_phone_number_even_if_it_has_a_field_of_its_ow
     assert read_values(tenant, "phone", normalized=True) == {"1": "+49401234567"}
 
 
-def test_every_value_of_the_widest_contact_can_change(tenant: Tenant) -> None:
-    keys = [
-        field.key for field in ContactFieldFactory.create_batch(MAX_FIELDS - len(get_fields(tenant.id)), tenant=tenant)
-    ]
+@pytest.mark.parametrize("notes", ["called", "moved"])
+def test_corrected_header_of_a_code_column_corrects_the_phone_number(tenant: Tenant, notes: str) -> None:
+    import_text(tenant, "id,country,Area code,Phone,notes\n1,DE,43,15123456,called\n")
+    assert read_values(tenant, "phone", normalized=True) == {"1": "+494315123456"}
+
+    import_text(tenant, f"id,country,Dial code,Phone,notes\n1,DE,43,15123456,{notes}\n")
+
+    assert read_values(tenant, "phone", normalized=True) == {"1": "+4315123456"}
+
+
+@pytest.mark.parametrize(("count", "parsed_rows"), [(MAX_CHANGED_VALUES, 0), (MAX_CHANGED_VALUES + 1, 1)])
+def test_row_with_many_changed_cells_is_parsed_in_full(
+    tenant: Tenant, merge_spy: MagicMock, count: int, parsed_rows: int
+) -> None:
+    keys = [field.key for field in ContactFieldFactory.create_batch(count, tenant=tenant)]
 
     for day in ("Monday", "Tuesday"):
+        merge_spy.reset_mock()
         cells = [f"{key} on {day}" for key in keys]
         import_text(tenant, f"id,{','.join(keys)}\n1,{','.join(cells)}\n")
 
     values = Contact.objects.get().values
     assert [values[key] for key in keys] == cells
+    assert merge_spy.call_count == parsed_rows
 
 
 def test_contact_without_any_stored_value_gets_a_new_one_in_the_right_field(tenant: Tenant) -> None:

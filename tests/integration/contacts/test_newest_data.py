@@ -404,7 +404,7 @@ def test_confirmation_is_asked_again_if_the_import_would_now_do_more(crm: Crm, m
     submit_form(manager, f"/admin/imports/{waiting.id}/", action="confirm")
     run_imports()
 
-    assert "changed after the preview" in text_of(manager.get(f"/admin/imports/{waiting.id}/"))
+    assert "The preview was out of date" in text_of(manager.get(f"/admin/imports/{waiting.id}/"))
     assert crm.read().keys() == {"a", "b", "c"}
 
 

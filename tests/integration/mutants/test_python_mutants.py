@@ -86,11 +86,12 @@ GUARDS = [
     ("imports.changed_cells", "not is_identifying(column.field) and ", "", _CHANGED_CELLS),
     ("imports.changed_cells", "plan.id_index, *plan.code_indexes", "plan.id_index", _CHANGED_CELLS),
     ("imports.changed_cells", "if new.is_invalid:", "if False:", _CHANGED_CELLS),
+    ("imports.column_plan", "if self.code_indexes:", "if False:", _CHANGED_CELLS),
     ("imports.pipeline", "or row.has_absent", "", _CHANGED_CELLS),
     ("imports.pipeline", "or contact.number in self._imported", "", _CHANGED_CELLS),
     ("contacts.write_log", " or number in self._with_values", "", _CHANGED_CELLS),
     ("contacts.store", " AND NOT has_invalid", "", _CHANGED_CELLS),
-    ("contacts.store", "originals[1] = contacts.originals[1], ", "", _CHANGED_CELLS),
+    ("contacts.store", "[_KEEP_LOWER_BOUND, ", "[", _CHANGED_CELLS),
     ("imports.column_plan", "[get_parse_options(self.settings), ", "[", _UNCHANGED_DATA),
     (
         "transports.s3.abandoned_uploads",
