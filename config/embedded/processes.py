@@ -10,7 +10,6 @@ import os
 import shutil
 import signal
 import subprocess
-import threading
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -47,7 +46,8 @@ class ShutdownRequestedError(Exception):
     """The process received SIGINT, SIGTERM or SIGHUP."""
 
 
-_stop_requested = threading.Event()
+# Not an Event: if a second signal interrupted the first one's handler, it could wait forever for the Event's lock.
+_stop_signals: list[int] = []
 
 
 def handle_stop_signals() -> None:
@@ -56,7 +56,7 @@ def handle_stop_signals() -> None:
     The next call to `wait_until()` acts on the request. A signal therefore never interrupts an operation.
     """
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-        signal.signal(number, lambda *_: _stop_requested.set())
+        signal.signal(number, lambda received, _frame: _stop_signals.append(received))
 
 
 def wait_until(condition: Callable[[], bool], seconds: float) -> bool:
@@ -67,7 +67,7 @@ def wait_until(condition: Callable[[], bool], seconds: float) -> bool:
     """
     deadline = time.monotonic() + seconds
     while not condition():
-        if _stop_requested.is_set():
+        if _stop_signals:
             raise ShutdownRequestedError
         if time.monotonic() > deadline:
             return False

@@ -106,3 +106,23 @@ def test_devstack_stops_workers_before_servers(tmp_path: Path) -> None:
 def test_failed_command_raises_error_with_its_output(tmp_path: Path) -> None:
     with pytest.raises(DevstackError, match=r"(?s)^trial failed: .*trial.log.*no such thing"):
         Processes(tmp_path).run("trial", ["/bin/sh", "-c", "echo no such thing; exit 3"])
+
+
+def test_stop_signal_may_interrupt_the_handler_of_an_earlier_one() -> None:
+    script = """
+import signal, sys
+from config.embedded.processes import handle_stop_signals, sleep_or_stop
+
+def interrupt_each_line(*_):
+    signal.raise_signal(signal.SIGTERM)
+    return interrupt_each_line
+
+handle_stop_signals()
+sys.settrace(interrupt_each_line)
+signal.getsignal(signal.SIGINT)(signal.SIGINT, None)
+sys.settrace(None)
+sleep_or_stop(60)
+"""
+    result = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, timeout=20, check=False)
+
+    assert "ShutdownRequestedError" in result.stderr
