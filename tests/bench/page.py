@@ -101,6 +101,11 @@ def _describe_setup(report: dict[str, Any]) -> str:
 
 
 def _describe_releases(reports: Sequence[dict[str, Any]], measured: set[str]) -> str:
+    if len(reports) == 1:
+        (report,) = reports
+        day = report["taken_at"].partition("T")[0]
+        return f"All are from one run on {day}, of version {report['release']} with the changes up to that day."
+
     release_by_part = {stored["part"]: report["release"] for report in reports for stored in report["parts"]}
     titles_by_release = defaultdict(list)
     for part, release in release_by_part.items():
