@@ -4,18 +4,20 @@ Each export is processed in its own transaction and has its own outcome. If a wo
 outcome, that export is processed again, so every handler must be idempotent.
 """
 
+import json
 import logging
 import time
 from collections import defaultdict
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import timedelta
-from typing import Any
+from functools import partial
 from uuid import UUID
 
 from django.contrib.auth.models import User
 from django.db import transaction
+from django.db.models import Q
 from django.db.models.functions import Greatest
-from pydantic import TypeAdapter
+from pydantic import BaseModel
 
 from exports.access import TenantScope, find_tenant_scope, may_replace_unsent
 from exports.actions.create_export import Created, Repeated, ResultUnknown
@@ -32,9 +34,13 @@ from exports.actions.repeats import RepeatCheck, RepeatError
 from exports.actions.request_cancellation import CancellationInput, Recorded, request_cancellation
 from exports.actors import AccessChangedError, Actor, guard_writes
 from exports.background.backlogs import Backlog, lease_next, run_until_idle
-from exports.models import BulkAction, BulkActionItem
+from exports.models import BulkAction, BulkActionItem, ExportJob
 from exports.models.base import ClockTimestamp
+from exports.queries.attention import is_dismissed
+from exports.queries.evidence_text import find_contradiction, is_partner_answer
+from exports.queries.history import History, load_histories
 from exports.queries.mailings import load_mailing
+from exports.queries.replacements import find_rewound
 from exports.sql import execute
 from exports.support.failpoints import failpoint
 from exports.support.ids import derive_id
@@ -62,7 +68,9 @@ GIVEN_UP = "GivenUp"
 DISPUTED = "Disputed"
 NAME_TAKEN = "NameTaken"
 CANCELLED_TOO_LATE = "CancelledTooLate"
-_ANSWERS: TypeAdapter[Answers | None] = TypeAdapter(Answers | None)
+MAY_HAVE_ARRIVED = "MayHaveArrived"
+NOT_TICKED = "NotTicked"
+RECORDS_CHANGED = "RecordsChanged"
 BATCH_SIZE = 200
 MAX_BATCH_SECONDS = 5.0
 """The time limit for one batch of a bulk action.
@@ -106,21 +114,72 @@ def _dismiss(item: BulkActionItem) -> str:
     return NOTHING_TO_DO
 
 
+class ReplacementProposal(BaseModel):
+    """What a user has agreed to for one export of a bulk replacement.
+
+    Attributes:
+        records: The result of `summarize_records()` when they agreed. Releases up to 2.0 did not store it.
+        answers: None if the records proved that nothing was sent.
+        send_again: Whether the partner should get people whom another export sends too.
+    """
+
+    records: str = ""
+    answers: Answers | None = None
+    send_again: bool = False
+
+
+def summarize_records(same_key: Iterable[History], *, is_rewound: bool) -> str:
+    """Return a text that changes with any news that could speak against replacing an export.
+
+    Routine records, such as the removal of a temporary file, do not change it.
+
+    Args:
+        same_key: The original and its replacements, oldest first.
+    """
+    exports = []
+    for history in same_key:
+        facts = {
+            "status": history.job.status,
+            "answers": sum(map(is_partner_answer, history.attempt_evidence)),
+            "cancellations": len(history.cancellations),
+            "is_disputed": find_contradiction(history.job, history.late_events) is not None,
+            "is_dismissed": is_dismissed(history),
+        }
+        exports.append(facts)
+    return json.dumps({"exports": exports, "is_rewound": is_rewound})
+
+
+def _is_agreed_repeat(action: BulkAction, proposal: ReplacementProposal, other: ExportJob) -> bool:
+    is_own = other.id == _derive_request_id(action, other.original_id)
+    was_known = action.confirmed_at is not None and other.created_at < action.confirmed_at
+    return proposal.send_again and (is_own or was_known)
+
+
 def _replace(item: BulkActionItem) -> str:
+    proposal = ReplacementProposal.model_validate(item.proposal)
+    original_id = item.job.original_id
+    replacement_id = _derive_request_id(item.action, original_id)
+    same_key = ExportJob.objects.filter(Q(id=original_id) | Q(replaces_job_id=original_id)).order_by("created_at")
+    histories = load_histories(same_key)
+    if replacement_id in histories:
+        return REPLACED
+    # An item can wait for hours, if this process is down or the user retries it.
+    if summarize_records(histories.values(), is_rewound=bool(find_rewound([original_id]))) != proposal.records:
+        return RECORDS_CHANGED
+
     repeat_check = RepeatCheck(
-        load_mailing(item.job_id),
+        load_mailing(original_id),
         item.action.requested_by,
         item.action.reason,
-        accepts_all=item.proposal.get("send_again", False),
+        is_accepted=partial(_is_agreed_repeat, item.action, proposal),
     )
     request = ReplacementRequest(
         tenant_id=item.job.tenant_id,
         replaced_job_id=item.job_id,
         decided_by=item.action.requested_by,
         reason=item.action.reason,
-        answers=_ANSWERS.validate_python(item.proposal["answers"]),
-        overwrite_agreement_ref=item.proposal["agreement"],
-        job_id=_derive_request_id(item.action, item.job_id),
+        answers=proposal.answers,
+        job_id=replacement_id,
         from_console=True,
         is_approver=User.objects.get(id=item.action.user_id).has_perm("exports.replace_exportjob"),
         repeat_check=repeat_check,
@@ -162,6 +221,10 @@ _INSERT_ITEMS = """
 
 Raw SQL is used for speed. The ORM would build thousands of model instances while the user waits.
 """
+_STORE_PROPOSALS = """
+    UPDATE bulk_action_items SET proposal = proposals.value
+    FROM jsonb_each(%(proposals)s::jsonb) AS proposals
+    WHERE action_id = %(action_id)s::uuid AND job_id = proposals.key::uuid"""
 
 
 def plan(
@@ -181,13 +244,17 @@ def plan(
 
 
 def confirm(
-    action: BulkAction, reason: str, proposal: dict[str, Any] | None = None, skipped: Mapping[UUID, str] | None = None
+    action: BulkAction,
+    reason: str,
+    *,
+    proposals: Mapping[UUID, BaseModel] | None = None,
+    skipped: Mapping[UUID, str] | None = None,
 ) -> None:
     """Confirm and queue a bulk action. Idempotent.
 
-    If `proposal` is given, it is stored on each of the action's items. For a bulk replacement, it contains
-    the approver's answers about the risk of a duplicate delivery. `skipped` has the outcomes of the exports that
-    are not to be processed.
+    Args:
+        proposals: What to store on the items, by export ID.
+        skipped: The outcomes of the exports that are not to be processed.
     """
     skipped_by_outcome = defaultdict(list)
     for job_id, outcome in (skipped or {}).items():
@@ -197,8 +264,9 @@ def confirm(
     with transaction.atomic():
         if not unconfirmed.update(confirmed_at=ClockTimestamp(), reason=reason):
             return
-        if proposal:
-            action.items.update(proposal=proposal)
+        if proposals:
+            documents = {str(job_id): proposal.model_dump(mode="json") for job_id, proposal in proposals.items()}
+            execute(_STORE_PROPOSALS, {"action_id": action.id, "proposals": json.dumps(documents)})
         for outcome, job_ids in skipped_by_outcome.items():
             action.items.filter(job_id__in=job_ids).update(outcome=outcome)
 

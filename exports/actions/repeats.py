@@ -25,18 +25,16 @@ class RepeatCheck:
     """The mailing that a person is about to send, and which of its exports they have agreed to repeat.
 
     Attributes:
-        accepted_ids: The exports that the page named when they agreed.
-        accepts_all: For a bulk action, whose replacements may repeat each other.
+        is_accepted: Whether they have agreed to repeat an export. That never covers one that a colleague starts later.
     """
 
     mailing: Mailing
     actor: str
     reason: str = ""
-    accepted_ids: frozenset[UUID] = frozenset()
-    accepts_all: bool = False
+    is_accepted: Callable[[ExportJob], bool] = lambda _job: False
 
     def accepts(self, repeats: Sequence[Repeat]) -> bool:
-        return self.accepts_all or all(repeat.job.id in self.accepted_ids for repeat in repeats)
+        return all(self.is_accepted(repeat.job) for repeat in repeats)
 
 
 def needs_reason(repeats: Sequence[Repeat]) -> bool:

@@ -10,7 +10,7 @@ have more values, because a contract can gain a column. Only such an export make
 import json
 import math
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from pathlib import Path
@@ -63,6 +63,23 @@ class Mailing:
         return min(recently, self.requested_at)
 
     @property
+    def people_key(self) -> Hashable:
+        """A value that mailings for the same people share, to compare those that are not yet on their way.
+
+        Unlike same_mailing.sql, it tells two lists of contacts apart that differ only in deleted contacts.
+        """
+        if self.selection is None:
+            return self.destination.id
+        rules = self.selection.rules
+        numbers = None if self.selection.numbers is None else frozenset(self.selection.numbers)
+        return self.destination.id, _ignore_case_and_order(rules["conditions"]), repr(rules["one_row_per"]), numbers
+
+    @property
+    def key(self) -> Hashable:
+        """Like `people_key`, but shared only by exports of the same mailing."""
+        return self.people_key, self.name.replace(" ", "").lower(), frozenset(self.column_values.items())
+
+    @property
     def is_delta(self) -> bool:
         contract = read_contract(self.destination.active_contract_id)
         return contract is not None and contract.only_changes
@@ -74,6 +91,14 @@ class Mailing:
         if contract := read_contract(self.destination.active_contract_id):
             entries.extend(contract.filters)
         return any(condition.operator in (*WITH_DAYS, *ANNIVERSARY_MONTHS) for condition in walk(entries))
+
+
+def _ignore_case_and_order(value: Any) -> Hashable:
+    if isinstance(value, dict):
+        return frozenset((key, _ignore_case_and_order(item)) for key, item in value.items())
+    if isinstance(value, list):
+        return frozenset(map(_ignore_case_and_order, value))
+    return str(value).lower()
 
 
 @dataclass(frozen=True, slots=True)

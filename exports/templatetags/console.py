@@ -193,8 +193,11 @@ def error_summary(*sources: object, is_draft_saved: bool = False) -> dict[str, A
 
 
 def _collect_errors(source: object) -> Iterator[_FormError]:
-    """Yield the errors of a form or formset. Anything else, such as a variable that the page lacks, has none."""
-    if isinstance(source, BaseFormSet):
+    """Yield the errors of a form, a formset or a list of forms. Anything else, such as a missing variable, has none."""
+    if isinstance(source, list):
+        for form in source:
+            yield from _collect_errors(form)
+    elif isinstance(source, BaseFormSet):
         for message in source.non_form_errors():
             yield _FormError("", message)
         for form in source:

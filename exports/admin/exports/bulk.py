@@ -5,7 +5,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
-from typing import Any, ClassVar
+from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
@@ -23,11 +23,14 @@ from exports.actions.bulk_action import (
     ERROR,
     GIVEN_UP,
     MAX_EXPORTS,
+    MAY_HAVE_ARRIVED,
     NAME_TAKEN,
     NEEDS_APPROVER,
     NOT_ALLOWED,
     NOT_REPLACEABLE,
+    NOT_TICKED,
     NOTHING_TO_DO,
+    RECORDS_CHANGED,
     REPLACED,
     SAME_MAILING,
     confirm,
@@ -36,16 +39,16 @@ from exports.actions.bulk_action import (
     retry_busy,
 )
 from exports.admin.base import navigation
-from exports.admin.base.access import current_user, may, tenant_scope
+from exports.admin.base.access import current_user, tenant_scope
 from exports.admin.base.formats import counted, render_csv
 from exports.admin.base.forms import ActionForm, long_text, posted_data
 from exports.admin.base.lists import PAGE_SIZE
-from exports.admin.base.stale_forms import StaleGuard
+from exports.admin.base.stale_forms import StaleGuard, get_shown_digest, is_stale, refuse_stale_form
 from exports.admin.base.views import Notice, Page, RecordType, reject_null_characters
 from exports.admin.exports.bulk_cancel import group_by_prospect, list_too_late
+from exports.admin.exports.bulk_replace import BulkReplaceForm, plan_replacements
 from exports.admin.exports.filter_form import ExportFilterForm
 from exports.admin.exports.next_steps import NextSteps, list_next_steps
-from exports.admin.exports.replace_form import ReplaceForm, build_bulk_form
 from exports.admin.exports.situations import Situation
 from exports.admin.status_text import OUTCOMES
 from exports.models import BulkAction, CreationRequest, ExportJob
@@ -59,7 +62,6 @@ MAX_SHOWN = 200
 
 class ReasonForm(ActionForm):
     reason = long_text("Reason", help_text="Shown in each export's timeline.")
-    proposal: ClassVar[dict[str, Any]] = {}
 
 
 class CancelReasonForm(ReasonForm):
@@ -71,7 +73,7 @@ class BulkActionType:
     """An action that can be applied to many exports.
 
     Attributes:
-        plan_page: A view that replaces the default confirmation page.
+        plan_page: The confirmation page of an action that another app adds.
     """
 
     label: str
@@ -83,7 +85,7 @@ class BulkActionType:
 BULK_ACTION_TYPES = {
     "cancel": BulkActionType("Cancel", "Cancel exports", is_dangerous=True),
     "dismiss": BulkActionType("Dismiss", "Dismiss exports"),
-    "replace": BulkActionType("Replace", "Replace exports", is_dangerous=True),
+    "replace": BulkActionType("Replace", "Replace exports"),
 }
 """Maps each value of `BulkAction.kind` to its action type. The reconciliation app adds one more entry."""
 RESULTS: dict[str, str] = {
@@ -102,6 +104,9 @@ RESULTS: dict[str, str] = {
     DISPUTED: "Skipped, because its record is disputed. Review it individually",
     CANCELLED_TOO_LATE: "Skipped, because someone tried to cancel it. Review it individually",
     NAME_TAKEN: "Skipped, because its last replacement found a file of its name. Review it individually",
+    MAY_HAVE_ARRIVED: "Skipped, because it may have arrived. Its own page says what to do",
+    NOT_TICKED: "Skipped, because you did not tick it",
+    RECORDS_CHANGED: "Skipped, because its records have changed since you confirmed. Review it individually",
 }
 SUCCESSFUL_OUTCOMES = (CancellationOutcome.CANCELED_WHILE_QUEUED, DISMISSED, REPLACED)
 """The outcomes that count as successful. A bulk action's page lists them last."""
@@ -203,12 +208,11 @@ class BulkView(BulkPage):
             return HttpResponseRedirect(bulk_url(action.id))
         if self.kind.plan_page:
             return self.kind.plan_page(request, self)
-
-        form = self._build_form()
-        if not form.is_valid():
-            return self._render_plan(action, form)
-        self._confirm(form)
-        return HttpResponseRedirect(bulk_url(action.id))
+        if action.kind == "cancel":
+            return self._plan_cancellations()
+        if action.kind == "replace":
+            return self._plan_replacements()
+        return self._plan_dismissals()
 
     @property
     def jobs(self) -> QuerySet[ExportJob]:
@@ -218,54 +222,67 @@ class BulkView(BulkPage):
     def steps(self) -> list[NextSteps]:
         return list_next_steps(self.request, list(self.jobs))
 
-    def _build_form(self) -> ReasonForm | ReplaceForm:
-        data = posted_data(self.request)
-        if self.record.kind == "cancel":
-            return CancelReasonForm(data)
-        if self.record.kind != "replace":
-            return ReasonForm(data)
-        offered = [steps.situation for steps in self.steps if _find_refusal("replace", steps) is None]
-        return build_bulk_form(data, self.record, offered, is_approver=may(self.request, "replace_exportjob"))
+    def _plan_cancellations(self) -> HttpResponse:
+        form = CancelReasonForm(posted_data(self.request))
+        if form.is_valid():  # None is skipped, because every request to cancel is recorded (invariant I9).
+            confirm(self.record, form.cleaned_data["reason"])
+            return HttpResponseRedirect(bulk_url(self.record.id))
 
-    def _confirm(self, form: ReasonForm | ReplaceForm) -> None:
-        skipped = {}
-        if self.record.kind != "cancel":  # Every request to cancel is recorded (invariant I9).
-            for steps in self.steps:
-                if refusal := _find_refusal(self.record.kind, steps):
-                    skipped[steps.situation.job.id] = refusal
-        confirm(self.record, form.cleaned_data["reason"], form.proposal, skipped)
+        prospects = group_by_prospect(self.request, self.jobs)
+        return self._render_plan("admin/exports/bulk/cancel.html", form, prospects=prospects, title=prospects.title)
 
-    def _predict_outcomes(self) -> Counter[str]:
-        if self.record.kind == "replace":
-            return _predict_replacements(self.steps)
-        return Counter(_find_refusal("dismiss", steps) or DISMISSED for steps in self.steps)
+    def _plan_replacements(self) -> HttpResponse:
+        replacements = plan_replacements(self.steps)
+        state = replacements.read_state()
+        if is_stale(self.request, state):
+            return refuse_stale_form(self.request, bulk_url(self.record.id))
+
+        form = BulkReplaceForm(posted_data(self.request), replacements)
+        if form.is_valid():
+            reason = form.cleaned_data["reason"]
+            confirm(self.record, reason, proposals=form.build_proposals(), skipped=form.list_skipped())
+            return HttpResponseRedirect(bulk_url(self.record.id))
+
+        return self._render_plan(
+            "admin/exports/bulk/replace.html",
+            form,
+            title="Send replacements?" if replacements.offered else "No replacement can be sent from here",
+            shown_state=get_shown_digest(self.request, state),
+        )
+
+    def _plan_dismissals(self) -> HttpResponse:
+        outcomes = {steps.situation.job.id: _predict_dismissal(steps) for steps in self.steps}
+        form = ReasonForm(posted_data(self.request))
+        if form.is_valid():
+            skipped = {job_id: outcome for job_id, outcome in outcomes.items() if outcome != DISMISSED}
+            confirm(self.record, form.cleaned_data["reason"], skipped=skipped)
+            return HttpResponseRedirect(bulk_url(self.record.id))
+
+        counts = Counter(outcomes.values())
+        return self._render_plan(
+            "admin/exports/bulk/dismiss.html",
+            form,
+            exports=self._list_first_exports(),
+            expected=[(count, RESULTS[outcome]) for outcome, count in counts.most_common()],
+            button=f"Dismiss {counted(counts[DISMISSED], 'export')}",
+        )
 
     def _list_first_exports(self) -> list[Situation]:
         """Return as many exports as a user can tick on one page."""
         situations = [steps.situation for steps in self.steps]
         return sorted(situations, key=lambda situation: situation.job.created_at, reverse=True)[:PAGE_SIZE]
 
-    def _render_plan(self, action: BulkAction, form: ActionForm) -> HttpResponse:
+    def _render_plan(self, template: str, form: ActionForm, **context: Any) -> HttpResponse:
         partners = self.jobs.values_list("tenant__name", "destination__name")
         by_partner = partners.annotate(count=Count("id")).order_by("-count")
-        total = action.items.count()
-        context: dict[str, Any] = {
-            "status": 400 if form.errors else 200,
-            "form": form,
-            "total": total,
-            "is_truncated": total == MAX_EXPORTS,
-            "partners": list(by_partner[:MAX_SHOWN]) if total > PAGE_SIZE else [],
-        }
-        if action.kind == "cancel":
-            prospects = group_by_prospect(self.request, self.jobs)
-            template = "admin/exports/bulk/cancel.html"
-            return self.render_template(template, prospects=prospects, title=prospects.title, **context)
-
+        total = self.record.items.count()
         return self.render_template(
-            "admin/exports/bulk/plan.html",
-            exports=self._list_first_exports(),
-            expected=[(count, RESULTS[outcome]) for outcome, count in self._predict_outcomes().most_common()],
-            button=f"{self.kind.label} {counted(total, 'export')}",
+            template,
+            status=400 if form.is_bound else 200,
+            form=form,
+            total=total,
+            is_truncated=total == MAX_EXPORTS,
+            partners=list(by_partner[:MAX_SHOWN]) if total > PAGE_SIZE else [],
             **context,
         )
 
@@ -302,44 +319,11 @@ def _find_outage() -> health.Outage | None:
     return health.find_obstacle(health.Work.BULK_ACTIONS, health.find_outages(health.check_components()))
 
 
-def _find_refusal(kind: str, steps: NextSteps) -> str | None:
-    """Return the outcome for an export whose own page does not offer the action, or has a warning to read first."""
-    situation = steps.situation
-    if kind == "dismiss":
-        if situation.is_dismissed or not steps.is_offered(kind):
-            return NOTHING_TO_DO
-        return DISPUTED if situation.is_disputed else None
-
-    if steps.is_offered(kind):
-        if situation.is_given_up:
-            return GIVEN_UP
-        if situation.late_cancellation:
-            return CANCELLED_TOO_LATE
-        return NAME_TAKEN if situation.name_conflict else None
-    if situation.replacement:
-        return ALREADY_REPLACED
-    if situation.is_replaceable and not situation.remedy:
-        return NEEDS_APPROVER
-    return NOT_REPLACEABLE
-
-
-def _predict_replacements(selected: list[NextSteps]) -> Counter[str]:
-    expected: Counter[str] = Counter()
-    replaced = set()
-    for steps in selected:
-        # This finds identical selections. The action itself also recognizes those that are only written differently.
-        mailing = steps.situation.mailing
-        content = repr((mailing.selection.rules, mailing.selection.numbers)) if mailing.selection else ""
-        key = (mailing.destination.id, content)
-
-        if refusal := _find_refusal("replace", steps):
-            expected[refusal] += 1
-        elif steps.situation.repeats or key in replaced:
-            expected[SAME_MAILING] += 1
-        else:
-            expected[REPLACED] += 1
-            replaced.add(key)
-    return expected
+def _predict_dismissal(steps: NextSteps) -> str:
+    """Skip an export whose own page does not offer "Dismiss", or has a warning to read first."""
+    if steps.situation.is_dismissed or not steps.is_offered("dismiss"):
+        return NOTHING_TO_DO
+    return DISPUTED if steps.situation.is_disputed else DISMISSED
 
 
 @dataclass(frozen=True, slots=True)

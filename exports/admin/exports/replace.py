@@ -3,7 +3,7 @@
 See invariant I8.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import cached_property
 from typing import Any, assert_never
 from urllib.parse import urlencode
@@ -36,7 +36,7 @@ from exports.admin.same_mailing import RepeatWarning, build_warning, read_check
 from exports.admin.status_text import BUSY_UNKNOWN, REQUEST_ID_REUSED
 from exports.choices import HoldCause
 from exports.contracts.versions import read_contract
-from exports.models import ExportJob
+from exports.models import Destination, ExportJob
 from exports.queries.evidence_text import find_partner_answer
 from exports.queries.exports import as_uuid
 from exports.queries.holds import list_holds
@@ -75,15 +75,22 @@ def _describe_replacement(situation: Situation) -> Iterator[str]:
         yield "We cannot look into their folder for the first file."
 
 
-def _describe_wait(job: ExportJob) -> str:
-    """Say what would hold a replacement that was created now."""
-    new = ExportJob(id=uuid4(), tenant_id=job.tenant_id, destination=job.destination, status=Status.QUEUED)
-    holds = [hold for hold in list_holds([new]).get(new.id, []) if not hold.is_full]
-    if not holds:
-        return ""
-    if holds[0].cause in {HoldCause.REFUSED, HoldCause.UNREACHABLE}:
-        return "It waits until their server accepts files again."
-    return f"It waits while exports to {job.destination.name} are on hold. {describe_hold(holds[0])}."
+def describe_waits(partners: Iterable[Destination]) -> dict[Destination, str]:
+    """Complete the sentence "It waits…" for each partner to which a replacement would now be held."""
+    stand_ins = [
+        ExportJob(id=uuid4(), tenant_id=partner.tenant_id, destination=partner, status=Status.QUEUED)
+        for partner in partners
+    ]
+    holds = list_holds(stand_ins)
+
+    waits = {}
+    for job in stand_ins:
+        hold = next((hold for hold in holds.get(job.id, []) if not hold.is_full), None)
+        if hold and hold.cause in {HoldCause.REFUSED, HoldCause.UNREACHABLE}:
+            waits[job.destination] = "until their server accepts files again."
+        elif hold:
+            waits[job.destination] = f"while exports to {job.destination.name} are on hold. {describe_hold(hold)}."
+    return waits
 
 
 class AgreementForm(ActionForm):
@@ -187,7 +194,7 @@ class ReplaceView(ExportAction):
             "is_risky": situation.may_have_arrived or situation.name_conflict or situation.late_cancellation,
             "form_title": "If you cannot wait for their answer" if is_unanswered else "",
             "description": list(_describe_replacement(situation)),
-            "wait": _describe_wait(self.record),
+            "wait": describe_waits([self.record.destination]).get(self.record.destination),
             "repeat": self.repeat,
         }
 

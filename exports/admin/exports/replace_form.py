@@ -3,8 +3,7 @@
 The form omits any question that can be answered from the export's records.
 """
 
-from collections.abc import Mapping, Sequence
-from dataclasses import asdict
+from collections.abc import Mapping
 from typing import Any, Final
 
 from django import forms
@@ -14,7 +13,7 @@ from exports.actions.create_replacement import Answer, Answers, find_refusal
 from exports.admin.base.forms import MAX_REASON_LENGTH, ActionForm, hidden_uuid, radio_choice, short_text
 from exports.admin.exports.situations import Situation
 from exports.delivery.evidence import AccessRevoked
-from exports.models import BulkAction, ExportJob, OverwriteAgreement
+from exports.models import ExportJob, OverwriteAgreement
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.evidence_text import describe_evidence, find_partner_answer
 from exports.queries.history import History
@@ -103,32 +102,22 @@ class ReplaceForm(ActionForm):
     def get_answers(self) -> Answers | None:
         """Return the answers to the form's questions about the risk of a duplicate delivery.
 
-        Each answer comes from the original export's records if possible, and otherwise from the user.
         Return None if the records prove that no file was sent.
         """
         if self.is_unsent:
             return None
-        return Answers(
-            original_may_still_upload=self._get_answer("may_still_upload"),
-            reconciliation_was_tried=self._get_answer("was_tried"),
-            partner_deduplicates=self._get_answer("deduplicates"),
-            why_nevertheless=self.cleaned_data["reason"],
-        )
+        return combine_answers(self.known, self.cleaned_data, self.cleaned_data["reason"])
 
-    def _get_answer(self, question: str) -> Answer:
-        if question in self.known:
-            return self.known[question]
-        return Answer(yes=self.cleaned_data[question] == "yes")
 
-    @property
-    def proposal(self) -> dict[str, Any]:
-        """The answers and the selected overwrite agreement, to be stored as JSON on each `BulkActionItem`."""
-        answers = self.get_answers()
-        return {
-            "answers": asdict(answers) if answers else None,
-            "agreement": self.cleaned_data["agreement"] or None,
-            "send_again": self.cleaned_data.get("send_again", False),
-        }
+def combine_answers(known: Mapping[str, Answer], entered: Mapping[str, str], reason: str) -> Answers:
+    """Take each answer from the records if they have it, and otherwise from what the user entered."""
+    answers = {name: known.get(name) or Answer(yes=entered[name] == "yes") for name in QUESTIONS}
+    return Answers(
+        original_may_still_upload=answers["may_still_upload"],
+        reconciliation_was_tried=answers["was_tried"],
+        partner_deduplicates=answers["deduplicates"],
+        why_nevertheless=reason,
+    )
 
 
 def build_form(
@@ -142,7 +131,7 @@ def build_form(
         original=original.job,
         is_unsent=is_unsent,
         may_overwrite=is_approver and _may_find_a_file(original) and not find_refusal(original.job, overwrites=True),
-        known={} if is_unsent else _find_known_answers(situation),
+        known={} if is_unsent else find_known_answers(situation),
         initial=initial,
     )
 
@@ -153,7 +142,7 @@ def _may_find_a_file(original: History) -> bool:
     return any(job.delivery_authorized_at or job.failure_reason == FailureReason.FINAL_NAME_OCCUPIED for job in jobs)
 
 
-def _find_known_answers(situation: Situation) -> dict[str, Answer]:
+def find_known_answers(situation: Situation) -> dict[str, Answer]:
     """Return the answers to the form's risk questions that the original's records already give, by input name.
 
     `may_still_upload` asks whether its worker could still send it, and `was_tried` whether the partner was asked.
@@ -174,52 +163,3 @@ def _find_known_answers(situation: Situation) -> dict[str, Answer]:
     if answer := find_partner_answer(original):
         known["was_tried"] = Answer(yes=True, source=describe_evidence(answer, read_expected_file(original.job)))
     return known
-
-
-def build_bulk_form(
-    data: QueryDict | None, action: BulkAction, situations: Sequence[Situation], *, is_approver: bool
-) -> ReplaceForm:
-    """Return one replacement form that covers `situations`, the exports of a bulk action that can be replaced.
-
-    If all the exports have the same partner, the form lists that partner's overwrite agreements.
-    Otherwise, it lists none.
-    """
-    originals = [situation.original for situation in situations]
-
-    # The form is about one export, so an unsaved one stands in for all.
-    stand_in = ExportJob()
-    partners = {original.job.destination for original in originals}
-    if len(partners) == 1:
-        stand_in.destination = originals[0].job.destination
-        stand_in.tenant_id = stand_in.destination.tenant_id
-
-    form = ReplaceForm(
-        data,
-        original=stand_in,
-        is_unsent=not any(situation.may_have_arrived for situation in situations),
-        may_overwrite=is_approver and any(_may_find_a_file(original.history) for original in originals),
-        known={},
-        initial={"request_id": action.id},
-    )
-
-    if "was_tried" in form.fields:
-        form.fields["was_tried"].help_text = _count_missing_answers(situations)
-
-    may_repeat_each_other = len(partners) < len(situations)
-    if may_repeat_each_other or any(situation.repeats for situation in situations):
-        form.fields["send_again"] = forms.BooleanField(
-            label="Partners should receive the same contacts a second time",
-            help_text="Otherwise, an export is skipped if another one is for the same people.",
-            required=False,
-        )
-    return form
-
-
-def _count_missing_answers(situations: Sequence[Situation]) -> str:
-    unanswered = 0
-    for situation in situations:
-        if any(find_partner_answer(other.history) is None for other in situation.unproved_deliveries):
-            unanswered += 1
-    if not unanswered:
-        return ""
-    return f"For {unanswered:,} of these exports, no answer from the partner is recorded."

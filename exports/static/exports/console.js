@@ -12,6 +12,7 @@
    data-key           Keep this element and its inputs during a preview, unless the attribute's value has changed.
    data-submit        Submit this form when one of its select boxes changes, through its data-refresh button if it has one.
    data-selects       On input in this element, select the radio button with the given id.
+   data-replacements  Have this button count that many replacements, plus the data-adds of each ticked box.
    data-copy          Copy the attribute's value.
    data-print         Print the page.
    data-select-all    Toggle all checkboxes with the given name. */
@@ -228,6 +229,16 @@
         });
     }
 
+    function countReplacements(button) {
+        const update = () => {
+            let count = Number(button.dataset.replacements);
+            for (const box of button.form.querySelectorAll("[data-adds]:checked")) count += Number(box.dataset.adds);
+            button.textContent = `Send ${count.toLocaleString("en-GB")} replacement${count === 1 ? "" : "s"}`;
+        };
+        button.form.addEventListener("change", update);
+        update();
+    }
+
     async function start() {
         if (!document.querySelector(".shell")) sessionStorage.clear(); // The user has signed out.
         if (document.querySelector("form[data-restore]")) await keepInput();
@@ -235,6 +246,7 @@
         labelCells();
         document.querySelector(".error-summary")?.focus();
         document.querySelectorAll("form[data-preview]").forEach(enablePreview);
+        document.querySelectorAll("[data-replacements]").forEach(countReplacements);
         document.querySelectorAll("[data-load]").forEach(loadText);
         if (document.querySelector("[data-live]")) new LiveUpdates();
         document.querySelector(".shell > header")?.append(asOf);

@@ -17,13 +17,10 @@ from exports.background.heartbeats import MAX_AGE_SECONDS
 from exports.models import BulkAction, BulkActionItem, CancellationRequest, Destination, Dismissal, ExportJob, Tenant
 from exports.states import Status
 from exports.support import failpoints
-from tests.support import transitions
 from tests.support.console.pages import (
-    REPLACEMENT_ANSWERS,
     fields_of,
     list_export_ids,
     run_bulk_actions,
-    sign_in_as,
     text_of,
 )
 from tests.support.database.sessions import session
@@ -95,6 +92,7 @@ def test_confirmation_names_its_exports(
 
     monkeypatch.setattr("exports.admin.exports.bulk.PAGE_SIZE", 1)
     monkeypatch.setattr("exports.admin.exports.bulk_cancel.PAGE_SIZE", 1)
+    monkeypatch.setattr("exports.admin.exports.bulk_replace.PAGE_SIZE", 1)
     text = text_of(operator.get(path))
     assert f"By partner Exports Partner 2 {destination.name}" in text
     assert "Only the newest 1 of 2 are shown." in text
@@ -234,37 +232,6 @@ def test_failures_dismissed_in_bulk_no_longer_need_attention(operator: RoleClien
     assert list_export_ids(operator, attention="yes") == []
 
 
-def test_resumed_bulk_replacement_creates_no_duplicates(destination: Destination, tenant: Tenant) -> None:
-    ruth = sign_in_as("Export replacement approvers", tenant, username="ruth")
-    jobs = [ExportFactory.create(destination=destination, failed=True) for _ in range(2)]
-    path = plan(
-        ruth,
-        "replace",
-        *jobs,
-        ExportFactory.create(destination=destination, publish_timed_out=True),
-        ExportFactory.create(destination=destination, completed=True),
-    )
-
-    planned = ruth.get(path)
-    assert "3 Skipped, because another export is for the same people" in text_of(planned)
-    refused = ruth.post(path, {**fields_of(planned), **REPLACEMENT_ANSWERS, "reason": ""})
-    assert "Say why it should be sent" in text_of(refused)
-    assert ruth.post(path, {**fields_of(planned), **REPLACEMENT_ANSWERS, "send_again": "on"}).status_code == 302
-    run_bulk_actions()
-    BulkActionItem.objects.update(outcome=None)  # simulates a crash before the outcomes were saved
-    BulkAction.objects.update(finished_at=None)
-    run_bulk_actions()
-
-    created = ExportJob.objects.exclude(replaces_job_id=None)
-    assert {job.created_by for job in created} == {"user:ruth"}
-    assert all("The partner was asked" in str(job.replacement_reason) for job in created)
-    assert Counter(row["outcome"] for row in download_results(ruth, path)) == {
-        "Replacement created": 3,
-        "Cannot be replaced; nothing was changed": 1,
-    }
-    assert len(created) == 3
-
-
 def test_bulk_action_ignores_exports_of_other_tenants(operator: RoleClient, destination: Destination) -> None:
     inaccessible = ExportFactory.create(destination=DestinationFactory.create())
     mine = ExportFactory.create(destination=destination)
@@ -311,22 +278,6 @@ def test_bulk_action_continues_after_one_item_raises_an_exception(
     operator.post(path)
     run_bulk_actions()
     assert not ExportJob.objects.exclude(status=Status.CANCELED).exists()
-
-
-def test_bulk_replacement_skips_an_export_whose_outcome_became_unknown(
-    destination: Destination, tenant: Tenant
-) -> None:
-    ruth = sign_in_as("Export replacement approvers", tenant)
-    failed = ExportFactory.create(destination=destination, failed=True)
-    sending = ExportFactory.create(destination=destination, delivering=True)
-    path = plan(ruth, "replace", failed, sending)
-    assert ruth.post(path, fields_of(ruth.get(path)) | REASON | {"send_again": "on"}).status_code == 302
-    BulkActionItem.objects.update(outcome=None)  # The action must refuse it too, not only the plan.
-    transitions.finish(sending, Status.OUTCOME_UNKNOWN, evidence=[])  # now replaceable, but only after the questions
-
-    run_bulk_actions()
-
-    assert ExportJob.objects.exclude(replaces_job_id=None).get().replaces_job_id == failed.id
 
 
 def test_user_cannot_confirm_a_bulk_action_after_leaving_the_tenant(

@@ -21,7 +21,6 @@ from tests.support.console.pages import (
     fields_of,
     find_suggested,
     get_choices,
-    run_bulk_actions,
     sign_in_as,
     sign_in_with_all_roles,
     submit_form,
@@ -84,7 +83,7 @@ def test_replace_shows_the_partners_answer_and_the_reason_of_the_decision(
     )
     assert bool(get_choices(page, "was_tried")) is (answer == NO_ANSWER)
     bulk = text_of(approver.get(plan_bulk_replacement(approver, unknown)))
-    assert ("For 1 of these exports, no answer from the partner is recorded." in bulk) is (answer == NO_ANSWER)
+    assert ("It may have arrived. First ask" in bulk) is (statement != "missing")
 
     submit_form(approver, export_url(unknown.id, "replace"), **REPLACEMENT_ANSWERS | {"was_tried": "no"})
     recorded = str(ExportJob.objects.get(replaces_job_id=unknown.id).replacement_reason)
@@ -157,9 +156,7 @@ def test_file_that_is_not_the_originals_must_be_removed_first(series: ExportSeri
     assert "The original may have arrived." not in text_of(page)
 
     plan = plan_bulk_replacement(user, replacement)
-    submit_form(user, plan, **REPLACEMENT_ANSWERS)
-    run_bulk_actions()
-    assert "Skipped, because its last replacement found a file of its name." in text_of(user.get(plan))
+    assert "Its last replacement found a file of its name" in text_of(user.get(plan)).partition("Left out (1)")[2]
 
     series.path(original).unlink()
     submit_form(user, export_url(replacement.id, "replace"), **REPLACEMENT_ANSWERS)

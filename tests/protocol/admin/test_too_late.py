@@ -137,7 +137,7 @@ def test_export_that_then_fails_does_not_suggest_a_replacement(operator: RoleCli
         assert "olga tried to cancel it at 03:00: “Wrong segment”." in banner(operator, job, page)
         assert list(find_suggested(operator.get(export_url(job.id, page)))) == ["Dismiss"]
     plan = operator.post(f"{EXPORTS}many/?kind=replace", {"job": [job.id]})["Location"]
-    assert "Skipped, because someone tried to cancel it." in text_of(operator.get(plan))
+    assert "Someone tried to cancel it" in text_of(operator.get(plan)).partition("Left out (1)")[2]
 
 
 def test_replace_says_why_someone_tried_to_cancel_an_unknown_outcome(tenant: Tenant, printer: Destination) -> None:

@@ -21,7 +21,6 @@ from exports.contacts.conditions import Condition
 from exports.delivery.evidence import Found, FoundByReplacement, StatResult
 from exports.files.selections import build_selection, save_selection
 from exports.models import (
-    BulkActionItem,
     Destination,
     Dismissal,
     ExportJob,
@@ -437,11 +436,10 @@ def test_operator_cannot_replace_what_may_have_arrived(operator: RoleClient, ten
         assert APPROVERS in text_of(response)
 
     plan = operator.post(f"{EXPORTS}many/?kind=replace", {"job": [job.id for job in jobs]})["Location"]
-    assert submit_form(operator, plan, **everything).status_code == 302
-    BulkActionItem.objects.update(outcome=None)  # as if the proof had been lost after the confirmation
+    assert submit_form(operator, plan, **everything).status_code == 400
     run_bulk_actions()
 
-    assert "5 May have arrived" in text_of(operator.get(plan))
+    assert "Left out (5)" in text_of(operator.get(plan))
     assert not ExportJob.objects.filter(created_by="user:olga").exists()
 
 

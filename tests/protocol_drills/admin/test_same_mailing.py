@@ -401,7 +401,7 @@ def test_bulk_replacement_sends_a_mailing_once(operator: RoleClient, approved_de
     ExportFactory.create_batch(3, destination=approved_destination, failed=True)
     plan = operator.post(f"{EXPORTS}many/?kind=replace&matching=yes")["Location"]
     expected = "2 Skipped, because another export is for the same people"
-    assert expected in text_of(operator.get(plan))
+    assert "Send 1 replacement Back" in text_of(operator.get(plan))
 
     submit_form(operator, plan, reason="fixed")
     run_bulk_actions()

@@ -14,6 +14,7 @@ from factory.django import DjangoModelFactory
 
 from exports.delivery.evidence import Found, Reply, StatResult
 from exports.files.contact_set import PART_SIZE
+from exports.files.selections import build_selection, save_selection
 from exports.models import AttemptProgress, Destination, ExportedContacts, ExportJob, StoredFile
 from exports.models.base import ClockTimestamp
 from exports.models.downloads import DOWNLOAD_PERIOD
@@ -21,6 +22,7 @@ from exports.states import Authorization, FailureReason, Status, WriteResult, de
 from reconciliation.actions import DecisionResult
 from tests.support import decisions, transitions
 from tests.support.constants import CONTENT, LEASE_SECONDS, SHA256
+from tests.support.factories.contacts import ContactFactory
 from tests.support.factories.destinations import ContractFactory, DestinationFactory
 from tests.support.queries import get_export, reload
 
@@ -50,6 +52,7 @@ class ExportFactory(Factory[ExportJob]):
         failure_reason: The reason for a `failed` export.
         rejection_reason: The reason for a `rejected` export.
         replacement: If True, first create an export with an unknown outcome, then return its replacement.
+        own_contact: If True, select one new contact, so that no other export is for the same people.
         lease_seconds: The duration of the lease that starts when the export is claimed.
         size: The file size to record when the delivery is authorized.
         sha256: The file hash to record when the delivery is authorized.
@@ -84,6 +87,8 @@ class ExportFactory(Factory[ExportJob]):
     def _create(cls, *_: Any, destination: Destination, original: ExportJob | None, **values: Any) -> ExportJob:
         if values.pop("replacement", False):
             original = cls.create(destination=destination, unknown=True)
+        if values.pop("own_contact", False):
+            values["selection_id"] = _select_new_contact(destination)
         target = _Target(**{field.name: values.pop(field.name) for field in fields(_Target) if field.name in values})
         job = _insert(values.pop("id"), destination, original, values)
         _advance(job, destination, target)
@@ -115,6 +120,13 @@ class ExportedContactsFactory(DjangoModelFactory[ExportedContacts]):
     attempt_id = factory.SelfAttribute("job.attempt_id")
     part = factory.LazyAttribute(lambda row: row.contact_id // PART_SIZE)
     members = factory.LazyAttribute(lambda row: (1 << row.contact_id % PART_SIZE).to_bytes(PART_SIZE // 8, "little"))
+
+
+def _select_new_contact(destination: Destination) -> uuid.UUID:
+    contact = ContactFactory.create(tenant=destination.tenant)
+    selection = build_selection(destination.tenant_id, uuid.uuid4(), (), [str(contact.external_id)]).selection
+    save_selection(selection)
+    return selection.id
 
 
 def _insert(
