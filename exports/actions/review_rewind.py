@@ -12,7 +12,7 @@ from exports.actions.request_cancellation import CancellationInput, Recorded, re
 from exports.actions.run_schedules import record_run
 from exports.contracts.versions import read_contract
 from exports.errors import ExportError
-from exports.files.baseline import reset_baseline
+from exports.files.baseline import resend_all
 from exports.files.names import advance_sequence
 from exports.models import BulkAction, DatabaseRewind, Hold, RewindRelease, RunOutcome, Schedule
 from exports.models.base import ClockTimestamp
@@ -91,7 +91,7 @@ def finish_review(
 ) -> None:
     """Finish the review that follows a database restore or failover.
 
-    Advance the file sequence numbers, reset the delta baselines and unfreeze exports, all in a single
+    Advance the file sequence numbers, make the next deltas repeat everyone and unfreeze exports, all in a single
     transaction.
 
     Raises:
@@ -112,5 +112,6 @@ def finish_review(
         for sequence, number in next_numbers:
             advance_sequence(sequence.destination.id, sequence.contract, sequence.day, number)
         for destination in review.delta_destinations:
-            reset_baseline(destination.id)
+            # An empty baseline would send no removals, so the partner would keep those who have objected since.
+            resend_all(destination.id)
         freeze.update(ended_at=ClockTimestamp(), ended_by=actor, ended_reason=reason)

@@ -239,6 +239,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "stored_file_chunks": {"SELECT": "file_id", "INSERT": ALL, "DELETE": ALL},
         "downloads": READ,
         "contact_changes": READ,
+        "recalls": {"SELECT": "job_id state"},
         "delta_files": insert("attempt_id job_id destination_id") | {"UPDATE": "is_compacted", "DELETE": ALL},
         "delta_rows": insert(ALL) | {"UPDATE": "row_hash", "DELETE": ALL},
         "tenants": READ,

@@ -56,7 +56,7 @@ class DeltaFile(models.Model):
     A destination's delta files are built one at a time, so their IDs are in the order of delivery.
 
     This table does not store whether a file was delivered. Instead, the database function
-    `exports_delta_files` derives the delivery state from the export's current status and the boolean
+    `exports_delta_files` derives the delivery state from the export's current status, its recalls and the boolean
     fields below. The table therefore needs no update when an export's outcome is reconciled or corrected.
     """
 
@@ -74,6 +74,11 @@ class DeltaFile(models.Model):
     is_discarded = models.BooleanField(db_default=False)
     is_compacted = models.BooleanField(db_default=False)
     """Whether the `DeltaRow` objects superseded by this file have been deleted."""
+    has_forgotten_removals = models.BooleanField(db_default=False)
+    """Whether an erasure or retention has deleted the key of one of its removals, which no file can then repeat.
+
+    Such a file is kept even without rows, because it can be recalled at any age.
+    """
 
     class Meta:
         db_table = "delta_files"

@@ -34,6 +34,7 @@ from exports.models import (
     StoredFile,
 )
 from exports.models.imports import Resolution, StallCause
+from exports.queries.deltas import select_repeating_export
 from exports.queries.evidence_text import find_contradiction, is_unproved
 from exports.queries.exports import any_of, visible_exports
 from exports.queries.history import History, load_histories
@@ -135,7 +136,7 @@ def find_undecided_exports(scope: TenantScope, limit: int = MAX_EXPORTS) -> list
 def find_open_failures(scope: TenantScope) -> QuerySet[ExportJob]:
     """Return the `Failed` and `OutcomeUnknown` exports that were neither replaced nor dismissed.
 
-    A replacement is also omitted if its original export is `Completed`.
+    A replacement is also omitted if its original export is `Completed`. So is a delta that was repeated since.
     """
     original = Coalesce(OuterRef("replaces_job_id"), OuterRef("id"))
     later = ExportJob.objects.filter(replaces_job_id=original, created_at__gt=OuterRef("created_at"))
@@ -143,6 +144,7 @@ def find_open_failures(scope: TenantScope) -> QuerySet[ExportJob]:
     delivered_original = ExportJob.objects.filter(id=OuterRef("replaces_job_id"), status=Status.COMPLETED)
 
     failed = scope.narrow(ExportJob.objects.filter(status__in=(Status.FAILED, Status.OUTCOME_UNKNOWN)))
+    failed = failed.alias(repeated_by=select_repeating_export()).filter(repeated_by=None)
     return failed.exclude(Exists(replacements)).exclude(Exists(delivered_original)).filter(_is_not_dismissed())
 
 

@@ -251,6 +251,11 @@ class History:
         """The terms of `contract_version`, or None if it is missing or damaged."""
         return read_contract(self.contract_id)
 
+    @property
+    def is_delta(self) -> bool:
+        contract = self.contract
+        return contract is not None and contract.only_changes
+
     @cached_property
     def contract_version(self) -> DestinationContract | None:
         """The contract version that applied when a worker claimed the export for its current attempt."""

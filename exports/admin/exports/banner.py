@@ -44,6 +44,7 @@ from exports.delivery import evidence
 from exports.models import CancellationRequest, ExportJob, Hold, RecallState
 from exports.operations import health
 from exports.queries import evidence_text
+from exports.queries.deltas import ListRepair, choose_list_repair
 from exports.queries.evidence_text import NOTHING_SENT, format_actor, format_size, quote
 from exports.queries.history import History, load_history
 from exports.queries.holds import ActiveHold
@@ -57,7 +58,9 @@ COPY_EMAIL: Final = "Copy an email for them"
 TOO_LATE_NOW: Final = "The export can no longer be cancelled."
 MAY_BE_SENT_AGAIN: Final = "A request to cancel does not keep anyone from sending it again."
 NOT_THE_REPLACEMENT: Final = "Cancelling this export does not stop its replacement."
-MISSED_CHANGES: Final = "Later files do not repeat the changes in this one."
+REPEAT_DELETED_CHANGES: Final = "If you ask them, record that on the export's page, so that its changes are repeated."
+REPLACE_LIST_PARAMETER: Final = "replace_list"
+"""In the address of "I have asked them", if the banner said to have the partner's list replaced."""
 CANNOT_TAKE_BACK: Final = (
     "We cannot take these files back. If one was a mistake, ask that partner to delete it without using it."
 )
@@ -660,7 +663,11 @@ def _list_circumstances(situation: Situation) -> Iterator[str]:
     if (request := situation.late_cancellation) and not situation.recall:
         yield _say_who_tried_to_cancel(request)
     yield from describe_name_conflict(situation)
-    if job.destination.archived_at:
+    if situation.awaits_next_delta:
+        yield "The next file repeats its changes."
+    if situation.changes_repeated_by:
+        yield "A later file has repeated its changes, and was delivered."
+    elif job.destination.archived_at:
         yield "The partner is archived, so nothing can be sent to it."
     elif situation.remedy and situation.is_undelivered:
         yield situation.remedy.explanation
@@ -729,6 +736,9 @@ def _write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch p
             return Todo(_assign(steps, "dismiss this export", "The record cannot be corrected, so"), buttons)
         case Task.DISMISS_ARCHIVED:
             return Todo(_assign(steps, "dismiss this export"), buttons)
+        case Task.DISMISS_CANCELLED if situation.awaits_next_delta:
+            first = "If those should not be sent, have the selection corrected or the partner paused."
+            return Todo(_join(first, _assign(steps, "dismiss this export", "Then")), buttons)
         case Task.DISMISS_CANCELLED:
             return Todo(_assign(steps, "dismiss it", "If it should not be sent,"), buttons)
         case Task.ASK_ABOUT_DISPUTE:
@@ -748,6 +758,10 @@ def _write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch p
             )
         case Task.REPLACE:
             return Todo(_assign(steps, "replace it", "To send it again,"), buttons)
+        case Task.RUN_AGAIN if situation.awaits_next_delta:
+            return Todo(
+                _join(_ask_to_accept(history), _assign(steps, "run it again", "To send the changes now,")), buttons
+            )
         case Task.RUN_AGAIN:
             return Todo(_assign(steps, "run it again", "If it is still needed,"), buttons)
         case task:
@@ -756,10 +770,15 @@ def _write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch p
 
 def _write_recall_todo(steps: NextSteps) -> Todo:
     job = steps.situation.job
-    sentence = _ask_to_delete(steps)
-    buttons: list[Button] = [CopyButton(COPY_EMAIL, partner_message.write_deletion_email(steps.situation.history))]
+    repair = choose_list_repair(job)
+    sentence = _join(_ask_to_delete(steps), _advise_on_deleted_changes(steps, repair))
+    buttons: list[Button] = [
+        CopyButton(COPY_EMAIL, partner_message.write_deletion_email(steps.situation.history, repair))
+    ]
     if steps.may_cancel:
         url = export_url(job.id, "cancel_recall")
+        if repair is ListRepair.REPLACE_LIST:
+            url += f"?{REPLACE_LIST_PARAMETER}"
         buttons += [
             SubmitButton("I have asked them", Style.SECONDARY, "state", RecallState.ASKED, url, BANNER_FORM),
             SubmitButton("No need", Style.LINK, "state", RecallState.NOT_NEEDED, url, BANNER_FORM),
@@ -786,19 +805,26 @@ def _ask_to_delete(steps: NextSteps) -> str:
         request = format_html("to delete {} without using it", file_tag(history))
     else:
         request = format_html("to delete {} without using it, if it arrives or has arrived", file_tag(history))
-    return _join(_ask(history, request), advise_on_deleted_changes(steps))
+    return _ask(history, request)
 
 
-def advise_on_deleted_changes(steps: NextSteps) -> str:
-    """Return the step after a file of changes is deleted. Later files would not repeat its removals."""
-    job = steps.situation.job
-    contract = steps.situation.history.contract
-    if contract is None or not contract.only_changes:
+def _advise_on_deleted_changes(steps: NextSteps, repair: ListRepair) -> str:
+    """Say beforehand what "I have asked them" does to a partner's next file of changes."""
+    if repair is ListRepair.NONE:
         return ""
-    if may(steps.request, "add_exportjob"):
-        url = reverse("admin:exports_destination_resend", args=[job.destination_id])
-        return format_html('Then use <a href="{}">Resend all contacts</a>. {}', url, MISSED_CHANGES)
-    return f"Then ask an operator to use “Resend all contacts”. {MISSED_CHANGES}"
+    request = ""
+    effect = "repeats its changes"
+    if repair is ListRepair.REPLACE_LIST:
+        request = "We can no longer repeat all its removals, so also ask them to replace their list."
+        effect = "has everyone"
+    if not steps.may_cancel:
+        return request
+    return _join(
+        request,
+        f"After “I have asked them”, the next file {effect},",
+        "so have the selection corrected or the partner paused first.",
+        "If they have already used the file, choose “No need”.",
+    )
 
 
 def _ask_and_pass_on(steps: NextSteps, history: History, step: Step | None = None) -> Todo:

@@ -8,7 +8,7 @@ from django.http import HttpRequest
 from exports.actions.request_cancellation import IN_TIME, decide
 from exports.admin.base.formats import counted
 from exports.admin.base.lists import PAGE_SIZE
-from exports.admin.exports.banner import CANNOT_TAKE_BACK, advise_on_deleted_changes
+from exports.admin.exports.banner import CANNOT_TAKE_BACK, REPEAT_DELETED_CHANGES
 from exports.admin.exports.next_steps import list_next_steps
 from exports.admin.exports.partner_message import file_tag, find_contact, name_holder
 from exports.admin.exports.situations import Situation
@@ -82,7 +82,7 @@ def list_too_late(request: HttpRequest, jobs: QuerySet[ExportJob]) -> Group:
             rows.append(Row(situation))  # For example, its file has expired unused.
             continue
         whom = f"Prepared for {name_holder(job)}" if job.destination.traits.stores_files else find_contact(job)
-        details = (whom, file_tag(situation.history), advise_on_deleted_changes(steps))
+        details = (whom, file_tag(situation.history), REPEAT_DELETED_CHANGES if situation.history.is_delta else "")
         rows.append(Row(situation, tuple(filter(None, details))))
     advice = CANNOT_TAKE_BACK if any(row.details for row in rows) else ""
     return Group("Too late to cancel", jobs.count(), rows, advice)

@@ -9,7 +9,6 @@ from django.core.exceptions import PermissionDenied
 from django.db import transaction
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
-from django.utils.html import format_html
 
 from exports.access import actor_name
 from exports.actions.recalls import close_recalls
@@ -28,12 +27,14 @@ from exports.admin.base.request_ids import next_request_query, request_id_for
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, Notice
 from exports.admin.exports.action_page import ExportAction, ExportPage, render_busy
-from exports.admin.exports.banner import Banner, advise_on_deleted_changes, describe_cancellation, write_cancel_banner
+from exports.admin.exports.banner import REPLACE_LIST_PARAMETER, Banner, describe_cancellation, write_cancel_banner
 from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url
 from exports.admin.status_text import BUSY, BUSY_UNKNOWN, REQUEST_ID_REUSED
+from exports.files.baseline import resend_all
 from exports.models import CancellationRequest, ExportJob, RecallState
+from exports.queries.deltas import ListRepair, choose_list_repair
 from exports.queries.exports import as_uuid
 
 OUTCOME_PARAMETER = "cancellation"
@@ -76,7 +77,7 @@ class RecallForm(ActionForm):
 
 
 class RecallView(ExportPage, FormPage[ExportJob]):
-    """Records "I have asked them" or "No need". That ends only the banner, and dismisses nothing."""
+    """Records "I have asked them" or "No need". That dismisses nothing. The first also puts a delta in doubt."""
 
     permission = "view_exportjob"  # The rest depends on the export.
     stale_guard = StaleGuard.NONE  # The answer is about the file, whoever tried to cancel it.
@@ -90,13 +91,20 @@ class RecallView(ExportPage, FormPage[ExportJob]):
 
     def act(self, form: RecallForm) -> None:
         state = form.cleaned_data["state"]
-        with transaction.atomic():
-            if close_recalls(self.record.id, state, closed_by=self.actor):
-                audit(self.request, RECALL_ACTIONS[state], self.record)
+        repair = choose_list_repair(self.record) if state is RecallState.ASKED else ListRepair.NONE
+        if repair is ListRepair.REPLACE_LIST and REPLACE_LIST_PARAMETER not in self.request.GET:
+            # An erasure or retention has forgotten a removal since the banner was shown.
+            messages.warning(self.request, "Nothing was recorded, because the advice has changed.")
+            return
 
-        # The banner goes, but the step that it names may still be due.
-        if state is RecallState.ASKED and (advice := advise_on_deleted_changes(self.steps)):
-            messages.warning(self.request, format_html("Wait until they have deleted it. {}", advice))
+        with transaction.atomic():
+            if not close_recalls(self.record.id, state, closed_by=self.actor):
+                return
+            if repair is ListRepair.REPLACE_LIST:
+                resend_all(self.record.destination_id)
+            audit(self.request, RECALL_ACTIONS[state], self.record)
+        if repair is not ListRepair.NONE:
+            messages.info(self.request, "Their list is out of date until you or a schedule start the next export.")
 
 
 class CancelView(ExportAction):

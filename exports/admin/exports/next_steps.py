@@ -142,7 +142,7 @@ class NextSteps:
             return Advice(Task.RECONCILE, step, "reconcile_exportjob", original)
         if original.is_disputed or situation.job.failure_reason == FailureReason.ORIGINAL_DELIVERED:
             return self._advise_on_dispute(original, self._offer_for_original("correct", "Correct the original"))
-        return self._advise_on_sending_again()
+        return self._point_to_other_export() or self._advise_on_sending_again()
 
     def _advise_on_unwanted_replacement(self) -> Advice | None:
         situation = self.situation
@@ -189,8 +189,10 @@ class NextSteps:
             return False
         return reconciled.observed_by in find_possible_aliases(actor_name(self.request.user))
 
-    def _advise_on_sending_again(self) -> Advice:
+    def _point_to_other_export(self) -> Advice | None:
         situation = self.situation
+        if later_id := situation.changes_repeated_by:
+            return Advice(Task.OPEN_OTHER_EXPORT, Step("Open the later export", export_url(later_id)))
         if situation.replacement:
             return _open("Open its replacement", situation.replacement)
         if disputed := situation.disputed_failure:
@@ -199,6 +201,10 @@ class NextSteps:
             return _open(label_other(later.job), later.job)
         if dismissed := situation.dismissed_failure:
             return _open("Open the dismissed export", dismissed.job)
+        return None
+
+    def _advise_on_sending_again(self) -> Advice:
+        situation = self.situation
         if situation.job.destination.archived_at:
             return self._advise_dismissal(Task.DISMISS_ARCHIVED)
         if situation.late_cancellation:

@@ -8,12 +8,17 @@ from django.utils.safestring import SafeString
 
 from exports.contracts.versions import read_contract
 from exports.models import ExportJob
+from exports.queries.deltas import ListRepair
 from exports.queries.evidence_text import format_actor, shorten_name
 from exports.queries.history import History
 from exports.support.dates import format_day, format_utc
 
 CHECK_THE_LOG: Final = (
     "If it is not in your folder, can your IT check the server's log? Your system may have picked it up."
+)
+REPLACE_YOUR_LIST: Final = (
+    "We will send you a file that has everyone, and not only the changes. "
+    "Please replace your list with that file, leaving out any rows that are marked as removed."
 )
 
 
@@ -68,12 +73,13 @@ def write_arrival_email(history: History) -> str:
     )
 
 
-def write_deletion_email(history: History) -> str:
+def write_deletion_email(history: History, repair: ListRepair) -> str:
     if history.job.destination.traits.stores_files:
         return _write_email(f"Please do not download {history.name_at_partner} or pass it on, and delete any copy.")
     return _write_email(
         _describe_upload(history),
         "It should not have been sent. If you have it or receive it, please delete it without using it, and confirm.",
+        REPLACE_YOUR_LIST if repair is ListRepair.REPLACE_LIST else "",
     )
 
 
@@ -89,4 +95,4 @@ def _describe_upload(history: History) -> str:
 
 
 def _write_email(*paragraphs: str) -> str:
-    return "\n\n".join(("Hello,", *paragraphs)) + "\n"
+    return "\n\n".join(("Hello,", *filter(None, paragraphs))) + "\n"

@@ -21,6 +21,7 @@ from exports.delivery.statements import find_current_statement
 from exports.models import AttemptProgress, CancellationRequest, ExportJob
 from exports.queries.attention import find_open_recall, is_dismissed
 from exports.queries.delivery_case import read_expected_file
+from exports.queries.deltas import find_repeating_exports
 from exports.queries.evidence_text import find_contradiction, find_partner_answer, is_user_decision
 from exports.queries.history import (
     History,
@@ -60,6 +61,7 @@ class Situation:
         may_have_arrived: Whether nothing proves that no file with its delivery key was sent.
         is_rewound: Whether a database rewind may have lost the record of such a file.
         remedy: What must change before sending it again can succeed.
+        changes_repeated_by: The ID of the delivered export that has the changes of this failed delta.
         repeats: Some of the exports that send the same people.
         rejections: Why the policy would reject it. Only `load_situation()` asks the policy.
 
@@ -75,6 +77,7 @@ class Situation:
     may_have_arrived: bool = True
     is_rewound: bool = False
     remedy: Remedy | None = None
+    changes_repeated_by: UUID | None = None
     repeats: list[Repeat] = field(default_factory=list)
     rejections: tuple[str, ...] = ()
 
@@ -179,6 +182,16 @@ class Situation:
         return self.job.status in UNDELIVERED or self.status_badge in (NEVER_DOWNLOADED, OBJECTED_TO)
 
     @property
+    def is_failed_delta(self) -> bool:
+        return self.job.status == Status.FAILED and self.history.is_delta
+
+    @property
+    def awaits_next_delta(self) -> bool:
+        """Whether it has failed, and the partner's next file will have its changes."""
+        gets_more = self.mailing.is_delta and not self.job.destination.archived_at
+        return self.is_failed_delta and gets_more and not self.changes_repeated_by
+
+    @property
     def has_replaceable_status(self) -> bool:
         """The statement that creates a replacement repeats this check under a row lock."""
         original = self.original.job
@@ -263,6 +276,8 @@ class Situation:
     @property
     def later_export(self) -> Repeat | None:
         """An export of the same people that is still to be sent, or was sent after this one was asked for."""
+        if self.changes_repeated_by:
+            return None
         later = []
         for repeat in self.repeats:
             other = repeat.job
@@ -271,6 +286,8 @@ class Situation:
             if other.status in DROPPED:  # Nobody knows when it was sent.
                 continue
             sent_at = other.delivery_authorized_at
+            if self.awaits_next_delta and other.status == Status.COMPLETED:  # It was built too early to have them.
+                continue
             if sent_at is None or sent_at > self.original.job.created_at:
                 later.append(repeat)
         return choose_export(later) if later else None
@@ -354,6 +371,7 @@ def _add_facts_for_sending_again(situations: list[Situation]) -> None:
     rewound = find_rewound(original_ids)
     refusals = find_refusals([situation.original.job for situation in situations if situation.has_replaceable_status])
     remedies = find_remedies([situation.history for situation in situations])
+    repeating = find_repeating_exports([situation.job.id for situation in situations if situation.is_failed_delta])
     other_exports = find_other_exports([situation.mailing for situation in situations])
 
     for situation, others in zip(situations, other_exports, strict=True):
@@ -362,4 +380,5 @@ def _add_facts_for_sending_again(situations: list[Situation]) -> None:
         situation.is_rewound = original_id in rewound
         situation.refusal = refusals.get(original_id, "")
         situation.remedy = remedies.get(situation.job.id)
+        situation.changes_repeated_by = repeating.get(situation.job.id)
         situation.repeats = others

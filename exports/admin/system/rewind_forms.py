@@ -95,7 +95,7 @@ class FinishForm(forms.Form):
     def __init__(self, review: Review, data: QueryDict | None = None) -> None:
         super().__init__(data)
         if names := ", ".join(destination.name for destination in review.delta_destinations):
-            self.fields["deltas"].help_text = f"The next file for {names} has every contact and no removal rows."
+            self.fields["deltas"].help_text = f"The next file for {names} has every contact."
         else:
             del self.fields["deltas"]
 

@@ -1,6 +1,6 @@
 -- Purpose: Keeps about one row per key. An applied file makes earlier rows of its keys irrelevant: if it is later
--- corrected or rejected, those keys are in doubt and are sent again whatever came before. Sequential scans are off,
--- because one large first file makes the planner expect every file to be large.
+-- corrected, rejected or recalled, those keys are in doubt and are sent again whatever came before. Sequential scans
+-- are off, because one large first file makes the planner expect every file to be large.
 -- Locks: each file that it deletes FOR UPDATE SKIP LOCKED, and the rows that it changes.
 -- Role: the caller's.
 -- Returns: nothing.
@@ -14,7 +14,8 @@ BEGIN
         IF file.state = 'Obsolete'
            OR (SELECT min(position) FROM public.delta_rows WHERE file_id = file.id) IS NULL THEN
             -- A worker that has lost its lease may still be writing this file's rows.
-            PERFORM FROM public.delta_files WHERE id = file.id FOR UPDATE SKIP LOCKED;
+            PERFORM FROM public.delta_files
+            WHERE id = file.id AND (file.state = 'Obsolete' OR NOT has_forgotten_removals) FOR UPDATE SKIP LOCKED;
             CONTINUE WHEN NOT FOUND;
             DELETE FROM public.delta_rows WHERE file_id = file.id;
             DELETE FROM public.delta_files WHERE id = file.id;

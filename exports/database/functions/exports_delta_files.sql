@@ -14,6 +14,8 @@ BEGIN
                 WHEN f.is_discarded OR j.delivery_authorized_at IS NULL THEN 'Obsolete'
                 WHEN f.is_rejected OR j.status IN ('Delivering', 'OutcomeUnknown') OR EXISTS (
                     SELECT FROM public.exports_history(j.id, j.attempt_id) e WHERE e.kind = 'Corrected') THEN 'InDoubt'
+                WHEN j.status = 'Completed' AND EXISTS (  -- the partner was asked to delete it unused
+                    SELECT FROM public.recalls r WHERE r.job_id = j.id AND r.state = 'Asked') THEN 'InDoubt'
                 WHEN j.status = 'Completed' THEN 'Applied'
                 ELSE 'Failed' END,
            f.needs_resend, f.is_compacted

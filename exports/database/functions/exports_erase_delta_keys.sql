@@ -1,5 +1,5 @@
 -- Purpose: Deletes the keys of erased contacts, except pending ones.
--- Locks: the rows that it deletes.
+-- Locks: the rows that it deletes, and the files that lose a removal.
 -- Role: the caller's.
 -- Returns: the destinations that still await a removal.
 CREATE OR REPLACE FUNCTION exports_erase_delta_keys(contact_ids bigint[], dismissed_destinations uuid[]) RETURNS SETOF uuid
@@ -35,6 +35,11 @@ LANGUAGE sql AS $$
         WHERE f.id = r.file_id AND f.destination_id = sent.destination_id AND r.file_id < sent.file_id),
     erased AS (
         DELETE FROM public.delta_rows
-        WHERE ctid = ANY (ARRAY(SELECT row_id FROM candidate WHERE (destination_id, key) NOT IN (TABLE pending))))
+        WHERE ctid = ANY (ARRAY(SELECT row_id FROM candidate WHERE (destination_id, key) NOT IN (TABLE pending)))
+        RETURNING file_id, row_hash),
+    flagged AS (
+        UPDATE public.delta_files SET has_forgotten_removals = true
+        WHERE id IN (SELECT file_id FROM erased WHERE row_hash IS NULL)
+          AND id IN (SELECT file_id FROM sent))
     SELECT DISTINCT destination_id FROM pending
 $$;

@@ -20,7 +20,10 @@ CREATE OR REPLACE FUNCTION exports_forget_removed_keys(destination uuid) RETURNS
         DELETE FROM public.delta_rows r USING sent, public.exports_delta_files(destination) f
         WHERE r.file_id = f.id AND sent.file_id = f.id AND sent.is_expired
           AND (f.state = 'Failed' OR f.state = 'Applied' AND r.row_hash IS NULL)
-        RETURNING r.contact_id, f.state, sent.location, sent.delivery_authorized_at),
+        RETURNING r.file_id, r.contact_id, f.state, sent.location, sent.delivery_authorized_at),
+    flagged AS (
+        UPDATE public.delta_files SET has_forgotten_removals = true
+        WHERE id IN (SELECT file_id FROM forgotten WHERE state = 'Applied')),
     removed AS (
         SELECT (contact_id >> 16)::int AS part, location, delivery_authorized_at, array_agg(contact_id) AS numbers
         FROM forgotten WHERE state = 'Applied' GROUP BY 1, 2, 3),

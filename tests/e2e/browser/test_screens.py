@@ -292,7 +292,7 @@ def test_file_of_changes_that_is_cancelled_too_late(
     omar = team.visit("omar", job, "cancel")
     press(omar, "Record my request")
 
-    look(omar, "changes-too-late", "to delete changes-1.csv without using it. Then use Resend all contacts.")
+    look(omar, "changes-too-late", "to delete changes-1.csv without using it. After “I have asked them”")
 
 
 @pytest.mark.parametrize("s3_server", ["moto"], indirect=True)

@@ -4,7 +4,6 @@ from datetime import timedelta
 
 import pytest
 
-from config.dev.partner import PartnerAccount
 from exports.admin.exports.urls import export_url
 from exports.models import AuditEntry, Destination, ExportJob, Recall, Tenant
 from exports.states import FailureReason, Status
@@ -20,11 +19,8 @@ from tests.support.console.pages import (
     submit_form,
     text_of,
 )
-from tests.support.contacts import import_text
 from tests.support.downloads import PrintShop, expire
 from tests.support.factories import ApiTestClient, DestinationFactory, ExportFactory
-from tests.support.letter_shop import LetterShop
-from tests.support.privacy import suppress
 from tests.support.queries import reload
 from tests.support.roles import RoleClient
 from tests.support.worker import LocalWorker
@@ -216,29 +212,3 @@ def test_recipient_of_a_download_is_asked_until_the_file_expires_unused(local_wo
 
     assert banner(operator, job).startswith("Expired, never downloaded")
     assert list_export_ids(operator, ATTENTION) == []
-
-
-def test_advice_for_a_file_of_changes_repeats_an_objectors_removal(
-    partner: PartnerAccount, local_worker: LocalWorker
-) -> None:
-    columns = ["external_id", {"header": "change", "format": "change", "value": "new/changed/gone"}]
-    terms = {"only_changes": True, "key_column": "external_id", "max_removed_percent": 60, "columns": columns}
-    shop = LetterShop(partner, local_worker, {}, **terms)
-    operator = sign_in_as("Export operators", shop.tenant)
-    import_text(shop.tenant, "id\nann\nbob\n")
-    shop.export()
-    suppress(shop.tenant, external_id="ann")
-    shop.export()
-    mistake = ExportJob.objects.latest("created_at")
-
-    advice = operator.get(cancel(operator, mistake))
-    assert "without using it. Then use Resend all contacts." in read_banner(advice)
-    (partner.directory / "contacts-2.csv").unlink()
-    reminder = operator.post(export_url(mistake.id, "cancel_recall"), {"state": "Asked"}, follow=True)
-    resend = f"/admin/exports/destination/{mistake.destination_id}/resend/"
-    assert resend in advice.text
-    assert resend in reminder.text
-    submit_form(operator, resend, reason="They deleted a file")
-    shop.export()
-
-    assert b"ann,gone\n" in shop.read_files()["contacts-3.csv"]
