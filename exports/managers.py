@@ -83,6 +83,7 @@ class ExportJobManager(StatementManager[Model]):
         created_by: str,
         replacement_reason: str,
         overwrite_agreement_ref: str | None,
+        partner_deduplicates: bool = False,
         window_seconds: int = 0,
         web_request_id: str | None = None,
     ) -> WriteResult:
@@ -101,6 +102,7 @@ class ExportJobManager(StatementManager[Model]):
             created_by=created_by,
             replacement_reason=replacement_reason,
             overwrite_agreement_ref=overwrite_agreement_ref,
+            partner_deduplicates=partner_deduplicates,
             window_seconds=window_seconds,
             web_request_id=web_request_id,
         )

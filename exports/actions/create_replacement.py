@@ -310,6 +310,7 @@ class _PlannedReplacement:
         return Created(ExportJob.objects.get(id=self.job_id))
 
     def _insert(self) -> bool:
+        answers = self.request.answers
         written = ExportJob.objects.create_replacement(
             job_id=self.job_id,
             tenant_id=self.original.tenant_id,
@@ -317,6 +318,7 @@ class _PlannedReplacement:
             created_by=self.request.decided_by,
             replacement_reason=_format_reason(self.request),
             overwrite_agreement_ref=self.request.overwrite_agreement_ref,
+            partner_deduplicates=answers is not None and answers.partner_deduplicates.yes,
             window_seconds=get_cancellation_window(self.original.destination, from_console=self.request.from_console),
             web_request_id=get_contextvars().get("request_id"),
         )

@@ -9,13 +9,21 @@ from exports.models import CancellationRequest, Recall, RecallState
 from exports.models.decisions import MAX_RECALL_DELAY
 
 
-def open_recall(request: CancellationRequest) -> None:
-    """Open a recall for a request with the outcome `TooLate`, unless sending began more than a day before it."""
-    sent_at = request.found_delivery_authorized_at
-    if sent_at is None or request.recorded_at - sent_at > MAX_RECALL_DELAY:
-        return
+def open_recall(request: CancellationRequest, *, is_mistake_report: bool, is_by_filter: bool) -> None:
+    """Open a recall for a request with the outcome `TooLate`.
+
+    An old export gets one only if a user has picked it. A client or a filter can sweep up years of good deliveries.
+    """
     is_from_console = ActorKind.USER.matches(request.requested_by)
-    Recall.objects.create(job_id=request.job_id, request_id=request.id, is_from_console=is_from_console)
+    sent_at = request.found_delivery_authorized_at
+    is_recent = sent_at is not None and request.recorded_at - sent_at <= MAX_RECALL_DELAY
+    if is_recent or (is_from_console and not is_by_filter):
+        Recall.objects.create(
+            job_id=request.job_id,
+            request_id=request.id,
+            is_from_console=is_from_console,
+            is_mistake_report=is_mistake_report,
+        )
 
 
 def close_recalls(job_id: UUID, state: RecallState, *, closed_by: str) -> bool:

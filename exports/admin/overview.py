@@ -36,6 +36,7 @@ from exports.admin.notifications.forms import MANAGE_WEBHOOKS
 from exports.admin.partners.approval import advise_on_approval
 from exports.admin.partners.base import destination_url, get_start_permission, version_url
 from exports.admin.status_text import NOT_NEEDED
+from exports.admin.system.holds import PAUSES, freeze_links, list_active_holds, say_who_can_stop
 from exports.compat.redirects import is_local_url
 from exports.contacts.search import count_contacts
 from exports.contracts.versions import load_versions
@@ -130,7 +131,15 @@ def _build_overview_context(request: HttpRequest) -> dict[str, Any]:
         "imported_at": max((store.imported_at for store in stores if store.imported_at), default=None),
         "partners": partners[:MAX_PARTNERS],
         "has_more_partners": len(partners) > MAX_PARTNERS,
+        "pauses": list_active_holds(request, PAUSES) if may(request, "view_hold") else [],
+        **(_offer_stop(request) if partners else {}),
     }
+
+
+def _offer_stop(request: HttpRequest) -> dict[str, Any]:
+    if links := freeze_links(request):
+        return {"freeze_links": links}
+    return {"who_can_stop": say_who_can_stop(request, _find_only_tenant_id(request))}
 
 
 def _warn_if_unreachable(request: HttpRequest, tenants: QuerySet[Tenant]) -> Notice | None:

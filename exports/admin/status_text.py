@@ -37,6 +37,7 @@ ON_HOLD = Badge("grey", "On hold", mark="‖")
 STOPPING = Badge("amber", "Stopping", mark="◔")
 SERVER_PROBLEM = Badge("amber", "Sending", mark="◑")
 DISPUTED = Badge("amber", "Disputed", mark="!")
+SENT_TWICE = Badge("amber", "Sent twice", mark="!")
 NOT_NEEDED = Badge("grey", "Not needed", mark="⊘")
 NOT_SENT = Badge("amber", "Not sent", mark="!")
 STORED = Badge("green", "Stored for download", mark="●")
@@ -58,10 +59,12 @@ def choose_badge(history: History, held: ActiveHold | None) -> Badge:
         return DISPUTED
 
     match job.status:
-        case Status.QUEUED if held and held.cause not in _ORDINARY_WAITS:
-            return ON_HOLD
         case Status.RUNNING if job.stop_request_id:
             return STOPPING
+        case Status.QUEUED | Status.RUNNING if history.original.status == Status.COMPLETED:
+            return NOT_NEEDED
+        case Status.QUEUED if held and held.cause not in _ORDINARY_WAITS:
+            return ON_HOLD
         case Status.DELIVERING if held or find_server_refusal(history):
             return SERVER_PROBLEM
         case Status.FAILED if job.failure_reason == FailureReason.ORIGINAL_DELIVERED:

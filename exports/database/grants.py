@@ -106,7 +106,7 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "file_names": insert(f"{FILE_NAME} is_consumed") | {"DELETE": ALL},
         "creation_requests": insert(
             "job_id tenant_id requested_by destination_id replaces_job_id selection_id not_before web_request_id"
-            " name column_values counted_rows"
+            " name column_values counted_rows partner_deduplicates"
         ),
         # Only erasures and changes to fields update a selection.
         "selections": insert("id tenant_id rules numbers unknown_count erased_count")
@@ -166,8 +166,9 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "rewind_scans": update("started_at finished_at"),
         "rewind_releases": insert("rewind_id job_id released_by released_at"),
         "dismissals": insert("job_id is_undone reason recorded_by recorded_at"),
-        "recalls": insert("job_id request_id is_from_console state closed_by closed_at")
+        "recalls": insert("job_id request_id is_from_console is_mistake_report state closed_by closed_at")
         | update("state closed_by closed_at"),
+        "duplicate_closures": insert("job_id state closed_by closed_at"),
         # Created in the console and run by the bulk worker, which uses the same role.
         "bulk_actions": insert(
             "id kind user_id requested_by chosen_by reason created_at confirmed_at finished_at lease_expires_at"

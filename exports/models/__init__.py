@@ -5,7 +5,15 @@ The five tables of the export protocol are defined in the module `exports.models
 
 from exports.models.audit import AuditEntry
 from exports.models.contacts import Contact, ContactField, ContactLookup, ContactStore, ContactWrite, WriteKind
-from exports.models.decisions import BulkAction, BulkActionItem, Dismissal, Recall, RecallState
+from exports.models.decisions import (
+    BulkAction,
+    BulkActionItem,
+    Dismissal,
+    DuplicateClosure,
+    DuplicateState,
+    Recall,
+    RecallState,
+)
 from exports.models.destinations import (
     ConnectionTest,
     ContractDecision,
@@ -98,6 +106,8 @@ __all__ = [
     "DestinationSecret",
     "Dismissal",
     "Download",
+    "DuplicateClosure",
+    "DuplicateState",
     "ExportAttemptEvent",
     "ExportJob",
     "ExportProblem",

@@ -1,4 +1,4 @@
-"""Models for what users decide about exports: dismissals, recalls and bulk actions."""
+"""Models for what users decide about exports: dismissals, recalls, duplicates and bulk actions."""
 
 import uuid
 from datetime import timedelta
@@ -10,7 +10,7 @@ from django.db import models
 from exports.models.base import ClockTimestamp, unconstrained_foreign_key
 
 MAX_RECALL_DELAY: Final = timedelta(days=1)
-"""For how long after sending began a request to cancel opens a `Recall`."""
+"""For how long after sending began a request to cancel opens a `Recall`, unless a user has picked the export."""
 
 
 class Dismissal(models.Model):
@@ -55,6 +55,8 @@ class Recall(models.Model):
     """The `CancellationRequest`."""
     is_from_console = models.BooleanField()
     """An API client gets the outcome in its response, so only a user's recall is listed under "Needs attention"."""
+    is_mistake_report = models.BooleanField(db_default=False)
+    """Whether the file had already gone when the user opened the form, so that they did not try to stop it."""
     state = models.TextField(choices=RecallState, db_default=RecallState.OPEN)
     closed_by = models.TextField(null=True)
     closed_at = models.DateTimeField(null=True)
@@ -84,6 +86,38 @@ class Recall(models.Model):
 
     def __str__(self) -> str:
         return f"Recall of export {self.job_id}"
+
+
+class DuplicateState(models.TextChoices):
+    ASKED = "Asked"
+    NOT_NEEDED = "NotNeeded"
+    BEFORE_UPGRADE = "BeforeUpgrade"
+
+
+class DuplicateClosure(models.Model):
+    """Ends the task of telling a partner to use only one of two files. See `exports.queries.duplicates`."""
+
+    id = models.BigAutoField(primary_key=True)
+    job = unconstrained_foreign_key("exports.ExportJob")
+    """The delivered replacement."""
+    state = models.TextField(choices=DuplicateState)
+    closed_by = models.TextField(null=True)
+    closed_at = models.DateTimeField(db_default=ClockTimestamp())
+
+    class Meta:
+        db_table = "duplicate_closures"
+        default_permissions = ()
+        constraints = (
+            models.UniqueConstraint(fields=("job",), name="uq_duplicate_closures_job"),
+            models.CheckConstraint(
+                condition=models.Q(state=DuplicateState.BEFORE_UPGRADE, closed_by=None)
+                | models.Q(state__in=(DuplicateState.ASKED, DuplicateState.NOT_NEEDED), closed_by__isnull=False),
+                name="ck_duplicate_closures_state",
+            ),
+        )
+
+    def __str__(self) -> str:
+        return f"{self.job_id}: {self.state}"
 
 
 class BulkAction(models.Model):

@@ -35,6 +35,7 @@ from exports.models import (
 )
 from exports.models.imports import Resolution, StallCause
 from exports.queries.deltas import select_repeating_export
+from exports.queries.duplicates import find_open_duplicates
 from exports.queries.evidence_text import find_contradiction, is_unproved
 from exports.queries.exports import any_of, visible_exports
 from exports.queries.history import History, load_histories
@@ -113,12 +114,14 @@ def find_undecided_exports(scope: TenantScope, limit: int = MAX_EXPORTS) -> list
     2. Exports that are on hold because of a safety check.
     3. Exports whose recorded outcome is contradicted by later delivery evidence.
     4. Exports that a user cancelled too late, until someone has asked the partner to delete the file.
+    5. Exports that the partner may have twice, until someone has told them.
     """
     failed = find_open_failures(scope).order_by("created_at", "id")
 
     guards = Hold.objects.filter(cause=HoldCause.GUARD, ended_at=None)
     guarded = ExportJob.objects.filter(
         Exists(guards.filter(job_id=OuterRef("id"), version=OuterRef("version"))),
+        ~_has_delivered_original(),
         # This lets PostgreSQL start from the few holds, and not from every queued export.
         id__in=guards.values("job_id"),
         status=Status.QUEUED,
@@ -128,6 +131,7 @@ def find_undecided_exports(scope: TenantScope, limit: int = MAX_EXPORTS) -> list
     ids.extend(scope.narrow(guarded).values_list("id", flat=True)[:limit])
     ids.extend(_find_contradictions(scope))
     ids.extend(_find_recalled(scope, limit))
+    ids.extend(find_open_duplicates(scope, limit))
     # An export can be listed for several reasons.
     unique_ids = list(dict.fromkeys(ids))
     return unique_ids[:limit]
@@ -141,11 +145,14 @@ def find_open_failures(scope: TenantScope) -> QuerySet[ExportJob]:
     original = Coalesce(OuterRef("replaces_job_id"), OuterRef("id"))
     later = ExportJob.objects.filter(replaces_job_id=original, created_at__gt=OuterRef("created_at"))
     replacements = later.exclude(status__in=(Status.CANCELED, Status.STOPPED, Status.REJECTED))
-    delivered_original = ExportJob.objects.filter(id=OuterRef("replaces_job_id"), status=Status.COMPLETED)
 
     failed = scope.narrow(ExportJob.objects.filter(status__in=(Status.FAILED, Status.OUTCOME_UNKNOWN)))
     failed = failed.alias(repeated_by=select_repeating_export()).filter(repeated_by=None)
-    return failed.exclude(Exists(replacements)).exclude(Exists(delivered_original)).filter(_is_not_dismissed())
+    return failed.exclude(Exists(replacements)).exclude(_has_delivered_original()).filter(_is_not_dismissed())
+
+
+def _has_delivered_original() -> Exists:
+    return Exists(ExportJob.objects.filter(id=OuterRef("replaces_job_id"), status=Status.COMPLETED))
 
 
 def _find_recalled(scope: TenantScope, limit: int) -> list[UUID]:

@@ -20,6 +20,7 @@ from exports.models import (
     CreationRequest,
     DestinationContract,
     Dismissal,
+    DuplicateClosure,
     ExportAttemptEvent,
     ExportJob,
     ExportRejection,
@@ -148,6 +149,13 @@ class History:
     @cached_property
     def recalls(self) -> list[Recall]:
         return _load_recalls([self])[self.job.id]
+
+    def is_mistake_report(self, request: CancellationRequest) -> bool:
+        return any(recall.request_id == request.id and recall.is_mistake_report for recall in self.recalls)
+
+    @cached_property
+    def duplicate_closure(self) -> DuplicateClosure | None:
+        return _load_duplicate_closures([self.job]).get(self.job.id)
 
     @property
     def name_at_partner(self) -> str | None:
@@ -299,9 +307,10 @@ def prefetch_requests(histories: Collection[History]) -> None:
 
 
 def prefetch_decisions(histories: Collection[History]) -> None:
-    """Load the `dismissals`, `recalls` and `related` attributes of many `History` objects at once."""
+    """Load the `dismissals`, `recalls`, `duplicate_closure` and `related` of many `History` objects at once."""
     dismissals = _group_by_job(Dismissal.objects.filter(job_id__in=[history.job.id for history in histories]), "id")
     recalls = _load_recalls(histories)
+    closures = _load_duplicate_closures(history.job for history in histories)
 
     original_ids = {history.job.original_id for history in histories}
     same_keys = ExportJob.objects.filter(Q(id__in=original_ids) | Q(replaces_job_id__in=original_ids))
@@ -312,6 +321,7 @@ def prefetch_decisions(histories: Collection[History]) -> None:
     for history in histories:
         history.dismissals = dismissals[history.job.id]
         history.recalls = recalls[history.job.id]
+        history.duplicate_closure = closures.get(history.job.id)
         history.related = [job for job in by_original[history.job.original_id] if job != history.job]
 
 
@@ -329,6 +339,11 @@ def _load_recalls(histories: Iterable[History]) -> dict[UUID, list[Recall]]:
     for history in histories:
         ids += [request.job_id for request in history.cancellations if request.outcome == CancellationOutcome.TOO_LATE]
     return _group_by_job(Recall.objects.filter(job_id__in=ids), "id")
+
+
+def _load_duplicate_closures(jobs: Iterable[ExportJob]) -> dict[UUID, DuplicateClosure]:
+    ids = [job.id for job in jobs if job.replaces_job_id and job.delivery_authorized_at]
+    return {closure.job_id: closure for closure in DuplicateClosure.objects.filter(job_id__in=ids)}
 
 
 def _load_stored_files(jobs: Iterable[ExportJob]) -> dict[UUID, StoredFile]:

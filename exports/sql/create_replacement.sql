@@ -16,9 +16,10 @@ WITH original AS (
     FOR NO KEY UPDATE),
 request AS (
     INSERT INTO creation_requests (job_id, tenant_id, requested_by, destination_id, replaces_job_id, web_request_id,
-                                   selection_id, name, column_values)
+                                   selection_id, name, column_values, partner_deduplicates)
     SELECT %(job_id)s::uuid, original.tenant_id, %(created_by)s::text, original.destination_id, id, %(web_request_id)s::text,
-           c.selection_id, coalesce(c.name, ''), coalesce(c.column_values, jsonb_build_object())
+           c.selection_id, coalesce(c.name, ''), coalesce(c.column_values, jsonb_build_object()),
+           %(partner_deduplicates)s::boolean
     FROM original LEFT JOIN creation_requests c ON c.job_id = original.id),
 delay AS (
     INSERT INTO holds (id, tenant_id, job_id, cause, reason, created_by, until)

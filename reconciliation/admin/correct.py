@@ -8,6 +8,7 @@ from exports.access import UNCONFIRMED_ALIAS, actor_name, find_possible_aliases
 from exports.admin.base.access import may
 from exports.admin.base.colleagues import advise, ask_second_person
 from exports.admin.base.views import Notice
+from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url
 from exports.models import ExportJob
 from exports.queries.delivery_case import load_case
@@ -27,26 +28,12 @@ class CorrectView(AnswerPage):
     @classmethod
     def find_obstacle(cls, request: HttpRequest, history: History) -> Notice | None:
         """Repeat the checks of `correct_outcome()`."""
-        job = history.job
-        if obstacle := _find_status_obstacle(job):
-            return obstacle
-        if history.find_event(EventKind.CORRECTED):
-            return Notice("grey", "This record has already been corrected.", ("A record can be corrected only once.",))
-        if obstacle := _find_personal_obstacle(request, history):
-            return obstacle
-        if job.status == Status.COMPLETED:
-            return None
+        # In this order, nobody is sent to a colleague who could not correct it either.
+        return _find_record_obstacle(history) or _find_personal_obstacle(request, history)
 
-        case = load_case(job)
-        if not describe_needed_proof(case) and not accepts_unproved_answer(job, case):
-            note = "Given the other records, no answer of the partner can prove that this export's file arrived."
-            return Notice("grey", "This export cannot be marked as delivered.", (note,))
-        if job.replaces_job_id and (other := find_other_replacement(job)):
-            sentence = (
-                "Another replacement is in progress or may have arrived, so this one cannot be marked as delivered."
-            )
-            return Notice("amber", sentence, links=(("Open that replacement", export_url(other.id)),))
-        return None
+    @classmethod
+    def is_ruled_out(cls, situation: Situation) -> bool:
+        return _find_record_obstacle(situation.history) is not None
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         context = super().get_context_data(**kwargs)
@@ -98,6 +85,25 @@ def _find_status_obstacle(job: ExportJob) -> Notice | None:
         return Notice("grey", "Only the record of an export that was delivered or failed can be corrected.")
     if job.delivery_authorized_at is None:
         return Notice("grey", "No delivery of it is recorded, so there is nothing to correct.")
+    return None
+
+
+def _find_record_obstacle(history: History) -> Notice | None:
+    job = history.job
+    if obstacle := _find_status_obstacle(job):
+        return obstacle
+    if history.find_event(EventKind.CORRECTED):
+        return Notice("grey", "This record has already been corrected.", ("A record can be corrected only once.",))
+    if job.status == Status.COMPLETED:
+        return None
+
+    case = load_case(job)
+    if not describe_needed_proof(case) and not accepts_unproved_answer(job, case):
+        note = "Given the other records, no answer of the partner can prove that this export's file arrived."
+        return Notice("grey", "This export cannot be marked as delivered.", (note,))
+    if job.replaces_job_id and (other := find_other_replacement(job)):
+        sentence = "Another replacement is in progress or may have arrived, so this one cannot be marked as delivered."
+        return Notice("amber", sentence, links=(("Open that replacement", export_url(other.id)),))
     return None
 
 

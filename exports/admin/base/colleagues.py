@@ -35,9 +35,9 @@ def advise(request: HttpRequest, tenant_id: UUID | None, permission: str, step: 
 
 
 def name_colleagues(
-    request: HttpRequest, tenant_id: UUID | None, permission: str, *, other_than: Collection[str] = ()
+    request: HttpRequest, tenant_id: UUID | None, *permissions: str, other_than: Collection[str] = ()
 ) -> str:
-    """Return a phrase such as "ann or bob" for the other active users who have a permission in a tenant.
+    """Return a phrase such as "ann or bob" for the other active users with any of `permissions` in a tenant.
 
     It is empty if there are none. Owners come last, because the work is rarely theirs.
 
@@ -49,12 +49,25 @@ def name_colleagues(
     if other_than:
         barred |= find_possible_aliases(*other_than)
 
-    names = []
-    for user in _load_holders(request, permission):
-        has_access = user.is_superuser or tenant_id in user.tenant_ids
-        if has_access and actor_name(user) not in barred:
-            names.append(user.get_username())
-    return str(get_text_list(names[:MAX_NAMES], "or"))
+    colleagues = set()
+    for permission in permissions:
+        for user in _load_holders(request, permission):
+            has_access = user.is_superuser or tenant_id in user.tenant_ids
+            if has_access and actor_name(user) not in barred:
+                colleagues.add(user)
+    return _join_names(colleagues)
+
+
+def name_colleagues_in_all_tenants(request: HttpRequest, permission: str) -> str:
+    """Like `name_colleagues()`, for a step that requires `covers_all_tenants()`."""
+    active = set(Tenant.objects.filter(is_active=True).values_list("id", flat=True))
+    holders = _load_holders(request, permission)
+    return _join_names([user for user in holders if user.is_superuser or active.issubset(user.tenant_ids)])
+
+
+def _join_names(users: Collection[User]) -> str:
+    ordered = sorted(users, key=lambda user: (user.is_superuser, user.get_username()))
+    return str(get_text_list([user.get_username() for user in ordered[:MAX_NAMES]], "or"))
 
 
 @per_request
@@ -62,7 +75,7 @@ def _load_holders(_request: HttpRequest, permission: str) -> list[Any]:
     """Return the active users with a permission, each with its `tenant_ids`. A list may ask about many tenants."""
     tenant_ids = ArraySubquery(Membership.objects.filter(user=OuterRef("id")).values("tenant_id"))
     users = User.objects.with_perm(f"exports.{permission}", backend=AUTH_BACKEND).filter(is_staff=True)
-    return list(users.annotate(tenant_ids=tenant_ids).order_by("is_superuser", "username"))
+    return list(users.annotate(tenant_ids=tenant_ids))
 
 
 def ask_second_person(

@@ -123,6 +123,11 @@ class ExportAction(ExportPage, FormPage[ExportJob]):
         raise NotImplementedError
 
     @classmethod
+    def is_ruled_out(cls, _situation: Situation) -> bool:
+        """Return whether the records bar the action for every user, in a way that `Situation` does not show."""
+        return False
+
+    @classmethod
     def get_label(cls, _situation: Situation) -> str:
         return cls.label
 

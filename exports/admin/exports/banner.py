@@ -4,7 +4,8 @@ Its reader is a clerk with a telephone in one hand. So it uses the partner's nam
 protocol's terms. It says only what the records show, and calls the rest "not known". `next_steps` chooses the task.
 
 Its sentences are here, except those that other places repeat: the causes of failures (`evidence_text`), reports about
-a file (`news`), `remedies`, and exports of the same people (`same_mailing`).
+a file (`news`), `remedies`, and exports of the same people (`same_mailing`). docs/reference/banners.md shows
+them whole, as each role reads them.
 """
 
 from collections.abc import Iterator
@@ -21,7 +22,7 @@ from exports.actor_names import ActorKind
 from exports.admin import status_text
 from exports.admin.base.access import may
 from exports.admin.base.buttons import Button, CopyButton, LinkButton, Style, SubmitButton
-from exports.admin.base.colleagues import ADD_AN_OWNER, advise, ask_second_person, name_colleagues
+from exports.admin.base.colleagues import ADD_AN_OWNER, ask_second_person, name_colleagues
 from exports.admin.base.formats import moment_tag, render_component
 from exports.admin.base.views import Notice
 from exports.admin.exports import partner_message
@@ -33,7 +34,7 @@ from exports.admin.exports.news import (
     find_decision,
     find_latest_news,
 )
-from exports.admin.exports.next_steps import NextSteps, Step, Task
+from exports.admin.exports.next_steps import CANCELS_REPLACEMENTS, CLOSES_DUPLICATES, NextSteps, Step, Task
 from exports.admin.exports.partner_message import describe_lookalike, file_tag, find_contact, name_holder
 from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url
@@ -41,10 +42,11 @@ from exports.admin.match_counts import describe_rows
 from exports.admin.same_mailing import describe_other
 from exports.choices import HoldCause
 from exports.delivery import evidence
-from exports.models import CancellationRequest, ExportJob, Hold, RecallState
+from exports.models import CancellationRequest, DuplicateState, ExportJob, Hold, RecallState
 from exports.operations import health
 from exports.queries import evidence_text
 from exports.queries.deltas import ListRepair, choose_list_repair
+from exports.queries.duplicates import Duplicate
 from exports.queries.evidence_text import NOTHING_SENT, format_actor, format_size, quote
 from exports.queries.history import History, load_history
 from exports.queries.holds import ActiveHold
@@ -63,6 +65,9 @@ REPLACE_LIST_PARAMETER: Final = "replace_list"
 """In the address of "I have asked them", if the banner said to have the partner's list replaced."""
 CANNOT_TAKE_BACK: Final = (
     "We cannot take these files back. If one was a mistake, ask that partner to delete it without using it."
+)
+TWO_FILES: Final = (
+    "They may have two files of this name. If nothing should have been sent, both must go. Otherwise, they keep one."
 )
 REPLACEMENT_FATES: Final[dict[str, str]] = {
     Status.QUEUED: "is waiting",
@@ -123,14 +128,15 @@ def write_status(steps: NextSteps, *, sent: str = "") -> Banner:
     else:
         why = (*story.why, *_list_prospects(steps), sent or _say_what_was_sent(situation), _warn_of_restore(situation))
     tone = "amber" if doubt and situation.badge.tone != "red" else situation.badge.tone
-    return Banner(tone, story.heading, tuple(filter(None, (*why, *_list_circumstances(situation)))))
+    why = (*why, *_list_other_deliveries(situation), *_list_circumstances(situation, is_cause_told=True))
+    return Banner(tone, story.heading, tuple(filter(None, why)))
 
 
 def write_cancel_banner(steps: NextSteps) -> Banner:
     """Return the banner of "Cancel", which says what a request would achieve now."""
     history = steps.situation.history
     replacement = steps.situation.stoppable_replacement
-    if replacement and replacement is not steps.situation:
+    if replacement and replacement is not steps.situation and not replacement.is_not_needed:
         todo = _offer_to_cancel(steps, replacement, "cancel the replacement")
         return replace(write_status(steps), todo=todo._replace(sentence=f"{NOT_THE_REPLACEMENT} {todo.sentence}"))
 
@@ -139,7 +145,7 @@ def write_cancel_banner(steps: NextSteps) -> Banner:
             sentence = "Cancel before sending begins, and nothing is sent."
             if evidence_text.describe_lost_delivery(history):
                 sentence = "Cancel it in time, and nothing more is sent."
-        case CancellationOutcome.TOO_LATE if steps.situation.status_badge is not status_text.NEVER_DOWNLOADED:
+        case CancellationOutcome.TOO_LATE if steps.situation.can_be_recalled:
             sentence = _join("It is too late to cancel.", _ask_to_delete(steps))
         case _ if history.job.status == Status.FAILED:
             sentence = f"There is nothing left to cancel. {MAY_BE_SENT_AGAIN}"
@@ -171,7 +177,7 @@ def _write_replace_banner(steps: NextSteps) -> Banner:
     elif not situation.unproved_deliveries:
         why.append("Our records no longer show that nothing was delivered.")
     if situation.recall:  # Otherwise it is one of the circumstances.
-        why.append(_say_who_tried_to_cancel(situation.recall))
+        why.append(_say_who_tried_to_cancel(situation, situation.recall))
     why += _list_circumstances(situation)
 
     todo = _write_todo(steps)
@@ -191,10 +197,18 @@ def write_replacement_warning(steps: NextSteps, *, does_yes_stop_it: bool) -> Ba
         does_yes_stop_it: Whether the page's button, with the partner's yes, stops a replacement that has not begun.
     """
     original = steps.situation
+    if original.open_duplicate:
+        link = LinkButton("See what to tell them", export_url(original.job.id), Style.LINK)
+        return replace(write_status(steps), todo=Todo(buttons=(link,)))
+
     replacement = next((other for other in original.same_key if other.job == original.replacement), original)
     job = replacement.job
     if replacement is original or job.status in UNDELIVERED or job.stop_request_id:
         return None
+
+    if replacement.is_not_needed:
+        why = "If the first file is marked as not delivered before the replacement has ended, it is sent after all."
+        return Banner("grey", "Its replacement is not needed", () if original.is_corrected else (why,))
 
     twice = f"If {job.destination.name} has the first file, they could get it twice."
     match job.status:
@@ -234,6 +248,24 @@ def offer_correction(steps: NextSteps) -> Offer | None:
     if job.status == Status.COMPLETED:
         return Offer(f"Does {job.destination.name} say that it never arrived?", step)
     return Offer("Has it turned up after all?", step)
+
+
+def offer_mistake_report(steps: NextSteps, banner: Banner) -> Todo | None:
+    """Return the line below `banner` for a file that should not have gone. It leads to a late request to cancel."""
+    situation = steps.situation
+    job = situation.job
+    was_asked = any(recall.state == RecallState.ASKED for recall in situation.history.recalls)
+    if not situation.can_be_recalled or situation.recall or situation.open_duplicate or was_asked:
+        return None
+
+    sentence = _join("Sent by mistake?", _ask(situation.history, "not to use it"))
+    if job.destination.traits.stores_files:  # The reader may be its recipient.
+        sentence = "Prepared by mistake?"
+    if not steps.may_cancel:
+        names = name_colleagues(steps.request, job.tenant_id, *steps.cancel_permissions)
+        return Todo(_join(sentence, f"Then tell {names}, who can record the mistake." if names else ""))
+    style = Style.LINK if banner.todo.buttons else Style.SECONDARY  # It must not compete with the suggested step.
+    return Todo(sentence, (LinkButton("It was a mistake", export_url(job.id, "cancel"), style),))
 
 
 def describe_cancellation(request: CancellationRequest, steps: NextSteps) -> Notice | None:
@@ -276,7 +308,7 @@ def _describe_late_request(request: CancellationRequest, steps: NextSteps) -> No
 # What happened, and why
 
 
-def tell_story(situation: Situation, *, may_have_been_sent: bool = False) -> Story:  # noqa: C901 - one branch per status
+def tell_story(situation: Situation, *, may_have_been_sent: bool = False) -> Story:  # noqa: C901, PLR0912 - one branch per status
     """Return the banner's heading and the start of its explanation. This makes no query, so lists can call it.
 
     Args:
@@ -285,10 +317,14 @@ def tell_story(situation: Situation, *, may_have_been_sent: bool = False) -> Sto
     history = situation.history
     if request := situation.recall:
         return _tell_too_late(situation, request)
+    if duplicate := situation.open_duplicate:
+        return _tell_sent_twice(duplicate)
     if situation.is_disputed:
         return _tell_disputed(history)
 
     match status := Status(situation.job.status):
+        case Status.QUEUED | Status.RUNNING if situation.is_not_needed:
+            return _tell_not_needed(situation, "This replacement is not needed")
         case Status.QUEUED:
             return _tell_waiting(situation)
         case Status.RUNNING if situation.job.stop_request_id:
@@ -453,11 +489,33 @@ def _tell_too_late(situation: Situation, request: CancellationRequest) -> Story:
     requester = format_actor(request.requested_by)
     began = _say_when_sending_began(request, job)
     why: str = format_html("{} tried to cancel at {}, but {}.", requester, moment_tag(request.recorded_at), began)
-    if job.status == Status.FAILED:  # Someone may think of replacing it, and must know the reason.
-        why = _say_who_tried_to_cancel(request)
+    is_mistake = situation.history.is_mistake_report(request)
+    # Someone may think of replacing a failed export, and must know the reason.
+    if is_mistake or job.status == Status.FAILED:
+        why = _say_who_tried_to_cancel(situation, request)
     file = situation.history.stored_file
     downloads = "No download is recorded yet." if file and not file.downloads.all() else ""
     return Story(f"Too late to cancel: the file {fate}", (why, downloads), "Too late to cancel: ask them to delete it")
+
+
+def _tell_sent_twice(duplicate: Duplicate) -> Story:
+    first = "The first file is recorded as delivered."
+    if duplicate.yes:
+        file = "a file like the first" if duplicate.is_other_file_described else "the first file"
+        first = f"They say that {file} arrived (“{duplicate.yes.reference}”)."
+    why = [
+        first,
+        format_html("We also sent a replacement at {}, which was delivered.", moment_tag(duplicate.resent_at)),
+    ]
+    if duplicate.may_have_overwritten:
+        why.append("It was allowed to overwrite the first file, but they may have picked that up before.")
+    why.append("These people could be contacted twice.")
+    return Story(announce_duplicate(duplicate), tuple(why), "Ask them to use only one of the two files")
+
+
+def announce_duplicate(duplicate: Duplicate) -> str:
+    verb = "has" if duplicate.is_certain else "may have"
+    return f"{duplicate.first.job.destination.name} {verb} this twice"
 
 
 def _say_when_sending_began(request: CancellationRequest, job: ExportJob) -> str:
@@ -524,7 +582,8 @@ def _tell_not_needed(situation: Situation, heading: str) -> Story:
             moment_tag(answer.observed_at),
         )
     is_settled = not (original.is_disputed or original.recall)
-    return Story(heading, (why, "There is nothing to do." if is_settled else ""), summary)
+    prospect = "That keeps this replacement from being sent." if situation.is_cancellable else ""
+    return Story(heading, (why, prospect, "There is nothing to do." if is_settled else ""), summary)
 
 
 def _tell_decided(history: History) -> Story | None:
@@ -578,7 +637,7 @@ def _list_prospects(steps: NextSteps) -> Iterator[str]:
     """Yield what an export that has not begun to send would send, and what it waits for."""
     situation = steps.situation
     job = situation.job
-    if job.status not in {Status.QUEUED, Status.RUNNING} or job.stop_request_id or situation.rejections:
+    if not situation.is_cancellable or situation.rejections or situation.is_not_needed:
         return
 
     if situation.hold:
@@ -624,10 +683,16 @@ def _say_what_ends_hold(hold: ActiveHold) -> str:
 
 def _say_what_was_sent(situation: Situation) -> str:
     job = situation.job
-    if job.stop_request_id and job.status == Status.RUNNING:
-        return "Nothing will be sent."  # A recorded stop request always fails the authorization (I4).
+    if situation.is_not_needed or situation.open_duplicate:
+        return ""
+
+    # A reader would take a bare "nothing" to cover the other exports of this file too.
+    is_alone = not situation.other_deliveries
+    subject = "This replacement" if job.replaces_job_id else "This export"
+    if job.stop_request_id and job.status == Status.RUNNING:  # That always fails the authorization (I4).
+        return "Nothing will be sent." if is_alone else f"{subject} will send nothing."
     if job.status in {Status.QUEUED, Status.RUNNING}:
-        return "Nothing has been sent yet."
+        return "Nothing has been sent yet." if is_alone else f"{subject} has sent nothing yet."
     if job.status not in UNDELIVERED or situation.is_disputed or find_decision(situation.history):
         return ""
     match job.failure_reason:
@@ -637,7 +702,26 @@ def _say_what_was_sent(situation: Situation) -> str:
             return ""  # A replacement may be lost, and a reader would stop at "Nothing was sent".
         case FailureReason.NOT_DELIVERED | FailureReason.FINAL_NAME_OCCUPIED:
             return "This export delivered nothing."
-    return NOTHING_SENT
+    return NOTHING_SENT if is_alone else f"{subject} sent nothing."
+
+
+def _list_other_deliveries(situation: Situation) -> Iterator[str]:
+    """Yield what the partner may have from the original or another replacement, if the banner has not said so."""
+    is_second_copy = situation.is_not_needed or situation.job.failure_reason == FailureReason.ORIGINAL_DELIVERED
+    if is_second_copy or situation.open_duplicate:
+        return
+
+    conflict = situation.name_conflict
+    for other in situation.other_deliveries:
+        if other.job == situation.replacement or (conflict and other is conflict.possible_sender):
+            continue  # It is one of the circumstances.
+        subject = "The first file" if other is situation.original else "The file of a replacement"
+        if other.is_disputed or other.job.status == Status.OUTCOME_UNKNOWN:
+            yield f"{subject} may have arrived."
+            if news := find_latest_news(other.history):
+                yield news.sentence
+        else:
+            yield f"{subject} is recorded as {evidence_text.name_outcome(other.job.status)}."
 
 
 def _warn_of_restore(situation: Situation) -> str:
@@ -646,23 +730,20 @@ def _warn_of_restore(situation: Situation) -> str:
     return "The database has been restored, so we don't know whether someone sent a replacement."
 
 
-def _list_circumstances(situation: Situation) -> Iterator[str]:
+def _list_circumstances(situation: Situation, *, is_cause_told: bool = False) -> Iterator[str]:
     """Yield what else someone must know who thinks of sending the export again."""
     job = situation.job
-    replacement = situation.replacement
-    if replacement and replacement.created_at > job.created_at:
-        url = export_url(replacement.id)
-        yield format_html(
-            'It has <a href="{}">a replacement</a>, which {}.', url, REPLACEMENT_FATES[replacement.status]
-        )
+    if situation.open_duplicate:
+        return
+    yield from _describe_replacement(situation)
     if not situation.is_undelivered and job.status != Status.OUTCOME_UNKNOWN:
         if situation.is_dismissed:
             yield "This warning was dismissed."
         return
 
     if (request := situation.late_cancellation) and not situation.recall:
-        yield _say_who_tried_to_cancel(request)
-    yield from describe_name_conflict(situation)
+        yield _say_who_tried_to_cancel(situation, request)
+    yield from describe_name_conflict(situation, is_cause_told=is_cause_told)
     if situation.awaits_next_delta:
         yield "The next file repeats its changes."
     if situation.changes_repeated_by:
@@ -675,17 +756,28 @@ def _list_circumstances(situation: Situation) -> Iterator[str]:
         yield "It was dismissed."
 
 
-def _say_who_tried_to_cancel(request: CancellationRequest) -> str:
+def _describe_replacement(situation: Situation) -> Iterator[str]:
+    replacement = situation.replacement
+    if replacement and replacement.created_at > situation.job.created_at:
+        waiting = situation.stoppable_replacement
+        fate = "is not needed" if waiting and waiting.is_not_needed else REPLACEMENT_FATES[replacement.status]
+        yield format_html('It has <a href="{}">a replacement</a>, which {}.', export_url(replacement.id), fate)
+
+
+def _say_who_tried_to_cancel(situation: Situation, request: CancellationRequest) -> str:
+    is_mistake = any(other.history.is_mistake_report(request) for other in situation.same_key)
+    deed = "reported it as a mistake" if is_mistake else "tried to cancel it"
     requester = format_actor(request.requested_by)
     reason = quote(request.reason or "")
-    return format_html("{} tried to cancel it at {}{}.", requester, moment_tag(request.recorded_at), reason)
+    return format_html("{} {} at {}{}.", requester, deed, moment_tag(request.recorded_at), reason)
 
 
-def describe_name_conflict(situation: Situation) -> Iterator[str]:
+def describe_name_conflict(situation: Situation, *, is_cause_told: bool = False) -> Iterator[str]:
+    """`is_cause_told` is whether the page has already said why this export failed."""
     conflict = situation.name_conflict
     if conflict is None:
         return
-    if conflict.blocked is not situation or situation.may_have_arrived:
+    if conflict.blocked is not situation or not is_cause_told:
         yield f"A replacement has failed. {evidence_text.describe_taken_name(conflict.blocked.history)}"
     if conflict.possible_sender is situation.original:
         yield "The original may have arrived."
@@ -701,6 +793,8 @@ def _write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch p
     situation = steps.situation
     if steps.is_recall_first:
         return _write_recall_todo(steps)
+    if duplicate := situation.open_duplicate:
+        return _write_duplicate_todo(steps, duplicate)
 
     advice = steps.advice
     history = (advice.subject or situation).history
@@ -728,6 +822,8 @@ def _write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch p
             return Todo(f"Download the file, and pass it on to {situation.job.destination.name}.", buttons)
         case Task.RECONCILE | Task.ASK_ABOUT_FOUND_FILE:
             return _ask_and_pass_on(steps, history, advice.step)
+        case Task.MARK_AS_DELIVERED:
+            return Todo(_assign_marking(steps, history), buttons)
         case Task.RECONCILE_EARLIER_EXPORT:
             return Todo("An earlier export of this mailing may have arrived, so have that reconciled first.", buttons)
         case Task.CORRECT:
@@ -779,20 +875,40 @@ def _write_recall_todo(steps: NextSteps) -> Todo:
         url = export_url(job.id, "cancel_recall")
         if repair is ListRepair.REPLACE_LIST:
             url += f"?{REPLACE_LIST_PARAMETER}"
-        buttons += [
-            SubmitButton("I have asked them", Style.SECONDARY, "state", RecallState.ASKED, url, BANNER_FORM),
-            SubmitButton("No need", Style.LINK, "state", RecallState.NOT_NEEDED, url, BANNER_FORM),
-        ]
-    elif names := name_colleagues(steps.request, job.tenant_id, "cancel_exportjob"):
+        buttons += _offer_to_close(url, RecallState)
+    elif names := name_colleagues(steps.request, job.tenant_id, *steps.cancel_permissions):
         sentence = _join(sentence, f"Tell {names} when you have.")
     return Todo(sentence, (*buttons, *_suggest(steps.suggested, Style.LINK)))
 
 
+def _write_duplicate_todo(steps: NextSteps, duplicate: Duplicate) -> Todo:
+    history = steps.situation.history
+    job = history.job
+    sentence: str = format_html(
+        "Tell {}: “If you have {} twice, use only one. If you have not started, take the later one, from {}.”",
+        _name_contact(job),
+        file_tag(history),
+        moment_tag(duplicate.resent_at),
+    )
+    buttons: list[Button] = [CopyButton(COPY_EMAIL, partner_message.write_duplicate_email(duplicate))]
+    if steps.may_close_duplicate:
+        buttons += _offer_to_close(export_url(job.id, "sent_twice"), DuplicateState)
+    elif names := name_colleagues(steps.request, job.tenant_id, *CLOSES_DUPLICATES):
+        sentence = _join(sentence, f"Tell {names} when you have.")
+    return Todo(sentence, (*buttons, *_suggest(steps.suggested, Style.LINK)))
+
+
+def _offer_to_close(url: str, states: type[RecallState | DuplicateState]) -> list[Button]:
+    return [
+        SubmitButton("I have asked them", Style.SECONDARY, "state", states.ASKED, url, BANNER_FORM),
+        SubmitButton("No need", Style.LINK, "state", states.NOT_NEEDED, url, BANNER_FORM),
+    ]
+
+
 def _offer_to_cancel(steps: NextSteps, replacement: Situation, deed: str) -> Todo:
-    # `advise()` alone would not do, because an approver may cancel their own replacement.
     if cancel := NextSteps(steps.request, replacement).offer("cancel"):
         return Todo(f"{capfirst(deed)}.", (LinkButton("Cancel the replacement", cancel.url, Style.PRIMARY),))
-    return Todo(advise(steps.request, replacement.job.tenant_id, "cancel_exportjob", deed))
+    return Todo(_delegate(steps, CANCELS_REPLACEMENTS, deed))
 
 
 def _ask_to_delete(steps: NextSteps) -> str:
@@ -805,7 +921,7 @@ def _ask_to_delete(steps: NextSteps) -> str:
         request = format_html("to delete {} without using it", file_tag(history))
     else:
         request = format_html("to delete {} without using it, if it arrives or has arrived", file_tag(history))
-    return _ask(history, request)
+    return _join(_ask(history, request), TWO_FILES if situation.duplicate else "")
 
 
 def _advise_on_deleted_changes(steps: NextSteps, repair: ListRepair) -> str:
@@ -881,21 +997,36 @@ def _find_taken_name(history: History) -> str:
 
 def _ask(history: History, request: str) -> str:
     """Return a sentence such as "Ask Minster Print (Pia, 0113 496 0000) to free some space."."""
-    whom = name_holder(history.job)
-    if contact := find_contact(history.job):
-        whom = f"{whom} ({contact})"
-    return format_html("Ask {} {}.", whom, request)
+    return format_html("Ask {} {}.", _name_contact(history.job), request)
+
+
+def _name_contact(job: ExportJob) -> str:
+    contact = find_contact(job)
+    return f"{name_holder(job)} ({contact})" if contact else name_holder(job)
 
 
 def _assign(steps: NextSteps, deed: str, opening: str = "") -> str:
     """Tell the reader to do the advised `deed`, or whom to ask for it. `opening` begins the sentence."""
     advice = steps.advice
-    if advice.step is None:
-        names = name_colleagues(steps.request, steps.situation.job.tenant_id, advice.permission)
-        if not names:
-            return f"Nobody in the team can {deed}. {ADD_AN_OWNER}"
-        deed = f"ask {names} to {deed}"
-    return f"{opening} {deed}." if opening else f"{capfirst(deed)}."
+    if advice.step:
+        return capfirst(f"{opening} {deed}.".lstrip())
+    permissions = CANCELS_REPLACEMENTS if advice.task is Task.CANCEL_REPLACEMENT else (advice.permission,)
+    return _delegate(steps, permissions, deed, opening)
+
+
+def _delegate(steps: NextSteps, permissions: tuple[str, ...], deed: str, opening: str = "") -> str:
+    if names := name_colleagues(steps.request, steps.situation.job.tenant_id, *permissions):
+        return capfirst(f"{opening} ask {names} to {deed}.".lstrip())
+    return f"Nobody in the team can {deed}. {ADD_AN_OWNER}"
+
+
+def _assign_marking(steps: NextSteps, unknown: History) -> str:
+    situation = steps.situation
+    subject = "it" if unknown is situation.history else "the first file"
+    sentence = _assign(steps, f"mark {subject} as delivered", "Their answer is saved, so")
+    if situation.stoppable_replacement:
+        return f"{sentence} That stops the replacement, if its sending has not begun."
+    return sentence
 
 
 def _assign_correction(steps: NextSteps, disputed: History) -> str:

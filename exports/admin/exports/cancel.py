@@ -22,6 +22,7 @@ from exports.actions.request_cancellation import (
     request_cancellation,
 )
 from exports.admin.base.access import audit
+from exports.admin.base.buttons import Style, SubmitButton
 from exports.admin.base.forms import ActionForm, hidden_uuid, long_text
 from exports.admin.base.request_ids import next_request_query, request_id_for
 from exports.admin.base.stale_forms import StaleGuard
@@ -49,6 +50,7 @@ class CancelForm(ActionForm):
     """The form for cancelling an export. If it is submitted twice, the first submission's reason is kept."""
 
     request_id = hidden_uuid()
+    is_mistake_report = forms.BooleanField(required=False, widget=forms.HiddenInput())
     reason = long_text("Reason", required=False, rows=1)
 
 
@@ -114,13 +116,12 @@ class CancelView(ExportAction):
     stale_guard = StaleGuard.NONE  # Every request is recorded, however late (I9).
     template_name = "admin/exports/cancel.html"
     form_class = CancelForm
-    title = "Cancel {page.subject}?"
     nothing_done = "Nothing was cancelled"
     subpages = (("recall/", RecallView, "cancel_recall"),)
 
     @classmethod
     def accepts(cls, request: HttpRequest, situation: Situation) -> bool:
-        # The page also records a request that comes too late (invariant I9), but that is not worth offering.
+        # The page also records a request that comes too late (invariant I9), which has a link of its own.
         return situation.is_cancellable and NextSteps(request, situation).may_cancel
 
     def check_access(self) -> None:
@@ -129,7 +130,15 @@ class CancelView(ExportAction):
             raise PermissionDenied
 
     def get_initial(self) -> dict[str, Any]:
-        return {"request_id": request_id_for(self.request, "cancel", self.record.id)}
+        return {
+            "request_id": request_id_for(self.request, "cancel", self.record.id),
+            "is_mistake_report": self.situation.can_be_recalled,
+        }
+
+    def get_title(self) -> str:
+        if self.situation.can_be_recalled:
+            return f"Was {self.subject} a mistake?"
+        return f"Cancel {self.subject}?"
 
     def get_banner(self) -> Banner:
         return write_cancel_banner(self.steps)
@@ -143,7 +152,14 @@ class CancelView(ExportAction):
             )
             kwargs["notice"] = Notice("grey", "You have already made this request.", (), links)
 
-        return super().get_context_data(has_effect=self.accepts(self.request, self.situation), **kwargs)
+        return super().get_context_data(buttons=[self._choose_button()], **kwargs)
+
+    def _choose_button(self) -> SubmitButton:
+        if self.situation.is_cancellable:
+            return SubmitButton("Cancel the export", Style.DANGEROUS)
+        if self.situation.can_be_recalled:
+            return SubmitButton("Record the mistake", Style.PRIMARY)
+        return SubmitButton("Record my request")
 
     def act(self, form: CancelForm) -> HttpResponse:
         job = self.record
@@ -153,6 +169,7 @@ class CancelView(ExportAction):
             request_id=form.cleaned_data["request_id"],
             requested_by=self.actor,
             reason=form.cleaned_data["reason"] or None,
+            is_mistake_report=form.cleaned_data["is_mistake_report"],
         )
         match request_cancellation(cancellation):
             case Recorded(recorded):

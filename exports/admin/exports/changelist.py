@@ -27,6 +27,7 @@ from exports.admin.exports.bulk import (
 from exports.admin.exports.detail import ContactsView, ExportView, ReceiptView
 from exports.admin.exports.filter_form import TABS, ExportFilterForm, match_status
 from exports.admin.exports.next_steps import NextSteps, list_next_steps
+from exports.admin.exports.sent_twice import SentTwiceView
 from exports.admin.exports.start import StartExportView
 from exports.files.columns import escape_formula
 from exports.models import AuthorizedFile, CreationRequest, ExportJob
@@ -183,6 +184,7 @@ class ExportJobAdmin(ConsoleAdmin):
             ("<str:pk>/change/", ExportView, "change"),
             ("<str:pk>/receipt/", ReceiptView, "receipt"),
             ("<str:pk>/contacts/", ContactsView, "contacts"),
+            ("<str:pk>/sent_twice/", SentTwiceView, "sent_twice"),
             *ACTION_ROUTES,
         )
         return build_urls(routes, name_prefix=self.url_prefix)

@@ -15,7 +15,7 @@ from exports.admin.base.lists import CURSOR_VAR, PAGE_SIZE
 from exports.admin.base.views import Notice, Page
 from exports.admin.contract_text import describe_column, describe_condition, describe_counts, describe_rule
 from exports.admin.exports.action_page import EXPORT, ExportPage
-from exports.admin.exports.banner import Banner, offer_correction, write_banner
+from exports.admin.exports.banner import Banner, Offer, Todo, offer_correction, offer_mistake_report, write_banner
 from exports.admin.exports.cancel import describe_own_request
 from exports.admin.exports.next_steps import ButtonAction, NextSteps, Step
 from exports.admin.exports.timeline import build_stages, build_timeline
@@ -55,19 +55,15 @@ class ExportView(ExportPage):
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         context = super().get_context_data(**kwargs)
         history = self.history
-        steps = self.steps
-        in_view = steps.harmless[: _count_free_places(context["banner"])]
         return context | {
             "history": history,
-            "cancellation_outcome": describe_own_request(steps),
-            "buttons": [_make_button(step, steps) for step in reversed(in_view)],
-            "more": [(step.label, step.url) for step in steps.others if step not in in_view],
-            "correction": offer_correction(steps),
+            "cancellation_outcome": describe_own_request(self.steps),
+            **arrange_other_steps(self.steps, context["banner"])._asdict(),
             "file_name": shorten_name(self.record.expected_file_name, self.record),
             "related": [other for other in self.situation.same_key if other is not self.situation],
             "size_change": _compare_with_previous(history),
             "stages": build_stages(history, self.situation.badge),
-            "timeline": build_timeline(history),
+            "timeline": build_timeline(history, self.situation.duplicate),
             "schedule_label": f"schedule {history.name}" if history.name else "a schedule",
             "event_limit": MAX_HISTORY_ROWS if len(history.events) == MAX_HISTORY_ROWS else None,
             "records": list(_dump_records(history)),
@@ -75,9 +71,30 @@ class ExportView(ExportPage):
         }
 
 
-def _count_free_places(banner: Banner) -> int:
-    """Return how many buttons fit beside "More" and those of the banner."""
-    taken = [button for button in banner.todo.buttons if button.style is not Style.LINK]
+class OtherSteps(NamedTuple):
+    """What an export's page offers around its banner. `more` has the labels and URLs of its menu."""
+
+    buttons: list[Button]
+    more: list[tuple[str, str]]
+    mistake: Todo | None
+    correction: Offer | None
+
+
+def arrange_other_steps(steps: NextSteps, banner: Banner) -> OtherSteps:
+    mistake = offer_mistake_report(steps, banner)
+    in_view = steps.harmless[: _count_free_places(banner, mistake)]
+    return OtherSteps(
+        buttons=[_make_button(step, steps) for step in reversed(in_view)],
+        more=[(step.label, step.url) for step in steps.others if step not in in_view],
+        mistake=mistake,
+        correction=offer_correction(steps),
+    )
+
+
+def _count_free_places(banner: Banner, mistake: Todo | None) -> int:
+    """Return how many buttons fit beside "More" and those in and below the banner."""
+    buttons = banner.todo.buttons + (mistake.buttons if mistake else ())
+    taken = [button for button in buttons if button.style is not Style.LINK]
     return MAX_BUTTONS - 1 - len(taken)
 
 
@@ -158,7 +175,7 @@ class TableDump(NamedTuple):
 def _dump_records(history: History) -> Iterator[TableDump]:
     """Yield the export's rows in each database table that has any."""
     tables: list[Sequence[Model]] = []
-    for row in (history.job, history.request, history.file, history.progress):
+    for row in (history.job, history.request, history.file, history.progress, history.duplicate_closure):
         if row is not None:
             tables.append([row])
     tables += [

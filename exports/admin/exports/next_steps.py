@@ -9,21 +9,25 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from enum import Enum, StrEnum, auto
 from functools import cached_property
-from typing import NamedTuple, Protocol
+from typing import Final, NamedTuple, Protocol
 
 from django.http import HttpRequest
 from django.urls import reverse
 
-from exports.access import actor_name, find_possible_aliases
+from exports.access import actor_name
 from exports.admin.base.access import may
 from exports.admin.exports.situations import NameConflict, Situation, load_situations
 from exports.admin.exports.urls import export_url
 from exports.admin.same_mailing import label_other
-from exports.admin.status_text import NOT_NEEDED
 from exports.admin.system.holds import end_links, find_remedy_link, is_ours_to_mend
 from exports.choices import HoldCause
 from exports.models import ExportJob, Hold
-from exports.states import TERMINAL, EventKind, FailureReason, Status
+from exports.states import TERMINAL, FailureReason, Status
+
+CANCELS_REPLACEMENTS: Final = ("cancel_exportjob", "reconcile_exportjob")
+"""Either is enough. Whoever asks the partner is the first to hear that a replacement would be a second copy."""
+CLOSES_DUPLICATES: Final = ("cancel_exportjob", "correct_exportjob")
+"""Either is enough."""
 
 
 class Action(Protocol):
@@ -31,6 +35,7 @@ class Action(Protocol):
 
     def is_allowed(self, request: HttpRequest, /) -> bool: ...
     def accepts(self, request: HttpRequest, situation: Situation, /) -> bool: ...
+    def is_ruled_out(self, situation: Situation, /) -> bool: ...
     def get_label(self, situation: Situation, /) -> str: ...
 
 
@@ -66,6 +71,7 @@ class Task(Enum):
     CANCEL_REPLACEMENT = auto()
     DOWNLOAD = auto()
     RECONCILE = auto()
+    MARK_AS_DELIVERED = auto()
     RECONCILE_EARLIER_EXPORT = auto()
     CORRECT = auto()
     DISMISS_UNCORRECTABLE = auto()
@@ -126,7 +132,7 @@ class NextSteps:
         if situation.job.status not in TERMINAL:
             return self._advise_on_hold()
         if situation.job.status == Status.OUTCOME_UNKNOWN:
-            return Advice(Task.RECONCILE, self.offer("reconcile"), "reconcile_exportjob")
+            return self._advise_on_unknown(situation)
         if situation.is_dismissed:
             return Advice(Task.NOTHING)
         if not situation.is_undelivered:
@@ -138,8 +144,7 @@ class NextSteps:
         if situation.job.replaces_job_id and original.job.status == Status.COMPLETED:
             return _open("Open the original", original.job)
         if original.job.status == Status.OUTCOME_UNKNOWN:
-            step = self._offer_for_original("reconcile", "Reconcile the original")
-            return Advice(Task.RECONCILE, step, "reconcile_exportjob", original)
+            return self._advise_on_unknown(original)
         if original.is_disputed or situation.job.failure_reason == FailureReason.ORIGINAL_DELIVERED:
             return self._advise_on_dispute(original, self._offer_for_original("correct", "Correct the original"))
         return self._point_to_other_export() or self._advise_on_sending_again()
@@ -149,17 +154,30 @@ class NextSteps:
         replacement = situation.unwanted_replacement
         if replacement is None:
             return None
-        if cancel := NextSteps(self.request, replacement).offer("cancel"):
-            return Advice(Task.CANCEL_REPLACEMENT, Step("Cancel the replacement", cancel.url))
 
-        # Marking the original as delivered stops it too, and that page says so if it cannot.
-        may_decide = situation is situation.original and (self.is_offered("reconcile") or self.is_offered("correct"))
-        if may_decide and not situation.late_cancellation:
-            return None
-        return Advice(Task.CANCEL_REPLACEMENT, permission="cancel_exportjob")
+        # Marking the original as delivered stops the replacement, and settles the record in the same step.
+        if situation.original.has_clear_yes and not situation.late_cancellation:
+            marking = self._advise_on_unknown(situation.original)
+            if marking.step:
+                return marking
+
+        cancel = NextSteps(self.request, replacement).offer("cancel")
+        step = Step("Cancel the replacement", cancel.url) if cancel else None
+        return Advice(Task.CANCEL_REPLACEMENT, step)
+
+    def _advise_on_unknown(self, unknown: Situation) -> Advice:
+        """Advise on this export or its original. Nobody is told to ask a partner that has already said yes."""
+        if unknown is self.situation:
+            step = self.offer("reconcile")
+        else:
+            step = self._offer_for_original("reconcile", "Reconcile the original")
+        task = Task.MARK_AS_DELIVERED if unknown.has_clear_yes else Task.RECONCILE
+        return Advice(task, step, "reconcile_exportjob", unknown)
 
     def _advise_on_hold(self) -> Advice:
         hold = self.situation.hold
+        if self.situation.is_not_needed:
+            return Advice(Task.NOTHING)
         if hold and hold.cause == HoldCause.GUARD:
             review = Step("Review", reverse("admin:exports_hold_end", args=[hold.id]))
             step = review if may(self.request, "release_guard") else None
@@ -178,16 +196,14 @@ class NextSteps:
 
     def _advise_on_dispute(self, disputed: Situation, correction: Step | None) -> Advice:
         """Advise on an export that is recorded as failed, although its file seems to have arrived."""
-        is_refused = correction is None and may(self.request, "correct_exportjob")
-        if disputed.is_corrected or (is_refused and not self._needs_second_person(disputed)):
-            return Advice(Task.DISMISS_UNCORRECTABLE, self.offer("dismiss"), "dismiss_exportjob", disputed)
-        return Advice(Task.CORRECT, correction, "correct_exportjob", disputed)
-
-    def _needs_second_person(self, disputed: Situation) -> bool:
-        reconciled = disputed.history.find_event(EventKind.RECONCILED)
-        if reconciled is None or disputed.job.tenant.allows_self_approval:
-            return False
-        return reconciled.observed_by in find_possible_aliases(actor_name(self.request.user))
+        if correction or is_correctable(disputed):
+            return Advice(Task.CORRECT, correction, "correct_exportjob", disputed)
+        replacement = self.situation.replacement
+        if replacement and replacement.status not in TERMINAL:  # If that fails, a correction may become possible.
+            return _open("Open its replacement", replacement)
+        if self.situation.job.status != Status.FAILED:  # A cancelled replacement cannot be dismissed.
+            return _open("Open the original", disputed.job)
+        return Advice(Task.DISMISS_UNCORRECTABLE, self.offer("dismiss"), "dismiss_exportjob", disputed)
 
     def _point_to_other_export(self) -> Advice | None:
         situation = self.situation
@@ -269,7 +285,7 @@ class NextSteps:
 
     @property
     def suggested(self) -> Step | None:
-        if self.is_recall_first and self.advice.task not in {Task.RECONCILE, Task.CORRECT}:
+        if self.is_partner_first and self.advice.task not in {Task.RECONCILE, Task.MARK_AS_DELIVERED, Task.CORRECT}:
             return None
         return self.advice.step
 
@@ -278,10 +294,15 @@ class NextSteps:
         """Whether asking the partner to delete the file precedes `advice`. Only a replacement is more urgent."""
         return self.situation.recall is not None and self.advice.task is not Task.CANCEL_REPLACEMENT
 
+    @property
+    def is_partner_first(self) -> bool:
+        """Whether telling the partner about a file that it should not use precedes `advice`."""
+        return self.is_recall_first or self.situation.open_duplicate is not None
+
     @cached_property
     def shortcut(self) -> Step | None:
         """The one step that a row of a list shows."""
-        if self.situation.status_badge is NOT_NEEDED or self.is_recall_first:
+        if self.situation.is_not_needed or self.is_partner_first:
             return None
         return self.suggested or self.offer("cancel")
 
@@ -334,7 +355,15 @@ class NextSteps:
         """Whether the user may ask to cancel the export, even if that is too late."""
         job = self.situation.job
         is_own_replacement = job.replaces_job_id is not None and job.created_by == actor_name(self.request.user)
-        return is_own_replacement or may(self.request, "cancel_exportjob")
+        return is_own_replacement or any(may(self.request, permission) for permission in self.cancel_permissions)
+
+    @property
+    def cancel_permissions(self) -> tuple[str, ...]:
+        return CANCELS_REPLACEMENTS if self.situation.job.replaces_job_id else ("cancel_exportjob",)
+
+    @property
+    def may_close_duplicate(self) -> bool:
+        return any(may(self.request, permission) for permission in CLOSES_DUPLICATES)
 
     @property
     def is_dismissed_with_one_click(self) -> bool:
@@ -343,6 +372,14 @@ class NextSteps:
         if situation.job.status != Status.FAILED or situation.is_disputed or situation.is_dismissed:
             return False
         return situation.is_made_up_for
+
+
+def is_correctable(situation: Situation) -> bool:
+    """Return whether anyone could correct the export's record."""
+    action = ACTIONS.get("correct")
+    if action is None:  # A process without the reconciler role knows only this much.
+        return not situation.is_corrected
+    return not action.is_ruled_out(situation)
 
 
 def _open(label: str, other: ExportJob) -> Advice:

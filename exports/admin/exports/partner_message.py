@@ -9,6 +9,7 @@ from django.utils.safestring import SafeString
 from exports.contracts.versions import read_contract
 from exports.models import ExportJob
 from exports.queries.deltas import ListRepair
+from exports.queries.duplicates import Duplicate
 from exports.queries.evidence_text import format_actor, shorten_name
 from exports.queries.history import History
 from exports.support.dates import format_day, format_utc
@@ -80,6 +81,13 @@ def write_deletion_email(history: History, repair: ListRepair) -> str:
         _describe_upload(history),
         "It should not have been sent. If you have it or receive it, please delete it without using it, and confirm.",
         REPLACE_YOUR_LIST if repair is ListRepair.REPLACE_LIST else "",
+    )
+
+
+def write_duplicate_email(duplicate: Duplicate) -> str:
+    return _write_email(
+        f"{_describe_upload(duplicate.first)} At {format_utc(duplicate.resent_at)} we sent it again.",
+        "If you have it twice, please use only one, and confirm. If you have not started, take the later one.",
     )
 
 

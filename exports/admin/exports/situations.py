@@ -12,16 +12,25 @@ from exports.actions.create_replacement import find_refusals
 from exports.actions.request_cancellation import IN_TIME, decide
 from exports.admin.exports.remedies import Remedy, find_remedies
 from exports.admin.same_mailing import choose_export
-from exports.admin.status_text import DISPUTED, NEVER_DOWNLOADED, OBJECTED_TO, Badge, choose_badge
+from exports.admin.status_text import (
+    DISPUTED,
+    NEVER_DOWNLOADED,
+    NOT_NEEDED,
+    OBJECTED_TO,
+    SENT_TWICE,
+    Badge,
+    choose_badge,
+)
 from exports.contracts import name_patterns
 from exports.contracts.versions import read_contract
 from exports.delivery.evidence import Found, PartnerStatement
 from exports.delivery.facts import is_same_file
-from exports.delivery.statements import find_current_statement
+from exports.delivery.statements import disputes_delivery, find_current_statement
 from exports.models import AttemptProgress, CancellationRequest, ExportJob
 from exports.queries.attention import find_open_recall, is_dismissed
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.deltas import find_repeating_exports
+from exports.queries.duplicates import Duplicate, find_duplicate
 from exports.queries.evidence_text import find_contradiction, find_partner_answer, is_user_decision
 from exports.queries.history import (
     History,
@@ -97,6 +106,8 @@ class Situation:
     def badge(self) -> Badge:
         if self.recall:
             return replace(self.status_badge, tone="amber")
+        if self.open_duplicate:
+            return SENT_TWICE
         return self.status_badge
 
     @property
@@ -115,6 +126,38 @@ class Situation:
     @property
     def is_disputed(self) -> bool:
         return self.status_badge is DISPUTED
+
+    @property
+    def is_not_needed(self) -> bool:
+        """Whether it is a replacement that has stopped, or will stop, because its original is recorded as delivered."""
+        return self.status_badge is NOT_NEEDED
+
+    @property
+    def has_clear_yes(self) -> bool:
+        """Whether the partner's latest answer is that the whole delivery arrived, and differs in nothing."""
+        answer = find_partner_answer(self.history)
+        sent = read_expected_file(self.job)
+        if not isinstance(answer, PartnerStatement) or sent is None:
+            return False
+        return not answer.lacks_control_files and not disputes_delivery(answer, sent)
+
+    @property
+    def duplicate(self) -> Duplicate | None:
+        """The two exports whose files the partner may both have, if this is one of them."""
+        if len(self.same_key) == 1:
+            return None
+        pair = find_duplicate([situation.history for situation in self.same_key])
+        return pair if pair and self.history in pair else None
+
+    @property
+    def open_duplicate(self) -> Duplicate | None:
+        pair = self.duplicate
+        return pair if pair and pair.is_open else None
+
+    @property
+    def can_be_recalled(self) -> bool:
+        """Whether its file has gone, or may have, so that a request to cancel leads to asking for its deletion."""
+        return self.cancellation_outcome is CancellationOutcome.TOO_LATE and self.status_badge is not NEVER_DOWNLOADED
 
     @property
     def recall(self) -> CancellationRequest | None:
@@ -218,6 +261,13 @@ class Situation:
         return unproved
 
     @property
+    def other_deliveries(self) -> list["Situation"]:
+        """The other exports with this delivery key whose file has arrived, or may have."""
+        unproved = self.unproved_deliveries
+        others = [other for other in self.same_key if other is not self]
+        return [other for other in others if other in unproved or other.can_be_recalled]
+
+    @property
     def undenied_deliveries(self) -> list["Situation"]:
         """Those of `unproved_deliveries` about which the partner's latest answer is not that it never arrived."""
         undenied = []
@@ -247,6 +297,10 @@ class Situation:
             if (answer and answer.received) or find_contradiction(earlier.job, since):
                 return replacement
         return None
+
+    @property
+    def should_not_start(self) -> bool:
+        return self.is_not_needed or self.unwanted_replacement is self
 
     @property
     def name_conflict(self) -> NameConflict | None:

@@ -439,8 +439,11 @@ class SendNowView(ExportAction):
 
     @classmethod
     def accepts(cls, _request: HttpRequest, situation: Situation) -> bool:
-        return situation.hold is not None and situation.hold.cause == HoldCause.DELAYED
+        hold = situation.hold
+        return hold is not None and hold.cause == HoldCause.DELAYED and not situation.should_not_start
 
     def act(self, _form: forms.Form) -> None:
-        if not send_now(self.record, self.actor):
+        if self.situation.should_not_start:
+            messages.warning(self.request, "It was not started early, because there is news about the first file.")
+        elif not send_now(self.record, self.actor):
             messages.warning(self.request, "This export is no longer waiting for its start time.")

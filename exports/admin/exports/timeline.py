@@ -11,13 +11,14 @@ from django.utils.html import format_html
 from exports.actions.repeats import REPEAT_CONFIRMED
 from exports.actor_names import ActorKind
 from exports.admin.base.formats import clock_tag, format_duration, moment_tag
-from exports.admin.exports.banner import describe_progress
+from exports.admin.exports.banner import announce_duplicate, describe_progress
 from exports.admin.exports.news import describe_news, find_basis
 from exports.admin.exports.partner_message import name_holder
 from exports.admin.status_text import Badge, label_hold
 from exports.choices import HoldCause
 from exports.delivery import evidence
-from exports.models import AuditEntry, CancellationRequest, ExportAttemptEvent, RecallState, Schedule
+from exports.models import AuditEntry, CancellationRequest, DuplicateState, ExportAttemptEvent, RecallState, Schedule
+from exports.queries.duplicates import Duplicate
 from exports.queries.evidence_text import (
     MAX_REASON_LENGTH,
     find_cause,
@@ -70,7 +71,7 @@ INTERRUPTED = "Our system was interrupted while sending. We did not send the fil
 _ENDINGS = (EventKind.FINISHED, EventKind.RESOLVED_BY_RECOVERY)
 
 
-def build_timeline(history: History) -> list[TimelineEntry]:
+def build_timeline(history: History, duplicate: Duplicate | None) -> list[TimelineEntry]:
     """Return an export's timeline, newest first."""
     entries = [
         *_list_decisions(history),
@@ -81,6 +82,8 @@ def build_timeline(history: History) -> list[TimelineEntry]:
         *_list_evidence(history),
         *_list_downloads(history),
     ]
+    if duplicate:
+        entries += _list_duplicate(history, duplicate)
     # The sort is stable, so entries with the same time keep their causal order.
     entries.sort(key=lambda entry: entry.at)
     return _merge_repeats(entries)[::-1]
@@ -129,7 +132,8 @@ def _list_decisions(history: History) -> Iterator[TimelineEntry]:
         yield TimelineEntry(
             entry.recorded_at, f"Sending the same people again was confirmed{_by(entry.actor)}", reason.strip()
         )
-    yield from map(_describe_cancellation, history.cancellations)
+    for request in history.cancellations:
+        yield _describe_cancellation(request, history)
     for rejection in history.rejections:
         yield TimelineEntry(rejection.recorded_at, "Rejected")
     for dismissal in history.dismissals:
@@ -137,8 +141,9 @@ def _list_decisions(history: History) -> Iterator[TimelineEntry]:
         yield TimelineEntry(dismissal.recorded_at, title + _by(dismissal.recorded_by), dismissal.reason)
 
 
-def _describe_cancellation(request: CancellationRequest) -> TimelineEntry:
-    title = CANCELLATIONS[request.outcome].format(format_actor(request.requested_by))
+def _describe_cancellation(request: CancellationRequest, history: History) -> TimelineEntry:
+    pattern = "{} reported it as a mistake" if history.is_mistake_report(request) else CANCELLATIONS[request.outcome]
+    title = pattern.format(format_actor(request.requested_by))
     return TimelineEntry(request.recorded_at, title, request.reason)
 
 
@@ -150,6 +155,19 @@ def _list_recalls(history: History) -> Iterator[TimelineEntry]:
         if closed_at:
             verb = "asked" if recall.state == RecallState.ASKED else "saw no need to ask"
             yield TimelineEntry(closed_at, f"{format_actor(recall.closed_by)} {verb} {holder} to delete the file")
+
+
+def _list_duplicate(history: History, duplicate: Duplicate) -> Iterator[TimelineEntry]:
+    if history is duplicate.first:
+        yield TimelineEntry(duplicate.replacement.since, "Its replacement was delivered")
+    note = "They are recorded as ignoring a second copy." if duplicate.is_ignored else ""
+    yield TimelineEntry(duplicate.since, announce_duplicate(duplicate), note=note)
+
+    closure = duplicate.replacement.duplicate_closure
+    if closure and closure.state != DuplicateState.BEFORE_UPGRADE:
+        verb = "asked" if closure.state == DuplicateState.ASKED else "saw no need to ask"
+        title = f"{format_actor(closure.closed_by)} {verb} {name_holder(history.job)} to use only one file"
+        yield TimelineEntry(closure.closed_at, title)
 
 
 def _list_holds(history: History) -> Iterator[TimelineEntry]:

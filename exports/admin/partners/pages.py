@@ -4,10 +4,11 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import asdict
 from typing import Any, Final, assert_never
+from uuid import UUID
 
 from django.contrib import admin
 from django.db import OperationalError
-from django.db.models import Exists, Model, OuterRef, QuerySet, Subquery
+from django.db.models import Exists, Model, OuterRef, Q, QuerySet, Subquery
 from django.http import HttpRequest, HttpResponse
 from django.template.loader import render_to_string
 from django.urls import URLPattern, path, reverse
@@ -49,9 +50,11 @@ MAX_RECENT: Final = 5
 MAX_CONDITION_LINES: Final = 3
 
 
-def _find_holds(destination: Destination | OuterRef) -> QuerySet[Hold]:
-    """Return the active holds on a partner, except those caused by the concurrency limit."""
-    return Hold.objects.filter(destination=destination, job_id=None, ended_at=None).exclude(cause=HoldCause.FULL)
+def _find_holds(destination: Destination | OuterRef, tenant_id: UUID | OuterRef) -> QuerySet[Hold]:
+    """Return the active holds on a partner, its tenant or everything, except those of the concurrency limit."""
+    is_wider = Q(destination=None) & (Q(tenant_id=tenant_id) | Q(tenant=None))
+    holds = Hold.objects.filter(Q(destination=destination) | is_wider, job_id=None, ended_at=None)
+    return holds.exclude(cause=HoldCause.FULL)
 
 
 def _find_completion_times(destination: Destination | OuterRef) -> QuerySet[Any]:
@@ -70,7 +73,7 @@ class PartnerView(PartnerPage):
         destination = self.destination
         versions = self.versions
         contract = read_contract(destination.active_contract_id)
-        holds = list(_find_holds(destination).order_by("created_at"))
+        holds = list(_find_holds(destination, destination.tenant_id).order_by("created_at"))
         state = get_state(destination, is_held=bool(holds))
         may_edit = may(request, "add_destinationcontract") and state is not PartnerState.ARCHIVED
         draft = destination.drafts.filter(author=self.actor).exclude(changes={}).first() if may_edit else None
@@ -145,7 +148,9 @@ class PartnerView(PartnerPage):
                 yield "Add a schedule", reverse("admin:exports_schedule_add", query=query)
             if may(self.request, "add_exportjob") and contract and contract.only_changes:
                 yield "Resend all contacts", destination_url(destination, "resend")
-            if may(self.request, "add_hold") and all(hold.cause != HoldCause.PAUSED for hold in holds):
+            if may(self.request, "add_hold") and all(
+                hold.cause != HoldCause.PAUSED for hold in holds if hold.destination_id
+            ):
                 yield "Pause", reverse("admin:exports_hold_pause", query=query)
         if contract or self.versions.proposed:
             if DownloadFileView.is_allowed(self.request):
@@ -225,7 +230,7 @@ class DestinationAdmin(ConsoleAdmin):
     def get_queryset(self, request: HttpRequest) -> QuerySet[Destination]:
         partners: QuerySet[Destination] = super().get_queryset(request)
         return partners.prefetch_related("schedules").annotate(
-            is_held=Exists(_find_holds(OuterRef("id"))),
+            is_held=Exists(_find_holds(OuterRef("id"), OuterRef("tenant_id"))),
             last_completed_at=Subquery(_find_completion_times(OuterRef("id"))[:1]),
         )
 

@@ -31,6 +31,7 @@ from exports.actions.holds import (
 from exports.actions.repeats import RepeatError
 from exports.admin.base import navigation
 from exports.admin.base.access import covers_all_tenants, has_many_tenants, may, selected_scope, tenant_scope
+from exports.admin.base.colleagues import name_colleagues_in_all_tenants
 from exports.admin.base.filters import OpenHoldFilter
 from exports.admin.base.formats import format_row_count, moment_tag, render_component, time_tag
 from exports.admin.base.forms import ActionForm, hidden_uuid, long_text
@@ -53,6 +54,8 @@ from exports.states import TERMINAL, Status
 Links = list[tuple[str, str]]
 MAX_COUNTED = 1_000
 """The maximum number of exports to count when previewing the effect of a new hold."""
+PAUSES = (HoldCause.PAUSED, HoldCause.FROZEN)
+"""The causes of the holds that a person opens."""
 ALL_TENANTS_REQUIRED = "This affects the exports of all organizations, so it requires membership of every organization."
 
 
@@ -151,11 +154,27 @@ def freeze_links(request: HttpRequest) -> Links:
 
     Omit the link if the user does not administer every tenant, or if all exports are already stopped.
     """
-    if not may(request, "add_hold") or not covers_all_tenants(request):
-        return []
-    if Hold.objects.filter(cause=HoldCause.FROZEN, ended_at=None).exists():
+    if not may(request, "add_hold") or not covers_all_tenants(request) or _is_frozen():
         return []
     return [("Stop all exports", reverse("admin:exports_hold_freeze"))]
+
+
+def _is_frozen() -> bool:
+    return Hold.objects.filter(cause=HoldCause.FROZEN, ended_at=None).exists()
+
+
+def say_who_can_stop(request: HttpRequest, tenant_id: UUID | None) -> str:
+    """Advise a user who has no "Stop all exports" link. `tenant_id` is the tenant in view, if there is only one."""
+    if _is_frozen():
+        return ""
+    names = name_colleagues_in_all_tenants(request, "add_hold")
+    advice = f"To stop all exports, ask {names}." if names else "Nobody in the team can stop all exports."
+    if not may(request, "add_hold"):
+        return advice
+    if tenant_id is None:
+        return format_html('{} You can <a href="{}">pause each organization</a>.', advice, navigation.TENANTS.url)
+    url = reverse("admin:exports_hold_pause", query={"tenant": str(tenant_id)})
+    return format_html('{} You can <a href="{}">pause those of your organization</a>.', advice, url)
 
 
 class HoldRow(NamedTuple):
@@ -165,12 +184,12 @@ class HoldRow(NamedTuple):
     links: Links
 
 
-def list_active_holds(request: HttpRequest) -> list[HoldRow]:
+def list_active_holds(request: HttpRequest, causes: Iterable[HoldCause] = HoldCause) -> list[HoldRow]:
     """Return the active holds on a partner, a tenant or everything, newest first.
 
     Holds on single exports and concurrency limits are omitted, because they are shown with the exports that wait.
     """
-    active = Hold.objects.filter(ended_at=None, job_id=None).exclude(cause=HoldCause.FULL)
+    active = Hold.objects.filter(ended_at=None, job_id=None, cause__in=causes).exclude(cause=HoldCause.FULL)
     holds = filter_holds(active.select_related("tenant", "destination__tenant"), selected_scope(request))
 
     rows = []
@@ -225,7 +244,7 @@ class OpenHoldPage(FormPage[Any]):
     @cached_property
     def earlier(self) -> QuerySet[Hold]:
         """The pauses of the same target, whether active or ended."""
-        return Hold.objects.filter(**self.target.scope, job_id=None, cause__in=(HoldCause.PAUSED, HoldCause.FROZEN))
+        return Hold.objects.filter(**self.target.scope, job_id=None, cause__in=PAUSES)
 
     def intercept(self) -> HttpResponse | None:
         active = self.earlier.filter(ended_at=None).first()
@@ -299,15 +318,17 @@ class FreezeView(OpenHoldPage):
 def _describe_effects(request: HttpRequest, target: _HoldTarget) -> list[str]:
     running = _count_exports(request, target, Status.RUNNING)
     queued = _count_exports(request, target, Status.QUEUED)
+    uploads = "Uploads in progress continue. They can no longer be stopped."
     if target.scope["tenant_id"] is None:
         return [
             f"No export starts at all. Waiting now: {queued}.",
             f"Being prepared now: {running}. They return to the queue without being sent.",
-            "Uploads in progress continue. They can no longer be stopped.",
+            uploads,
         ]
     return [
         f"No export starts until an administrator ends the pause. Waiting now: {queued}.",
         f"Being prepared now: {running}. They will still be sent unless you cancel them.",
+        uploads,
         "Waiting exports can still be cancelled or moved to another partner.",
     ]
 

@@ -4,6 +4,7 @@ from typing import Any
 
 from django import forms
 from django.contrib import admin
+from django.db.models import OuterRef, Q, QuerySet, Subquery
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
@@ -13,12 +14,13 @@ from exports.actions import team
 from exports.admin.base import navigation
 from exports.admin.base.access import current_user, may
 from exports.admin.base.filters import export_list_links
-from exports.admin.base.formats import render_active_badge
+from exports.admin.base.formats import render_active_badge, render_component
 from exports.admin.base.lists import ConsoleAdmin
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import FormPage, RecordType
+from exports.admin.status_text import HOLD_CAUSES
 from exports.admin.system.holds import hold_links
-from exports.models import Membership, Tenant
+from exports.models import Hold, Membership, Tenant
 from exports.queries.keyset import Keyset
 
 
@@ -94,6 +96,13 @@ class TenantAdmin(ConsoleAdmin):
     list_display = ("name", "status", "slug", "approval")
     fields = (*list_display, "history")
 
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Tenant]:
+        tenants: QuerySet[Tenant] = super().get_queryset(request)
+        holds = Hold.objects.filter(
+            Q(tenant=OuterRef("id")) | Q(tenant=None), destination=None, job_id=None, ended_at=None
+        )
+        return tenants.annotate(hold_cause=Subquery(holds.values("cause")[:1]))
+
     def list_links(self, request: HttpRequest) -> list[tuple[str, str]]:
         if not may(request, "add_tenant"):
             return []
@@ -117,7 +126,9 @@ class TenantAdmin(ConsoleAdmin):
         return links
 
     @admin.display(description="status")
-    def status(self, tenant: Tenant) -> SafeString:
+    def status(self, tenant: Any) -> SafeString:
+        if tenant.is_active and tenant.hold_cause:
+            return render_component("badge", label=HOLD_CAUSES[tenant.hold_cause], tone="amber")
         return render_active_badge(is_active=tenant.is_active)
 
     @admin.display(description="contract approval")

@@ -54,6 +54,7 @@ ADMINISTRATORS = "Export administrators"
 ACTION_ROLES = {
     "cancel": OPERATORS,
     "cancel_recall": OPERATORS,
+    "sent_twice": OPERATORS,
     "terms": OPERATORS,
     "dismiss": OPERATORS,
     "again": OPERATORS,
@@ -65,7 +66,7 @@ ACTION_ROLES = {
     "answer": STAFF,
 }
 """Maps each export action in the console to the user role that is needed to open the action's page."""
-SHARED_WITH_DOWNLOADERS = {"cancel", "cancel_recall", "again", "send_now"}
+SHARED_WITH_DOWNLOADERS = {"cancel", "cancel_recall", "sent_twice", "again", "send_now"}
 BULK_ACTION_TYPES = {"cancel": OPERATORS, "dismiss": OPERATORS, "replace": APPROVERS, "reconcile": STAFF}
 LIST_PAGES = {"start", "many", "bulk", "bulk_table", "download"}
 HOLD_PAGES = {"pause", "freeze", "end"}
@@ -121,6 +122,8 @@ def get_url(name: str, key: object) -> str:
 def may_act(group: str, action: str, allowed: str, *, is_bulk: bool = False) -> bool:
     if (group, action) == (OPERATORS, "replace") and is_bulk:
         return True  # The plan skips what may have arrived.
+    if (group, action) == (STAFF, "sent_twice"):
+        return True
     return group == allowed or (group == "Downloaders" and action in SHARED_WITH_DOWNLOADERS)
 
 
@@ -168,7 +171,7 @@ def test_export_actions_enforce_role_and_tenant(group: str) -> None:
 
     for name, allowed in ACTION_ROLES.items():
         is_allowed = may_act(group, name, allowed)
-        opened = 405 if name in {"send_now", "cancel_recall"} else 200
+        opened = 405 if name in {"send_now", "cancel_recall", "sent_twice"} else 200
         assert web_client.get(own.action_url(name)).status_code == (opened if is_allowed else 403), name
         refused = {"again": 405, "send_now": 302, "correct": 409, "answer": 409}.get(name, 400)
         body = {} if name == "dismiss" else INVALID_DATA

@@ -5,12 +5,13 @@ from datetime import timedelta
 import pytest
 
 from exports.admin.exports.urls import export_url
-from exports.models import AuditEntry, Destination, ExportJob, Recall, Tenant
+from exports.models import AuditEntry, CancellationRequest, Destination, ExportJob, Recall, Tenant
 from exports.states import FailureReason, Status
 from tests.support import decisions, transitions
 from tests.support.console.banners import read_banner
 from tests.support.console.pages import (
     EXPORTS,
+    fields_of,
     find_suggested,
     list_export_ids,
     run_bulk_actions,
@@ -54,8 +55,11 @@ def banner(web_client: RoleClient, job: ExportJob, page: str = "change") -> str:
 def test_advice_stays_until_someone_who_may_cancel_closes_it(
     operator: RoleClient, viewer: RoleClient, printer: Destination, state: str, row: str
 ) -> None:
-    job = ExportFactory.create(destination=printer, completed=True)
-    cancel(operator, job)
+    job = ExportFactory.create(destination=printer, running=True)
+    form = fields_of(operator.get(export_url(job.id, "cancel")))
+    transitions.authorize(job, printer)
+    transitions.finish(reload(job))
+    operator.post(export_url(job.id, "cancel"), form)
 
     assert banner(operator, job) == (
         "Too late to cancel: the file was delivered | olga tried to cancel at 03:00, but sending had begun at 03:00. | "
@@ -99,18 +103,49 @@ def test_request_of_an_api_client_has_the_banner_but_needs_no_attention(
     assert api_client.get(f"{job.id}/").json()["status"] == Status.COMPLETED
 
 
-def test_request_after_more_than_a_day_is_only_answered(
-    operator: RoleClient, printer: Destination, monkeypatch: pytest.MonkeyPatch
-) -> None:
+@pytest.fixture
+def a_day_has_passed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("exports.actions.recalls.MAX_RECALL_DELAY", timedelta())
+
+
+@pytest.mark.usefixtures("a_day_has_passed")
+@pytest.mark.parametrize("trait", ["delivering", "completed", "unknown"])
+def test_mistake_leads_to_the_advice_at_any_age(operator: RoleClient, printer: Destination, trait: str) -> None:
+    job = ExportFactory.create(destination=printer, **{trait: True})
+    assert f'href="{export_url(job.id, "cancel")}">It was a mistake' in operator.get(export_url(job.id)).text
+
+    page = operator.get(cancel(operator, job))
+
+    assert "olga reported it as a mistake at 03:00: “Wrong segment”." in read_banner(page)
+    assert "Ask Minster Print (Pia, 0113 496 0000) to delete" in read_banner(page)
+    assert "tried to cancel" not in text_of(page)
+    assert set(list_export_ids(operator, ATTENTION)) == {str(job.id)}
+
+
+@pytest.mark.usefixtures("a_day_has_passed")
+def test_request_of_an_api_client_after_a_day_leaves_only_its_row(operator: RoleClient, printer: Destination) -> None:
     job = ExportFactory.create(destination=printer, completed=True)
 
-    outcome = text_of(operator.get(cancel(operator, job)))
+    transitions.cancel(job, "client:crm")
 
-    assert "Your request came too late: sending had begun at" in outcome
-    assert "Ask Minster Print (Pia, 0113 496 0000) to delete" in outcome
     assert banner(operator, job).startswith("Delivered")
-    assert list_export_ids(operator, ATTENTION) == []
+    assert "crm (API client) tried to cancel, too late" in text_of(operator.get(export_url(job.id)))
+
+
+@pytest.mark.usefixtures("a_day_has_passed")
+@pytest.mark.parametrize("is_ticked", [True, False])
+def test_form_for_several_reports_an_old_export_only_if_it_was_ticked(
+    operator: RoleClient, printer: Destination, *, is_ticked: bool
+) -> None:
+    job = ExportFactory.create(destination=printer, completed=True)
+    query, selection = ("", {"job": job.id}) if is_ticked else ("&matching", {})
+
+    operator.post(operator.post(f"{EXPORTS}many/?kind=cancel{query}", selection)["Location"])
+    run_bulk_actions()
+
+    assert CancellationRequest.objects.filter(job_id=job.id).exists()
+    assert ("olga reported it as a mistake" in banner(operator, job)) == is_ticked
+    assert bool(list_export_ids(operator, ATTENTION)) == is_ticked
 
 
 def test_request_from_before_the_upgrade_leaves_only_its_row(operator: RoleClient, printer: Destination) -> None:
@@ -130,7 +165,7 @@ def test_export_that_then_fails_does_not_suggest_a_replacement(operator: RoleCli
     transitions.finish(job, Status.FAILED, FailureReason.NOT_DELIVERED, evidence=[])
 
     for page in ("change", "replace"):
-        assert "olga tried to cancel it at 03:00: “Wrong segment”." in banner(operator, job, page)
+        assert "olga reported it as a mistake at 03:00: “Wrong segment”." in banner(operator, job, page)
         assert list(find_suggested(operator.get(export_url(job.id, page)))) == ["Dismiss"]
     plan = operator.post(f"{EXPORTS}many/?kind=replace", {"job": [job.id]})["Location"]
     assert "Someone tried to cancel it" in text_of(operator.get(plan)).partition("Left out (1)")[2]
@@ -141,7 +176,7 @@ def test_replace_says_why_someone_tried_to_cancel_an_unknown_outcome(tenant: Ten
     job = ExportFactory.create(destination=printer, unknown=True)
     cancel(user, job)
 
-    assert "tried to cancel it at 03:00: “Wrong segment”." in banner(user, job, "replace")
+    assert "reported it as a mistake at 03:00: “Wrong segment”." in banner(user, job, "replace")
 
 
 def test_waiting_replacement_is_cancelled_before_the_partner_is_asked(

@@ -26,6 +26,7 @@ APPEND_ONLY = [
     "destination_contracts",
     "contract_decisions",
     "overwrite_agreements",
+    "duplicate_closures",
 ]
 
 # The write privileges on the protocol tables, repeated by hand so that a mistake in GRANTS fails a test.

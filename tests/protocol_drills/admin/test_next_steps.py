@@ -3,32 +3,27 @@
 import re
 import uuid
 from collections.abc import Callable
-from datetime import timedelta
 from functools import partial
 from typing import Any, NamedTuple
 
 import pytest
 from django.contrib.auth.models import Permission
-from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
 from exports.access import APPROVERS, GROUPS
-from exports.actions.dismiss_export import dismiss_export
 from exports.admin.exports.next_steps import ACTIONS
 from exports.admin.exports.urls import export_url
 from exports.choices import HoldCause
-from exports.contacts.conditions import Condition
-from exports.delivery.evidence import Found, FoundByReplacement, StatResult
-from exports.files.selections import build_selection, save_selection
 from exports.models import (
     Destination,
     Dismissal,
     ExportJob,
     Hold,
+    Recall,
     RewindScan,
     Tenant,
 )
-from exports.states import FailureReason, Status
+from exports.states import Status
 from reconciliation.actions import count_evidence
 from tests.support import decisions, transitions
 from tests.support import valid_histories as histories
@@ -59,6 +54,22 @@ from tests.support.factories import (
 from tests.support.queries import reload
 from tests.support.rewinds import rewind_database
 from tests.support.roles import RoleClient
+from tests.support.situations import (
+    being_replaced,
+    cancelled_replacement,
+    corrected_against_proof,
+    delay,
+    delayed,
+    delivered,
+    found_by_replacement,
+    name_occupied,
+    partner_disabled,
+    replacement_dismissed,
+    replacement_disputed,
+    selects_missing_field,
+    sent_again,
+    unproved_and_moved,
+)
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -71,85 +82,6 @@ EMAIL = "Copy an email for them"
 ASK_THE_PARTNER = dict.fromkeys(GROUPS, EMAIL)
 RECONCILE = ASK_THE_PARTNER | {STAFF: "Reconcile"}
 WHO_CAN = r"[Aa]sk [^.]+ to (replace|run|correct|dismiss|enable)|, who can record the answer|Nobody in the team can"
-
-
-def delivered(partner: Destination) -> ExportJob:
-    return ExportFactory.create(destination=partner, completed=True)
-
-
-def name_occupied(partner: Destination) -> ExportJob:
-    return ExportFactory.create(destination=partner, failed=True, failure_reason=FailureReason.FINAL_NAME_OCCUPIED)
-
-
-def corrected_against_proof(partner: Destination) -> ExportJob:
-    return histories.correct(delivered(partner), Status.FAILED)
-
-
-def sent_again(partner: Destination) -> ExportJob:
-    job = histories.build_failed(partner)
-    ExportFactory.create(destination=partner, completed=True, created_by="user:omar")
-    return job
-
-
-def partner_disabled(partner: Destination) -> ExportJob:
-    job = histories.build_failed(partner)
-    Destination.objects.filter(id=partner.id).update(is_enabled=False)
-    return job
-
-
-def unproved_and_moved(partner: Destination) -> ExportJob:
-    job = histories.reconciled(partner)
-    ContractFactory.create(destination=partner, active=True, terms={"folder": "/moved"})
-    return job
-
-
-def being_replaced(create: Callable[[Destination], ExportJob], partner: Destination) -> ExportJob:
-    job = create(partner)
-    ExportFactory.create(original=job)
-    return job
-
-
-def cancelled_replacement(create: Callable[[Destination], ExportJob], partner: Destination) -> ExportJob:
-    return ExportFactory.create(original=create(partner), canceled=True)
-
-
-def found_by_replacement(create: Callable[[Destination], ExportJob], partner: Destination) -> ExportJob:
-    job = create(partner)
-    ExportFactory.create(original=job, failed=True, failure_reason=FailureReason.ORIGINAL_DELIVERED)
-    file = StatResult(found=Found.PRESENT, size=job.expected_file_bytes, sha256=SHA256.hex())
-    transitions.append_evidence(job, FoundByReplacement(files={str(job.expected_file_name): file}))
-    return job
-
-
-def delay(job: ExportJob) -> ExportJob:
-    tomorrow = timezone.now() + timedelta(days=1)
-    HoldFactory.create(tenant=job.tenant, job_id=job.id, cause=HoldCause.DELAYED, until=tomorrow)
-    return job
-
-
-def delayed(partner: Destination) -> ExportJob:
-    return delay(histories.queued(partner))
-
-
-def replacement_disputed(partner: Destination) -> ExportJob:
-    job = histories.build_failed(partner)
-    replacement = ExportFactory.create(original=job, reconciled_to_failed=True)
-    transitions.append_evidence(replacement, decisions.build_partner_statement(replacement))
-    return job
-
-
-def replacement_dismissed(partner: Destination) -> ExportJob:
-    job = histories.build_failed(partner)
-    replacement = ExportFactory.create(original=job, failed=True)
-    dismiss_export(replacement.id, recorded_by="user:olga", reason="Sent by post.")
-    return job
-
-
-def selects_missing_field(partner: Destination, **state: bool) -> ExportJob:
-    condition = Condition.model_validate({"field": "gone", "operator": "is", "values": ["x"]})
-    selection = build_selection(partner.tenant_id, uuid.uuid4(), [condition], None).selection
-    save_selection(selection)
-    return ExportFactory.create(destination=partner, selection_id=selection.id, **state)
 
 
 class Case(NamedTuple):
@@ -212,6 +144,9 @@ def is_accepted(web_client: RoleClient, job: ExportJob, action: str) -> bool:
         delay(job)
         ended.delete()
         return True
+
+    if action == "cancel" and Recall.objects.filter(job_id=job.id).exists():
+        return False  # A second request is recorded, and changes nothing.
 
     page = web_client.get(export_url(job.id, action), follow=True)
     assert page.status_code in {200, 403}, (action, page.status_code)
@@ -290,7 +225,7 @@ def read_records(job: ExportJob) -> dict[str, object]:
     job = reload(job)
     return {
         "answer": count_evidence(job.id, job.attempt_id),
-        "cancel": (job.status, job.stop_request_id),
+        "cancel": (job.status, job.stop_request_id, Recall.objects.filter(job_id=job.id).exists()),
         "correct": job.status,
         "dismiss": Dismissal.objects.count(),
         "reconcile": job.status,

@@ -43,6 +43,7 @@ EXPORT_PAGES = {
     "terms": Status.QUEUED,
     "send_now": Status.QUEUED,
     "cancel_recall": Status.COMPLETED,
+    "sent_twice": Status.COMPLETED,
     "again": Status.FAILED,
     "dismiss": Status.OUTCOME_UNKNOWN,
     "replace": Status.OUTCOME_UNKNOWN,

@@ -35,6 +35,7 @@ GROWS_WITH_EXPORTS = frozenset(
         "schedule_runs",
         "dismissals",
         "recalls",
+        "duplicate_closures",
         "terms_changes",
     }
 )

@@ -21,6 +21,7 @@ DEFAULTS: dict[str, Any] = {
     "counted_rows": None,
     "not_before": None,
     "window_seconds": 0,
+    "partner_deduplicates": False,
     "web_request_id": None,
     "reason": "because",
     "replacement_reason": "because",

@@ -12,7 +12,7 @@ OPEN_PAGES = {
     "exports_hold_": "end",
     "exports_destination_": "change count file",
     "exports_exportjob_": "changelist download change receipt contacts"
-    " many bulk bulk_table cancel cancel_recall replace",
+    " many bulk bulk_table cancel cancel_recall sent_twice replace",
     "exports_subscription_": "add change secret again",
 }
 """The names of their URLs, by prefix. Such a page must check any further permission itself."""

@@ -1,0 +1,112 @@
+"""Writes the sections of docs/reference/banners.md, from what the views pass to their templates."""
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from html import unescape
+
+from django.http import HttpRequest
+from django.utils.html import strip_tags
+
+from exports.admin.base.buttons import Button
+from exports.admin.exports.banner import Banner, Todo, write_banner, write_cancel_banner, write_replace_banner
+from exports.admin.exports.detail import arrange_other_steps
+from exports.admin.exports.next_steps import NextSteps
+from exports.admin.exports.situations import Situation
+from reconciliation.admin.correct import CorrectView, LateAnswerView
+from reconciliation.admin.reconcile import ReconcileView
+
+TEAM = {
+    "olga": "Export operators",
+    "dora": "Downloaders",
+    "ruth": "Export replacement approvers",
+    "rosa": "Reconciliation staff",
+    "rudi": "Reconciliation staff",
+    "alice": "Export administrators",
+    "paul": "Privacy officers",
+    "carla": "Contact managers",
+    "aron": "Export auditors",
+    "vera": "Export viewers",
+}
+BYSTANDER = "vera"
+INTRODUCTION = """\
+# Banners
+
+This page shows what each member of a team reads on an export's page, and what they can click.
+[Exports](exports.md#what-an-export-offers) has the rules.
+A test generates it from the console's code. Every time is shown as 03:00, and “…” repeats the export's own banner.
+
+| Reader | Role |
+| --- | --- |
+""" + "".join(f"| {name} | {role} |\n" for name, role in TEAM.items())
+
+
+def describe_situation(
+    title: str, situation: Situation, requests: Mapping[str, HttpRequest], *, is_listed: bool
+) -> str:
+    """Return one section. `requests` has a request of each member of `TEAM`."""
+    steps = {name: NextSteps(request, situation) for name, request in requests.items()}
+    banners = {name: write_banner(own_steps) for name, own_steps in steps.items()}
+    (story,) = {_format_story(banner) for banner in banners.values()}
+
+    readers = defaultdict(list)
+    for name, banner in banners.items():
+        readers[_format_row(steps[name], banner)].append(name)
+
+    attention = ", and it is under *Needs attention*" if is_listed else ""
+    lines = [f"### {title}", "", f"Its badge is *{situation.badge.label}*{attention}.", "", f"> {story}", ""]
+    lines += ["| Reader | In the banner | Below it | Other buttons |", "| --- | --- | --- | --- |"]
+    for row, names in sorted(readers.items(), key=lambda item: BYSTANDER in item[1]):
+        everyone = "The others" if len(readers) > 1 else "Everyone"
+        lines.append(f"| {everyone if BYSTANDER in names else ', '.join(names)} | {row} |")
+    for form in _describe_forms(steps, story):
+        lines += ["", form]
+
+    job = situation.job
+    text = "\n".join(lines).replace(job.destination.name, "Minster Print").replace(job.delivery_key[:8], "1f0c44d6")
+    return f"{text}\n"
+
+
+def _format_row(steps: NextSteps, banner: Banner) -> str:
+    others = arrange_other_steps(steps, banner)
+    below = [_format_todo(others.mistake)] if others.mistake else []
+    if others.correction:
+        below.append(f"{others.correction.question} *{others.correction.step.label}*")
+    buttons = [_format_buttons(others.buttons), *(f"*More → {label}*" for label, _url in others.more)]
+    return " | ".join((_format_todo(banner.todo), "<br>".join(below), ", ".join(filter(None, buttons))))
+
+
+def _describe_forms(steps: Mapping[str, NextSteps], story: str) -> Iterator[str]:
+    """Yield the banners of the forms, each for the role that the form is meant for."""
+    forms: dict[str, Banner | None] = {}
+    situation = steps["olga"].situation
+    if situation.is_cancellable or situation.can_be_recalled:
+        forms["On *Cancel*, olga"] = write_cancel_banner(steps["olga"])
+    if steps["ruth"].is_offered("replace"):
+        forms["On *Replace*, ruth"] = write_replace_banner(steps["ruth"], has_buttons=True)
+    for page in (ReconcileView, CorrectView, LateAnswerView):
+        if situation.replacement and steps["rosa"].is_offered(page.name):
+            view = page()
+            view.setup(steps["rosa"].request, pk=str(situation.job.id))
+            forms[f"On *{page.label}*, rosa"] = view.get_banner()
+
+    for where, banner in forms.items():
+        if banner:
+            yield f"{where} reads: {_format_story(banner).replace(story, '…')} {_format_todo(banner.todo)}".strip()
+
+
+def _format_story(banner: Banner) -> str:
+    return _read(f"**{banner.heading}** ({banner.tone}). {' '.join(banner.why)}")
+
+
+def _format_todo(todo: Todo) -> str:
+    return _read(f"{todo.sentence} {_format_buttons(todo.buttons)}")
+
+
+def _format_buttons(buttons: Iterable[Button]) -> str:
+    return ", ".join(f"*{button.label}*" for button in buttons)
+
+
+def _read(html: str) -> str:
+    text = re.sub(r"</?code>", "`", re.sub(r"(?s)<time\b.*?</time>", "03:00", html))
+    return " ".join(unescape(strip_tags(text)).split())
