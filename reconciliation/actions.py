@@ -22,10 +22,11 @@ from exports.delivery.evidence import AccessRevoked, Document, PartnerStatement,
 from exports.delivery.proof_rules import STATUS_BY_CONCLUSION, Conclusion, Evaluator, Verdict, evaluate
 from exports.models import ExportAttemptEvent, ExportJob, Tenant
 from exports.queries.delivery_case import load_case_for_user
+from exports.queries.history import load_history
 from exports.states import UNDELIVERED, EventKind, FailureReason, Status, WriteResult
 from exports.support.failpoints import failpoint
 from reconciliation.conf import ALIAS
-from reconciliation.corrections import accepts_unproved_answer, is_confirmed, list_other_files
+from reconciliation.corrections import accepts_unproved_answer, is_confirmed, list_other_files, list_seen_files
 from reconciliation.managers import outcomes
 
 logger = logging.getLogger(__name__)
@@ -143,7 +144,8 @@ def _may_mark_delivered(job: ExportJob) -> bool:
     if evaluate(case, Evaluator.USER).conclusion is Conclusion.COMPLETED:
         return True
     sent = case.files[0]
-    return is_confirmed(case.evidence, sent, list_other_files(job, sent)) and accepts_unproved_answer(job, case)
+    seen = list_seen_files(case, load_history(job).related)
+    return is_confirmed(case.evidence, sent, list_other_files(seen, sent)) and accepts_unproved_answer(job, case)
 
 
 def list_failure_reasons(job: ExportJob, status: Status) -> tuple[FailureReason | None, ...]:

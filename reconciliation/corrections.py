@@ -4,7 +4,7 @@ Many partners cannot compute a checksum. Their word that they have the file is e
 that a file of that name can only be this attempt's. A file that only a replacement saw is not.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from exports.delivery.evidence import Binding, Document, Evidence, Found, LaterCheck, NameTaken, Published, StatResult
 from exports.delivery.facts import After, Before, Case, ExpectedFile, find_acknowledgments, is_same_file, read_facts
@@ -35,20 +35,21 @@ def is_undecided(evidence: Sequence[Evidence]) -> bool:
     return isinstance(next(filter(is_partner_answer, reversed(evidence)), None), Document)
 
 
-def list_other_files(job: ExportJob, sent: ExpectedFile) -> list[StatResult]:
-    """Return what `job` or a replacement saw under the name of `sent`, if it was another file or an incomplete one."""
-    seen = [check for check in list_seen_files(job, sent) if check.size is not None]
-    return [check for check in seen if not is_same_file(check, sent, size_identifies=True)]
+def list_other_files(seen: Sequence[StatResult], sent: ExpectedFile) -> list[StatResult]:
+    """Return those of the `seen` files that were another file than `sent`, or an incomplete one."""
+    return [check for check in seen if check.size is not None and not is_same_file(check, sent, size_identifies=True)]
 
 
-def list_seen_files(job: ExportJob, sent: ExpectedFile) -> list[StatResult]:
-    """Return each file that `job` or a replacement saw under the name of `sent`, once it may have been published."""
-    records = list(load_evidence(job))
-    blocked = ExportJob.objects.filter(
-        replaces_job_id=job.original_id, failure_reason=FailureReason.FINAL_NAME_OCCUPIED
-    )
-    for replacement in blocked.order_by("created_at"):
-        records += load_evidence(replacement)
+def list_seen_files(case: Case, related: Iterable[ExportJob]) -> list[StatResult]:
+    """Return each file that an export or a replacement saw under its file's name, once it may have been published.
+
+    `related` are the other exports with its delivery key, oldest first.
+    """
+    sent = case.files[0]
+    records = list(case.evidence)
+    for other in related:
+        if other.replaces_job_id and other.failure_reason == FailureReason.FINAL_NAME_OCCUPIED:
+            records += load_evidence(other)
 
     checks = []
     for record in records:

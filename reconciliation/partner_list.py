@@ -1,18 +1,21 @@
 """Parses a partner's list of received files.
 
-The list is either CSV with a header row, or plain text with one file name per line.
+The list is either CSV with a header row, or plain text: names, or the output of `ls -l` or `sha256sum`. Any other
+text can say anything about a file, such as "a.csv failed", so it counts neither as an entry nor as an omission.
 """
 
 import csv
 import re
-from collections.abc import Collection, Iterator
-from dataclasses import dataclass
+from collections.abc import Collection
+from dataclasses import dataclass, field
 from functools import partial
 from typing import Final, NamedTuple
 
 from exports.errors import ExportError
+from exports.support.printable import make_printable
 
 MAX_LINES: Final = 100_000
+MAX_QUOTED_LENGTH: Final = 80
 MAX_SIZE_DIGITS: Final = 18
 HEADERS: Final = {
     "name": re.compile(r"(file|datei)?(name|path|pfad)|file|datei"),
@@ -24,11 +27,25 @@ HEADERS: Final = {
 Before matching, each header is lowercased and stripped of spaces and punctuation.
 """
 _SIZE: Final = re.compile(r"\d+|\d{1,3}([\s.,']\d{3})+")
-_LONG_LISTING: Final = re.compile(r"\s*-[-rwxsStT]{9}\S*(?:\s+\S+){3}\s+(?P<size>\S+)\s")
+_LONG_LISTING: Final = re.compile(r"-[-rwxsStT]{9}\S*(?: \S+){3} (?P<size>\S+) (?:\S+ ){0,3}[\d:.+-]+ (?P<path>\S+)")
+_FOLDER_LISTING: Final = re.compile(
+    r"""
+    (?<!\S)[-dl](?:r[-w][-xsS])[-rwxsStT*]{6}       # the permissions in `ls -l`
+    | ^(?:total|insgesamt)\ [\d.,]+[KMG]?$          # all that it prints for an empty folder
+    | [$\#>]\ ?(?:ls|ll|dir)(?:\ |$)                # a command that was copied with its output
+    | ^[0-9a-f]{64}\ \S+$                           # `sha256sum`
+    | ^\d{4}-\d\d-\d\d\ \d\d:\d\d:\d\d\ \d+\ \S+$   # `aws s3 ls`
+    | ^Directory(?::|\ of)\ | <DIR> | ^-a---        # `dir` on Windows
+    """,
+    re.VERBOSE,
+)
+_FILE_NAME: Final = re.compile(r"[\w.-]+\.[A-Za-z]\w*")
+_REMARK: Final = re.compile(r"[^\W_].*:|[^\W\d]+(?:[ ,'\u2019]+[^\W\d]+)+[.,!?]?")
+_STATUS_HEADER: Final = re.compile(r"status|result|error|ergebnis|fehler")
 _SIZE_HEADER: Final = re.compile(r"size|length|byte|grösse|groesse")
 _BYTE_ORDER_MARKS: Final = {b"\xef\xbb\xbf": "utf-8-sig", b"\xff\xfe": "utf-16", b"\xfe\xff": "utf-16"}
 _SHA256: Final = re.compile(r"[0-9a-fA-F]{64}")
-_SEPARATORS: Final = re.compile(r"[\s,;|\"*]+")
+_SEPARATORS: Final = re.compile(r"[\s,;|*]+")
 
 
 class PartnerListError(ExportError):
@@ -51,33 +68,54 @@ class _Row(NamedTuple):
     sha256: str
 
 
-def read_partner_list(content: bytes, names: Collection[str]) -> dict[str, set[ListedFile]]:
-    """Parse a partner's list of received files.
+@dataclass(frozen=True, slots=True)
+class PartnerList:
+    """What a list says about the files that were looked for.
 
-    Args:
-        names: The file names to look for. Entries with other names are ignored.
+    Attributes:
+        files: The distinct entries for each name that it has.
+        other_text: The list without those names, in lower case.
+        is_folder_listing: Whether its form shows that it describes a folder, whatever the partner calls it.
+    """
 
-    Returns:
-        A dictionary that maps each file name that was found to its distinct entries in the list.
+    files: dict[str, set[ListedFile]] = field(default_factory=dict)
+    other_text: str = ""
+    is_folder_listing: bool = False
+
+    def mentions(self, part: str) -> bool:
+        """Return whether a part of a name occurs outside the entries. "mailing-1" does not occur in "mailing-12"."""
+        part = part.lower()
+        if part not in self.other_text:
+            return False
+        return not part[-1].isdigit() or bool(re.search(rf"{re.escape(part)}(?!\d)", self.other_text))
+
+
+def read_partner_list(content: bytes, names: Collection[str]) -> PartnerList:
+    """Look for the file names `names` in a partner's list.
 
     Raises:
-        PartnerListError: The list is too long, is malformed, or contains none of `names`.
+        PartnerListError: The list is too long or malformed.
     """
     wanted = frozenset(names)
-    lines = _decode(content).splitlines()
+    text = _decode(content)
+    if "\0" in text or text.startswith("%PDF"):
+        raise PartnerListError("This is not a text file. Save it as CSV, or paste the names.")
+    lines = text.splitlines()
     if len(lines) > MAX_LINES:
-        raise PartnerListError(f"The list has more than {MAX_LINES:,} lines. Split it into several lists.")
-    found: dict[str, set[ListedFile]] = {}
+        # Splitting a log would make each part deny the files in the others.
+        raise PartnerListError(f"The list has more than {MAX_LINES:,} lines. Ask for only the names of our files.")
+    plain_lines = [" ".join(line.split()) for line in lines]
     try:
-        rows = _read_columns(lines) or _read_free_text(lines, wanted)
+        rows = _read_columns(lines) or [row for line in plain_lines for row in _read_line(line, wanted)]
     except csv.Error as error:
         raise PartnerListError("The list cannot be read as a table. Is a quotation mark left open?") from error
+
+    files: dict[str, set[ListedFile]] = {}
     for name, size, sha256 in rows:
         if name in wanted:
-            found.setdefault(name, set()).add(_parse_file(name, size, sha256))
-    if not found:
-        raise PartnerListError("The list names none of these exports. Is it the right partner's?")
-    return found
+            files.setdefault(name, set()).add(_parse_file(name, size, sha256))
+    other_words = [word for word in _SEPARATORS.split(text) if get_base_name(word) not in files]
+    return PartnerList(files, " ".join(other_words).lower(), any(map(_FOLDER_LISTING.search, plain_lines)))
 
 
 def _decode(content: bytes) -> str:
@@ -110,6 +148,8 @@ def _read_columns(lines: list[str]) -> list[_Row] | None:
         return None
     if "size" not in positions and any(map(_SIZE_HEADER.search, headers)):
         raise PartnerListError("The size column was not recognized. Give sizes in bytes, under the header “size”.")
+    if any(map(_STATUS_HEADER.search, headers)):
+        raise PartnerListError("We cannot read a status column. Keep only the files that they received, and remove it.")
 
     def read(row: list[str], column: str) -> str:
         index = positions.get(column)
@@ -122,24 +162,24 @@ def _read_columns(lines: list[str]) -> list[_Row] | None:
     return [_Row(get_base_name(read(row, "name")), read(row, "size"), read(row, "sha256")) for row in rows]
 
 
-def _read_free_text(lines: list[str], wanted: frozenset[str]) -> Iterator[_Row]:
-    """Search unstructured text for the file names in `wanted`, and yield a row for each match.
+def _read_line(line: str, wanted: frozenset[str]) -> list[_Row]:
+    """Return the entries of a line in `ls -l` form, or of one that has only names, or only a name and its hash."""
+    if listing := _LONG_LISTING.fullmatch(line):
+        return [_Row(get_base_name(listing["path"]), listing["size"], "")]
 
-    The size is read from lines in `ls -l` format. The hash is the line's first word of 64 hex digits.
-    """
-    for line in lines:
-        words = [word for word in _SEPARATORS.split(line) if word]
-        sha256 = next((word for word in words if _SHA256.fullmatch(word)), "")
-        listing = _LONG_LISTING.match(line)
-        size = listing["size"] if listing else ""
-        for name in {get_base_name(word) for word in words} & wanted:
-            # Ignoring a size could record a truncated file as delivered.
-            if not (size or sha256) and any(word.isdecimal() and word != name for word in words):
-                raise PartnerListError(
-                    f"The line for {name} contains a number that may be its size. "
-                    "Provide a table with a header row, such as “name,size”, or only the names."
-                )
-            yield _Row(name, size, sha256)
+    words = [word for word in _SEPARATORS.split(line) if word]
+    hashes = [word for word in words if _SHA256.fullmatch(word)]
+    names = [get_base_name(word) for word in words if not _SHA256.fullmatch(word)]
+    if len(hashes) == len(names) == 1:
+        return [_Row(names[0], "", hashes[0])]
+    if not hashes and all(name in wanted or _FILE_NAME.fullmatch(name) for name in names):
+        return [_Row(name, "", "") for name in names]
+    if _REMARK.fullmatch(line):  # A heading such as "Not received:" would reverse what the list says.
+        raise PartnerListError(
+            f"We cannot tell what “{make_printable(line, MAX_QUOTED_LENGTH)}” means for the list. "
+            "Keep only the names of the files that they received."
+        )
+    return []
 
 
 def get_base_name(path: str) -> str:

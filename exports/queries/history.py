@@ -12,7 +12,7 @@ from django.db.models.functions import RowNumber
 
 from exports.contracts.contract import Contract
 from exports.contracts.versions import prefetch_contracts, read_contract
-from exports.delivery.evidence import Evidence, NameTaken, Published, decode
+from exports.delivery.evidence import Document, Evidence, NameTaken, PartnerStatement, Published, decode
 from exports.models import (
     AttemptProgress,
     AuthorizedFile,
@@ -38,6 +38,8 @@ _JobRecord = TypeVar("_JobRecord", ExportAttemptEvent, CancellationRequest, Dism
 
 MAX_HISTORY_ROWS = 1_000
 """The maximum number of rows loaded from each history table for one export. The newest rows are kept."""
+OMITTED_FROM_A_LIST = "This file is not in the partner's list."
+"""How releases up to 2.0 justified a decision for which they had stored a list's omission as the partner's denial."""
 
 
 _ModelT = TypeVar("_ModelT", bound=Model)
@@ -64,7 +66,15 @@ class History:
     @cached_property
     def evidence(self) -> dict[int, Evidence]:
         """The decoded delivery evidence of all attempts, by event ID."""
-        return {event.id: decode(event.detail) for event in self.events if event.kind == EventKind.DELIVERY_EVIDENCE}
+        records: dict[int, Evidence] = {}
+        latest_ids = {}
+        for event in self.events:
+            if event.kind == EventKind.DELIVERY_EVIDENCE:
+                records[event.id] = decode(event.detail)
+                latest_ids[event.attempt_id] = event.id
+            elif event.justification == OMITTED_FROM_A_LIST and (answer_id := latest_ids.get(event.attempt_id)):
+                records[answer_id] = _read_as_undecided(records[answer_id])
+        return records
 
     @property
     def attempt_events(self) -> list[ExportAttemptEvent]:
@@ -275,6 +285,13 @@ class History:
     def contract_id(self) -> UUID | None:
         claimed = self.find_event(EventKind.CLAIMED)
         return claimed.contract_id if claimed else None
+
+
+def _read_as_undecided(record: Evidence) -> Evidence:
+    """Return "cannot tell" for a denial that was inferred from a list, which may have shown only the folder."""
+    if not isinstance(record, PartnerStatement):  # Retention has deleted it.
+        return record
+    return Document(is_partner_answer=True, **record.model_dump(include={"reference", "observed_by", "observed_at"}))
 
 
 def load_histories(jobs: Iterable[ExportJob]) -> dict[UUID, History]:

@@ -15,21 +15,19 @@ from exports.delivery.statements import describe_differences, find_current_state
 from exports.queries.evidence_text import find_partner_answer, is_partner_answer, shorten_name
 from exports.states import FailureReason, Status
 from reconciliation.actions import UserEvidence
-from reconciliation.admin.case import AttemptCase
 from reconciliation.admin.choices import (
     BUTTONS,
     HAS_FILE,
-    NO_ANSWER,
-    Answer,
     Choice,
     describe_choice,
     describe_consequence,
     explain_needed_proof,
     list_answers,
 )
+from reconciliation.answers import ANSWER_REFERENCE, NO_ANSWER, Answer, is_denial_premature
+from reconciliation.case import AttemptCase
 from reconciliation.partner_list import get_base_name, parse_size
 
-ANSWER_REFERENCE: Final = "the partner's answer"
 COMPARED: Final = ("name", "size", "sha256")
 SAME: Final = Badge("green", "Same", mark="✓")
 DIFFERS: Final = Badge("red", "Differs", mark="✕")
@@ -73,6 +71,14 @@ class Grounds(NamedTuple):
     reason: str
 
 
+def ask_who_told() -> forms.CharField:
+    return short_text(
+        "Who told you?",
+        help_text="For example, “Pia by phone”. Leave out the names of customers.",
+        error_messages={"required": "Say who told you, or where this is written down."},
+    )
+
+
 class AnswerForm(ActionForm):
     """Turns what the partner has said into evidence, and into the outcome that the pressed button named.
 
@@ -111,13 +117,7 @@ class AnswerForm(ActionForm):
             error_messages={"required": "Say why the file can no longer arrive."},
         )
     )
-    evidence_ref = conditional(
-        short_text(
-            "Who told you?",
-            help_text="For example, “Pia by phone”. Leave out the names of customers.",
-            error_messages={"required": "Say who told you, or where this is written down."},
-        )
-    )
+    evidence_ref = conditional(ask_who_told())
     is_revoked = forms.BooleanField(
         label="They have blocked the password or key that this delivery used",
         required=False,
@@ -197,7 +197,7 @@ class AnswerForm(ActionForm):
     @property
     def asks_for_denial_reason(self) -> bool:
         denial = self.choices[Answer.MISSING]
-        return denial.outcome is Status.FAILED and denial.case.may_arrive_late and not denial.is_proven
+        return denial.outcome is Status.FAILED and is_denial_premature(denial.case)
 
     @property
     def asks_for_failure_reason(self) -> bool:

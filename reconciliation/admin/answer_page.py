@@ -26,8 +26,8 @@ from exports.queries.history import History
 from exports.states import Status
 from reconciliation.actions import Decision, DecisionResult, add_evidence
 from reconciliation.admin.answer_form import AnswerForm
-from reconciliation.admin.case import AttemptCase, load_attempt_case
-from reconciliation.admin.choices import Answer
+from reconciliation.answers import Answer
+from reconciliation.case import AttemptCase, load_attempt_case
 from reconciliation.conf import ALIAS
 
 TITLES: Final[dict[str, str]] = {

@@ -1,163 +1,52 @@
-"""Console pages for reconciling many exports with unknown outcomes at once.
+"""The pages that reconcile several exports: the partner's reply, a preview, and the result."""
 
-The user enters the partner's list of received files, reviews the proposed outcomes, and confirms them.
-"""
+from collections import Counter
+from collections.abc import Sequence
+from typing import Final
 
-from collections import defaultdict
-from datetime import datetime
-from typing import Any, NamedTuple
-from uuid import UUID
-
-from django import forms
 from django.contrib import messages
 from django.db import transaction
-from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 
 from exports.actions import bulk_action
-from exports.actions.bulk_action import confirm
-from exports.admin.base.forms import ActionForm, long_text, posted_data, radio_choice, short_text
+from exports.admin.base.formats import counted
+from exports.admin.base.forms import CONFIRMED, posted_data
 from exports.admin.base.reauthentication import require_reauthentication
 from exports.admin.base.stale_forms import get_shown_digest, is_stale, refuse_stale_form
+from exports.admin.base.views import Notice
+from exports.admin.exports import partner_message
 from exports.admin.exports.bulk import BULK_ACTION_TYPES, RESULTS, BulkActionType, BulkView, bulk_url
 from exports.models import BulkAction, ExportJob
+from exports.queries.evidence_text import name_outcome
+from exports.queries.history import History, load_histories, prefetch_decisions, prefetch_requests
 from exports.states import Status
-from reconciliation.bulk_reconciliation import (
-    ANSWER_SAVED,
-    CHANGED,
-    DIFFERENCE_SAVED,
-    PROVED,
-    SKIPPED,
-    Group,
-    add_listed_failures,
-    choose_groups,
-    classify_exports,
-    find_other_failures,
-    reconcile_item,
+from reconciliation.admin.bulk_cards import (
+    MAX_ROWS,
+    ProposedExport,
+    describe_file,
+    list_preview_cards,
+    list_result_cards,
 )
-from reconciliation.partner_list import ListedFile, PartnerListError, read_partner_list
+from reconciliation.admin.choices import SAVE
+from reconciliation.admin.reply_form import ReplyForm
+from reconciliation.bulk_reconciliation import (
+    CHANGED,
+    NOW_DISPUTED,
+    SKIPPED,
+    STILL_UNKNOWN,
+    reconcile_item,
+    store_proposals,
+)
+from reconciliation.case import load_attempt_cases
+from reconciliation.proposals import Category, Proposal, ReplyKind, decode_proposal
 
-TEMPLATE = "admin/reconciliation/bulk.html"
-MAX_UPLOAD_BYTES = 20 * 1024 * 1024
-MAX_EXAMPLES = 25
-"""The maximum number of exports that the preview shows for each proposed outcome."""
-GROUPS = {
-    Group.DISPUTED: "Listed by the partner, but recorded as failed",
-    Group.DIFFERENT: "The listed file differs, so only the answer is saved",
-    Group.DELIVERED: "Proved delivered",
-    Group.NOT_DELIVERED: "Proved not delivered",
-    Group.NAMED: "Listed by the partner, without proof of the content",
-    Group.MISSING: "Not listed by the partner",
-    Group.UNCLEAR: "Inconclusive, left unchanged",
+REPLIES: Final = {
+    ReplyKind.ALL: "says that they received all of the files",
+    ReplyKind.FOLDER_LIST: "sent a list that may show only their folder",
+    ReplyKind.LOG_LIST: "sent a list from their server's log",
+    ReplyKind.NONE_IN_LOG: "checked the server's log, and received none of the files",
+    ReplyKind.UNSURE: "cannot tell whether the files arrived",
 }
-
-
-class PreviewRow(NamedTuple):
-    job_id: UUID
-    file_name: str | None
-    created_at: datetime
-    reason: str
-
-
-class PreviewGroup(NamedTuple):
-    title: str
-    total: int
-    rows: list[PreviewRow]
-
-
-class ListForm(ActionForm):
-    answer = radio_choice(
-        "What does the partner say?",
-        [
-            ("list", "It sent a list of the files it received"),
-            ("all", "It received all of them"),
-            ("none", "It received none of them"),
-        ],
-    )
-    lines = forms.CharField(
-        label="The partner's list",
-        required=False,
-        help_text="One file on each line, or a table whose first line names its columns: name, size, sha256.",
-        widget=forms.Textarea({"rows": 8, "cols": 60}),
-    )
-    file = forms.FileField(label="Or the list as a file", required=False)
-    reference = short_text("Reference", help_text="For example, a ticket number or an email.")
-
-    def clean(self) -> dict[str, Any]:
-        """Reject an oversized upload, and require the partner's list of files if `answer` is "list"."""
-        file = self.cleaned_data.get("file")
-        if file is not None and file.size > MAX_UPLOAD_BYTES:
-            self.add_error("file", "This file is larger than 20 MB. Split it into several lists.")
-        elif self.cleaned_data.get("answer") == "list" and not (file or self.cleaned_data.get("lines")):
-            self.add_error("lines", "Paste the list, or choose its file.")
-        return self.cleaned_data
-
-    def read(self, action: BulkAction) -> dict[str, set[ListedFile]]:
-        """Parse the partner's list of received files, and return the entries about chosen or failed exports.
-
-        Raise PartnerListError if the list is invalid.
-        """
-        chosen = ExportJob.objects.filter(id__in=action.items.values("job_id"))
-        match self.cleaned_data["answer"]:
-            case "all":
-                unknown = chosen.filter(status=Status.OUTCOME_UNKNOWN)
-                return {name: {ListedFile()} for name in _list_names(unknown)}
-            case "none":
-                return {}
-            case _:
-                file = self.cleaned_data["file"]
-                content = file.read() if file else self.cleaned_data["lines"].encode()
-                return read_partner_list(content, _list_names(chosen) + _list_names(find_other_failures(action)))
-
-
-def _list_names(jobs: QuerySet[ExportJob]) -> list[str]:
-    return [name for name in jobs.values_list("expected_file_name", flat=True) if name]
-
-
-class DecisionForm(ActionForm):
-    """The form that confirms a bulk reconciliation.
-
-    Exports with a proven outcome are always included. For unproven outcomes, the user has two options:
-
-    - Mark exports as delivered if they are on the partner's list of received files (`NAMED`).
-    - Mark exports as not delivered if they are not on that list (`MISSING`).
-    """
-
-    named = forms.BooleanField(required=False)
-    missing = forms.BooleanField(required=False)
-    reason = long_text("Reason", help_text="Shown in each export's timeline.")
-
-    def __init__(self, *args: Any, counts: dict[Group, int], **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.counts = counts
-        labels = {
-            Group.NAMED: "Mark the listed exports as delivered",
-            Group.MISSING: "Mark the unlisted exports as not delivered",
-        }
-        for group, label in labels.items():
-            if counts[group]:
-                self.fields[group].label = f"{label} ({counts[group]})"
-            else:
-                del self.fields[group]
-
-    @property
-    def groups(self) -> list[Group]:
-        """The categories of exports that the bulk action will reconcile.
-
-        Exports with a proven outcome are always included. Other categories are included only if the user
-        selected them.
-        """
-        groups = [*PROVED, Group.DISPUTED, Group.DIFFERENT]
-        for group in (Group.NAMED, Group.MISSING):
-            if self.cleaned_data.get(group):
-                groups.append(group)
-        return groups
-
-    def clean(self) -> dict[str, Any]:
-        """Reject the form if the selected groups contain no exports to reconcile."""
-        if not any(self.counts[group] for group in self.groups):
-            self.add_error(None, "This would reconcile no export. Select at least one group.")
-        return self.cleaned_data
 
 
 def plan_reconciliation(request: HttpRequest, page: BulkView) -> HttpResponse:
@@ -167,82 +56,163 @@ def plan_reconciliation(request: HttpRequest, page: BulkView) -> HttpResponse:
         messages.error(request, "These exports went to different partners. Select the exports of one partner.")
         return HttpResponseRedirect(page.get_back_url())
 
-    has_list = action.items.exclude(proposal={}).exists()
-    if "again" in request.GET or not has_list:
-        return _handle_list(request, page)
-    return _handle_decision(request, page)
+    if _has_reply(action):
+        if CONFIRMED in request.POST:
+            return _confirm(request, action)
+        if request.method != "POST" and "again" not in request.GET:
+            return _render_preview(request, page)
+    return _ask_for_reply(request, page)
 
 
-def _handle_list(request: HttpRequest, page: BulkView) -> HttpResponse:
+def _has_reply(action: BulkAction) -> bool:
+    """Return False also for the proposals of releases up to 2.0, which did not ask where a list was from."""
+    return action.items.filter(proposal__has_key="reply").exists()
+
+
+def _list_jobs(page: BulkView) -> list[ExportJob]:
+    return list(page.jobs.order_by("delivery_authorized_at", "id"))
+
+
+def _lock_unconfirmed(action: BulkAction) -> bool:
+    """Keep another tab from changing the proposals while they are confirmed. Return False if they already are."""
+    return BulkAction.objects.select_for_update().filter(id=action.id, confirmed_at=None).exists()
+
+
+def _ask_for_reply(request: HttpRequest, page: BulkView) -> HttpResponse:
     action = page.record
-    form = ListForm(posted_data(request), request.FILES or None)
+    cases = load_attempt_cases(_list_jobs(page))
+    form = ReplyForm(posted_data(request), request.FILES or None, action=action, cases=cases)
+    histories = form.histories
+    prefetch_requests(histories)
+    if obstacle := _find_obstacle(histories):
+        return page.render_notice(obstacle)
+
+    # "All" and "none" must not cover an export that was still being sent when the partner was asked.
+    asked_about = [history.job.id for history in histories]
+    if is_stale(request, asked_about):
+        return refuse_stale_form(request, f"{bulk_url(action.id)}?again")
     if form.is_valid():
-        try:
-            listed = form.read(action)
-        except PartnerListError as error:
-            form.add_error("file" if form.cleaned_data["file"] else "lines", str(error))
-        else:
-            with transaction.atomic():
-                if form.cleaned_data["answer"] == "list":
-                    add_listed_failures(action, listed)
-                classify_exports(action, listed, form.cleaned_data["reference"])
-            return HttpResponseRedirect(bulk_url(action.id))
-    status = 400 if form.errors else 200
+        with transaction.atomic():
+            if _lock_unconfirmed(action):
+                store_proposals(form.reply, cases)
+        return HttpResponseRedirect(bulk_url(action.id))
+
+    partner = histories[0].job.destination.name
+    contact = partner_message.find_contact(histories[0].job)
     return page.render_template(
-        TEMPLATE, status=status, form=form, button="Preview the outcomes", total=action.items.count()
+        "admin/reconciliation/bulk/reply.html",
+        status=400 if form.errors else 200,
+        title=f"Did {counted(len(histories), 'file')} reach {partner}?",
+        ask_title=f"Ask {partner}: {contact}" if contact else f"Ask {partner}",
+        email=partner_message.write_log_email(histories),
+        total=len(histories),
+        rows=[describe_file(history) for history in histories[:MAX_ROWS]],
+        left_out=len(cases) - len(histories),
+        form=form,
+        shown_state=get_shown_digest(request, asked_about),
     )
 
 
-def _handle_decision(request: HttpRequest, page: BulkView) -> HttpResponse:
-    action = page.record
-    items = action.items.order_by("id").values_list("job_id", "job__expected_file_name", "job__created_at", "proposal")
-    preview = list(items)
-    if is_stale(request, preview):  # Another tab has changed the partner's reply.
-        return refuse_stale_form(request, bulk_url(action.id))
+def _find_obstacle(unknown: Sequence[History]) -> Notice | None:
+    if not unknown:
+        return Notice("grey", "None of these exports has an unknown outcome, so there is nothing to reconcile.")
+    if unknown[0].job.destination.traits.stores_files:
+        rows = [describe_file(history, page="reconcile") for history in unknown[:MAX_ROWS]]
+        sentence = "A download has no partner's log. Open each one, and ask the person for whom it was prepared."
+        return Notice("grey", sentence, links=tuple((row.name, row.url) for row in rows))
+    return None
 
-    rows: dict[Group, list[PreviewRow]] = defaultdict(list)
-    for job_id, file_name, created_at, proposal in preview:
-        rows[Group(proposal["group"])].append(PreviewRow(job_id, file_name, created_at, proposal["reason"]))
 
-    counts = {group: len(rows[group]) for group in Group}
-    form = DecisionForm(posted_data(request), counts=counts)
-    if form.is_valid():
-        require_reauthentication(request)
-        choose_groups(action, form.groups)
-        confirm(action, form.cleaned_data["reason"])
-        return HttpResponseRedirect(bulk_url(action.id))
+def _load_exports(page: BulkView) -> list[ProposedExport]:
+    items = {item.job_id: item for item in page.record.items.all()}
+    histories = load_histories(job for job in _list_jobs(page) if job.id in items)
+    prefetch_requests(histories.values())
+    prefetch_decisions(histories.values())
+    return [
+        ProposedExport(history, decode_proposal(items[job_id].proposal), items[job_id].outcome)
+        for job_id, history in histories.items()
+    ]
 
-    shown = []
-    for group in Group:
-        if counts[group]:
-            shown.append(PreviewGroup(GROUPS[group], counts[group], rows[group][:MAX_EXAMPLES]))
-    status = 400 if form.errors else 200
-    total = sum(counts.values())
+
+def _describe_reply(export: ProposedExport) -> str:
+    proposal = export.proposal
+    return f"{export.history.job.destination.name} {REPLIES[proposal.reply]} (“{proposal.reference}”)."
+
+
+def _list_proposals(action: BulkAction) -> list[Proposal]:
+    return [decode_proposal(stored) for stored in action.items.order_by("job_id").values_list("proposal", flat=True)]
+
+
+def _render_preview(request: HttpRequest, page: BulkView) -> HttpResponse:
+    exports = _load_exports(page)
+    proposals = [export.proposal for export in sorted(exports, key=lambda export: export.history.job.id)]
+    title, button = _name_decision(proposals)
     return page.render_template(
-        TEMPLATE,
-        status=status,
-        form=form,
-        button="Record the outcomes",
-        total=total,
-        groups=shown,
-        shown_state=get_shown_digest(request, preview),
+        "admin/reconciliation/bulk/preview.html",
+        title=title,
+        button=button,
+        reply=_describe_reply(exports[0]),
+        cards=list_preview_cards(exports),
+        shown_state=get_shown_digest(request, proposals),
+    )
+
+
+def _name_decision(proposals: Sequence[Proposal]) -> tuple[str, str]:
+    """Return the preview's title, and the label of its button, which is empty if there is nothing to record."""
+    counts = Counter(proposal.outcome for proposal in proposals)
+    total = sum(proposal.category is not Category.UNAFFECTED for proposal in proposals)
+    files = counted(total, "file")
+    match [outcome for outcome in (Status.COMPLETED, Status.FAILED) if counts[outcome]]:
+        case [delivered, failed]:
+            button = f"Mark {counts[delivered]:,} as delivered and {counts[failed]:,} as not delivered"
+            return f"{button}?", button
+        case [outcome]:
+            share = files if counts[outcome] == total else f"{counts[outcome]:,} of {files}"
+            return f"Mark {share} as {name_outcome(outcome)}?", f"Mark {counts[outcome]:,} as {name_outcome(outcome)}"
+        case _ if any(proposal.answer for proposal in proposals):
+            return f"Save their answer about {files}?", SAVE
+        case _:
+            return "This answer settles nothing", ""
+
+
+def _confirm(request: HttpRequest, action: BulkAction) -> HttpResponse:
+    if any(proposal.outcome for proposal in _list_proposals(action)):
+        require_reauthentication(request)
+    with transaction.atomic():
+        if _lock_unconfirmed(action):
+            proposals = _list_proposals(action)
+            if is_stale(request, proposals):  # Another tab has changed the partner's reply.
+                return refuse_stale_form(request, bulk_url(action.id))
+            bulk_action.confirm(action, proposals[0].reference)
+    return HttpResponseRedirect(bulk_url(action.id))
+
+
+def show_result(request: HttpRequest, page: BulkView) -> HttpResponse | None:
+    exports = _load_exports(page) if _has_reply(page.record) else []
+    if not exports:
+        return None
+    return page.render_template(
+        "admin/reconciliation/bulk/result.html",
+        reply=_describe_reply(exports[0]),
+        cards=list_result_cards(request, exports),
+        table=bulk_url(page.record.id, "bulk_table"),
     )
 
 
 def register_bulk_action() -> None:
     bulk_action.HANDLERS["reconcile"] = reconcile_item
     BULK_ACTION_TYPES["reconcile"] = BulkActionType(
-        "Reconcile",
-        "Reconcile exports",
-        plan_page=plan_reconciliation,
+        "Reconcile", "Reconcile exports", plan_page=plan_reconciliation, result_page=show_result
     )
     RESULTS.update(
         {
-            Status.COMPLETED: "Recorded as delivered",
-            Status.FAILED: "Recorded as not delivered",
-            ANSWER_SAVED: "Recorded as failed, but the partner has it. Correct it under Needs attention",
-            DIFFERENCE_SAVED: "The partner's file differs. The answer is saved. Review it individually",
+            Status.COMPLETED: "Marked as delivered",
+            Status.FAILED: "Marked as not delivered",
+            STILL_UNKNOWN: "The answer is saved. The outcome stays unknown, under Needs attention",
+            NOW_DISPUTED: "Recorded as failed, but the partner has it. Correct it under Needs attention",
             SKIPPED: "Skipped. No answer was saved",
             CHANGED: "Skipped because it has changed meanwhile. Review it individually",
+            # Only releases up to 2.0 stored this result.
+            "DifferenceSaved": "The partner's file differs. The answer is saved. Review it individually",
         }
     )

@@ -1,10 +1,6 @@
-"""The answers that a partner can give: which outcome each one leads to, and what the page says about it.
-
-docs/reference/exports.md has `choose_outcome()` as a table.
-"""
+"""What the form for one export says about each answer that a partner can give."""
 
 from collections.abc import Iterator
-from enum import StrEnum
 from typing import Final, NamedTuple
 
 from exports.delivery.control_files import are_control_files_missing
@@ -12,19 +8,10 @@ from exports.delivery.proof_rules import UNPROVEN
 from exports.delivery.statements import find_current_statement
 from exports.queries.evidence_text import name_outcome
 from exports.states import UNFINISHED, Status
-from reconciliation.admin.case import AttemptCase, describe_needed_proof
+from reconciliation.answers import Answer, choose_outcome
+from reconciliation.case import AttemptCase, describe_needed_proof
 from reconciliation.corrections import is_confirmed
 
-
-class Answer(StrEnum):
-    RECEIVED = "received"
-    INCOMPLETE = "incomplete"
-    MISSING = "missing"
-    UNSURE = "unsure"
-    """Includes "It is not in our folder", because a partner's system may have picked the file up."""
-
-
-NO_ANSWER: Final = "none"
 HAS_FILE: Final = (Answer.RECEIVED, Answer.INCOMPLETE)
 LABELS: Final[dict[str, str]] = {
     Answer.RECEIVED: "They received it",
@@ -63,10 +50,6 @@ class Choice(NamedTuple):
     def button(self) -> str:
         return BUTTONS[self.outcome] if self.outcome else SAVE
 
-    @property
-    def is_proven(self) -> bool:
-        return self.outcome is not None and self.outcome is self.case.proven_status
-
 
 def list_answers(case: AttemptCase) -> list[Answer]:
     has_control_files = case.delivery is not None and bool(case.delivery.terms.control_files)
@@ -80,25 +63,6 @@ def describe_choice(answer: str, case: AttemptCase, *, may_decide: bool) -> Choi
     consequence = describe_consequence(answer, case, outcome)
     warnings = tuple(_list_warnings(answer, case, outcome, may_decide=may_decide))
     return Choice(labels.get(answer, ""), case, outcome, consequence, warnings)
-
-
-def choose_outcome(answer: str, case: AttemptCase) -> Status | None:
-    """Return the outcome that the main button records, or None if it only saves the answer.
-
-    A no decides only an unknown outcome of which nothing has shown an arrival. A partner that no longer finds a file
-    may have used it, and marking that file as not delivered is the first step to a duplicate.
-    """
-    recorded = case.job.status
-    if answer == Answer.INCOMPLETE:
-        return None  # Whatever proves the data file, a decision would end our tries to deliver the control file.
-    if case.proven_status not in {None, recorded}:
-        return case.proven_status
-    if answer == Answer.RECEIVED and not case.differences:
-        is_enough = recorded == Status.OUTCOME_UNKNOWN or (recorded == Status.FAILED and case.may_be_marked_delivered)
-        return Status.COMPLETED if is_enough else None
-    if answer == Answer.MISSING and recorded == Status.OUTCOME_UNKNOWN and not case.has_sign_of_arrival:
-        return Status.FAILED
-    return None
 
 
 def describe_consequence(answer: str, case: AttemptCase, outcome: Status | None) -> str:

@@ -16,7 +16,7 @@ from exports.queries.history import History
 from exports.states import EventKind, Status
 from reconciliation.actions import Decision, DecisionResult, correct_outcome, find_other_replacement
 from reconciliation.admin.answer_page import AnswerPage
-from reconciliation.admin.case import describe_needed_proof
+from reconciliation.case import describe_needed_proof
 from reconciliation.corrections import accepts_unproved_answer
 
 

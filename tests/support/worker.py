@@ -146,3 +146,14 @@ def armed(point: str, action: Callable[[], object]) -> Iterator[None]:
         yield
     finally:
         failpoints.disarm(point)
+
+
+@contextmanager
+def broken_at(point: str) -> Iterator[None]:
+    """Interrupt each delivery at a failpoint. Unlike a killed worker, this one records that its sending has ended."""
+
+    def interrupt() -> None:
+        raise ConnectionResetError
+
+    with armed(point, interrupt):
+        yield

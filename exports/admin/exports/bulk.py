@@ -74,12 +74,14 @@ class BulkActionType:
 
     Attributes:
         plan_page: The confirmation page of an action that another app adds.
+        result_page: Takes the place of the table of results once every export is processed, unless it returns None.
     """
 
     label: str
     title: str
     is_dangerous: bool = False
     plan_page: Callable[[HttpRequest, "BulkView"], HttpResponse] | None = None
+    result_page: Callable[[HttpRequest, "BulkView"], HttpResponse | None] | None = None
 
 
 BULK_ACTION_TYPES = {
@@ -290,6 +292,10 @@ class BulkView(BulkPage):
         by_outcome = action.items.values_list("outcome").annotate(count=Count("id")).order_by("-count")
         counts = dict(by_outcome)
         left = counts.pop(None, 0)
+        busy = counts.get(BUSY, 0) + counts.get(ERROR, 0)
+        if self.kind.result_page and not (left or busy) and (response := self.kind.result_page(self.request, self)):
+            return response
+
         results = [] if left else _list_results(self.request, action, MAX_SHOWN)
         too_late = self.jobs.filter(id__in=action.items.filter(outcome=CancellationOutcome.TOO_LATE).values("job_id"))
         return self.render_template(
@@ -298,7 +304,7 @@ class BulkView(BulkPage):
             total=left + sum(counts.values()),
             left=left,
             outage=_find_outage() if left else None,
-            busy=counts.get(BUSY, 0) + counts.get(ERROR, 0),
+            busy=busy,
             counts=[(count, RESULTS[outcome]) for outcome, count in counts.items()],
             rows=results,
             max_shown=MAX_SHOWN,

@@ -1,5 +1,7 @@
 """Whom to ask about an export's file, what to call the file, and the emails with which a user asks."""
 
+from collections.abc import Sequence
+from datetime import datetime
 from typing import Final
 
 from django.utils import timezone
@@ -52,11 +54,24 @@ def describe_lookalike(history: History) -> str:
     return f"A longer name, such as …{contract.connection.unfinished_suffix}, does not count."
 
 
+def describe_sending_time(job: ExportJob) -> str:
+    """Return when sending began, such as "today at 06:00"."""
+    sent_at = timezone.localtime(job.delivery_authorized_at)
+    day = "today" if sent_at.date() == timezone.localdate() else f"on {format_day(sent_at)}"
+    return f"{day} at {sent_at:%H:%M}"
+
+
+def find_first_sending(histories: Sequence[History]) -> datetime:
+    return min(filter(None, (history.job.delivery_authorized_at for history in histories)))
+
+
+def has_control_files(histories: Sequence[History]) -> bool:
+    return any(history.contract and history.contract.proof.control_files for history in histories)
+
+
 def list_questions(history: History) -> list[str]:
     """Return what to say on the telephone, to learn whether the file arrived."""
-    sent_at = timezone.localtime(history.job.delivery_authorized_at)
-    day = "today" if sent_at.date() == timezone.localdate() else f"on {format_day(sent_at)}"
-    when = f"{day} at {sent_at:%H:%M}"
+    when = describe_sending_time(history.job)
     if history.job.destination.traits.stores_files:
         return [format_html("Did you download {}, prepared {}?", file_tag(history), when)]
     questions = [format_html("Did you receive {}, sent {}?", file_tag(history), when)]
@@ -71,6 +86,22 @@ def write_arrival_email(history: History) -> str:
         f"Did you receive it? {describe_lookalike(history)}".strip(),
         CHECK_THE_LOG,
         "If you have it, please send us the name, the size in bytes and the SHA-256 checksum of your copy.",
+    )
+
+
+def write_log_email(histories: Sequence[History]) -> str:
+    """Ask about several files. It asks for all that arrived, because whatever the reply omits counts as denied."""
+    contracts = filter(None, (history.contract for history in histories))
+    targets = " and ".join(sorted({contract.connection.upload_target for contract in contracts}))
+    files = "files and control files" if has_control_files(histories) else "files"
+    return _write_email(
+        f"We cannot tell whether these files reached {targets or 'you'}:",
+        "\n".join(str(history.name_at_partner) for history in histories),
+        f"Can your IT check the server's log, from {format_utc(find_first_sending(histories))} until now? "
+        "Looking in the folder is not enough, because your system may have picked the files up.",
+        f"Please send us the names of all our {files} that you received in that time, one on each line. "
+        "We do not need the log itself.",
+        *sorted(set(filter(None, map(describe_lookalike, histories)))),
     )
 
 

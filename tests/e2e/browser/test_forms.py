@@ -56,24 +56,24 @@ def test_user_can_reconcile_exports_from_an_uploaded_list(
     page = rita.open("/admin/exports/exportjob/?status=OutcomeUnknown")
     page.get_by_label(f"Select {jobs[0].id}").check()
     page.get_by_role("button", name="Reconcile").last.click()
-    page.get_by_label("It sent a list of the files it received").check()
+    page.get_by_label("They sent a list of files").check()
     lines = ["name,size", *(f"{job.expected_file_name},{job.expected_file_bytes}" for job in jobs[:2])]
     (tmp_path / "list.csv").write_text("\n".join(lines))
-    page.get_by_label("Or the list as a file").set_input_files(tmp_path / "list.csv")
-    page.get_by_label("Reference").fill("ticket 7")
+    page.get_by_label("Or choose a file").set_input_files(tmp_path / "list.csv")
+    page.get_by_label("Their folder, or they did not say").check()
+    page.get_by_label("Who told you?").fill("Pia by email")
     rita.check_accessibility("bulk-reconciliation")
-    page.get_by_role("button", name="Preview the outcomes").click()
-    page.get_by_text("Not listed by the partner · 1 export").wait_for()
+    page.get_by_role("button", name="Preview").click()
+    page.get_by_text("Not on their list: this one stays unknown").wait_for()
     rita.check_accessibility("bulk-reconciliation-proved")
-    page.get_by_label("Reason").fill("the outage of Monday")
-    page.get_by_label("Mark the listed exports as delivered").check()
-    page.get_by_role("button", name="Record the outcomes").click()
-    page.get_by_text("2 of 3 exports remaining.").wait_for()
+    page.get_by_role("button", name="Mark 2 as delivered").click()
+    page.get_by_text("3 of 3 exports remaining.").wait_for()
     while run_as("api", bulk_action.run_batch):
         pass
 
     page.reload()
-    page.get_by_text("Processed 3 exports").wait_for()
+    page.get_by_text("we marked these 2 as delivered").wait_for()
+    rita.check_accessibility("bulk-reconciliation-result")
     assert ExportJob.objects.filter(status=Status.COMPLETED).count() == 2
 
 

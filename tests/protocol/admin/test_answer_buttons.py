@@ -10,6 +10,7 @@ from exports.models import Destination, ExportAttemptEvent, ExportJob, Tenant
 from exports.queries.delivery_case import load_evidence
 from exports.states import EventKind, FailureReason, Status
 from tests.support import decisions, transitions
+from tests.support.console import bulk_reconciliation
 from tests.support.console.banners import give_answer, read_banner, read_choice
 from tests.support.console.pages import fields_of, find_suggested, sign_in_with_all_roles, submit_form, text_of
 from tests.support.factories import DestinationFactory, ExportFactory
@@ -70,7 +71,8 @@ def unknown_after_a_crash(partner: Destination) -> ExportJob:
     return reload(job)
 
 
-# The buttons for "received", "never received" and "not sure".
+ANSWERS = ("received", "missing", "unsure")
+# The button for each of those answers.
 CASES: dict[str, tuple[Make, str, tuple[str, str, str]]] = {
     "unknown": (having("unknown"), "reconcile", (DELIVERED, NOT_DELIVERED, SAVE)),
     "unknown, but proved": (unknown_but_proved, "reconcile", (DELIVERED, SAVE, DELIVERED)),
@@ -86,7 +88,7 @@ CASES: dict[str, tuple[Make, str, tuple[str, str, str]]] = {
 @pytest.mark.parametrize("case", CASES)
 def test_button_records_what_it_names(staff: RoleClient, approved_destination: Destination, case: str) -> None:
     make, page, buttons = CASES[case]
-    for answer, button in zip(("received", "missing", "unsure"), buttons, strict=True):
+    for answer, button in zip(ANSWERS, buttons, strict=True):
         job = make(approved_destination)
         url = export_url(job.id, page)
         assert read_choice(staff.get(url), answer).button == button, answer
@@ -94,6 +96,34 @@ def test_button_records_what_it_names(staff: RoleClient, approved_destination: D
         assert submit_form(staff, url, statement=answer, **SOURCE).status_code == 302
 
         assert reload(job).status == RESULTS.get(button, job.status), answer
+
+
+@pytest.mark.parametrize("answer", ANSWERS)
+def test_form_for_several_decides_no_more_than_the_button_for_one(
+    staff: RoleClient, approved_destination: Destination, answer: str
+) -> None:
+    jobs = {case: make(approved_destination) for case, (make, _page, _buttons) in CASES.items()}
+    path = bulk_reconciliation.open_form(staff, *jobs.values())
+
+    bulk_reconciliation.preview(staff, path, answer)
+    bulk_reconciliation.confirm(staff, path)
+
+    for case, (_make, page, buttons) in CASES.items():
+        button = buttons[ANSWERS.index(answer)] if page == "reconcile" else SAVE
+        assert reload(jobs[case]).status == RESULTS.get(button, jobs[case].status), case
+
+
+def test_denial_of_several_does_not_cover_a_file_that_could_still_arrive(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = unknown_after_a_crash(approved_destination)
+    path = bulk_reconciliation.open_form(staff, job)
+
+    bulk_reconciliation.preview(staff, path, "missing")
+
+    assert "Open each one, and say why it can no longer arrive." in bulk_reconciliation.confirm(staff, path)
+    assert reload(job).status == Status.OUTCOME_UNKNOWN
+    assert "never arrived" not in text_of(staff.get(export_url(job.id)))
 
 
 def test_nothing_is_preselected_but_an_answer_that_nobody_has_acted_on(

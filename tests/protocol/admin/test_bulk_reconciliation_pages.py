@@ -4,6 +4,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
 from config.dev.partner import PartnerAccount
+from exports.access import APPROVERS
 from exports.actions.create_export import Created
 from exports.admin.exports.urls import export_url
 from exports.delivery.evidence import Document
@@ -12,30 +13,27 @@ from exports.sql import execute
 from exports.states import EventKind, Status
 from tests.support import decisions, transitions
 from tests.support.console.banners import read_banner
-from tests.support.console.pages import expire_reauthentication, fields_of, run_bulk_actions, sign_in_as, text_of
+from tests.support.console.bulk_reconciliation import SOURCE, confirm, list_folder, open_form, preview, preview_list
+from tests.support.console.pages import (
+    expire_reauthentication,
+    fields_of,
+    get_choices,
+    run_bulk_actions,
+    sign_in_as,
+    submit_form,
+    text_of,
+)
 from tests.support.constants import ALIASES, CONTENT, PASSWORD, SHA256
 from tests.support.export_series import ExportSeries
-from tests.support.factories import BatchState, DestinationFactory, ExportBatchFactory, ExportFactory
+from tests.support.factories import BatchState, DestinationFactory, ExportBatchFactory, ExportFactory, UserFactory
 from tests.support.queries import reload
 from tests.support.roles import RoleClient
-from tests.support.worker import LocalWorker
+from tests.support.worker import LocalWorker, broken_at
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 LIST = "/admin/exports/exportjob/"
-TICKET = {"reference": "ticket 7"}
-REASON = {"reason": "the outage of Monday"}
-
-
-def plan(web_client: RoleClient, *jobs: ExportJob) -> str:
-    return str(web_client.post(f"{LIST}many/?kind=reconcile", {"job": [str(job.id) for job in jobs]})["Location"])
-
-
-def submit_list(web_client: RoleClient, path: str, lines: str) -> str:
-    """Submit a list of the files that a partner received, and return the text of the proposed reconciliation."""
-    sent = web_client.post(path, {"answer": "list", "lines": lines, **TICKET})
-    assert (sent.status_code, sent["Location"]) == (302, path)
-    return text_of(web_client.get(path))
+FOLDER_LIST = {"statement": "list", "source": "folder", **SOURCE}
 
 
 def line(job: ExportJob, size: int | None = None) -> str:
@@ -53,29 +51,26 @@ def test_bulk_reconciliation_completes_exports_confirmed_by_the_partner(
     listed, named, missing, other = (
         ExportFactory.create(destination=approved_destination, unknown=True) for _ in range(4)
     )
-    path = plan(staff, listed, named, missing, other)
+    path = open_form(staff, listed, named, missing, other)
     lines = ["name,size,sha256", line(listed), f"{named.expected_file_name},,", line(other, size=9_999_999)]
 
-    shown = submit_list(staff, path, "\n".join(lines))
+    shown = preview_list(staff, path, "\n".join(lines))
 
-    assert "Proved delivered · 1 export" in shown
-    assert "Listed by the partner, without proof of the content · 1 export" in shown
-    assert "Not listed by the partner · 1 export" in shown
-    assert "The listed file differs, so only the answer is saved · 1 export" in shown
+    assert "Mark 2 of 4 files as delivered?" in shown
+    assert "On their list: we mark these 2 as delivered" in shown
+    assert "Not on their list: this one stays unknown" in shown
     assert "The partner's file has 9,999,999 bytes" in shown
     assert ExportAttemptEvent.objects.filter(kind=EventKind.RECONCILED).count() == 0
-    assert staff.post(path, {**fields_of(staff.get(path)), **REASON, "named": "on"}).status_code == 302
-    run_bulk_actions()
+    results = confirm(staff, path)
 
-    assert outcomes(listed, named, missing, other) == ["Completed", "Completed", "Skipped", "DifferenceSaved"]
     assert [reload(job).status for job in (listed, named, missing, other)] == [
         *[Status.COMPLETED] * 2,
         *[Status.OUTCOME_UNKNOWN] * 2,
     ]
     details = ExportAttemptEvent.objects.filter(kind=EventKind.RECONCILED).values_list("detail", "observed_by")
-    assert all(by == "user:rita" and "ticket 7; the outage of Monday" in str(detail) for detail, by in details)
-    results = text_of(staff.get(path))
-    assert f"{listed.destination.name} Recorded as delivered" in results
+    assert all(by == "user:rita" and SOURCE["evidence_ref"] in str(detail) for detail, by in details)
+    assert "we marked these 2 as delivered" in results
+    assert "Nothing more needs doing for these 2." in results
     assert "cannot confirm this" not in text_of(staff.get(export_url(listed.id)))
     assert "cannot confirm this" in text_of(staff.get(export_url(named.id)))
 
@@ -84,13 +79,12 @@ def test_file_listed_with_zero_bytes_does_not_count_as_delivered(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
-    path = plan(staff, job)
+    path = open_form(staff, job)
 
-    assert "has 0 bytes" in submit_list(staff, path, f"File Name,File Size\n{job.expected_file_name},0")
-    staff.post(path, {**REASON, "named": "on"})
-    run_bulk_actions()
+    assert "has 0 bytes" in preview_list(staff, path, f"File Name,File Size\n{job.expected_file_name},0")
+    confirm(staff, path)
 
-    assert (outcomes(job), reload(job).status) == (["DifferenceSaved"], Status.OUTCOME_UNKNOWN)
+    assert (outcomes(job), reload(job).status) == (["StillUnknown"], Status.OUTCOME_UNKNOWN)
 
 
 def test_bulk_reconciliation_requires_all_exports_to_have_the_same_partner(
@@ -103,9 +97,9 @@ def test_bulk_reconciliation_requires_all_exports_to_have_the_same_partner(
         for user in ("one", "two")
     ]
     jobs = [ExportFactory.create(destination=each, unknown=True) for each in destinations]
-    data = {"answer": "list", "lines": f"name,size,sha256\n{line(jobs[0])}", **TICKET}
+    data = {"lines": f"name,size,sha256\n{line(jobs[0])}", **FOLDER_LIST}
 
-    assert "Select the exports of one partner" in text_of(staff.post(plan(staff, *jobs), data, follow=True))
+    assert "Select the exports of one partner" in text_of(staff.post(open_form(staff, *jobs), data, follow=True))
     assert not BulkActionItem.objects.exclude(proposal={}).exists()
 
 
@@ -118,39 +112,83 @@ def test_bulk_reconciliation_skips_exports_whose_files_are_indistinguishable(
     twins = [ExportFactory.create(destination=approved_destination, unknown=True) for _ in range(2)]
     distinct = ExportFactory.create(destination=approved_destination, delivering=True, sha256=bytes(32))
     transitions.append_evidence(distinct, transitions.about_to_publish(distinct))
-    path = plan(staff, *twins, transitions.finish(distinct, Status.OUTCOME_UNKNOWN))
+    path = open_form(staff, *twins, transitions.finish(distinct, Status.OUTCOME_UNKNOWN))
 
-    submit_list(staff, path, f"name,size,sha256\n{line(twins[0])}\n{line(distinct)}")
-    staff.post(path, {**REASON, "named": "on"})
-    run_bulk_actions()
+    preview_list(staff, path, f"name,size,sha256\n{line(twins[0])}\n{line(distinct)}")
+    confirm(staff, path)
 
     assert outcomes(*twins, distinct) == ["Skipped", "Skipped", "Completed"]
 
 
-def test_undelivered_exports_can_be_marked_as_failed_in_bulk(
+def test_file_that_was_picked_up_from_the_folder_is_not_sent_again(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    series = ExportSeries(partner, local_worker)
+    with broken_at("delivery.after_publish"):
+        collected, waiting = series.run(), series.run()
+    series.path(collected).unlink()
+    staff = sign_in_as("Reconciliation staff", series.recipient.tenant)
+    approver = sign_in_as(APPROVERS, series.recipient.tenant)
+    path = open_form(staff, collected, waiting)
+
+    preview_list(staff, path, list_folder(partner.directory))
+    result = confirm(staff, path)
+
+    assert (reload(collected).status, reload(waiting).status) == (Status.OUTCOME_UNKNOWN, Status.COMPLETED)
+    assert "to have the server's log checked." in result
+    assert "could not tell whether it arrived" in read_banner(approver.get(export_url(collected.id)))
+    replace = approver.post(f"{LIST}many/?kind=replace", {"job": [collected.id, waiting.id]}, follow=True)
+    assert "No replacement can be sent from here" in text_of(replace)
+
+
+def test_log_denies_what_it_omits_and_the_result_names_who_replaces_it(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
-    jobs = [ExportFactory.create(destination=approved_destination, unknown=True) for _ in range(2)]
-    path = plan(staff, *jobs)
-    staff.post(path, {"answer": "none", **TICKET})
+    approver = UserFactory.create(tenants=[approved_destination.tenant], role=APPROVERS)
+    listed, omitted = ExportFactory.create_batch(2, destination=approved_destination, unknown=True, own_contact=True)
+    path = open_form(staff, listed, omitted)
 
-    refused = staff.post(path, REASON)
-    assert (refused.status_code, "This would reconcile no export." in text_of(refused)) == (400, True)
-    staff.post(path, {**REASON, "missing": "on"})
-    run_bulk_actions()
+    shown = preview_list(staff, path, listed.expected_file_name, "log")
+    result = confirm(staff, path)
 
-    assert outcomes(*jobs) == ["Failed", "Failed"]
+    assert "Mark 1 as delivered and 1 as not delivered" in shown
+    assert (reload(listed).status, reload(omitted).status) == (Status.COMPLETED, Status.FAILED)
+    assert f"Nothing is sent again by itself. Ask {approver.username} to replace this one" in result
+
+
+def test_name_inside_other_text_of_a_log_is_no_denial(staff: RoleClient, approved_destination: Destination) -> None:
+    jobs = quoted, longer, shortened = ExportFactory.create_batch(3, destination=approved_destination, unknown=True)
+    lines = [f"'{quoted.expected_file_name}'", f"{longer.expected_file_name}.part", f"{shortened.delivery_key[:8]}…"]
+    path = open_form(staff, *jobs)
+
+    preview_list(staff, path, "\n".join(lines), "log")
+
+    assert "Named only inside other text: these 3 stay unknown" in confirm(staff, path)
+    assert all("could not tell" in read_banner(staff.get(export_url(job.id))) for job in jobs)
+
+
+def test_list_of_a_folder_may_be_empty(staff: RoleClient, approved_destination: Destination) -> None:
+    path = open_form(staff, ExportFactory.create(destination=approved_destination, unknown=True))
+
+    assert "Not on their list: this one stays unknown" in preview_list(staff, path, "")
+
+
+def test_form_for_several_preselects_nothing(staff: RoleClient, approved_destination: Destination) -> None:
+    page = staff.get(open_form(staff, ExportFactory.create(destination=approved_destination, unknown=True)))
+
+    for name in ("statement", "source"):
+        assert get_choices(page, name)
+        assert name not in fields_of(page)
 
 
 def test_bulk_reconciliation_skips_an_export_that_changed_after_the_preview(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
-    path = plan(staff, job)
-    submit_list(staff, path, f"name,size,sha256\n{line(job)}")
+    path = open_form(staff, job)
+    preview_list(staff, path, f"name,size,sha256\n{line(job)}")
     transitions.append_evidence(job, Document(reference="x", observed_by="user:ann", observed_at=job.created_at))
-    staff.post(path, REASON)
-    run_bulk_actions()
+    confirm(staff, path)
     assert outcomes(job) == ["ChangedMeanwhile"]
     assert reload(job).status == Status.OUTCOME_UNKNOWN
 
@@ -160,9 +198,9 @@ def test_bulk_reconciliation_resumes_after_worker_crash(
     staff: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch, point: str
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
-    path = plan(staff, job)
-    submit_list(staff, path, f"name,size,sha256\n{line(job)}")
-    staff.post(path, REASON)
+    path = open_form(staff, job)
+    preview_list(staff, path, f"name,size,sha256\n{line(job)}")
+    submit_form(staff, path)
 
     def crash(reached: str) -> None:
         if reached == point:
@@ -200,10 +238,9 @@ def test_bulk_reconciliation_accepts_the_longest_allowed_file_list(
     lines = ["Name;Größe;SHA256", *others, *(f"{name};{size};{sha256}" for name in names)]
     file = SimpleUploadedFile("list.csv", "\n".join(lines).encode("latin-1"))
 
-    assert staff.post(path, {"answer": "list", "file": file, **TICKET}).status_code == 302
-    assert f"Proved delivered · {count:,} export" in text_of(staff.get(path))
-    staff.post(path, REASON)
-    run_bulk_actions()
+    assert staff.post(path, {"file": file, **FOLDER_LIST}).status_code == 302
+    assert f"Mark {count:,} files as delivered?" in text_of(staff.get(path))
+    confirm(staff, path)
 
     assert ExportJob.objects.filter(status=Status.COMPLETED).count() == count
 
@@ -213,12 +250,18 @@ def test_bulk_reconciliation_rejects_an_unusable_file_list(
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     inaccessible = ExportFactory.create(unknown=True)
-    path = plan(staff, job)
-    for lines, message in (
-        (str(inaccessible.expected_file_name), "The list names none of these exports. Is it the right partner's?"),
-        (f"{job.expected_file_name}\n" * 100_000, "Upload a long list as a file."),
+    path = open_form(staff, job)
+    name = str(job.expected_file_name)
+    for entered, message in (
+        ({"source": "log", "lines": inaccessible.expected_file_name}, "The list names none of these files."),
+        ({"source": "log", "lines": ""}, "The list names none of these files."),
+        ({"source": "log", "lines": f"-rw-r--r-- 1 crm crm 12 Dec 21 06:00 {name}"}, "This list shows a folder"),
+        ({"source": "", "lines": name}, "Select where the list is from."),
+        ({"statement": "missing", "lines": name}, "You have entered a list."),
+        ({"lines": staff.get(path).context["email"]}, "Keep only the names of the files that they received."),
+        ({"lines": f"{name}\n" * 100_000}, "Upload a long list as a file."),
     ):
-        refused = staff.post(path, {"answer": "list", "lines": lines, **TICKET})
+        refused = staff.post(path, {**FOLDER_LIST, **entered})
         assert (refused.status_code, message in text_of(refused)) == (400, True)
     assert not BulkActionItem.objects.exclude(proposal={}).exists()
 
@@ -241,7 +284,7 @@ def test_replacement_file_does_not_prove_that_the_original_arrived(
     listed = f"name,size,sha256\n{line(delivered)}" if has_hash else str(delivered.expected_file_name)
     staff = sign_in_as("Reconciliation staff", series.recipient.tenant)
 
-    assert "Inconclusive, left unchanged · 1 export" in submit_list(staff, plan(staff, lost), listed)
+    assert "Another export used the same file name" in preview_list(staff, open_form(staff, lost), listed)
 
 
 def test_listed_file_that_is_recorded_as_failed_is_shown_and_disputed(
@@ -249,15 +292,16 @@ def test_listed_file_that_is_recorded_as_failed_is_shown_and_disputed(
 ) -> None:
     unknown = ExportFactory.create(destination=approved_destination, unknown=True)
     failed, unlisted = ExportFactory.create_batch(2, destination=approved_destination, reconciled_to_failed=True)
-    path = plan(staff, unknown)
+    path = open_form(staff, unknown)
     expire_reauthentication(staff)
 
-    shown = submit_list(staff, path, f"name,size,sha256\n{line(unknown)}\n{line(failed)}")
+    shown = preview_list(staff, path, f"name,size,sha256\n{line(unknown)}\n{line(failed)}")
 
-    assert f"but recorded as failed · 1 export File Why {failed.expected_file_name}" in shown
-    assert f"Proved delivered · 1 export File Why {unknown.expected_file_name}" in shown
-    assert str(unlisted.expected_file_name) not in shown
-    prompt = staff.post(path, REASON)["Location"]
+    disputed, _, delivered = shown.partition("On their list: we mark this one as delivered")
+    assert failed.delivery_key[:8] in disputed.partition("Received, but recorded as not delivered")[2]
+    assert unknown.delivery_key[:8] in delivered
+    assert unlisted.delivery_key[:8] not in shown
+    prompt = submit_form(staff, path)["Location"]
     assert BulkAction.objects.get().confirmed_at is None
     staff.post(prompt, {"password": PASSWORD})
     run_bulk_actions()
@@ -268,11 +312,10 @@ def test_listed_file_that_is_recorded_as_failed_is_shown_and_disputed(
 def test_differing_files_are_saved_as_answers(staff: RoleClient, approved_destination: Destination) -> None:
     unknown = ExportFactory.create(destination=approved_destination, unknown=True)
     failed = ExportFactory.create(destination=approved_destination, reconciled_to_failed=True)
-    path = plan(staff, unknown)
+    path = open_form(staff, unknown)
 
-    submit_list(staff, path, f"name,size,sha256\n{line(unknown, size=40_000)}\n{line(failed, size=40_000)}")
-    staff.post(path, REASON)
-    run_bulk_actions()
+    preview_list(staff, path, f"name,size,sha256\n{line(unknown, size=40_000)}\n{line(failed, size=40_000)}")
+    confirm(staff, path)
 
     for job in (unknown, failed):
         assert reload(job).status == job.status
@@ -286,6 +329,4 @@ def test_saved_checksum_of_a_file_that_was_sent_twice_proves_nothing(
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     transitions.append_evidence(job, decisions.build_partner_statement(job).model_copy(update={"name": None}))
 
-    page = staff.post(plan(staff, job), {"answer": "none", **TICKET}, follow=True)
-
-    assert "Inconclusive, left unchanged · 1 export" in text_of(page)
+    assert "This answer settles nothing" in preview(staff, open_form(staff, job), "missing")

@@ -34,6 +34,7 @@ from exports.models import (
 from exports.states import Status
 from tests.support import decisions, transitions
 from tests.support import valid_histories as histories
+from tests.support.console.bulk_reconciliation import preview, preview_list
 from tests.support.console.crawler import list_pages, resolve_url
 from tests.support.console.page_data import PageData
 from tests.support.console.pages import (
@@ -296,9 +297,9 @@ def test_bulk_reconciliation_records_only_the_preview_that_was_shown(
 ) -> None:
     listed, unlisted = ExportFactory.create_batch(2, destination=approved_destination, unknown=True)
     url = plan_bulk_action(staff, "reconcile", listed, unlisted)
-    submit_form(staff, url, answer="list", lines=listed.expected_file_name, reference="T-1")
-    old_tab = fields_of(staff.get(url)) | {"missing": "on", "named": "on", "reason": "Their list"}
-    submit_form(staff, f"{url}?again", answer="none", reference="T-1")
+    preview_list(staff, url, listed.expected_file_name, "log")
+    old_tab = fields_of(staff.get(url))
+    preview(staff, url, "missing")
 
     assert_refused(staff, url, old_tab)
 
@@ -312,9 +313,9 @@ def test_partners_list_does_not_override_a_saved_answer_by_omission(
     answered, listed, unlisted = ExportFactory.create_batch(3, destination=approved_destination, unknown=True)
     submit_form(staff, export_url(answered.id, "reconcile"), statement="received", evidence_ref="Call", save="yes")
     url = plan_bulk_action(staff, "reconcile", answered, listed, unlisted)
-    submit_form(staff, url, answer="list", lines=listed.expected_file_name, reference="T-1")
+    preview_list(staff, url, listed.expected_file_name, "log")
 
-    submit_form(staff, url, missing="on", reason="Their list")
+    submit_form(staff, url)
     run_bulk_actions()
 
     assert (reload(answered).status, reload(unlisted).status) == (Status.OUTCOME_UNKNOWN, Status.FAILED)

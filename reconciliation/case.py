@@ -1,5 +1,6 @@
 """What the records say about an export's delivery, for the pages that decide its outcome."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import cached_property
@@ -8,7 +9,7 @@ from uuid import UUID
 
 from django.utils import timezone
 
-from exports.actions.create_replacement import find_refusal
+from exports.actions.create_replacement import find_refusal, find_refusals
 from exports.delivery.control_files import are_control_files_missing
 from exports.delivery.evidence import (
     AccessRevoked,
@@ -22,9 +23,15 @@ from exports.delivery.facts import Case, ExpectedFile
 from exports.delivery.proof_rules import STATUS_BY_CONCLUSION, UNPROVEN, Conclusion, Evaluator, Verdict, evaluate
 from exports.delivery.statements import Difference, disputes_delivery, find_current_statement, find_differences
 from exports.models import ExportJob
-from exports.queries.delivery_case import load_case_for_user, load_evidence, read_expected_file
+from exports.queries.delivery_case import (
+    add_lookalikes,
+    load_case_for_user,
+    load_cases,
+    load_evidence,
+    read_expected_file,
+)
 from exports.queries.evidence_text import EvidenceSide, classify_evidence, describe_evidence
-from exports.queries.history import History, load_history
+from exports.queries.history import History, load_histories, load_history, prefetch_decisions
 from exports.states import EventKind, Status
 from reconciliation.actions import UserEvidence
 from reconciliation.corrections import (
@@ -181,15 +188,40 @@ def load_attempt_case(job_id: UUID) -> AttemptCase:
     # Read first: a decision is refused if there is more evidence than this, so the page never shows less.
     evidence = load_evidence(job)
     history = load_history(job)
-    delivery = load_case_for_user(job)
+    return _build_case(history, evidence, load_case_for_user(job), find_refusal(history.original))
+
+
+def load_attempt_cases(jobs: Sequence[ExportJob]) -> list[AttemptCase]:
+    """Load many attempts, to judge answers that give the file's name. The jobs' destinations should be loaded.
+
+    Only an export that has failed, shares its name or has a saved answer takes queries of its own.
+    """
+    deliveries = load_cases(jobs)
+    histories = load_histories(jobs).values()
+    prefetch_decisions(histories)
+    refusals = find_refusals([history.original for history in histories])
+
+    cases = []
+    for history in histories:
+        job = history.job
+        delivery = deliveries[job.id]
+        evidence = tuple(delivery.evidence) if delivery else load_evidence(job)
+        if delivery and any(isinstance(record, PartnerStatement) and not record.name for record in evidence):
+            delivery = add_lookalikes(job, delivery)
+        cases.append(_build_case(history, evidence, delivery, refusals[job.original_id]))
+    return cases
+
+
+def _build_case(history: History, evidence: tuple[Evidence, ...], delivery: Case | None, refusal: str) -> AttemptCase:
+    job = history.job
     if job.status == Status.FAILED:
         is_yes_enough = accepts_unproved_answer(job, delivery)
     else:
         is_yes_enough = job.status == Status.OUTCOME_UNKNOWN
-    other_files = list_other_files(job, delivery.files[0]) if delivery else []
-    may_be_replaced = history.replacement in {None, job} and not find_refusal(history.original)
-    was_file_seen = delivery is not None and bool(list_seen_files(job, delivery.files[0]))
-    return AttemptCase(history, evidence, delivery, is_yes_enough, other_files, was_file_seen, may_be_replaced)
+    seen = list_seen_files(delivery, history.related) if delivery else []
+    other_files = list_other_files(seen, delivery.files[0]) if delivery else []
+    may_be_replaced = history.replacement in {None, job} and not refusal
+    return AttemptCase(history, evidence, delivery, is_yes_enough, other_files, bool(seen), may_be_replaced)
 
 
 def describe_needed_proof(case: Case | None) -> str:

@@ -1,0 +1,47 @@
+"""The answers that a partner can give about a file, and the outcome to which each one leads.
+
+The forms for one export and for several share these rules. docs/reference/exports.md has them as a table.
+"""
+
+from enum import StrEnum
+from typing import Final
+
+from exports.states import Status
+from reconciliation.case import AttemptCase
+
+
+class Answer(StrEnum):
+    RECEIVED = "received"
+    INCOMPLETE = "incomplete"
+    MISSING = "missing"
+    UNSURE = "unsure"
+    """Includes "It is not in our folder", because a partner's system may have picked the file up."""
+
+
+NO_ANSWER: Final = "none"
+ANSWER_REFERENCE: Final = "the partner's answer"
+"""What a decision cites if it rests on the partner's word."""
+
+
+def choose_outcome(answer: str, case: AttemptCase) -> Status | None:
+    """Return the outcome that the main button records, or None if it only saves the answer.
+
+    A no decides only an unknown outcome of which nothing has shown an arrival. A partner that no longer finds a file
+    may have used it, and marking that file as not delivered is the first step to a duplicate.
+    """
+    recorded = case.job.status
+    if answer == Answer.INCOMPLETE:
+        return None  # Whatever proves the data file, a decision would end our tries to deliver the control file.
+    if case.proven_status not in {None, recorded}:
+        return case.proven_status
+    if answer == Answer.RECEIVED and not case.differences:
+        is_enough = recorded == Status.OUTCOME_UNKNOWN or (recorded == Status.FAILED and case.may_be_marked_delivered)
+        return Status.COMPLETED if is_enough else None
+    if answer == Answer.MISSING and recorded == Status.OUTCOME_UNKNOWN and not case.has_sign_of_arrival:
+        return Status.FAILED
+    return None
+
+
+def is_denial_premature(case: AttemptCase) -> bool:
+    """Return whether the file could still arrive after the partner's no, which `case` already includes."""
+    return case.may_arrive_late and case.proven_status is not Status.FAILED
