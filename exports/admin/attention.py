@@ -18,9 +18,7 @@ from exports.admin.base.access import TENANT_FIELD, may, per_request, selected_s
 from exports.admin.base.formats import format_count
 from exports.admin.base.views import AttentionItem, Page
 from exports.admin.contacts.imports import list_import_problems
-from exports.admin.exports.banner import tell_story
-from exports.admin.exports.next_steps import NextSteps, Step, list_next_steps
-from exports.admin.exports.urls import export_url
+from exports.admin.exports.attention_rows import list_export_rows
 from exports.admin.privacy.decisions import list_waiting_requests
 from exports.admin.privacy.notices import list_missing_addresses
 from exports.admin.status_text import label_hold
@@ -28,7 +26,7 @@ from exports.admin.system.health import get_stalls, list_outages, list_stalls
 from exports.admin.system.holds import find_remedy_link, freeze_links, list_active_holds
 from exports.admin.system.rewinds import list_open_rewind
 from exports.contracts.versions import load_versions_without_terms
-from exports.models import Destination, ExportJob
+from exports.models import Destination
 from exports.operations.health import OUTAGES, Stall, Work
 from exports.queries.attention import (
     MAX_WAITING,
@@ -37,14 +35,12 @@ from exports.queries.attention import (
     find_proposals,
     find_undecided_exports,
 )
-from exports.queries.evidence_text import shorten_name
-from exports.queries.exports import any_of
 from exports.queries.holds import ActiveHold, Scope
 from exports.support.dates import format_day
 
 COUNT_CACHE_SECONDS: Final = 30
 MAX_UNDECIDED: Final = 1_000
-MAX_LISTED_EXPORTS: Final = 25
+MAX_EXPORT_ROWS: Final = 25
 
 
 def _list_blocked_partners(request: HttpRequest, scope: TenantScope) -> Iterator[AttentionItem]:
@@ -156,6 +152,10 @@ def count_items(request: HttpRequest) -> int:
     return len(_run_providers(request)) + len(find_undecided(request))
 
 
+def count_unlisted(request: HttpRequest, listed: list[AttentionItem]) -> int:
+    return count_items(request) - sum(item.count for item in listed)
+
+
 def refresh_item_count(request: HttpRequest) -> str:
     """Count the items that need attention, and return the text of the sidebar's badge.
 
@@ -204,50 +204,20 @@ def find_undecided(request: HttpRequest) -> list[UUID]:
     return find_undecided_exports(selected_scope(request), MAX_UNDECIDED)
 
 
-def list_items(request: HttpRequest, max_exports: int) -> list[AttentionItem]:
+def list_items(request: HttpRequest, max_export_rows: int) -> list[AttentionItem]:
     """Return the entries of the "Needs attention" list in display order.
 
     The order is:
 
     1. Errors reported by the functions in `PROVIDERS`.
-    2. Exports that need a user's decision, oldest first. At most `max_exports` are listed.
+    2. Exports that need a user's decision, oldest first, in at most `max_export_rows` rows.
     3. All other entries from `PROVIDERS`.
     """
-    jobs = ExportJob.objects.select_related("tenant", "destination").filter(any_of("id", find_undecided(request)))
-
-    oldest = list(jobs.order_by("created_at", "id")[:max_exports])
-    exports = [_describe_export(steps) for steps in list_next_steps(request, oldest)]
-
+    exports = list_export_rows(request, find_undecided(request), max_export_rows)
     provided = _run_providers(request)
     errors = [item for item in provided if item.tone == "red"]
     others = [item for item in provided if item.tone != "red"]
     return errors + exports + others
-
-
-def _describe_export(steps: NextSteps) -> AttentionItem:
-    situation = steps.situation
-    job = situation.job
-    subject = job.destination.name
-    if situation.history.name:
-        subject = f"{situation.history.name} · {subject}"
-    story = tell_story(situation)
-    summary = story.summary or story.heading
-    if situation.is_made_up_for:
-        summary = f"{summary.rstrip('.')}. Another export has the same selection."
-
-    step = steps.shortcut or Step("Open", export_url(job.id))
-    return AttentionItem(
-        tone=situation.badge.tone,
-        label=situation.badge.label,
-        subject=subject,
-        summary=summary,
-        since=situation.history.since,
-        action=step.label,
-        url=step.url,
-        subject_url=export_url(job.id),
-        file_name=shorten_name(job.expected_file_name, job),
-        is_suggested=step == steps.suggested,
-    )
 
 
 class AttentionView(Page[Any]):
@@ -256,11 +226,13 @@ class AttentionView(Page[Any]):
     template_name = "admin/exports/attention.html"
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        items = list_items(self.request, MAX_EXPORT_ROWS)
         return super().get_context_data(
-            items=list_items(self.request, MAX_LISTED_EXPORTS),
+            items=items,
             attention_count=refresh_item_count(self.request),
             export_count=len(find_undecided(self.request)),
-            max_exports=MAX_LISTED_EXPORTS,
+            unlisted_count=count_unlisted(self.request, items),
+            is_count_capped=len(find_undecided(self.request)) == MAX_UNDECIDED,
             holds=list_active_holds(self.request) if may(self.request, "view_hold") else [],
             freeze_links=freeze_links(self.request),
             **kwargs,

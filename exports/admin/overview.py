@@ -17,7 +17,7 @@ from django.utils import timezone
 
 from exports.access import TenantScope
 from exports.actions.change_contract import is_tested
-from exports.admin.attention import count_items, list_items, refresh_item_count
+from exports.admin.attention import count_unlisted, list_items, refresh_item_count
 from exports.admin.base import navigation
 from exports.admin.base.access import (
     TENANT_FIELD,
@@ -119,12 +119,13 @@ def _build_overview_context(request: HttpRequest) -> dict[str, Any]:
         scheduled = Schedule.objects.filter(next_run_at__isnull=False, destination__is_enabled=True)
         tenants = tenants.filter(id__in=scheduled.values("destination__tenant_id"))
 
+    items = list_items(request, MAX_ITEMS)[:MAX_ITEMS]
     return {
         "checklist": [] if is_set_up else _build_checklist(request, partners, contacts),
         "unreachable": _warn_if_unreachable(request, tenants),
-        "items": list_items(request, MAX_ITEMS)[:MAX_ITEMS],
+        "items": items,
         "attention_count": refresh_item_count(request),
-        "has_more_items": count_items(request) > MAX_ITEMS,
+        "has_more_items": count_unlisted(request, items) > 0,
         "delivered": delivered.filter(created_at__gte=timezone.now() - timedelta(days=1)).count(),
         "in_progress": exports.filter(status__in=UNFINISHED).count(),
         "contacts": contacts,

@@ -4,7 +4,8 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
-from typing import Any, ClassVar, Generic, TypeVar
+from typing import Any, ClassVar, Generic, NamedTuple, TypeVar
+from uuid import UUID
 
 from django.contrib import admin, messages
 from django.core.exceptions import BadRequest, ImproperlyConfigured, ValidationError
@@ -55,12 +56,20 @@ class Notice:
     links: tuple[tuple[str, str], ...] = ()
 
 
+class NamedExport(NamedTuple):
+    id: UUID
+    name: str
+    created_at: datetime
+
+
 @dataclass(frozen=True, slots=True)
 class AttentionItem:
     """One row of the "Needs attention" list.
 
     Attributes:
         url: The page that the button opens. The user must be allowed to open it. If empty, there is no button.
+        exports: The exports of a row that stands for several.
+        posts_exports: Whether the button submits their IDs to `url`, as ticking them in the export list would.
     """
 
     tone: str
@@ -73,6 +82,13 @@ class AttentionItem:
     subject_url: str = ""
     file_name: str = ""
     is_suggested: bool = False
+    exports: tuple[NamedExport, ...] = ()
+    posts_exports: bool = False
+
+    @property
+    def count(self) -> int:
+        """How much the row adds to the number in the sidebar."""
+        return len(self.exports) or 1
 
 
 def reject_null_characters(fields: QueryDict) -> None:

@@ -113,7 +113,8 @@ def test_component_outage_is_shown_with_its_impact(missing: list[str], message: 
 
 def test_overview_links_to_the_items_that_outages_push_off_it(viewer: RoleClient, tenant: Tenant) -> None:
     ProcessHeartbeat.objects.filter(process_id__in=["worker", "dispatcher"]).delete()
-    ExportFactory.create_batch(5, destination=DestinationFactory.create(approved=True, tenant=tenant), failed=True)
+    for partner in DestinationFactory.create_batch(5, approved=True, tenant=tenant):
+        ExportFactory.create(destination=partner, failed=True)
     outages = overview(viewer).count("Check health")
 
     assert outages > 1
@@ -228,7 +229,7 @@ def test_overview_explains_that_the_user_has_no_role(destination: Destination) -
 
 def test_overview_uses_constant_number_of_queries(viewer: RoleClient, approved_destination: Destination) -> None:
     counts = []
-    ExportFactory.create(destination=approved_destination, failed=True)
+    ExportFactory.create_batch(3, destination=approved_destination, failed=True)
     viewer.get("/admin/")  # fills the cache of contracts
     for more in (1, 4):
         for _ in range(more):

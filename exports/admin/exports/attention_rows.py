@@ -1,0 +1,201 @@
+"""The rows of "Needs attention" that are about exports. Those of one partner that need the same step share a row."""
+
+from collections import defaultdict
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Final, NamedTuple
+from uuid import UUID
+
+from django.http import HttpRequest
+from django.urls import reverse
+
+from exports.admin.base.colleagues import advise
+from exports.admin.base.formats import counted
+from exports.admin.base.views import AttentionItem, NamedExport
+from exports.admin.exports.banner import tell_story
+from exports.admin.exports.bulk import BULK_ACTION_TYPES
+from exports.admin.exports.bulk_replace import is_replacement_advised
+from exports.admin.exports.next_steps import NextSteps, Step, Task, list_next_steps
+from exports.admin.exports.partner_message import find_contact
+from exports.admin.exports.remedies import Remedy
+from exports.admin.exports.situations import Situation
+from exports.admin.exports.urls import export_url
+from exports.delivery.evidence import PartnerStatement
+from exports.models import ExportJob
+from exports.queries.evidence_text import find_partner_answer, shorten_name
+from exports.queries.exports import any_of
+from exports.states import Status
+
+MIN_GROUPED: Final = 3
+
+
+class SharedStep(NamedTuple):
+    """A step that can be taken for several exports at once: a key of `BULK_ACTION_TYPES`, or else one remedy."""
+
+    kind: str = ""
+    remedy: Remedy | None = None
+
+
+def list_export_rows(request: HttpRequest, job_ids: Sequence[UUID], max_rows: int) -> list[AttentionItem]:
+    """Return the first rows for these exports, in the order of each row's oldest export."""
+    listed = list_next_steps(request, _load_candidates(job_ids, max_rows))
+    alike: dict[tuple[UUID, SharedStep | None], list[NextSteps]] = defaultdict(list)
+    shared_steps = [_find_shared_step(steps) for steps in listed]
+    for steps, shared in zip(listed, shared_steps, strict=True):
+        alike[steps.situation.job.destination_id, shared].append(steps)
+
+    rows: list[AttentionItem] = []
+    for steps, shared in zip(listed, shared_steps, strict=True):
+        group = alike[steps.situation.job.destination_id, shared]
+        if shared is None or len(group) < MIN_GROUPED:
+            rows.append(_describe_export(steps))
+        elif steps is group[0]:
+            rows.append(_describe_group(group, shared))
+        if len(rows) == max_rows:
+            break
+    return rows
+
+
+def _load_candidates(job_ids: Sequence[UUID], max_rows: int) -> list[ExportJob]:
+    """Return the exports that can be in the first rows, oldest first. Advising on all would take too long."""
+    jobs = ExportJob.objects.order_by("created_at", "id")
+    # Only failures or unknown outcomes of one partner can share a row, so each entry makes at least one.
+    candidates: dict[object, list[UUID]] = defaultdict(list)
+    for job_id, partner_id, status in jobs.filter(any_of("id", job_ids)).values_list("id", "destination_id", "status"):
+        key = (partner_id, status) if status in {Status.FAILED, Status.OUTCOME_UNKNOWN} else job_id
+        candidates[key].append(job_id)
+
+    first_ids = [job_id for ids in list(candidates.values())[:max_rows] for job_id in ids]
+    return list(jobs.select_related("tenant", "destination").filter(any_of("id", first_ids)))
+
+
+def _find_shared_step(steps: NextSteps) -> SharedStep | None:
+    """Return None if the export has something of its own to read or to decide."""
+    situation = steps.situation
+    job = situation.job
+    if situation.recall or situation.is_disputed:
+        return None
+
+    if job.status == Status.OUTCOME_UNKNOWN:
+        has_answer = isinstance(find_partner_answer(situation.history), PartnerStatement)
+        needs_list = steps.advice.task is Task.RECONCILE and job.destination.traits.has_server and not has_answer
+        return SharedStep("reconcile") if needs_list else None
+    if job.status != Status.FAILED:
+        return None
+    if is_replacement_advised(steps):
+        return SharedStep("replace")
+
+    match steps.advice.task:
+        case Task.APPLY_REMEDY:
+            return SharedStep(remedy=situation.remedy)
+        case Task.DISMISS_ARCHIVED | Task.DISMISS_CANCELLED:
+            return SharedStep("dismiss")
+        case Task.OPEN_OTHER_EXPORT if steps.is_dismissed_with_one_click:
+            return SharedStep("dismiss")
+    return None
+
+
+def _describe_export(steps: NextSteps) -> AttentionItem:
+    situation = steps.situation
+    job = situation.job
+    subject = job.destination.name
+    if situation.history.name:
+        subject = f"{situation.history.name} · {subject}"
+    story = tell_story(situation)
+    summary = story.summary or story.heading
+    if situation.is_made_up_for:
+        summary = f"{summary.rstrip('.')}. Another export has the same selection."
+
+    step = steps.shortcut or Step("Open", export_url(job.id))
+    return AttentionItem(
+        tone=situation.badge.tone,
+        label=situation.badge.label,
+        subject=subject,
+        summary=summary,
+        since=situation.history.since,
+        action=step.label,
+        url=step.url,
+        subject_url=export_url(job.id),
+        file_name=shorten_name(job.expected_file_name, job),
+        is_suggested=step == steps.suggested,
+    )
+
+
+def _describe_group(group: list[NextSteps], shared: SharedStep) -> AttentionItem:
+    situations = [steps.situation for steps in group]
+    first = situations[0]
+    exports = counted(len(group), "export")
+    item = AttentionItem(
+        tone=first.badge.tone,
+        label=first.badge.label,
+        subject=f"{exports} · {first.job.destination.name}",
+        summary=_summarize_group(situations, shared),
+        since=min(situation.history.since for situation in situations),
+        action="",
+        url="",
+        is_suggested=True,
+        exports=tuple(NamedExport(each.job.id, each.history.name, each.job.created_at) for each in situations),
+    )
+
+    if shared.remedy:
+        if step := group[0].suggested:
+            return replace(item, action=step.label, url=step.url)
+        return _name_colleagues(item, group[0], group[0].advice.permission, shared.remedy.deed)
+
+    refused = [steps for steps in group if not steps.is_offered(shared.kind)]
+    if refused:
+        # Whoever may take the step for the riskiest export may take it for all.
+        riskiest = max(refused, key=lambda steps: steps.situation.may_have_arrived)
+        permission = riskiest.advice.permission or f"{shared.kind}_exportjob"
+        which = "them" if len(refused) == len(group) else f"{len(refused):,} of them"
+        deed = "record the answer" if shared.kind == "reconcile" else f"{shared.kind} {which}"
+        item = _name_colleagues(item, riskiest, permission, deed)
+    if len(refused) == len(group):
+        return item
+
+    label = f"{BULK_ACTION_TYPES[shared.kind].label} {counted(len(group) - len(refused), 'export')}"
+    url = reverse("admin:exports_exportjob_many", query={"kind": shared.kind})
+    return replace(item, action=label, url=url, posts_exports=True)
+
+
+def _name_colleagues(item: AttentionItem, steps: NextSteps, permission: str, deed: str) -> AttentionItem:
+    advice = advise(steps.request, steps.situation.job.tenant_id, permission, deed)
+    return replace(item, summary=f"{item.summary} {advice}")
+
+
+def _summarize_group(situations: list[Situation], shared: SharedStep) -> str:
+    job = situations[0].job
+    if shared.remedy:
+        return shared.remedy.explanation
+    if shared.kind == "reconcile":
+        contact = find_contact(job)
+        whom = f"{job.destination.name} ({contact})" if contact else job.destination.name
+        return f"Ask {whom} which of them their server's log shows."
+    if shared.kind == "replace":
+        return _summarize_failures(situations)
+
+    if job.destination.archived_at:
+        return "The partner is archived, so nothing can be sent to it."
+    if all(situation.is_made_up_for for situation in situations):
+        return "For each, a later export has the same selection."
+    if any(situation.is_made_up_for for situation in situations):
+        return "Someone tried to cancel some of them. For the others, a later export has the same selection."
+    return "Someone tried to cancel them."
+
+
+def _summarize_failures(situations: list[Situation]) -> str:
+    partner = situations[0].job.destination.name
+    denied = sum(situation.may_have_arrived for situation in situations)
+    causes = {story.summary or story.heading for story in map(tell_story, situations)}
+    if denied == len(situations):
+        summary = f"{partner} says that they never arrived."
+    elif denied:
+        summary = f"{partner} says that {denied:,} of them never arrived. We know that the rest did not."
+    elif len(causes) == 1:
+        summary = f"{causes.pop().rstrip('.')}. None was delivered."
+    else:
+        summary = "They failed for different reasons. None was delivered."
+
+    if len({situation.mailing.key for situation in situations}) < len(situations):
+        return f"{summary} Those of the same mailing get one replacement."
+    return summary
