@@ -59,7 +59,7 @@ def set_up_stop(partner: Destination, actor: str) -> Situation:
 
 def set_up_late_cancel(partner: Destination, actor: str) -> Situation:
     job = _run_until(Status.COMPLETED, partner, actor)
-    hint = "This export was faster than you. Click “Record my request” to see what is left to do."
+    hint = "This export was faster than you. Click “Record the mistake” to see what is left to do."
     return Situation(job, hint, "cancel")
 
 

@@ -138,7 +138,7 @@ def test_cancelling_in_time_and_too_late(
 
     delivered = send(start(printer, "Winter offer"))
     team.visit("omar", delivered, "cancel").page.get_by_label("Reason").fill("Wrong segment")
-    press(omar, "Record my request")
+    press(omar, "Record the mistake")
     advice = f"Ask Minster Print ({PIA}) to delete {short_name(delivered)} without using it."
     look(team.visit("omar", delivered), "3-too-late", "Too late to cancel: the file was delivered", advice)
     press(omar, "I have asked them")
@@ -278,7 +278,7 @@ def test_download_that_is_cancelled_too_late(open_tab: OpenTab, send: Callable[[
     look(own, "download-ready", "Ready to download")
 
     omar = Team.create(open_tab, job.tenant).visit("omar", job, "cancel")
-    press(omar, "Record my request")
+    press(omar, "Record the mistake")
     look(omar, "download-too-late", "Ask maria not to download appeal.csv or pass it on")
 
 
@@ -290,7 +290,7 @@ def test_file_of_changes_that_is_cancelled_too_late(
     job = send(start(server.add_partner(tenant, "Ring Ring Agency", contact=SAM, **terms), "Nightly changes"))
 
     omar = team.visit("omar", job, "cancel")
-    press(omar, "Record my request")
+    press(omar, "Record the mistake")
 
     look(omar, "changes-too-late", "to delete changes-1.csv without using it. After “I have asked them”")
 

@@ -82,20 +82,20 @@ CASES: dict[str, tuple[ExportBuilder, CancellationOutcome, str, str]] = {
     "delivering": (
         lambda destination: ExportFactory.create(destination=destination, delivering=True),
         CancellationOutcome.TOO_LATE,
-        "Record my request",
-        "Too late to cancel: the file may arrive olga tried to cancel at",
+        "Record the mistake",
+        "Too late to cancel: the file may arrive olga reported it as a mistake at",
     ),
     "delivered": (
         lambda destination: ExportFactory.create(destination=destination, completed=True),
         CancellationOutcome.TOO_LATE,
-        "Record my request",
-        "Too late to cancel: the file was delivered olga tried to cancel at",
+        "Record the mistake",
+        "Too late to cancel: the file was delivered olga reported it as a mistake at",
     ),
     "unknown": (
         lambda destination: ExportFactory.create(destination=destination, publish_timed_out=True),
         CancellationOutcome.TOO_LATE,
-        "Record my request",
-        "Too late to cancel: the file may have arrived olga tried to cancel at",
+        "Record the mistake",
+        "Too late to cancel: the file may have arrived olga reported it as a mistake at",
     ),
 }
 

@@ -39,7 +39,7 @@ def show_demo(demo: Demo, browser: Browser) -> None:
 
     operator = demo.sign_in(browser, "omar")
     guide_examples.submit(operator, "Cancel too late")
-    guide_examples.submit(operator, "Record my request")
+    guide_examples.submit(operator, "Record the mistake")
     wait_for_banner(operator, "Too late to cancel: the file was delivered")
     save(operator, "too-late", guide_examples.find_top(operator), operator.locator("#stages"))
     guide_examples.submit(operator, "I have asked them")
