@@ -87,7 +87,7 @@ class ReplacementPlan:
 def is_replacement_advised(steps: NextSteps) -> bool:
     """Return whether the export's own pages advise a replacement, with nothing to ask the partner first."""
     situation = steps.situation
-    if steps.advice.task is not Task.REPLACE or situation.recall:
+    if steps.advice.task is not Task.REPLACE or steps.is_partner_first:
         return False
     if not situation.may_have_arrived:
         return True
@@ -169,6 +169,8 @@ def _find_better_step(situation: Situation) -> Omission:
         return Omission(bulk_action.DISPUTED, "It may have arrived after all")
     if situation.name_conflict:
         return Omission(bulk_action.NAME_TAKEN, "Its last replacement found a file of its name")
+    if situation.original.has_clear_yes:
+        return Omission(bulk_action.MAY_HAVE_ARRIVED, "They say that it arrived")
     if situation.original.job.status == Status.OUTCOME_UNKNOWN:
         if find_partner_answer(situation.original.history):
             return Omission(bulk_action.MAY_HAVE_ARRIVED, "It may have arrived. Their answer has not settled that.")
@@ -251,7 +253,8 @@ class RiskForm(ActionForm):
             yield f"Tick the box only if {partner} should receive the same people in more than one file."
 
 
-class ExportCard(NamedTuple):
+@dataclass(frozen=True, slots=True)
+class ExportCard:
     """A titled list of exports on the page, with its form if it needs a tick."""
 
     title: str

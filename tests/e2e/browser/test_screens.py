@@ -11,16 +11,15 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import expect
 
-from config.embedded.processes import PROJECT
 from exports.access import APPROVERS
 from exports.admin.exports.urls import export_url
 from exports.models import Destination, ExportJob, Tenant
 from exports.queries.delivery_case import load_evidence
 from exports.states import Status
 from tests.support import transitions
+from tests.support.browser.clerk import look, press
 from tests.support.browser.tab import BrowserTab
 from tests.support.console.pages import EXPORTS
-from tests.support.console.text_rules import find_protocol_terms
 from tests.support.downloads import PrintShop
 from tests.support.factories import ExportFactory, HoldFactory, TenantFactory, UserFactory
 from tests.support.queries import reload
@@ -36,7 +35,6 @@ pytestmark = [
     pytest.mark.usefixtures("healthy_processes"),
 ]
 
-PICTURES = PROJECT / "test-artifacts" / "clerk"
 ROLES = {"omar": "Export operators", "rosa": "Reconciliation staff", "alice": "Reconciliation staff", "tom": APPROVERS}
 PIA = "Pia, 0113 496 0000"
 SAM = "Sam, 0113 496 0001"
@@ -57,24 +55,6 @@ class Team:
     def visit(self, name: str, job: ExportJob, page: str = "change") -> BrowserTab:
         self.tabs[name].open(export_url(job.id, page))
         return self.tabs[name]
-
-
-def look(tab: BrowserTab, name: str, *sentences: str) -> None:
-    """Check that a page shows `sentences`, fits a phone and has only plain words, and save its pictures."""
-    page = tab.page
-    tab.check_accessibility(name)
-    for width in (390, 1440):
-        page.set_viewport_size({"width": width, "height": 700})
-        page.screenshot(path=PICTURES / f"{name}-{width}.png", full_page=True)
-        assert page.evaluate("document.documentElement.scrollWidth") <= width, name
-    assert find_protocol_terms(page.content()) == []
-    text = tab.text()
-    assert [sentence for sentence in sentences if sentence not in text] == [], text
-
-
-def press(tab: BrowserTab, button: str) -> None:
-    with tab.page.expect_navigation():
-        tab.page.get_by_role("button", name=button, exact=True).first.click()
 
 
 def answer(tab: BrowserTab, label: str, source: str) -> None:
