@@ -6,6 +6,11 @@ from typing import Any
 import pytest
 
 from config.dev.stack import Stack
+from exports.actions.bulk_action import REPLACED
+from exports.models import BulkActionItem
+from exports.states import Status
+from reconciliation.bulk_reconciliation import STILL_UNKNOWN
+from reconciliation.proposals import ReplyKind
 from tests.support.faults.wire_proxy import WireProxy
 from tests.support.obedient_users.screen import Screen
 from tests.support.obedient_users.simulation import CAMPAIGNS, LATE_CANCELLATIONS, Fault, Servers, simulate
@@ -83,6 +88,33 @@ def test_obedient_users_have_a_file_deleted_that_was_cancelled_too_late_and_send
     assert truth.sent.keys() <= truth.recalled
 
 
+def simulate_outage(servers: Servers, faults: list[Fault]) -> None:
+    campaigns = CAMPAIGNS[: len(faults)]
+    simulate(
+        servers, SEED, faults, campaigns=campaigns, describes_files=False, looks_only_in_folder=True, works_in_bulk=True
+    )
+
+
+def test_forms_for_several_send_nothing_twice_if_the_partner_looks_only_in_the_folder(servers: Servers) -> None:
+    simulate_outage(
+        servers, [Fault.BREAKS_AFTER_PUBLISHING, Fault.FILE_STAYS_IN_FOLDER, Fault.BREAKS_BEFORE_PUBLISHING]
+    )
+
+    outcomes = set(BulkActionItem.objects.values_list("outcome", flat=True))
+    assert outcomes >= {STILL_UNKNOWN, Status.COMPLETED, Status.FAILED, REPLACED}, "The forms for several were not used"
+
+
+def test_forms_for_several_lead_to_the_end_after_crashes(servers: Servers) -> None:
+    simulate_outage(servers, [Fault.DIES_BEFORE_PUBLISHING, Fault.DIES_UPLOADING])
+
+
+def test_simulation_finds_a_folder_that_is_taken_for_the_log(servers: Servers, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(ReplyKind, "is_from_log", True)
+
+    with pytest.raises(AssertionError, match="False outcome"):
+        simulate_outage(servers, [Fault.BREAKS_AFTER_PUBLISHING])
+
+
 def test_simulation_finds_an_open_page_that_still_says_that_the_replacement_waits(
     servers: Servers, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -109,5 +141,7 @@ def test_obedient_users_send_every_mailing_exactly_once_in_a_long_run(servers: S
             "moves_files": rng.random() < 0.7,
             "describes_files": rng.random() < 0.5,
             "may_read": rng.random() < 0.5,
+            "looks_only_in_folder": rng.random() < 0.5,
+            "works_in_bulk": rng.random() < 0.5,
         }
         simulate(servers, seed, faults, campaigns=campaigns, **habits)

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from typing import NamedTuple
 
+from tests.support.console.bulk_reconciliation import list_folder
 from tests.support.factories import Recipient
 
 
@@ -20,6 +21,7 @@ class Partner:
     Attributes:
         moves_files: Whether it empties its folder. Neither recovery nor a replacement can then see what arrived.
         describes_files: Whether it gives a file's name, size and checksum without being pressed for them.
+        looks_only_in_folder: Whether it answers from its folder. That ends when a page sends a user back for the log.
         damaged: Files that it got only in part, and cannot use.
         overlooked: The name of a file that it has, but denies for now.
         left_in_folder: The names of files that it does not move, even if it moves the others.
@@ -30,6 +32,7 @@ class Partner:
     recipient: Recipient
     moves_files: bool
     describes_files: bool
+    looks_only_in_folder: bool
     mailed: list[ReceivedFile] = field(default_factory=list)
     damaged: list[ReceivedFile] = field(default_factory=list)
     overlooked: str = ""
@@ -62,6 +65,9 @@ class Partner:
 
     def answer(self, name: str, *, is_pressed: bool = False) -> dict[str, str]:
         """Return what the partner says about a file, as the values of the console's form."""
+        if self.looks_only_in_folder and not any(self.recipient.inbox.glob(name.replace("…", "*"))):
+            return _say("unsure")
+
         for file in self.mailed:
             if _is_called(file, name) and file.name != self.overlooked:
                 return _describe(file) if self.describes_files or is_pressed else _say("received")
@@ -73,6 +79,21 @@ class Partner:
                 return _describe(file)
 
         return _say("missing")
+
+    def answer_about_several(self, email: str) -> dict[str, str]:
+        """Return the partner's reply to an email with several file names, as the values of the console's form."""
+        if self.looks_only_in_folder:
+            lines = list_folder(self.recipient.inbox).splitlines()
+            ours = [line for line in lines if not line.endswith(tuple(self.strangers))]
+            return {"statement": "list", "source": "folder", "lines": "\n".join(ours)}
+
+        received = [file for file in (*self.mailed, *self.damaged) if file.name != self.overlooked]
+        if not any(file.name in email for file in received):
+            return {"statement": "missing"}
+        lines = [file.name for file in received]
+        if self.describes_files or self.damaged:
+            lines = ["name,size,sha256", *("{name},{size},{sha256}".format_map(_describe(file)) for file in received)]
+        return {"statement": "list", "source": "log", "lines": "\n".join(lines)}
 
 
 def _is_called(file: ReceivedFile, name: str) -> bool:

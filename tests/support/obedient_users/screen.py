@@ -31,6 +31,9 @@ class Screen(HTMLParser):
         regions: The text of each element that a script keeps current, by its ID. The other text is under `FIXED`.
         offers: The links among an export's actions, and those in and below its banner that lead to a step.
         suggestions: The links that are marked as the next step, or that look like it.
+        links: All links.
+        choices: The values of the radio buttons and checkboxes, by their name.
+        email: The last text that the page offers to copy.
         forms: The URL to which each form posts, by the form's ID.
         empty_texts: The text inputs that the page has marked as invalid.
         typed: What the user has entered, and not yet submitted.
@@ -43,6 +46,9 @@ class Screen(HTMLParser):
         self.regions = {FIXED: ""}
         self.offers: list[str] = []
         self.suggestions: list[str] = []
+        self.links: list[str] = []
+        self.choices: dict[str, list[str]] = {}
+        self.email = ""
         self.forms: dict[str, str] = {}
         self.empty_texts: list[str] = []
         self.typed: dict[str, str] = {}
@@ -62,6 +68,10 @@ class Screen(HTMLParser):
     @property
     def asks_about_another_campaign(self) -> bool:
         return b"is for the same people as" in self.response.content and "action-form" in self.forms
+
+    @property
+    def has_main_button(self) -> bool:
+        return self._main_button is not None
 
     @property
     def main_button(self) -> Button:
@@ -120,12 +130,16 @@ class Screen(HTMLParser):
             self._read_link(attributes)
         elif tag == "button":
             self._label = ""
+            self.email = attributes.get("data-copy", self.email)
+        elif attributes.get("type") in {"radio", "checkbox"}:
+            self.choices.setdefault(attributes.get("name", ""), []).append(attributes.get("value", "on"))
         elif tag == "form":
             self.forms[attributes.get("id", "")] = attributes.get("action", self.url)
         elif "aria-invalid" in attributes and (tag == "textarea" or attributes.get("type") == "text"):
             self.empty_texts.append(attributes["name"])
 
     def _read_link(self, attributes: dict[str, str]) -> None:
+        self.links.append(attributes["href"])
         is_suggested = "data-suggested" in attributes or "primary" in attributes.get("class", "")
         if is_suggested:
             self.suggestions.append(attributes["href"])

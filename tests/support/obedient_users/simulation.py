@@ -20,10 +20,11 @@ from exports.queries.holds import find_holds
 from exports.queue.holds import hold_for_review
 from exports.states import TERMINAL, FailureReason, Status
 from tests.support import transitions
-from tests.support.console.pages import EXPORTS, fields_of, sign_in_as
+from tests.support.console.pages import EXPORTS, fields_of, run_bulk_actions, sign_in_as
 from tests.support.factories import RecipientFactory
 from tests.support.faults import wire_proxy
 from tests.support.faults.child_processes import run_in_child
+from tests.support.obedient_users.bulk_user import BulkUser
 from tests.support.obedient_users.partner import Partner
 from tests.support.obedient_users.screen import FIXED, Screen
 from tests.support.obedient_users.truth import FolderFile, Truth
@@ -31,7 +32,7 @@ from tests.support.obedient_users.user import User
 from tests.support.queries import reload
 from tests.support.recovery import recover
 from tests.support.roles import run_as
-from tests.support.worker import LocalWorker, armed
+from tests.support.worker import LocalWorker, armed, broken_at
 
 ATTENTION: Final = "/admin/attention/"
 MAX_STEPS_PER_CAMPAIGN: Final = 300
@@ -53,6 +54,9 @@ class Fault(Enum):
     DIES_UPLOADING = "the worker dies while uploading"
     DIES_BEFORE_PUBLISHING = "the worker dies just before publishing"
     DIES_AFTER_PUBLISHING = "the worker dies just after publishing"
+    BREAKS_BEFORE_PUBLISHING = "the connection breaks just before publishing"
+    BREAKS_AFTER_PUBLISHING = "the connection breaks just after publishing"
+    FILE_STAYS_IN_FOLDER = "the connection breaks just after publishing, and the partner does not move the file"
     FILE_TRUNCATED = "the worker dies, and the partner gets only a part of the file"
     FILE_OVERLOOKED = "the worker dies, and the partner overlooks the file at first"
     NOBODY_ASKS = "the worker dies just after publishing, and a colleague gives the file up without asking"
@@ -77,6 +81,11 @@ KILL_POINTS: Final = {
     Fault.STRANGER_TAKES_NAME: "delivery.before_publish",
     Fault.CANCELLED_WHILE_UPLOADING: "delivery.after_close",
     Fault.CANCELLED_WHILE_PUBLISHING: "delivery.after_publish",
+}
+BREAK_POINTS: Final = {
+    Fault.BREAKS_BEFORE_PUBLISHING: "delivery.before_publish",
+    Fault.BREAKS_AFTER_PUBLISHING: "delivery.after_publish",
+    Fault.FILE_STAYS_IN_FOLDER: "delivery.after_publish",
 }
 LATE_CANCELLATIONS: Final = (
     Fault.CANCELLED_TOO_LATE,
@@ -122,6 +131,7 @@ class Simulation:
     Attributes:
         faults: What goes wrong in the next attempts. Later attempts succeed.
         orders: Who was asked to send which campaign, and has not begun. No operator knows of the other's orders.
+        is_unnoticed: Whether the users read no page as long as anything else can happen.
         read_pages: Who has read which page since the last change. Reading it again would show nothing new.
         misled: The exports that were recorded as failed although their file arrived.
         withdrawn: The campaigns that an operator has cancelled on purpose, but too late.
@@ -137,6 +147,7 @@ class Simulation:
     orders: list[Order]
     faults: list[Fault]
     log: Callable[[str], None]
+    is_unnoticed: bool
     read_pages: set[tuple[User, str]] = field(default_factory=set)
     misled: set[ExportJob] = field(default_factory=set)
     withdrawn: set[str] = field(default_factory=set)
@@ -150,7 +161,7 @@ class Simulation:
             self.rng.choice(steps)()
             self._withdraw_denial()
             self._continue_faults()
-            if not self.read_pages:
+            if not self.read_pages and not self._is_trouble_piling_up():
                 self._proofread()
             self._judge()
             if self._is_over():
@@ -181,6 +192,7 @@ class Simulation:
 
     def _list_steps(self) -> list[Callable[[], None]]:
         steps: list[Callable[[], None]] = [partial(self._submit, user) for user in self.users if user.tabs]
+        steps += [partial(self._run_bulk_actions, user) for user in self._list_bulk_users() if user.awaited]
         if self.orders:
             steps.append(self._begin_mailing)
 
@@ -194,13 +206,30 @@ class Simulation:
             elif job.status not in TERMINAL:
                 steps.append(partial(self._recover, job))
 
+        if steps and self._is_trouble_piling_up():
+            return steps
+
         urls = [ATTENTION, *(export_url(job.id) for job in jobs)]
         unread = [(user, url) for user, url in product(self.users, urls) if (user, url) not in self.read_pages]
         if jobs and unread:
             steps.append(partial(self._read, *self.rng.choice(unread)))
         return steps
 
+    def _is_trouble_piling_up(self) -> bool:
+        """Return whether nobody has looked yet. The forms for several need several exports to go wrong first."""
+        return self.is_unnoticed and bool(self.faults)
+
+    def _list_bulk_users(self) -> list[BulkUser]:
+        return [user for user in self.users if isinstance(user, BulkUser)]
+
+    def _run_bulk_actions(self, waiting: BulkUser) -> None:
+        self.log("the confirmed bulk actions run")
+        self.read_pages.clear()
+        run_bulk_actions()
+        waiting.read_result()
+
     def _read(self, user: User, url: str) -> None:
+        self.is_unnoticed = False
         self.read_pages.add((user, url))
         user.look_at(url)
 
@@ -244,6 +273,8 @@ class Simulation:
         cancel_tab = operator.open_cancel(export_url(job.id)) if is_withdrawn else None
         self._run_worker(job, fault)
         self._observe_attempt(job, fault, obstacle)
+        if fault is Fault.FILE_STAYS_IN_FOLDER:
+            self.partner.left_in_folder.add(str(reload(job).expected_file_name))
         self.partner.collect(truncates=fault is Fault.FILE_TRUNCATED)
         if cancel_tab:
             operator.cancel(cancel_tab)
@@ -267,6 +298,9 @@ class Simulation:
             run_as("worker", hold_for_review, job, [Finding(check=Check.UNFILLED_LIST, field="Robinson")], "worker-1")
         elif fault is Fault.BUILD_FAILS:
             with armed("build.before", _fail_build):
+                worker.run(job)
+        elif fault in BREAK_POINTS:
+            with broken_at(BREAK_POINTS[fault]):
                 worker.run(job)
         elif fault is Fault.RESPONSE_LOST:
             statement = self.rng.choice(["claim", "authorize_delivery", "finish_delivery"])
@@ -377,6 +411,8 @@ class Simulation:
     def _is_over(self) -> bool:
         if self.orders or any(user.tabs for user in self.users):
             return False
+        if any(user.awaited for user in self._list_bulk_users()):
+            return False
         jobs = self._list_exports()
         if not all(map(_has_outcome, jobs)):
             return False
@@ -408,6 +444,8 @@ def simulate(
     moves_files: bool = True,
     describes_files: bool = True,
     may_read: bool = True,
+    looks_only_in_folder: bool = False,
+    works_in_bulk: bool = False,
 ) -> Truth:
     """Run one history for a new organization. A failure tells the history, and gives its seed."""
     rng = random.Random(seed)  # noqa: S311 - reproducible test data
@@ -416,17 +454,29 @@ def simulate(
     # The check of default file names would report the right replacement of a truncated file as a second write.
     terms = {"console_cancellation_seconds": 0, "file_name": "mailing-{export}-{key}.csv", "may_read": may_read}
     recipient = RecipientFactory.create(account=account, contacts=3, terms=terms)
-    partner = Partner(recipient, moves_files, describes_files)
+    partner = Partner(recipient, moves_files, describes_files, looks_only_in_folder)
     truth = Truth(recipient.inbox)
 
     users = []
+    user_class = BulkUser if works_in_bulk else User
     for name, role in ROLES.items():
-        users.append(User(name, sign_in_as(role, recipient.tenant), partner, truth, rng, story.append))
+        users.append(user_class(name, sign_in_as(role, recipient.tenant), partner, truth, rng, story.append))
     operators = [user for user in users if ROLES[user.name] == "Export operators"]
     orders = [Order(operator, campaign) for operator, campaign in product(operators, campaigns)]
 
     try:
-        Simulation(servers, rng, partner, truth, users, campaigns, orders, list(faults), story.append).run()
+        Simulation(
+            servers,
+            rng,
+            partner,
+            truth,
+            users,
+            campaigns,
+            orders,
+            list(faults),
+            story.append,
+            is_unnoticed=works_in_bulk,
+        ).run()
     except AssertionError as error:
         error.add_note("\n".join([*story, f"EXPORT_TEST_SEED={seed}"]))
         raise

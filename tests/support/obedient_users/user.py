@@ -79,9 +79,12 @@ class User:
             if _is_for_reading(suggestion):
                 self.load(suggestion)
             else:
-                self.open_form(suggestion)
+                self._follow(suggestion)
         elif re.search(rf"Ask [^.]* to remove {FILE_NAME} before you replace", screen.text):
             self._have_file_removed(screen)
+
+    def _follow(self, suggestion: str) -> None:
+        self.open_form(suggestion)
 
     def _have_file_deleted(self, screen: Screen, name: str) -> None:
         job = find_export(screen.url)
@@ -124,6 +127,7 @@ class User:
     def save_late_answer(self, url: str) -> None:
         """Record what the partner now says about the export whose page is at `url`, and decide nothing."""
         screen = self._load_offer(url, "/answer/", "/correct/")
+        self._have_log_checked(screen)
         button = screen.find_button("Only save the answer") or screen.main_button
         self._press(screen, button, self._ask_partner(screen))
 
@@ -134,7 +138,9 @@ class User:
 
     def submit_tab(self) -> None:
         """Submit one of the open forms, and then fill in any text that the page asks for."""
-        screen = self.tabs.pop(self.rng.randrange(len(self.tabs)))
+        self._complete(self.tabs.pop(self.rng.randrange(len(self.tabs))))
+
+    def _complete(self, screen: Screen) -> None:
         if get_choices(screen.response, "was_tried") and self._learn_of_arrival(screen):
             return
         for _ in range(MAX_SUBMISSIONS):
@@ -200,7 +206,15 @@ class User:
         self.truth.asked.add(job.delivery_key)
         answer = self.partner.answer(name, is_pressed=is_pressed)
         self.log(f"the partner says {answer}")
+        if answer["statement"] == "unsure":
+            self._have_log_checked(screen)
         return answer | {"evidence_ref": "Pia by phone"}
+
+    def _have_log_checked(self, screen: Screen) -> None:
+        """Insist on the log after an answer that has settled nothing, if the page says so."""
+        if re.search(r"have the server's log checked|not in your folder, can your IT check", screen.text):
+            self.log(f"{self.name} has the partner check its log")
+            self.partner.looks_only_in_folder = False
 
     def _press(self, screen: Screen, button: Button, typed: dict[str, str]) -> Screen:
         """Submit a form. An answer must leave the outcome as it is, or record the one that the button names."""
