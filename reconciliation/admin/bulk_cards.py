@@ -7,10 +7,13 @@ from typing import Final, NamedTuple
 
 from django.http import HttpRequest
 
+from exports.admin.base.access import tenant_scope
 from exports.admin.base.colleagues import advise
 from exports.admin.exports import partner_message
-from exports.admin.exports.next_steps import Task, list_next_steps
+from exports.admin.exports.bulk_replace import is_replacement_advised
+from exports.admin.exports.next_steps import list_next_steps
 from exports.admin.exports.urls import export_url
+from exports.queries.attention import find_undecided_exports
 from exports.queries.evidence_text import name_outcome
 from exports.queries.history import History
 from exports.states import UNFINISHED, Status
@@ -109,6 +112,8 @@ def list_result_cards(request: HttpRequest, exports: Sequence[ProposedExport]) -
             card = _build_card(category, members, "marked")
             if category in OUTCOMES:
                 card = _advise_on_decided(request, card, members)
+            elif card.email:
+                card = replace(card, step=f"{card.step} Then enter their answer under “Needs attention”.")
             cards.append(card)
     return cards
 
@@ -185,9 +190,13 @@ def _advise_on_decided(request: HttpRequest, card: FileCard, exports: Sequence[P
     """Give the advice of the exports' own pages, which know of late cancellations, later exports and contracts."""
     jobs = [export.history.job for export in exports]
     all_steps = list_next_steps(request, jobs)
-    to_replace = [steps for steps in all_steps if steps.advice.task is Task.REPLACE]
-    settled = {Task.REPLACE, Task.NOTHING, Task.OPEN_OTHER_EXPORT}
-    others = [steps for steps in all_steps if steps.situation.recall or steps.advice.task not in settled]
+    to_replace = [steps for steps in all_steps if is_replacement_advised(steps)]
+    undecided = set(find_undecided_exports(tenant_scope(request)))
+    others = [
+        steps
+        for steps in all_steps
+        if not is_replacement_advised(steps) and any(each.job.id in undecided for each in steps.situation.same_key)
+    ]
 
     def name_part(count: int) -> str:
         return _name_count(count) if count == card.total else f"{count:,} of these"
@@ -201,5 +210,5 @@ def _advise_on_decided(request: HttpRequest, card: FileCard, exports: Sequence[P
         explanation = "Nothing is sent again by itself."
         sentences.append(advise(request, jobs[0].tenant_id, permission, step))
     if others:
-        sentences.append(f"There is more to do for {name_part(len(others))}: see “Needs attention”.")
+        sentences.append(f"“Needs attention” still lists {name_part(len(others))}. Each page says who does what next.")
     return replace(card, explanation=explanation, step=" ".join(sentences))

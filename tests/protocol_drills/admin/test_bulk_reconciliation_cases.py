@@ -114,6 +114,19 @@ def test_result_stops_asking_for_a_replacement_once_there_is_one(staff: RoleClie
     assert "replace this one" not in text_of(staff.get(path))
 
 
+def test_result_does_not_suggest_replacing_an_export_that_someone_tried_to_cancel(
+    staff: RoleClient, operator: RoleClient, job: ExportJob
+) -> None:
+    submit_form(operator, export_url(job.id, "cancel"), reason="Wrong people")
+    path = open_form(staff, job)
+    preview(staff, path, "missing")
+
+    result = confirm(staff, path)
+
+    assert "“Needs attention” still lists this one." in result
+    assert "replace this one" not in result
+
+
 def test_pages_take_no_more_queries_for_more_exports(staff: RoleClient, approved_destination: Destination) -> None:
     def count_queries(size: int) -> int:
         jobs = ExportFactory.create_batch(size, destination=approved_destination, unknown=True)
