@@ -39,7 +39,7 @@ from exports.models.base import ClockTimestamp
 from exports.queries.attention import is_dismissed
 from exports.queries.evidence_text import find_contradiction, is_partner_answer
 from exports.queries.history import History, load_histories
-from exports.queries.mailings import load_mailing
+from exports.queries.mailings import Repeat, load_mailing
 from exports.queries.replacements import find_rewound
 from exports.sql import execute
 from exports.support.failpoints import failpoint
@@ -124,11 +124,13 @@ class ReplacementProposal(BaseModel):
         records: The result of `summarize_records()` when they agreed. Releases up to 2.0 did not store it.
         answers: None if the records proved that nothing was sent.
         send_again: Whether the partner should get people whom another export sends too.
+        same_mailing_ids: The other exports of its mailing that the form took into account.
     """
 
     records: str = ""
     answers: Answers | None = None
     send_again: bool = False
+    same_mailing_ids: tuple[UUID, ...] = ()
 
 
 def summarize_records(same_key: Iterable[History], *, is_rewound: bool) -> str:
@@ -152,10 +154,15 @@ def summarize_records(same_key: Iterable[History], *, is_rewound: bool) -> str:
     return json.dumps({"exports": exports, "is_rewound": is_rewound})
 
 
-def _is_agreed_repeat(action: BulkAction, proposal: ReplacementProposal, other: ExportJob) -> bool:
-    is_own = other.id == _derive_request_id(action, other.original_id)
-    was_known = action.confirmed_at is not None and other.created_at < action.confirmed_at
-    return proposal.send_again and (is_own or was_known)
+def _is_agreed_repeat(action: BulkAction, proposal: ReplacementProposal, repeat: Repeat) -> bool:
+    other = repeat.job
+    if not proposal.send_again:
+        return False
+    if other.id == _derive_request_id(action, other.original_id):
+        return True
+    if repeat.is_same_mailing:  # The form searches only the latest exports, so it can miss the one that matters most.
+        return other.id in proposal.same_mailing_ids
+    return action.confirmed_at is not None and other.created_at < action.confirmed_at
 
 
 def _replace(item: BulkActionItem) -> str:

@@ -31,10 +31,10 @@ class RepeatCheck:
     mailing: Mailing
     actor: str
     reason: str = ""
-    is_accepted: Callable[[ExportJob], bool] = lambda _job: False
+    is_accepted: Callable[[Repeat], bool] = lambda _repeat: False
 
     def accepts(self, repeats: Sequence[Repeat]) -> bool:
-        return all(self.is_accepted(repeat.job) for repeat in repeats)
+        return all(map(self.is_accepted, repeats))
 
 
 def needs_reason(repeats: Sequence[Repeat]) -> bool:

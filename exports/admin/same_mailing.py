@@ -42,7 +42,9 @@ def read_check(request: HttpRequest, mailing: Mailing, reason: str = "") -> Repe
     if not form.is_valid() or not form.cleaned_data["send_again"]:
         return RepeatCheck(mailing, actor)
     shown = [as_uuid(text) for text in form.cleaned_data["shown_exports"].split()]
-    return RepeatCheck(mailing, actor, reason or form.cleaned_data["repeat_reason"], lambda job: job.id in shown)
+    return RepeatCheck(
+        mailing, actor, reason or form.cleaned_data["repeat_reason"], lambda repeat: repeat.job.id in shown
+    )
 
 
 @dataclass(frozen=True, slots=True)

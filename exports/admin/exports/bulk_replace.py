@@ -328,6 +328,7 @@ class BulkReplaceForm(ActionForm):
                 answers=answers.get(situation.job.id),
                 # A tick covers both exports for the same people, because either may be replaced first.
                 send_again=situation.mailing.people_key in repeated_people,
+                same_mailing_ids=tuple(other.job.id for other in situation.repeats if other.is_same_mailing),
             )
         return proposals
 

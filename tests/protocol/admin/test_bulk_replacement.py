@@ -173,14 +173,29 @@ def test_tick_covers_no_export_that_is_started_later(
     operator: RoleClient, approved_destination: Destination, *, has_colleague_sent_it: bool
 ) -> None:
     ExportFactory.create(destination=approved_destination, name="Magazine", completed=True)
+    ExportFactory.create(destination=approved_destination, name="Raffle", completed=True)
     raffle = ExportFactory.create(destination=approved_destination, name="Raffle", failed=True)
     url = plan(operator, raffle)
     operator.post(url, tick(operator.get(url)))
 
     if has_colleague_sent_it:
-        ExportFactory.create(destination=approved_destination, name="Raffle")
+        ExportFactory.create(destination=approved_destination, name="Raffle, second try")
 
     assert run_and_list_replaced() == (set() if has_colleague_sent_it else {raffle.id})
+
+
+def test_tick_covers_no_export_of_the_same_mailing_that_the_form_missed(
+    operator: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("exports.queries.mailings.MAX_COMPARISONS", 1)
+    url = plan(operator, ExportFactory.create(destination=approved_destination, name="Raffle", failed=True))
+    for name in ("Raffle", "Magazine"):
+        ExportFactory.create(destination=approved_destination, name=name, completed=True)
+
+    operator.post(url, tick(operator.get(url)))
+
+    assert run_and_list_replaced() == set()
+    assert "1 Skipped, because another export is for the same people" in text_of(operator.get(url))
 
 
 def test_tick_covers_no_export_that_joined_its_group_later(

@@ -307,6 +307,10 @@ def test_selections_are_compared_by_their_meaning(tenant: Tenant, approved_desti
     assert [find(selection) for selection in selections] == [[job] for job in jobs]
     assert find(None) == [everyone]
     assert find(select(country="de", city="ulm köln")) == [jobs[0]]
+    # Exports that are not yet on their way are compared in Python, which must agree.
+    compared = [*selections, None, select(country="de", city="ulm köln")]
+    *different, reworded = (Mailing(approved_destination, selection, {}).people_key for selection in compared)
+    assert (len(set(different)), reworded) == (len(different), different[0])
     delete(tenant, "a")
     assert find(select("b")) == [jobs[1]]
 
