@@ -48,7 +48,7 @@ class FeedKind(StrEnum):
     REWOUND = (
         "database.Rewound",
         PROBLEM,
-        "Database restored",
+        "Database restored or failed over",
         "All exports and schedules wait until someone has reviewed what may have been lost.",
     )
     OUTCOME_UNKNOWN = (

@@ -31,7 +31,7 @@ from exports.queries.delivery_case import (
     read_expected_file,
 )
 from exports.queries.evidence_text import EvidenceSide, classify_evidence, describe_evidence
-from exports.queries.history import History, load_histories, load_history, prefetch_decisions
+from exports.queries.history import History, load_histories, load_history, prefetch_decisions, prefetch_found_files
 from exports.states import EventKind, Status
 from reconciliation.actions import UserEvidence
 from reconciliation.corrections import (
@@ -162,7 +162,7 @@ class AttemptCase:
                     return True
                 case _ if classify_evidence(record, self.sent, None) is EvidenceSide.FOR:
                     return True
-        return self.was_file_seen
+        return self.was_file_seen or self.history.found_file is not None
 
     @property
     def may_arrive_late(self) -> bool:
@@ -199,6 +199,7 @@ def load_attempt_cases(jobs: Sequence[ExportJob]) -> list[AttemptCase]:
     deliveries = load_cases(jobs)
     histories = load_histories(jobs).values()
     prefetch_decisions(histories)
+    prefetch_found_files(histories)
     refusals = find_refusals([history.original for history in histories])
 
     cases = []

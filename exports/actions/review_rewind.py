@@ -51,15 +51,15 @@ def drop_item(rewind: DatabaseRewind, item: ReviewItem, actor: str) -> None:
         _record_missed_run(item.schedule, item, RunOutcome.MISSED)
         return
 
-    evidence = "It may have been sent before."
+    reason = "It may have been sent or cancelled before the restore or failover"
     if item.file:
-        evidence = f"Its file {item.file} was found at the partner."
+        reason = "Not sent again, because its file was found at the partner"
     request = CancellationInput(
         tenant_id=item.partner.destination.tenant_id,
         job_id=item.export_id,
         request_id=derive_id(rewind.pk, f"{item.export_id} {actor}"),
         requested_by=actor,
-        reason=f"Not sent again after a database rewind. {evidence}",
+        reason=reason,
     )
     if not isinstance(request_cancellation(request), Recorded):
         raise ReviewError(f"Export {item.export_id} is busy. Save the remaining decisions again.")
@@ -77,10 +77,10 @@ def find_blockers(review: Review) -> Iterator[str]:
     # Checked before the exports are read, so that a replacement created meanwhile is among them.
     if BulkAction.objects.filter(confirmed_at__lte=review.rewind.detected_at, finished_at=None).exists():
         yield "Wait for the bulk action that was in progress."
-    if any(partner.is_scan_pending for partner in review.partners.values()):
+    if review.is_scan_pending:
         yield "Wait until the partners' servers have been checked. The partners process must be running."
     if review.undecided:
-        yield "Decide on every unfinished export and missed run."
+        yield "Save a decision for every export in step 2."
     # A running attempt has a file name and a delta from before the review.
     if review.filter_unfinished(Status.RUNNING):
         yield "Wait until the running exports have returned to the queue, usually within two minutes."

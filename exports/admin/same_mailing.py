@@ -130,7 +130,7 @@ def describe_other(mailing: Mailing, other: History, *, is_same_mailing: bool) -
     if not (is_same_mailing or mailing.is_delta):
         headline = _describe_same_people(mailing, other)
     elif job.status in DROPPED:
-        headline = "This mailing was sent before the database was restored. Its file was found at the partner."
+        headline = "This mailing was sent before a restore or failover. Its file was found at the partner."
     elif difference:
         headline = f"Another export to {partner} has the same selection."
     elif job.status in (Status.OUTCOME_UNKNOWN, Status.FAILED) or find_contradiction(job, other.late_events):
@@ -158,7 +158,7 @@ def _describe_same_people(mailing: Mailing, other: History) -> str:
     ours = f"“{mailing.name}”" if mailing.name and mailing.name != other.name else "this one"
     sentence = f"{theirs} is for the same people as {ours}."
     if other.job.status in DROPPED:
-        return f"{sentence} Its file was found at the partner after the database was restored."
+        return f"{sentence} Its file was found at the partner after a restore or failover."
     return sentence
 
 

@@ -105,7 +105,7 @@ REQUEST_ID_REUSED = "This request ID was already used for another request. Nothi
 HOLD_CAUSES: Mapping[HoldCause, str] = {
     HoldCause.PAUSED: "Paused",
     HoldCause.FROZEN: "All exports stopped",
-    HoldCause.REWOUND: "Database rewound",
+    HoldCause.REWOUND: "Restore or failover",
     HoldCause.FULL: "Concurrency limit",
     HoldCause.UNREACHABLE: "Connection failed",
     HoldCause.REFUSED: "Upload refused",

@@ -15,7 +15,7 @@ DOWNLOAD_PERIOD: Final = timedelta(hours=1)
 class DeletionCause(models.TextChoices):
     EXPIRY = "Expiry", "Expired"
     ERASURE = "Erasure", "Deleted by an erasure"
-    REWIND = "Rewind", "Deleted after a database rewind"
+    REWIND = "Rewind", "Deleted after a restore or failover"
 
 
 class StoredFileQuerySet(models.QuerySet["StoredFile"]):

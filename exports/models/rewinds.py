@@ -63,6 +63,11 @@ class DatabaseRewind(models.Model):
     def __str__(self) -> str:
         return f"Database rewind detected {format_utc(self.detected_at)}"
 
+    @property
+    def is_restore(self) -> bool:
+        """Whether a backup is known to have been loaded. Each of the other signals can also come from a failover."""
+        return RewindSignal.TABLE_OID in self.signals
+
 
 class RewindScan(models.Model):
     """A scan of a partner's server to find files that were delivered but are not recorded in the database.

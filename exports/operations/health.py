@@ -248,7 +248,7 @@ def _blame_rewind(stalls: list[Stall]) -> Iterator[Stall]:
     rewind = find_open_rewind() if stalls else None
     for stall in stalls:
         if rewind and stall.cause is Cause.UNKNOWN:
-            yield replace(stall, cause=Cause.HOLD, reason="It waits for the review of a database rewind.")
+            yield replace(stall, cause=Cause.HOLD, reason="It waits for the review after a restore or failover.")
         else:
             yield stall
 

@@ -201,7 +201,7 @@ def find_obstacle(notice: PrivacyNotice, content: Content) -> NoticeError | None
 
 def _check_content(notice: PrivacyNotice, content: Content) -> None:
     if not notice.export_ids:
-        raise NoticeError("A file found after a database rewind may contain the person. Contact the partner.")
+        raise NoticeError("A file found after a restore or failover may contain the person. Contact the partner.")
     if not content.files:
         raise NoticeError("No export with this person counts as received any more. You can dismiss the notice.")
     if not content.identifiers:

@@ -17,7 +17,7 @@ from exports.delivery import evidence
 from exports.delivery.facts import ExpectedFile, is_same_file
 from exports.delivery.proof_rules import STATUS_BY_CONCLUSION, Conclusion
 from exports.delivery.statements import describe_differences, find_differences
-from exports.models import DatabaseRewind, ExportAttemptEvent, ExportJob, RewindScan
+from exports.models import DatabaseRewind, ExportAttemptEvent, ExportJob
 from exports.queries.delivery_case import read_expected_file
 from exports.queries.history import History, load_history
 from exports.states import RETURNED, TERMINAL, EventKind, FailureReason, Status
@@ -48,9 +48,12 @@ def format_actor(actor: str | None) -> str:
 
 def shorten_name(name: str | None, job: ExportJob) -> str:
     """Return a file name with only the start of the delivery key, which is enough to read out on the telephone."""
-    key = job.delivery_key
-    if name is None or len(key) <= SHOWN_KEY_LENGTH:
-        return name or ""
+    return shorten_key(name or "", job.delivery_key)
+
+
+def shorten_key(name: str, key: str) -> str:
+    if len(key) <= SHOWN_KEY_LENGTH:
+        return name
     return name.replace(key, f"{key[:SHOWN_KEY_LENGTH]}…")
 
 
@@ -197,15 +200,14 @@ def describe_lost_delivery(history: History) -> str:
     if job.delivery_authorized_at is not None:
         return ""
     rewinds = list(DatabaseRewind.objects.all())
-    scans = RewindScan.objects.filter(rewind__in=rewinds, destination_id=job.destination_id)
-    if any(scan.find_file(job.delivery_key) for scan in scans):
-        return "After the database was restored, a file of this export was found at the partner."
+    if rewinds and history.found_file:
+        return "After a restore or failover, a file of this export was found at the partner."
     if cancellation := history.cancellation or history.stop_request:
         rewinds = [rewind for rewind in rewinds if rewind.detected_at < cancellation.recorded_at]
     elif job.status in TERMINAL:
         rewinds = [rewind for rewind in rewinds if rewind.detected_at < history.since]
     if any(rewind.detected_at >= job.created_at for rewind in rewinds):
-        return "This export may have been sent without a record, because the database was restored."
+        return "This export may have been sent without a record, because of a restore or failover."
     return ""
 
 

@@ -27,12 +27,13 @@ from exports.models import (
     Hold,
     OutboxMessage,
     Recall,
+    RewindScan,
     Selection,
     StoredFile,
     TermsChange,
 )
 from exports.sql import execute
-from exports.states import CancellationOutcome, EventKind, Status
+from exports.states import CancellationOutcome, EventKind, FailureReason, Status
 
 _JobRecord = TypeVar("_JobRecord", ExportAttemptEvent, CancellationRequest, Dismissal, ExportRejection, Recall)
 
@@ -230,6 +231,11 @@ class History:
         return _load_stored_files([self.job]).get(self.job.id)
 
     @cached_property
+    def found_file(self) -> str | None:
+        """The name under which the review of a rewind found a file of this export, or of one with its delivery key."""
+        return _find_file(self, _load_scans([self]))
+
+    @cached_property
     def is_objected_to(self) -> bool:
         """Whether a privacy request now excludes a contact in the authorized file."""
         ids = {"tenant": self.job.tenant_id, "attempt": self.job.attempt_id}
@@ -348,6 +354,33 @@ def prefetch_contract_terms(histories: Iterable[History]) -> None:
     for history in histories:
         version_ids += [history.contract_id, history.job.destination.active_contract_id]
     prefetch_contracts(version_ids)
+
+
+def prefetch_found_files(histories: Collection[History]) -> None:
+    scans = _load_scans(histories)
+    for history in histories:
+        history.found_file = _find_file(history, scans)
+
+
+def _load_scans(histories: Iterable[History]) -> list[RewindScan]:
+    destination_ids = {history.job.destination_id for history in histories}
+    return list(RewindScan.objects.filter(destination_id__in=destination_ids).select_related("rewind"))
+
+
+def _find_file(history: History, scans: Iterable[RewindScan]) -> str | None:
+    job = history.job
+    for scan in scans:
+        was_sent_later = job.delivery_authorized_at and job.delivery_authorized_at > scan.rewind.detected_at
+        if scan.destination_id != job.destination_id or was_sent_later:
+            continue
+        if name := scan.find_file(job.delivery_key):
+            return name
+        # A name without the key, such as a numbered one, counts only if no other file can have had it.
+        if job.expected_file_name in scan.files and job.failure_reason != FailureReason.FINAL_NAME_OCCUPIED:
+            contract = history.contract
+            if contract and not contract.proof.has_reusable_name:
+                return job.expected_file_name
+    return None
 
 
 def _load_recalls(histories: Iterable[History]) -> dict[UUID, list[Recall]]:

@@ -11,7 +11,7 @@ from itertools import takewhile
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
-from django.db.models import QuerySet
+from django.db.models import OuterRef, QuerySet, Subquery
 from django.utils import timezone
 
 from exports.contracts.contract import Contract
@@ -19,6 +19,7 @@ from exports.contracts.name_patterns import ParsedName, has_full_date, is_number
 from exports.contracts.versions import get_decision, load_versions, read_contract
 from exports.files.names import find_file_time, next_sequence_number
 from exports.models import (
+    CreationRequest,
     DatabaseRewind,
     Destination,
     DestinationContract,
@@ -122,6 +123,10 @@ class PartnerState:
         return files
 
     @property
+    def gets_deltas(self) -> bool:
+        return self.contract is not None and self.contract.only_changes and not self.destination.archived_at
+
+    @property
     def has_unattributed_files(self) -> bool:
         """Whether the partner's server has files that cannot be matched to an export by name."""
         return any(parsed.key is None for parsed in self.files.values())
@@ -139,8 +144,13 @@ class ReviewItem:
     export_id: UUID
     partner: PartnerState
     due_at: datetime
+    name: str
     job: ExportJob | None = None
     schedule: Schedule | None = None
+
+    @property
+    def delivery_key(self) -> str:
+        return self.job.delivery_key if self.job else derive_delivery_key(self.export_id)
 
     @cached_property
     def file(self) -> str | None:
@@ -151,9 +161,7 @@ class ReviewItem:
         scan = self.partner.scan
         if scan is None:
             return None
-        if self.job:
-            return scan.find_file(self.job.delivery_key)
-        return scan.find_file(derive_delivery_key(self.export_id))
+        return scan.find_file(self.delivery_key)
 
     @property
     def is_absent(self) -> bool:
@@ -217,7 +225,22 @@ class Review:
     @cached_property
     def unfinished(self) -> list[ReviewItem]:
         jobs = ExportJob.objects.filter(status__in=UNFINISHED).order_by("created_at", "id")
-        return [ReviewItem(job.id, self.partners[job.destination_id], job.created_at, job=job) for job in jobs]
+        name = Subquery(CreationRequest.objects.filter(job_id=OuterRef("id")).values("name"))
+        return [
+            ReviewItem(job.id, self.partners[job.destination_id], job.created_at, job.name or "", job=job)
+            for job in jobs.annotate(name=name)
+        ]
+
+    @property
+    def is_scan_pending(self) -> bool:
+        return any(partner.is_scan_pending for partner in self.partners.values())
+
+    @cached_property
+    def known_keys(self) -> set[str]:
+        """The delivery keys by which a file that was found can be tied to an export or to an undecided run."""
+        found = {name.key for partner in self.partners.values() for name in partner.files.values() if name.key}
+        keys = set(ExportJob.objects.filter(delivery_key__in=found).values_list("delivery_key", flat=True))
+        return keys | {item.delivery_key for item in self.undecided if item.schedule}
 
     def filter_unfinished(self, status: Status) -> list[ReviewItem]:
         return [item for item in self.unfinished if item.job and item.job.status == status]
@@ -243,15 +266,7 @@ class Review:
 
     @property
     def delta_destinations(self) -> list[Destination]:
-        """The destinations that receive delta files.
-
-        Their delta baselines are reset when a user finishes reviewing the database rewind.
-        """
-        return [
-            partner.destination
-            for partner in self.partners.values()
-            if partner.contract and partner.contract.only_changes
-        ]
+        return [partner.destination for partner in self.partners.values() if partner.gets_deltas]
 
     def _find_undecided_exports(self) -> Iterator[ReviewItem]:
         """Yield the exports that the reviewer must still send or drop. One whose file was found can only be dropped."""
@@ -270,7 +285,7 @@ class Review:
         for schedule in Schedule.objects.filter(next_run_at__lte=self.rewind.detected_at):
             partner = self.partners[schedule.destination_id]
             for due_at in list_missed_runs(schedule, self.rewind):
-                yield ReviewItem(schedule.export_id(due_at), partner, due_at, schedule=schedule)
+                yield ReviewItem(schedule.export_id(due_at), partner, due_at, schedule.name, schedule=schedule)
 
     def _find_sequences(self, partner: PartnerState) -> Iterator[NumberSequence]:
         contract = partner.contract

@@ -123,7 +123,10 @@ def write_status(steps: NextSteps, *, sent: str = "") -> Banner:
     situation = steps.situation
     doubt = evidence_text.describe_lost_delivery(situation.history)
     story = tell_story(situation, may_have_been_sent=bool(doubt))
-    if doubt:
+    if situation.found_file and not situation.recall:
+        story = story._replace(heading=_announce_found_file(situation))
+        why = (*story.why, _warn_of_restore(situation))
+    elif doubt:
         why = (doubt, *story.why, *_list_prospects(steps))
     else:
         why = (*story.why, *_list_prospects(steps), sent or _say_what_was_sent(situation), _warn_of_restore(situation))
@@ -146,7 +149,8 @@ def write_cancel_banner(steps: NextSteps) -> Banner:
             if evidence_text.describe_lost_delivery(history):
                 sentence = "Cancel it in time, and nothing more is sent."
         case CancellationOutcome.TOO_LATE if steps.situation.can_be_recalled:
-            sentence = _join("It is too late to cancel.", _ask_to_delete(steps))
+            repeat = REPEAT_DELETED_CHANGES if history.is_delta else ""
+            sentence = _join("It is too late to cancel.", _ask_to_delete(steps), repeat)
         case _ if history.job.status == Status.FAILED:
             sentence = f"There is nothing left to cancel. {MAY_BE_SENT_AGAIN}"
         case _:
@@ -169,7 +173,11 @@ def _write_replace_banner(steps: NextSteps) -> Banner:
         is_ordinary = is_suggested and situation.name_conflict is None
         return replace(banner, tone="grey" if is_ordinary else "amber", todo=todo)
 
+    heading = f"{situation.job.destination.name} may already have this file"
     why = ["If so, they would get these people twice."]
+    if situation.found_file:
+        heading = _announce_found_file(situation)
+        why = ["With a replacement, they could get these people twice."]
     for delivery in situation.unproved_deliveries:
         why += _describe_unproved_delivery(delivery, is_only_export=len(situation.same_key) == 1)
     if situation.is_rewound:
@@ -187,7 +195,7 @@ def _write_replace_banner(steps: NextSteps) -> Banner:
         todo = Todo("If you trust their answer, send the replacement below.")
     elif is_suggested:
         todo = _ask_before_sending(situation)
-    return Banner("amber", f"{situation.job.destination.name} may already have this file", tuple(why), todo)
+    return Banner("amber", heading, tuple(why), todo)
 
 
 def write_replacement_warning(steps: NextSteps, *, does_yes_stop_it: bool) -> Banner | None:
@@ -369,7 +377,7 @@ def _tell_waiting(situation: Situation) -> Story:
         case HoldCause.GUARD:
             return Story("Held by a safety check", (reason,), hold.reason)
         case HoldCause.REWOUND:
-            return Story("On hold after a restore", summary="On hold after a restore")
+            return Story("On hold after a restore or failover", summary="On hold after a restore or failover")
         case HoldCause.UNREACHABLE:
             return Story("On hold: we cannot connect to their server", (reason,), hold.reason)
         case HoldCause.REFUSED:
@@ -467,7 +475,7 @@ def _tell_stored(situation: Situation) -> Story:
         case status_text.READY:
             return Story("Ready to download", (offer,), offer)
         case status_text.POSSIBLY_DOWNLOADED:
-            why = "The database was restored, and may have lost the record. So the file counts as received."
+            why = "A restore or failover may have lost the record. So the file counts as received."
             return Story(f"Possibly downloaded by {recipient}", (why,), why)
     return Story(f"Downloaded by {recipient}", (offer,), f"By {recipient}")
 
@@ -724,10 +732,19 @@ def _list_other_deliveries(situation: Situation) -> Iterator[str]:
             yield f"{subject} is recorded as {evidence_text.name_outcome(other.job.status)}."
 
 
+def _announce_found_file(situation: Situation) -> str:
+    return f"We found its file at {situation.job.destination.name}"
+
+
 def _warn_of_restore(situation: Situation) -> str:
     if not situation.is_rewound:
         return ""
-    return "The database has been restored, so we don't know whether someone sent a replacement."
+    if name := situation.found_file:
+        file = evidence_text.shorten_name(name, situation.job)
+        sighting = format_html("<code>{}</code> was on their server after a restore or failover.", file)
+        is_unexplained = situation.job.status == Status.FAILED and not situation.unproved_deliveries
+        return _join(sighting, "Someone may have sent it in the period that we lost." if is_unexplained else "")
+    return "A restore or failover may have lost records, so we don't know whether someone sent a replacement."
 
 
 def _list_circumstances(situation: Situation, *, is_cause_told: bool = False) -> Iterator[str]:
@@ -837,6 +854,8 @@ def _write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch p
             return Todo(_join(first, _assign(steps, "dismiss this export", "Then")), buttons)
         case Task.DISMISS_CANCELLED:
             return Todo(_assign(steps, "dismiss it", "If it should not be sent,"), buttons)
+        case Task.DISMISS_FOUND:
+            return Todo(_join("Do not send it again.", _assign(steps, "dismiss this export")), buttons)
         case Task.ASK_ABOUT_DISPUTE:
             email = CopyButton(COPY_EMAIL, partner_message.write_arrival_email(history))
             return Todo(_ask(history, format_html("what happened to {}", file_tag(history))), (email,))
@@ -960,6 +979,8 @@ def _ask_and_pass_on(steps: NextSteps, history: History, step: Step | None = Non
 
 
 def _ask_whether_it_arrived(history: History) -> str:
+    if history.found_file:  # We saw only its name, which is no proof of delivery.
+        return _ask(history, format_html("whether their copy of {} is complete", file_tag(history)))
     verb = "downloaded" if history.job.destination.traits.stores_files else "received"
     question = _ask(history, format_html("whether they {} {}", verb, file_tag(history)))
     return _join(question, describe_lookalike(history))
@@ -970,6 +991,8 @@ def _ask_before_sending(situation: Situation) -> Todo:
     sent = [other.history for other in situation.same_key if other.job.delivery_authorized_at]
     if not sent:  # The record of the file's name may be lost too.
         return Todo(_join(_ask(situation.history, "whether they received a file of this export"), then))
+    if sent[-1].found_file:
+        then = "Send it again only if it is not."
     email = CopyButton(COPY_EMAIL, partner_message.write_arrival_email(sent[-1]))
     return Todo(_join(_ask_whether_it_arrived(sent[-1]), then), (email,))
 

@@ -97,7 +97,7 @@ def describe_news(record: evidence.Evidence, history: History) -> News | None:
         case evidence.FoundByReplacement():
             return News("A replacement found that this file had arrived, and sent nothing")
         case evidence.HistoryLost():
-            return News("The database was restored during sending, so later records may be missing")
+            return News("A restore or failover interrupted the sending, so later records may be missing")
         case evidence.Published(files=(data, *_others)) if data.response.reply is evidence.Reply.ACCEPTED:
             return News(f"Their server accepted {shorten_name(data.final, history.job)}")
         case evidence.Published(files=(data, *_others)):

@@ -77,6 +77,7 @@ class Task(Enum):
     DISMISS_UNCORRECTABLE = auto()
     DISMISS_ARCHIVED = auto()
     DISMISS_CANCELLED = auto()
+    DISMISS_FOUND = auto()
     ASK_ABOUT_DISPUTE = auto()
     ASK_ABOUT_FOUND_FILE = auto()
     ASK_TO_REMOVE_FILE = auto()
@@ -225,6 +226,8 @@ class NextSteps:
             return self._advise_dismissal(Task.DISMISS_ARCHIVED)
         if situation.late_cancellation:
             return self._advise_dismissal(Task.DISMISS_CANCELLED)
+        if situation.found_file and not situation.may_have_left_a_part:
+            return self._advise_dismissal(Task.DISMISS_FOUND)
         if self._must_ask_first:
             return Advice(Task.ASK_BEFORE_SENDING)
         if (conflict := situation.name_conflict) and situation.is_replaceable:

@@ -80,8 +80,8 @@ def list_questions(history: History) -> list[str]:
 
 def write_arrival_email(history: History) -> str:
     if history.job.destination.traits.stores_files:
-        return _write_email(f"Did you download {history.name_at_partner}?")
-    return _write_email(
+        return write_email(f"Did you download {history.name_at_partner}?")
+    return write_email(
         _describe_upload(history),
         f"Did you receive it? {describe_lookalike(history)}".strip(),
         CHECK_THE_LOG,
@@ -94,7 +94,7 @@ def write_log_email(histories: Sequence[History]) -> str:
     contracts = filter(None, (history.contract for history in histories))
     targets = " and ".join(sorted({contract.connection.upload_target for contract in contracts}))
     files = "files and control files" if has_control_files(histories) else "files"
-    return _write_email(
+    return write_email(
         f"We cannot tell whether these files reached {targets or 'you'}:",
         "\n".join(str(history.name_at_partner) for history in histories),
         f"Can your IT check the server's log, from {format_utc(find_first_sending(histories))} until now? "
@@ -107,8 +107,8 @@ def write_log_email(histories: Sequence[History]) -> str:
 
 def write_deletion_email(history: History, repair: ListRepair) -> str:
     if history.job.destination.traits.stores_files:
-        return _write_email(f"Please do not download {history.name_at_partner} or pass it on, and delete any copy.")
-    return _write_email(
+        return write_email(f"Please do not download {history.name_at_partner} or pass it on, and delete any copy.")
+    return write_email(
         _describe_upload(history),
         "It should not have been sent. If you have it or receive it, please delete it without using it, and confirm.",
         REPLACE_YOUR_LIST if repair is ListRepair.REPLACE_LIST else "",
@@ -116,14 +116,14 @@ def write_deletion_email(history: History, repair: ListRepair) -> str:
 
 
 def write_duplicate_email(duplicate: Duplicate) -> str:
-    return _write_email(
+    return write_email(
         f"{_describe_upload(duplicate.first)} At {format_utc(duplicate.resent_at)} we sent it again.",
         "If you have it twice, please use only one, and confirm. If you have not started, take the later one.",
     )
 
 
 def write_refusal_email(history: History, error: str) -> str:
-    return _write_email(_describe_upload(history), error, "Could you ask your IT to look into this?")
+    return write_email(_describe_upload(history), error, "Could you ask your IT to look into this?")
 
 
 def _describe_upload(history: History) -> str:
@@ -133,5 +133,5 @@ def _describe_upload(history: History) -> str:
     return f"At {format_utc(sent_at)} we started uploading {history.name_at_partner}{target}."
 
 
-def _write_email(*paragraphs: str) -> str:
+def write_email(*paragraphs: str) -> str:
     return "\n\n".join(("Hello,", *filter(None, paragraphs))) + "\n"

@@ -38,6 +38,7 @@ from exports.queries.history import (
     prefetch_attempts,
     prefetch_contract_terms,
     prefetch_decisions,
+    prefetch_found_files,
     prefetch_requests,
 )
 from exports.queries.holds import ActiveHold, ask_policy, choose_shown_hold, list_holds
@@ -223,6 +224,20 @@ class Situation:
     def is_undelivered(self) -> bool:
         """Whether it has ended without a delivery. That includes a file that can no longer be downloaded."""
         return self.job.status in UNDELIVERED or self.status_badge in (NEVER_DOWNLOADED, OBJECTED_TO)
+
+    @property
+    def found_file(self) -> str | None:
+        """`History.found_file`, unless an export with this delivery key is recorded as delivered or is under way."""
+        if not self.is_rewound or self.original.job.status in {Status.DELIVERING, Status.COMPLETED}:
+            return None
+        return self.history.found_file
+
+    @property
+    def may_have_left_a_part(self) -> bool:
+        """Whether a recorded upload may have left an unfinished file under its name, or one without a control file."""
+        contracts = [other.history.contract for other in self.same_key if other.job.delivery_authorized_at]
+        terms = [contract.proof for contract in contracts if contract]
+        return any(proof.control_files or not proof.uses_temporary_files for proof in terms)
 
     @property
     def is_failed_delta(self) -> bool:
@@ -423,6 +438,7 @@ def _add_facts_for_sending_again(situations: list[Situation]) -> None:
     original_ids = {situation.job.original_id for situation in situations}
     unsent = find_proven_unsent(original_ids)
     rewound = find_rewound(original_ids)
+    prefetch_found_files([situation.history for situation in situations if situation.job.original_id in rewound])
     refusals = find_refusals([situation.original.job for situation in situations if situation.has_replaceable_status])
     remedies = find_remedies([situation.history for situation in situations])
     repeating = find_repeating_exports([situation.job.id for situation in situations if situation.is_failed_delta])

@@ -10,14 +10,26 @@ from django import forms
 from django.db.models import TextChoices
 from django.http import QueryDict
 
+from exports.admin.base import navigation
+from exports.admin.system.rewind_text import ItemRow, describe_item
+from exports.models import Destination
 from exports.queries.rewind_review import NumberSequence, Review, ReviewItem
+from exports.support.dates import format_day
 
 MAX_SEQUENCE_NUMBER = 999_999_999
+PAGES = {
+    "privacy_requests": (navigation.PRIVACY,),
+    "imports": (navigation.IMPORTS, navigation.LISTS),
+    "cancellations": (navigation.EXPORTS,),
+    "contracts": (navigation.PARTNERS, navigation.SCHEDULES),
+    "access": (navigation.TEAM, navigation.CLIENTS),
+}
+"""Where each kind of lost change is entered again, by its field in `FinishForm`."""
 
 
 class Decision(TextChoices):
-    SEND = "send", "Send"
     DROP = "drop", "Do not send"
+    SEND = "send", "Send"
 
 
 class DecisionsForm(forms.Form):
@@ -28,10 +40,10 @@ class DecisionsForm(forms.Form):
     """
 
     others = forms.ChoiceField(
-        label="Rows left undecided above",
+        label="For all remaining rows",
         choices=[
             ("", "Decide later"),
-            (Decision.SEND.value, "Send those marked “No file now”"),
+            (Decision.SEND.value, "Send those whose file we know is not in the folder"),
             (Decision.DROP.value, Decision.DROP.label),
         ],
         required=False,
@@ -39,20 +51,20 @@ class DecisionsForm(forms.Form):
 
     def __init__(self, items: Sequence[ReviewItem], data: QueryDict | None = None) -> None:
         super().__init__(data)
-        self.items = items
+        self.has_choices = not all(item.file for item in items)
+        self.rows: list[tuple[ItemRow, forms.BoundField]] = []
         for item in items:
-            choices = [("", "Undecided"), *Decision.choices]
-            if item.file:  # The partner has it already.
-                choices.remove((Decision.SEND.value, Decision.SEND.label))
+            row = describe_item(item)
+            choices = [Decision.DROP] if item.file else list(Decision)
             self.fields[str(item.export_id)] = forms.ChoiceField(
-                label=f"Decision on {item.export_id}",
-                choices=choices,
+                label=f"{row.title} to {item.partner.destination.name}",
+                choices=[(choice.value, choice.label) for choice in choices],
+                initial=Decision.DROP if item.file else None,
+                widget=forms.RadioSelect(),
                 required=False,
-                error_messages={"invalid_choice": "The partner already has this file. Choose “Do not send”."},
+                error_messages={"invalid_choice": "The partner already has this file. Save again, to not send it."},
             )
-
-    def rows(self) -> list[tuple[ReviewItem, forms.BoundField]]:
-        return [(item, self[str(item.export_id)]) for item in self.items]
+            self.rows.append((row, self[str(item.export_id)]))
 
     def get_decisions(self) -> Iterator[tuple[ReviewItem, Decision]]:
         """Yield an `(item, decision)` pair for each unfinished export or missed run that has a decision.
@@ -61,7 +73,8 @@ class DecisionsForm(forms.Form):
         use it only if the item's file is known to be absent from the partner's server.
         """
         others = self.cleaned_data["others"]
-        for item, field in self.rows():
+        for row, field in self.rows:
+            item = row.item
             if choice := self.cleaned_data[field.name]:
                 yield item, Decision(choice)
             elif field.name not in self.data:
@@ -80,41 +93,51 @@ class FinishForm(forms.Form):
     number.
     """
 
-    cancellations = forms.BooleanField(label="Cancellations and pauses are entered again")
-    privacy_requests = forms.BooleanField(label="Privacy requests are entered again")
-    imports = forms.BooleanField(label="Contact imports and edits are repeated")
-    contracts = forms.BooleanField(label="Changes to partners, contracts and schedules are made again")
-    access = forms.BooleanField(label="Revoked API tokens and user access are revoked again")
-    deltas = forms.BooleanField(label="Partners that get only changes will replace their lists with the next file")
-    reason = forms.CharField(
-        label="What happened",
-        help_text="Saved permanently in the audit log.",
-        max_length=500,
-    )
+    privacy_requests = forms.BooleanField(label="Objections and erasures")
+    imports = forms.BooleanField(label="Imports, and changes to contacts and lists")
+    cancellations = forms.BooleanField(label="Pauses, and other cancellations")
+    contracts = forms.BooleanField(label="Changes to partners and schedules")
+    access = forms.BooleanField(label="Removed users and API tokens")
+    deltas = forms.BooleanField()
+    reason = forms.CharField(label="What happened?", help_text="Saved permanently in the audit log.", max_length=500)
 
-    def __init__(self, review: Review, data: QueryDict | None = None) -> None:
+    def __init__(self, review: Review, data: QueryDict | None = None, *, has_many_tenants: bool) -> None:
         super().__init__(data)
-        if names := ", ".join(destination.name for destination in review.delta_destinations):
-            self.fields["deltas"].help_text = f"The next file for {names} has every contact."
-        else:
-            del self.fields["deltas"]
+        self._has_many_tenants = has_many_tenants
+        if review.rewind.is_restore:
+            self.fields["reason"].label = "Why was it restored?"
+
+        match [self._name(destination) for destination in review.delta_destinations]:
+            case []:
+                del self.fields["deltas"]
+            case [only]:
+                self.fields["deltas"].label = f"{only} has agreed to replace their list"
+            case [*others, last]:
+                self.fields["deltas"].label = f"{', '.join(others)} and {last} have agreed to replace their lists"
 
         self._sequences: dict[str, NumberSequence] = {}
         for sequence in review.sequences:
             name = f"next-{sequence.destination.id}-{sequence.day}"
             self._sequences[name] = sequence
+            day = f", {format_day(sequence.day)}" if sequence.is_daily else ""
+            highest = sequence.min_next_number - 1
+            known = f"The highest that we know of is {highest}." if highest else "We know of none."
             self.fields[name] = forms.IntegerField(
-                label=f"Next number for {sequence.destination.name}",
+                label=f"Next file number for {self._name(sequence.destination)}{day}",
+                help_text=f"Ask them for the last number that they received, and enter a higher one. {known}",
                 initial=sequence.min_next_number,
                 min_value=sequence.min_next_number,
                 max_value=MAX_SEQUENCE_NUMBER,
             )
 
-    def sequence_rows(self) -> list[tuple[NumberSequence, forms.BoundField]]:
-        return [(sequence, self[name]) for name, sequence in self._sequences.items()]
+    def _name(self, destination: Destination) -> str:
+        return f"{destination.name} ({destination.tenant})" if self._has_many_tenants else destination.name
 
-    def confirmations(self) -> list[forms.BoundField]:
-        return [field for field in self if field.name not in self._sequences]
+    def next_numbers(self) -> list[forms.BoundField]:
+        return [self[name] for name in self._sequences]
+
+    def confirmations(self) -> list[tuple[forms.BoundField, Sequence[navigation.MenuEntry]]]:
+        return [(field, PAGES.get(field.name, ())) for field in self if isinstance(field.field, forms.BooleanField)]
 
     def get_next_numbers(self) -> list[tuple[NumberSequence, int]]:
         return [(sequence, self.cleaned_data[name]) for name, sequence in self._sequences.items()]

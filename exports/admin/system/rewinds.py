@@ -12,11 +12,13 @@ from django.urls import reverse
 
 from exports.access import TenantScope
 from exports.actions.review_rewind import ReviewError, drop_item, find_blockers, finish_review, send_item
-from exports.admin.base.access import audit, may, tenant_scope
+from exports.admin.base.access import audit, has_many_tenants, may, tenant_scope
 from exports.admin.base.navigation import MenuEntry
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import AttentionItem, Page
-from exports.admin.system.rewind_forms import Decision, DecisionsForm, FinishForm
+from exports.admin.exports.banner import Banner, Todo
+from exports.admin.system.rewind_forms import PAGES, Decision, DecisionsForm, FinishForm
+from exports.admin.system.rewind_text import describe_item, describe_lost_period, list_partner_rows
 from exports.models import RewindSignal, Tenant
 from exports.queries.rewind_review import Review, ReviewItem
 from exports.queries.rewinds import find_open_rewind
@@ -48,7 +50,7 @@ def list_open_rewind(request: HttpRequest, _scope: TenantScope) -> Iterator[Atte
 
 
 class RewindReviewView(Page[Any]):
-    parent = MenuEntry("Database rewind", "rewind", "change_hold")
+    parent = MenuEntry("Review after a restore or failover", "rewind", "change_hold")
     permission = "change_hold"
     stale_guard = StaleGuard.CUSTOM  # The rewind's ID.
     template_name = "admin/exports/rewind.html"
@@ -64,6 +66,11 @@ class RewindReviewView(Page[Any]):
             return None
         return Review(rewind)
 
+    def get_title(self) -> str:
+        if self.review and self.review.rewind.is_restore:
+            return "Review after the restore"
+        return super().get_title()
+
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         """Add the pending rewind review, if any, and its forms to the context.
 
@@ -72,13 +79,19 @@ class RewindReviewView(Page[Any]):
         review = self.review
         if review is None:
             return super().get_context_data(**kwargs)
+        why = "Exports may have been sent or cancelled in that time, and people may have opted out."
+        todo = Todo("No export is sent until you have finished these three steps.")
         context = {
+            "banner": Banner("amber", describe_lost_period(review.rewind), (why,), todo),
+            "partners": list(list_partner_rows(review)),
+            "allowed_pages": [page for pages in PAGES.values() for page in pages if may(self.request, page.permission)],
+            "unlisted_count": len(review.undecided[MAX_ITEMS:]),
             "review": review,
             "signals": [RewindSignal(signal).label for signal in review.rewind.signals],
-            "delivering": review.filter_unfinished(Status.DELIVERING),
+            "delivering": [describe_item(item) for item in review.filter_unfinished(Status.DELIVERING)],
             "blockers": list(find_blockers(review)),
             "decisions": DecisionsForm(review.undecided[:MAX_ITEMS]),
-            "finish": FinishForm(review),
+            "finish": FinishForm(review, has_many_tenants=has_many_tenants(self.request)),
         }
         return super().get_context_data(**context | kwargs)
 
@@ -120,7 +133,7 @@ class RewindReviewView(Page[Any]):
                 else:
                     drop_item(review.rewind, item, self.actor)
                 detail = f"{decision.label}: export {item.export_id}, due {format_utc(item.due_at)}"
-                audit(self.request, "Reviewed after a database rewind", item.partner.destination, detail)
+                audit(self.request, "Reviewed after a restore or failover", item.partner.destination, detail)
                 saved += 1
         except ReviewError as error:
             messages.error(self.request, str(error))
@@ -142,7 +155,7 @@ class RewindReviewView(Page[Any]):
                     yield item, Decision.DROP
 
     def _finish_review(self, review: Review) -> HttpResponse:
-        form = FinishForm(review, self.request.POST)
+        form = FinishForm(review, self.request.POST, has_many_tenants=has_many_tenants(self.request))
         if not form.is_valid():
             # `form` fills the summary of errors, and `finish` takes the place of the blank form.
             return self.render(form=form, finish=form, status=400)

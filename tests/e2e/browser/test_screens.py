@@ -7,23 +7,33 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import Future
 from dataclasses import dataclass
 from pathlib import Path
+from uuid import uuid4
 
 import pytest
 from playwright.sync_api import expect
 
 from exports.access import APPROVERS
 from exports.admin.exports.urls import export_url
-from exports.models import Destination, ExportJob, Tenant
+from exports.models import DatabaseRewind, Destination, ExportJob, RewindSignal, Tenant
 from exports.queries.delivery_case import load_evidence
-from exports.states import Status
+from exports.states import Status, derive_delivery_key
+from reconciliation.polling import poll_due_destinations
 from tests.support import transitions
 from tests.support.browser.clerk import look, press
-from tests.support.browser.tab import BrowserTab
+from tests.support.browser.tab import BrowserTab, run_in_thread
 from tests.support.console.pages import EXPORTS
+from tests.support.deltas import DELTA_TERMS
 from tests.support.downloads import PrintShop
-from tests.support.factories import ExportFactory, HoldFactory, TenantFactory, UserFactory
+from tests.support.factories import (
+    ExportFactory,
+    HoldFactory,
+    ScheduleFactory,
+    TenantFactory,
+    UserFactory,
+)
 from tests.support.queries import reload
-from tests.support.rewinds import rewind_database
+from tests.support.rewinds import REVIEW_URL, rewind_database
+from tests.support.roles import run_as
 from tests.support.s3.gateway import FAULTS, make_error
 from tests.support.s3.partner import MakePartner
 from tests.support.sftp.troubles import TroubledServer, run_troubled_server
@@ -296,6 +306,52 @@ def test_bucket_that_refuses_and_then_loses_its_response(
     look(team.visit("omar", job), "bucket-unknown", "We don't know whether it arrived")
     look(team.visit("rosa", job, "reconcile"), "bucket-reconcile", "Did you receive")
     look(team.visit("tom", job, "replace"), "bucket-replace", "may already have this file")
+
+
+def test_review_after_a_restore_sends_only_what_was_chosen(
+    open_tab: OpenTab, tenant: Tenant, server: TroubledServer, tmp_path: Path, send: Callable[[ExportJob], ExportJob]
+) -> None:
+    printer = server.add_partner(tenant, "Minster Print", contact=PIA, file_name="{export}-{key}.csv")
+    texter = server.add_partner(tenant, "TextReach", contact=SAM, **DELTA_TERMS | {"file_name": "changes-{n}.csv"})
+    found, cancelled, wanted = (start(printer, name) for name in ("Van timetable", "Easter events", "Book sale"))
+    failed = start(texter, "Monday's changes", failed=True)
+    start(printer, "Summer raffle", delivering=True)
+    ScheduleFactory.create(destination=texter, name="Daily changes")
+    lost_key = derive_delivery_key(uuid4())
+    folder = tmp_path / "in"
+    files = {folder / f"van-timetable-{found.delivery_key}.csv", folder / f"welcome-{lost_key}.csv"}
+    for file in files:
+        file.touch()
+    rewind_database()
+    DatabaseRewind.objects.update(signals=[RewindSignal.TABLE_OID])
+    run_in_thread(lambda: run_as("acknowledger", poll_due_destinations))
+
+    ada = open_tab(UserFactory.create(tenants=[tenant], role="Export administrators", username="ada"))
+    page = ada.open(REVIEW_URL)
+    look(
+        ada,
+        "restore-review",
+        f"Minster Print ({PIA}) We found van-timetable-{found.delivery_key[:8]}….csv on their server.",
+        f"welcome-{lost_key[:8]}….csv, of which we have no record",
+        f"Look for {wanted.delivery_key[:8]} in their answer.",
+        f"TextReach ({SAM}) We found no new file in their folder. Our next file to them has everyone. Ask them to",
+    )
+    page.get_by_role("group", name="Book sale").get_by_label("Send", exact=True).check()
+    page.get_by_label("For all remaining rows").select_option(label="Do not send")
+    press(ada, "Save the decisions")
+    for box in page.get_by_role("checkbox").all():
+        box.check()
+    page.get_by_label("Why was it restored?").fill("The disk failed.")
+    press(ada, "Finish, and resume exports")
+
+    assert reload(found).status == reload(cancelled).status == Status.CANCELED
+    files.add(folder / str(send(wanted).expected_file_name))
+    assert set(folder.iterdir()) == files
+    omar = open_tab(UserFactory.create(tenants=[tenant], role="Export operators", username="omar"))
+    omar.open(export_url(found.id))
+    look(omar, "restore-found", "We found its file at Minster Print")
+    omar.open(export_url(failed.id))
+    look(omar, "changes-failed", "The next file repeats its changes.")
 
 
 def test_restore_withdraws_the_claim_that_nothing_was_sent(team: Team, tenant: Tenant, server: TroubledServer) -> None:

@@ -152,7 +152,7 @@ def test_failover_does_not_publish_any_file_twice(
     (recipient.inbox / "people-001.csv").unlink()
     new = ExportFactory.create(destination=recipient.destination)
     administrator = signed_in(UserFactory.create(is_superuser=True))
-    assert "Scheduled run" in text_of(administrator.get(REVIEW_URL))
+    assert "scheduled for" in text_of(administrator.get(REVIEW_URL))
     submit_decisions(administrator, {"others": "drop"})
     assert finish_review(administrator).status_code == 302
 

@@ -4,6 +4,7 @@ A rewind is a restore or failover that loses committed data. Several tests check
 receives after the review.
 """
 
+import re
 from datetime import timedelta
 from functools import partial
 from uuid import uuid4
@@ -16,13 +17,34 @@ from config.dev.partner import PartnerAccount
 from exports.actions import run_schedules
 from exports.actions.create_export import Created
 from exports.actions.create_replacement import JustificationRequired
-from exports.models import CancellationRequest, Contact, ContactField, DatabaseRewind, ExportJob, RewindScan, RunOutcome
+from exports.admin.exports.urls import export_url
+from exports.models import (
+    CancellationRequest,
+    Contact,
+    ContactField,
+    DatabaseRewind,
+    Destination,
+    ExportJob,
+    RewindScan,
+    RewindSignal,
+    RunOutcome,
+)
 from exports.privacy.requests import lift_request
 from exports.queries.rewinds import find_open_rewind
 from exports.states import FailureReason, Status, derive_delivery_key
 from reconciliation.polling import poll_due_destinations
 from tests.support import contracts, decisions
-from tests.support.console.pages import EVERYONE, EXPORTS, fields_of, sign_in_as, signed_in, submit_form, text_of
+from tests.support.console.banners import read_banner, read_choice
+from tests.support.console.pages import (
+    EVERYONE,
+    EXPORTS,
+    fields_of,
+    find_suggested,
+    sign_in_as,
+    signed_in,
+    submit_form,
+    text_of,
+)
 from tests.support.constants import ALIASES, CONTACT_COUNT
 from tests.support.contacts import import_text
 from tests.support.contracts import change_terms
@@ -36,7 +58,7 @@ from tests.support.factories import (
     TenantFactory,
     UserFactory,
 )
-from tests.support.privacy import collect_notices, deliver, erase, process_requests, suppress
+from tests.support.privacy import collect_notices, deliver, deliver_unknown, erase, process_requests, suppress
 from tests.support.queries import get_terms, reload
 from tests.support.rewinds import REVIEW_URL, finish_review, rewind_database, submit_decisions
 from tests.support.roles import RoleClient, run_as
@@ -53,6 +75,11 @@ def administrator() -> RoleClient:
 def rewind_and_scan() -> None:
     rewind_database()
     run_as("acknowledger", poll_due_destinations)
+
+
+def list_undecided(administrator: RoleClient) -> list[str]:
+    fields = fields_of(administrator.get(REVIEW_URL), "decide-form")
+    return [name for name in fields if name not in {"rewind", "step", "others"}]
 
 
 def run_queued(local_worker: LocalWorker) -> None:
@@ -73,11 +100,11 @@ def test_database_rewind_holds_unfinished_exports_for_review(
     assert RewindScan.objects.get().files == [recipient.file_path(sent).name]
     assert REVIEW_URL in administrator.get("/admin/").content.decode()
     assert "All exports are frozen" in text_of(administrator.get("/admin/attention/"))
-    assert "3 undecided" in text_of(administrator.get(REVIEW_URL))
+    assert list_undecided(administrator) == [str(job.id) for job in (sent, cancelled, wanted)]
     assert "already has this file" in text_of(submit_decisions(administrator, {sent.id: "send"}))
-    submit_decisions(administrator, {cancelled.id: "drop", "others": "send"})
-    assert "Decide on every" in text_of(finish_review(administrator))
-    submit_decisions(administrator, {sent.id: "drop"})
+    submit_decisions(administrator, {cancelled.id: "drop"})
+    assert "Save a decision for every" in text_of(finish_review(administrator))
+    submit_decisions(administrator, {"others": "send"})
     assert finish_review(administrator, privacy_requests="").status_code == 400
     for file in recipient.inbox.iterdir():
         file.unlink()
@@ -89,7 +116,7 @@ def test_database_rewind_holds_unfinished_exports_for_review(
 
     assert set(recipient.list_files()) == {recipient.file_path(wanted).name, recipient.file_path(new).name}
     assert "was found at the partner" in str(CancellationRequest.objects.get(job_id=sent.id).reason)
-    warnings = {sent: "this export was found at the partner", cancelled: "may have been sent without a record"}
+    warnings = {sent: "We found its file at", cancelled: "may have been sent without a record"}
     for job, warning in warnings.items():
         page = text_of(administrator.get(f"/admin/exports/exportjob/{job.id}/change/"))
         assert warning in page
@@ -166,7 +193,7 @@ def test_export_cannot_be_resent_if_a_scan_found_its_file(recipient: Recipient, 
         change()
         administrator.post(REVIEW_URL, fields_of(administrator.get(REVIEW_URL), "scan-form"))
         run_as("acknowledger", poll_due_destinations)
-        assert "File found" in text_of(finish_review(administrator))
+        assert "We found its file there" in text_of(finish_review(administrator))
 
 
 def test_delta_export_includes_all_contacts_after_a_database_rewind(
@@ -181,11 +208,11 @@ def test_delta_export_includes_all_contacts_after_a_database_rewind(
     job = ExportFactory.create(destination=recipient.destination)
     rewind_and_scan()
     page = administrator.get(REVIEW_URL)
-    assert "May be one of the files above" in text_of(page)
+    assert "It may be one of the files above" in text_of(page)
     ((field, suggested),) = [each for each in fields_of(page, "finish-form").items() if each[0].startswith("next-")]
     assert suggested == "4"
     submit_decisions(administrator, {"others": "send"})
-    assert "1 undecided" in text_of(finish_review(administrator))
+    assert list_undecided(administrator) == [str(job.id)]
 
     submit_decisions(administrator, {job.id: "send"})
     assert finish_review(administrator, **{field: "3"}).status_code == 400
@@ -307,7 +334,7 @@ def test_rewind_review_cannot_finish_before_servers_are_checked(
 
     run_as("acknowledger", poll_due_destinations)
 
-    assert "Ask the partner" in text_of(administrator.get(REVIEW_URL))
+    assert "We could not check their folder" in text_of(administrator.get(REVIEW_URL))
     assert finish_review(administrator).status_code == 302
 
 
@@ -319,7 +346,7 @@ def test_rewind_review_cannot_finish_while_exports_are_running(administrator: Ro
 
     page = text_of(finish_review(administrator))
     assert "returned to the queue" in page
-    assert "Already authorized" in page
+    assert "It was being sent. We will not start it again." in page
     assert find_open_rewind() is not None
 
 
@@ -333,7 +360,7 @@ def test_second_database_rewind_invalidates_earlier_review_decisions(administrat
     administrator.post(REVIEW_URL, stale_form | {str(job.id): "send"})
 
     assert second.lost_from == first.lost_from
-    assert "1 undecided" in text_of(finish_review(administrator))
+    assert list_undecided(administrator) == [str(job.id)]
 
 
 def test_rewind_review_requires_an_administrator_of_all_tenants() -> None:
@@ -463,3 +490,115 @@ def test_do_not_send_wins_over_a_colleagues_quicker_decision(
 
     assert ExportJob.objects.get().status == Status.CANCELED
     assert not recipient.list_files()
+
+
+@pytest.mark.parametrize(
+    ("cause", "sentence"),
+    [("pending", "Checking their folder"), ("unreachable", "We could not check"), ("inactive", "We do not check")],
+)
+def test_folder_that_was_not_checked_is_not_taken_for_empty(
+    partner: PartnerAccount, administrator: RoleClient, cause: str, sentence: str
+) -> None:
+    recipient = RecipientFactory.create(account=partner, terms={"port": 1} if cause == "unreachable" else {})
+    job = ExportFactory.create(destination=recipient.destination)
+    Destination.objects.update(is_enabled=cause != "inactive")
+    rewind_database()
+    if cause != "pending":
+        run_as("acknowledger", poll_due_destinations)
+
+    submit_decisions(administrator, {"others": "send"})
+
+    page = text_of(administrator.get(REVIEW_URL))
+    assert sentence in page
+    assert "no new file" not in page
+    assert list_undecided(administrator) == [str(job.id)]
+
+
+def test_choice_for_the_remaining_rows_covers_only_those_that_were_shown(
+    recipient: Recipient, administrator: RoleClient, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("exports.admin.system.rewinds.MAX_ITEMS", 1)
+    _shown, unseen = ExportFactory.create_batch(2, destination=recipient.destination)
+    rewind_and_scan()
+    page = administrator.get(REVIEW_URL)
+
+    for _ in range(2):
+        administrator.post(REVIEW_URL, fields_of(page, "decide-form") | {"others": "send"})
+
+    assert "Save these to see the other 1." in text_of(page)
+    assert list_undecided(administrator) == [str(unseen.id)]
+
+
+@pytest.mark.parametrize("signal", RewindSignal)
+def test_only_a_loaded_backup_is_called_a_restore(
+    recipient: Recipient, administrator: RoleClient, signal: RewindSignal
+) -> None:
+    waiting, found = ExportFactory.create_batch(2, destination=recipient.destination)
+    failed = ExportFactory.create(destination=recipient.destination, failed=True)
+    recipient.file_path(found).touch()
+    rewind_and_scan()
+    DatabaseRewind.objects.update(signals=[signal])
+    submit_decisions(administrator, {})
+
+    paths = [REVIEW_URL, "/admin/", "/admin/attention/", EXPORTS, export_url(failed.id, "replace")]
+    paths += [export_url(job.id) for job in (waiting, found, failed)]
+    claiming = [path for path in paths if re.search(r"restored?\b(?! or fail)", text_of(administrator.get(path)))]
+
+    assert claiming == ([REVIEW_URL] if signal is RewindSignal.TABLE_OID else [])
+
+
+def test_failure_whose_lost_replacement_was_found_is_to_be_dismissed(
+    recipient: Recipient, administrator: RoleClient
+) -> None:
+    failed = ExportFactory.create(destination=recipient.destination, failed=True)
+    recipient.file_path(failed).write_text("a replacement from the lost period")
+    rewind_and_scan()
+    finish_review(administrator)
+
+    assert list(find_suggested(sign_in_as("Export operators", failed.tenant).get(export_url(failed.id)))) == ["Dismiss"]
+    for page in ("change", "replace"):
+        banner = read_banner(administrator.get(export_url(failed.id, page)))
+        assert banner.startswith("We found its file")
+        assert "whether" not in banner
+
+
+def test_found_file_that_a_failed_upload_may_have_left_is_not_taken_for_complete(
+    partner: PartnerAccount, administrator: RoleClient
+) -> None:
+    recipient = RecipientFactory.create(account=partner, terms={"control_files": [{"suffix": ".fin"}]})
+    failed = ExportFactory.create(destination=recipient.destination, reconciled_to_failed=True)
+    recipient.file_path(failed).touch()
+    rewind_and_scan()
+    finish_review(administrator)
+
+    page = sign_in_as("Export operators", failed.tenant).get(export_url(failed.id))
+
+    assert read_banner(page).endswith("is complete. Send it again only if it is not.")
+
+
+@pytest.mark.parametrize(("file_name", "is_its_own"), [("{key}.csv", True), ("{n}.csv", True), ("people.csv", False)])
+def test_unknown_outcome_does_not_ask_whether_a_found_file_arrived(
+    partner: PartnerAccount, local_worker: LocalWorker, administrator: RoleClient, file_name: str, *, is_its_own: bool
+) -> None:
+    job = deliver_unknown(RecipientFactory.create(account=partner, terms={"file_name": file_name}), local_worker)
+    rewind_and_scan()
+    finish_review(administrator)
+
+    banner = read_banner(sign_in_as("Reconciliation staff", job.tenant).get(export_url(job.id)))
+
+    assert banner.startswith("We found its file") is is_its_own
+    assert ("whether they received" in banner) is not is_its_own
+
+
+@pytest.mark.parametrize(("is_found", "button"), [(True, "Save the answer"), (False, "Mark as not delivered")])
+def test_denial_does_not_overrule_a_file_that_the_review_found(
+    recipient: Recipient, button: str, *, is_found: bool
+) -> None:
+    job = ExportFactory.create(destination=recipient.destination, unknown=True)
+    if is_found:
+        recipient.file_path(job).touch()
+    rewind_and_scan()
+
+    page = sign_in_as("Reconciliation staff", job.tenant).get(export_url(job.id, "reconcile"))
+
+    assert read_choice(page, "missing").button == button

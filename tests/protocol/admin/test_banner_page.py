@@ -10,20 +10,31 @@ import pytest
 from django.http import HttpRequest
 
 from exports.access import TenantScope
+from exports.actions.review_rewind import drop_item
 from exports.admin.exports.banner import write_banner
 from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.situations import Situation, load_situation
 from exports.choices import HoldCause
 from exports.models import Destination, ExportJob, Tenant
 from exports.queries.attention import find_undecided_exports
+from exports.queries.rewind_review import Review
 from exports.states import FailureReason, Status
 from tests.support import transitions
 from tests.support import valid_histories as histories
 from tests.support.console.pages import sign_in_as
+from tests.support.deltas import DELTA_TERMS
 from tests.support.docs.banners import INTRODUCTION, TEAM, describe_situation
 from tests.support.docs.pages import DOCS
 from tests.support.downloads import expire
-from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, StoredFileFactory
+from tests.support.factories import (
+    ContractFactory,
+    DeltaFileFactory,
+    DestinationFactory,
+    ExportFactory,
+    RemovalRowFactory,
+    RewindScanFactory,
+    StoredFileFactory,
+)
 from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
 from tests.support.rewinds import rewind_database
 from tests.support.roles import role
@@ -92,11 +103,20 @@ def stop_as_second_copy(job: ExportJob) -> ExportJob:
 
 
 def send_only_changes(partner: Destination, **state: bool) -> ExportJob:
-    columns = ["external_id", {"header": "change", "format": "change", "value": "new/changed/gone"}]
-    terms = {"only_changes": True, "key_column": "external_id", "columns": columns}
-    ContractFactory.create(destination=partner, active=True, terms=terms)
+    ContractFactory.create(destination=partner, active=True, terms=DELTA_TERMS)
     partner.refresh_from_db()
     return ExportFactory.create(destination=partner, **state)
+
+
+def deliver_removal(partner: Destination, *, has_forgotten_removals: bool = False) -> ExportJob:
+    job = send_only_changes(partner, completed=True)
+    RemovalRowFactory.create(file=DeltaFileFactory.create(job=job, has_forgotten_removals=has_forgotten_removals))
+    return job
+
+
+def deliver_another(job: ExportJob) -> ExportJob:
+    delivered(job.destination)
+    return job
 
 
 def download(partner: Destination, **state: bool) -> ExportJob:
@@ -212,7 +232,17 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "It was reported as a mistake": [delivered, report_mistake],
         "An unknown outcome was a mistake": [unknown, report_mistake],
         "It was a mistake, and a replacement waits": [unknown, add_replacement, report_mistake],
-        "A file of changes was a mistake": [partial(send_only_changes, completed=True), report_mistake],
+    },
+    "Files of changes": {
+        "A file of changes was a mistake": [deliver_removal, report_mistake],
+        "One of its removals was erased": [partial(deliver_removal, has_forgotten_removals=True), report_mistake],
+        "A file of changes failed": [partial(send_only_changes, failed=True)],
+        "A later file has repeated them": [partial(send_only_changes, failed=True), deliver_another],
+        "A file of changes was cancelled too late, and failed": [
+            partial(send_only_changes, delivering=True),
+            cancel,
+            give_up,
+        ],
     },
     "Sent twice": {
         "A yes comes after the replacement": [denied, deliver_replacement, save_yes],
@@ -235,6 +265,11 @@ BEFORE_A_RESTORE: dict[str, Events] = {
     "It had been cancelled": [histories.queued, cancel],
     "It had failed": [histories.build_failed],
     "It had been marked as not delivered": [denied],
+}
+FOUND_AFTER_A_RESTORE: dict[str, Events] = {
+    "It was waiting, and its file was found": [histories.queued],
+    "It had failed, and a lost replacement's file was found": [histories.build_failed],
+    "Its outcome was unknown, and its file was found": [unknown],
 }
 
 
@@ -280,9 +315,16 @@ def test_page_of_banners_is_up_to_date(tenant: Tenant) -> None:
 
     # Last, because a restore changes what is known about every older export.
     jobs = {title: bring_about(events, tenant) for title, events in BEFORE_A_RESTORE.items()}
-    rewind_database()
-    parts.append("## After a restore\n")
-    parts += [describe(title, job, requests) for title, job in jobs.items()]
+    found = {title: bring_about(events, tenant) for title, events in FOUND_AFTER_A_RESTORE.items()}
+    rewind = rewind_database()
+    for job in found.values():
+        RewindScanFactory.create(rewind=rewind, job=job)
+    with role("api"):
+        for item in Review(rewind).undecided:
+            if item.file:
+                drop_item(rewind, item, "user:alice")
+    parts.append("## After a restore or failover\n")
+    parts += [describe(title, job, requests) for title, job in (jobs | found).items()]
 
     page = "\n".join(parts)
     if os.environ.get(UPDATE):

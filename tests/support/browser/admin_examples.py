@@ -131,13 +131,13 @@ def review_restore(page: Page) -> None:
     page.get_by_role("link", name="Open the review").click()
     while page.get_by_role("link", name="Reload").count():
         page.get_by_role("link", name="Reload").first.click()
-    for found, decision in (("File found", "Do not send"), ("No file now", "Send")):
-        page.get_by_role("row").filter(has_text=found).get_by_role("combobox").select_option(label=decision)
+    expect(page.get_by_text("We found its file there")).to_be_visible()
+    page.get_by_role("radio", name="Send", exact=True).check()
     save(page, "restore-review", page.locator(".page-header"), page.locator("#finish-form"))
-    press(page, "Save decisions")
+    press(page, "Save the decisions")
     expect(page.get_by_text("Nothing is left to decide")).to_be_visible()
     for box in page.get_by_role("checkbox").all():
         box.check()
-    page.get_by_label("What happened").fill("The disk failed.")
-    press(page, "Finish review and resume exports")
+    page.get_by_label("Why was it restored?").fill("The disk failed.")
+    press(page, "Finish, and resume exports")
     expect(page.get_by_text("The review is finished")).to_be_visible()

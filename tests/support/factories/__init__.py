@@ -37,8 +37,11 @@ from tests.support.factories.destinations import (
 )
 from tests.support.factories.exports import (
     AttemptProgressFactory,
+    DeltaFileFactory,
     ExportedContactsFactory,
     ExportFactory,
+    RemovalRowFactory,
+    RewindScanFactory,
     StoredFileFactory,
 )
 from tests.support.factories.heartbeats import BackgroundJobFactory, HeartbeatFactory
@@ -64,6 +67,7 @@ __all__ = [
     "ContractDecisionFactory",
     "ContractDraftFactory",
     "ContractFactory",
+    "DeltaFileFactory",
     "DestinationFactory",
     "DestinationSecretFactory",
     "ExportBatchFactory",
@@ -80,6 +84,8 @@ __all__ = [
     "Recipient",
     "RecipientFactory",
     "RefusedEventFactory",
+    "RemovalRowFactory",
+    "RewindScanFactory",
     "ScheduleFactory",
     "ScheduleRunFactory",
     "SessionFactory",

@@ -15,7 +15,16 @@ from factory.django import DjangoModelFactory
 from exports.delivery.evidence import Found, Reply, StatResult
 from exports.files.contact_set import PART_SIZE
 from exports.files.selections import build_selection, save_selection
-from exports.models import AttemptProgress, Destination, ExportedContacts, ExportJob, StoredFile
+from exports.models import (
+    AttemptProgress,
+    DeltaFile,
+    DeltaRow,
+    Destination,
+    ExportedContacts,
+    ExportJob,
+    RewindScan,
+    StoredFile,
+)
 from exports.models.base import ClockTimestamp
 from exports.models.downloads import DOWNLOAD_PERIOD
 from exports.states import Authorization, FailureReason, Status, WriteResult, derive_delivery_key
@@ -193,3 +202,46 @@ class StoredFileFactory(DjangoModelFactory[StoredFile]):
     job = factory.SubFactory(ExportFactory, completed=True)
     tenant = factory.SelfAttribute("job.tenant")
     expires_at = ClockTimestamp() + DOWNLOAD_PERIOD
+
+
+class DeltaFileFactory(DjangoModelFactory[DeltaFile]):
+    """Adds the current attempt of `job` to its partner's baseline, without rows."""
+
+    class Meta:
+        model = DeltaFile
+
+    class Params:
+        job = factory.SubFactory(ExportFactory, completed=True)
+
+    job_id = factory.SelfAttribute("job.id")
+    attempt_id = factory.SelfAttribute("job.attempt_id")
+    destination = factory.SelfAttribute("job.destination")
+
+
+class RemovalRowFactory(DjangoModelFactory[DeltaRow]):
+    class Meta:
+        model = DeltaRow
+
+    class Params:
+        file = factory.SubFactory(DeltaFileFactory)
+
+    file_id = factory.SelfAttribute("file.id")
+    position = factory.Sequence(int)
+    contact_id = 0
+    key = "removed"
+    key_hash = 0
+    is_addition = False
+
+
+class RewindScanFactory(DjangoModelFactory[RewindScan]):
+    """Records that the review of `rewind` has found the file of `job`."""
+
+    class Meta:
+        model = RewindScan
+
+    class Params:
+        job = factory.SubFactory(ExportFactory)
+
+    destination = factory.SelfAttribute("job.destination")
+    files = factory.LazyAttribute(lambda scan: [f"contacts-{scan.job.delivery_key}.csv"])
+    finished_at = ClockTimestamp()
