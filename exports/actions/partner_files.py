@@ -19,6 +19,7 @@ from exports.actions.proposed_schedules import (
     read_proposed,
     store_proposed,
 )
+from exports.actions.schedule_checks import find_minute_problem, list_early_runs, list_exports_left_waiting
 from exports.contacts.fields import get_fields
 from exports.contracts.contract import Contract
 from exports.contracts.pgp import find_usable_keys
@@ -48,6 +49,7 @@ class Proposal:
     Attributes:
         before: The proposed or else the active contract, with which the file was compared.
         difference: The changes as a unified diff of the partner's file.
+        schedule_warnings: Those of the `notes` that concern schedules.
         based_on: The number of the latest version before the file was applied, or 0.
         version: The version that has the file's terms. None after a check.
     """
@@ -60,6 +62,7 @@ class Proposal:
     schedules: list[ScheduleChange]
     difference: str
     notes: list[str]
+    schedule_warnings: list[str]
     based_on: int
     version: DestinationContract | None
 
@@ -124,9 +127,15 @@ def apply_partner_file(
         before = read_contract(versions.base.id) if versions.base else None
         after, notes = _add_credential(destination, versions, file.contract, secret, author)
         current = _list_schedules(destination, versions.proposed)
+        in_force = list_portable(destination)
+        if problems := list(_find_minute_problems(schedules, [*current, *in_force])):
+            raise PartnerFileError(*problems)
+
         changed = []
+        warnings = []
         if file.schedules is not None:  # An empty list disables the schedules, but a missing one leaves them.
             changed = list_changed(current, schedules)
+            warnings = _list_schedule_warnings(list_changed(in_force, schedules))
         is_changed = bool(changed) or before is None or before.model_dump() != after.model_dump()
 
         version = versions.base
@@ -152,7 +161,8 @@ def apply_partner_file(
         after=after,
         schedules=changed,
         difference="\n".join(lines),
-        notes=notes,
+        notes=[*notes, *warnings],
+        schedule_warnings=warnings,
         based_on=versions.latest_number,
         version=None if is_dry_run else version,
     )
@@ -218,6 +228,20 @@ def _find_schedule_problems(file: PartnerFile, schedules: list[Schedule]) -> Ite
                 check_selection(schedule.selection, file.contract)
         except SelectionError as error:
             yield f"schedules.{index}: {error}"
+
+
+def _find_minute_problems(schedules: list[Schedule], stored: list[Schedule]) -> Iterator[str]:
+    """Check the cron expressions that are new, so that a file that was applied before stays valid."""
+    known = {(schedule.name, schedule.explicit_cron_line) for schedule in stored}
+    for index, schedule in enumerate(schedules):
+        is_known = (schedule.name, schedule.explicit_cron_line) in known
+        if not is_known and (problem := find_minute_problem(schedule.cron_line)):
+            yield f"schedules.{index}.cron: {problem}"
+
+
+def _list_schedule_warnings(changes: list[ScheduleChange]) -> list[str]:
+    warnings = [early_run.describe() for early_run in list_early_runs(changes)]
+    return warnings + [waiting.describe() for waiting in list_exports_left_waiting(changes)]
 
 
 def _parse_credential(kind: str, parts: object) -> Credential:

@@ -82,7 +82,7 @@ def list_changed(current: Iterable[Schedule], proposed: list[Schedule]) -> list[
     unpaired_new = list(proposed)
     changes = []
     # Names need not be unique, so the closest matches are paired first.
-    for key in (get_meaning, attrgetter("name", "cron_line"), attrgetter("name")):
+    for key in (get_meaning, attrgetter("name", "explicit_cron_line"), attrgetter("name")):
         for new in list(unpaired_new):
             old = _find_match(new, unpaired_old, key)
             if old is None:
@@ -121,8 +121,7 @@ def apply_proposed(version: DestinationContract, approved_by: str) -> None:
         else:
             action = "Changed schedule"
             saved = old
-            has_same_times = (old.cron_line, old.time_zone) == (new.cron_line, new.time_zone)
-            if has_same_times and old.next_run_at and new.next_run_at:
+            if old.times == new.times and old.next_run_at and new.next_run_at:
                 del values["next_run_at"]  # It keeps a run that is already due.
             Schedule.objects.filter(id=old.id).update(**values)
 
@@ -137,7 +136,7 @@ def _get_values(schedule: Schedule) -> dict[str, Any]:
 
 def get_meaning(schedule: Schedule) -> object:
     """Return a value that is equal for two schedules that do the same, whatever their IDs."""
-    meaning = _get_values(schedule)
+    meaning = _get_values(schedule) | {"cron_line": schedule.explicit_cron_line}
     if schedule.selection:
         meaning["rules"] = schedule.selection.rules
     return meaning

@@ -2,9 +2,11 @@
 
 A count can reveal personal data. For example, the number of contacts that match "email is X and birthday is before
 1980" reveals whether that person was born before 1980. Hiding small counts would not help, because the difference
-between two large counts reveals the same. *New export* shows a rounded count instead; see docs/security.md.
+between two large counts reveals the same. *New export* and the approval of a contract show a rounded count instead;
+see docs/security.md.
 """
 
+from enum import Enum, auto
 from typing import Final
 
 from django.http import HttpRequest
@@ -14,6 +16,13 @@ from exports.admin.base.formats import counted, round_count
 from exports.contracts.selection import SelectionTerms
 
 WITHHELD: Final = "Counting needs the permission to view contacts"
+
+
+class CountPrecision(Enum):
+    EXACT = auto()
+    ROUNDED = auto()
+    """One rounded total, without a comparison with the approved contract."""
+    WITHHELD = auto()
 
 
 def may_count(request: HttpRequest, contract: SelectionTerms, approved: SelectionTerms | None) -> bool:

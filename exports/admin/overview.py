@@ -15,7 +15,7 @@ from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.urls import reverse
 from django.utils import timezone
 
-from exports.access import TenantScope
+from exports.access import TenantScope, name_roles
 from exports.actions.change_contract import is_tested
 from exports.admin.attention import count_unlisted, list_items, refresh_item_count
 from exports.admin.base import navigation
@@ -29,11 +29,11 @@ from exports.admin.base.access import (
     selected_scope,
     selected_tenant,
 )
-from exports.admin.base.colleagues import OWNER, advise, name_colleagues
+from exports.admin.base.colleagues import OWNER, advise, has_two_persons, name_colleagues
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Notice, Page
 from exports.admin.notifications.forms import MANAGE_WEBHOOKS
-from exports.admin.partners.approval import advise_on_approval
+from exports.admin.partners.approval import APPROVE, advise_on_approval
 from exports.admin.partners.base import destination_url, get_start_permission, version_url
 from exports.admin.status_text import NOT_NEEDED
 from exports.admin.system.holds import PAUSES, freeze_links, list_active_holds, say_who_can_stop
@@ -217,7 +217,29 @@ def _build_checklist(request: HttpRequest, partners: list[Destination], contacts
     elif partners:
         approving = replace(approving, url=destination_url(partners[0], "contract"), button="Edit contract")
         approving = address(approving, "add_destinationcontract")
-    return [address(importing, "add_contactimport"), address(adding, "add_destination"), approving, sending]
+
+    steps = [address(importing, "add_contactimport"), address(adding, "add_destination")]
+    if not approved and (inviting := _build_invitation_step(request)):
+        # An account from anyone else's copied link would count as its inviter.
+        steps.append(address(inviting, OWNER))
+    return [*steps, approving, sending]
+
+
+def _build_invitation_step(request: HttpRequest) -> SetupStep | None:
+    """Return None unless the overview is about one tenant, whose contracts need a second person."""
+    try:
+        tenant = current_tenant(request)
+    except TenantRequiredError:
+        return None
+    if tenant.allows_self_approval:
+        return None
+    return SetupStep(
+        "Invite a second administrator",
+        f"A contract's author cannot approve it. A colleague must join with the role {name_roles(APPROVE)}.",
+        reverse("admin:team_invite"),
+        is_done=has_two_persons(request, tenant.id, APPROVE),
+        button="Invite a colleague",
+    )
 
 
 def _point_to_proposal(request: HttpRequest, step: SetupStep, proposal: DestinationContract) -> SetupStep:

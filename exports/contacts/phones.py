@@ -53,6 +53,11 @@ def normalize_phone(text: str, country: str = "") -> str | None:
     return numbers[0] if len(numbers) == 1 else None
 
 
+def looks_national(text: str) -> bool:
+    """Return whether text may be a phone number that lacks only its country code."""
+    return "+" not in text and sum(map(str.isdigit, text)) >= MIN_NATIONAL_DIGITS
+
+
 def find_phones(text: str, country: str = "") -> list[str]:
     """Return the phone numbers in text such as `+49 30 123456 (office), 0171 2345678`, in E.164."""
     text = text[: 4 * MAX_TEXT_LENGTH]

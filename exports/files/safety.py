@@ -68,6 +68,10 @@ _DESCRIPTIONS: Final = {
         "The step “{field}” leaves out {value:,} contacts. At its earlier share, it would leave out {reference:,}."
     ),
 }
+_NO_DEFAULT_COUNTRY: Final = (
+    "The numbers have no country code, and their contacts have no country. "
+    "A contact manager can import them again, with their “Default country” in the mapping."
+)
 
 
 class Finding(BaseModel):
@@ -79,6 +83,8 @@ class Finding(BaseModel):
     value: int = 0
     reference: int = 0
     field: str = ""
+    lacks_default_country: bool = False
+    """For `INVALID_VALUES`, whether that is the main cause."""
 
     def covers(self, other: Self) -> bool:
         """Return whether accepting this safety finding also counts as accepting `other`.
@@ -108,7 +114,8 @@ class Finding(BaseModel):
 
     def describe(self) -> str:
         imported = f"the list “{self.field}”" if self.field else "the contacts"
-        return _DESCRIPTIONS[self.check].format(**self.model_dump(), imported=imported)
+        description = _DESCRIPTIONS[self.check].format(**self.model_dump(), imported=imported)
+        return f"{description} {_NO_DEFAULT_COUNTRY}" if self.lacks_default_country else description
 
 
 def run_checks(

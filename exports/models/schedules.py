@@ -85,6 +85,17 @@ class Schedule(Recurring):
         return f"{CronSim(self.cron_line, datetime.now(UTC)).explain()} ({self.time_zone})"
 
     @property
+    def explicit_cron_line(self) -> str:
+        """The cron expression with `*/1` for every minute. Earlier releases also accepted `*`."""
+        minute, rest = self.cron_line.split(maxsplit=1)
+        return f"*/1 {rest}" if minute == "*" else self.cron_line
+
+    @property
+    def times(self) -> tuple[str, str]:
+        """A value that changes with the cron expression or its time zone."""
+        return self.explicit_cron_line, self.time_zone
+
+    @property
     def actor(self) -> str:
         """The value stored in `created_by` on each export that this schedule creates: `schedule:<id>`."""
         return ActorKind.SCHEDULE.add_prefix(self.id)

@@ -13,6 +13,7 @@ from exports.contracts.contract import ContentTerms
 from exports.contracts.versions import read_contract
 from exports.errors import SelectionError
 from exports.files.counts import BuildCounts
+from exports.files.national_phones import lacks_default_country
 from exports.files.safety import Check, Finding, MeasuredStep, check_step, measure_steps, run_checks
 from exports.files.selections import get_conditions
 from exports.models import AuthorizedFile, ExportJob, Hold, ImportStatus, Selection
@@ -94,8 +95,14 @@ def find_unaccepted_findings(
     for finding in findings:
         is_accepted = any(earlier.covers(finding) for earlier in accepted)
         if not is_accepted:
-            unaccepted.append(finding)
+            unaccepted.append(_add_cause(finding, job.tenant_id))
     return unaccepted
+
+
+def _add_cause(finding: Finding, tenant_id: UUID) -> Finding:
+    if finding.check is Check.INVALID_VALUES and lacks_default_country(tenant_id, finding.field):
+        return finding.model_copy(update={"lacks_default_country": True})
+    return finding
 
 
 def _check_steps(steps: dict[object, MeasuredStep], destination_id: UUID, last: str) -> list[Finding]:

@@ -51,9 +51,8 @@ def name_colleagues(
 
     colleagues = set()
     for permission in permissions:
-        for user in _load_holders(request, permission):
-            has_access = user.is_superuser or tenant_id in user.tenant_ids
-            if has_access and actor_name(user) not in barred:
+        for user in _list_holders(request, tenant_id, permission):
+            if actor_name(user) not in barred:
                 colleagues.add(user)
     return _join_names(colleagues)
 
@@ -68,6 +67,16 @@ def name_colleagues_in_all_tenants(request: HttpRequest, permission: str) -> str
 def _join_names(users: Collection[User]) -> str:
     ordered = sorted(users, key=lambda user: (user.is_superuser, user.get_username()))
     return str(get_text_list([user.get_username() for user in ordered[:MAX_NAMES]], "or"))
+
+
+def has_two_persons(request: HttpRequest, tenant_id: UUID, permission: str) -> bool:
+    """Return whether two users have a permission in a tenant, and the two-person rule does not count them as one."""
+    holders = [actor_name(user) for user in _list_holders(request, tenant_id, permission)]
+    return len(holders) > 1 and not find_possible_aliases(holders[0]).issuperset(holders)
+
+
+def _list_holders(request: HttpRequest, tenant_id: UUID | None, permission: str) -> list[User]:
+    return [user for user in _load_holders(request, permission) if user.is_superuser or tenant_id in user.tenant_ids]
 
 
 @per_request

@@ -8,10 +8,9 @@ from django.utils.text import capfirst
 
 from exports.choices import FieldType
 from exports.contacts.fields import get_fields
-from exports.contacts.phones import MIN_NATIONAL_DIGITS, find_phones
+from exports.contacts.phones import find_phones, looks_national
 from exports.imports.identifier_rows import label_part
 from exports.imports.mapping import make_label
-from exports.imports.reading.tables import count_digits
 from exports.imports.report import MAX_EXAMPLE_LENGTH, SKIPPED, UNREADABLE, Example, format_lines
 from exports.imports.uploads import DELETED, find_problem_rows, read_excerpt
 from exports.models import Contact, ContactImport
@@ -212,7 +211,7 @@ class Preview:
         country = self._record.settings.default_country or ""
         if len(find_phones(text, country)) > 1:
             return "has several phone numbers"
-        if not country and "+" not in text and count_digits(text) >= MIN_NATIONAL_DIGITS:
+        if not country and looks_national(text):
             return "needs a country code, or a default country in the mapping"
         return ""
 

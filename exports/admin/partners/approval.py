@@ -29,16 +29,17 @@ from exports.actions.change_contract import (
     propose_contract,
     request_connection_test,
 )
-from exports.actions.proposed_schedules import get_meaning, list_changed, list_portable, read_proposed
+from exports.actions.proposed_schedules import ScheduleChange, get_meaning, list_changed, list_portable, read_proposed
+from exports.actions.schedule_checks import EarlyRun, list_early_runs, list_exports_left_waiting
 from exports.admin.base import navigation
-from exports.admin.base.access import may, require_permission
+from exports.admin.base.access import audit_preview, may, require_permission
 from exports.admin.base.buttons import Button, Style, SubmitButton
 from exports.admin.base.colleagues import advise, ask_second_person
 from exports.admin.base.forms import ActionForm, long_text, radio_choice
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Breadcrumbs, Notice, RecordType
 from exports.admin.contract_text import list_changes
-from exports.admin.match_counts import may_count
+from exports.admin.match_counts import CountPrecision, may_count
 from exports.admin.partners.base import PartnerFormPage, destination_url, find_public_key, version_url
 from exports.admin.partners.effect import (
     describe_effect,
@@ -47,6 +48,7 @@ from exports.admin.partners.effect import (
     suggest_opt_out_marks,
 )
 from exports.admin.partners.forms import get_connection_form
+from exports.admin.schedules.notices import offer_cancellation
 from exports.choices import Approval, BaselineChoice
 from exports.contracts.connection_report import ConnectionReport
 from exports.contracts.contract import Contract, list_problems
@@ -96,13 +98,27 @@ class DecisionForm(ActionForm):
     reason = long_text("Reason", help_text="Saved permanently in the audit log.", rows=2)
 
     def __init__(
-        self, *args: Any, choices: Sequence[BaselineChoice], has_risk: bool, needs_reason: bool, **kwargs: Any
+        self,
+        *args: Any,
+        choices: Sequence[BaselineChoice],
+        has_risk: bool,
+        early_runs: Sequence[EarlyRun],
+        needs_reason: bool,
+        **kwargs: Any,
     ) -> None:
         super().__init__(*args, **kwargs)
         if not needs_reason:
             del self.fields["reason"]
 
         is_approving = self.data.get("do") != "decline"
+        if early_runs:
+            self.fields["accepts_early_runs"] = forms.BooleanField(
+                label="Send the next file early",
+                help_text=" ".join(early_run.describe() for early_run in early_runs),
+                required=is_approving,
+                error_messages={"required": "Agree to the early file, or approve this version after its time."},
+            )
+            self.order_fields(["accepts_early_runs"])
         if has_risk:
             self.fields["accepts_overwrite_risk"] = forms.BooleanField(
                 label="I accept that the server can overwrite a file",
@@ -186,6 +202,14 @@ class VersionView(PartnerFormPage):
             return ()
         return list_baseline_choices(self.versions)
 
+    @cached_property
+    def schedule_changes(self) -> list[ScheduleChange]:
+        """What an approval would do to the partner's schedules now."""
+        schedules = read_proposed(self.record)
+        if not self.is_proposed or schedules is None:
+            return []
+        return list_changed(list_portable(self.destination), schedules)
+
     def get_form_kwargs(self) -> dict[str, Any]:
         return super().get_form_kwargs() | self._get_questions()
 
@@ -197,6 +221,7 @@ class VersionView(PartnerFormPage):
         return {
             "choices": self.baseline_choices,
             "has_risk": may_approve and has_overwrite_risk(self.record),
+            "early_runs": list_early_runs(self.schedule_changes) if may_approve else [],
             "needs_reason": not decides_alone,
         }
 
@@ -233,11 +258,10 @@ class VersionView(PartnerFormPage):
 
         before = read_contract(earlier.id) if earlier else None
         changes = list_changes(before, contract.shown_terms, self.contact_fields)
-        schedules = read_proposed(version)
-        if self.is_proposed and schedules is not None:
-            changes += list_schedule_changes(list_changed(list_portable(self.destination), schedules))
+        waiting_exports = list_exports_left_waiting(self.schedule_changes)
 
-        context["changes"] = changes
+        context["changes"] = changes + list_schedule_changes(self.schedule_changes)
+        context["waiting_notices"] = [offer_cancellation(self.request, waiting) for waiting in waiting_exports]
         context["name_for_selections"] = contract.name_for_selections
         context["may_arrive_out_of_order"] = contract.is_sequential and not contract.proof.can_fence
         if version == self.versions.base and context["may_test"]:
@@ -245,7 +269,7 @@ class VersionView(PartnerFormPage):
             context["suggestions"] = list_changes(contract, suggested_terms, self.contact_fields)
         # The page keeps reloading during a test, and should not count the contacts each time.
         if self.is_proposed and not self.is_testing:
-            context |= self._describe_proposal(before, contract, schedules)
+            context |= self._describe_proposal(before, contract, read_proposed(version))
         return context
 
     def _choose_decision_buttons(self) -> list[Button]:
@@ -281,8 +305,8 @@ class VersionView(PartnerFormPage):
         """Return the context that an approver needs: the effect, the risks and what the partner must set up."""
         destination = self.destination
         fields = self.contact_fields
-        show_counts = may_count(self.request, contract, before)
-        effect = describe_effect(destination, before, contract, fields, show_counts=show_counts, schedules=schedules)
+        precision = self._authorize_count(before, contract)
+        effect = describe_effect(destination, before, contract, fields, precision=precision, schedules=schedules)
         is_unverified = self.report.refuses_taken_names is None and not contract.proof.overwrites
 
         context: dict[str, Any] = {
@@ -296,6 +320,16 @@ class VersionView(PartnerFormPage):
         if before is None or before.connection.credential != contract.connection.credential:
             context["public_key"] = find_public_key(contract.connection.credential)
         return context
+
+    def _authorize_count(self, before: Contract | None, contract: Contract) -> CountPrecision:
+        """Return how much the user may know about the number of selected contacts. A rounded total is audited."""
+        if may_count(self.request, contract, before):
+            return CountPrecision.EXACT
+        # An author chooses the conditions, and could probe contacts with them. Self-approval does not change that.
+        if not may(self.request, APPROVE) or self.actor in find_possible_authors(self.versions):
+            return CountPrecision.WITHHELD
+        audit_preview(self.request, self.destination.tenant_id, "Counted contacts", self.get_title())
+        return CountPrecision.ROUNDED
 
     def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
         response = super().get(request, *args, **kwargs)

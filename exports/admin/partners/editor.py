@@ -20,7 +20,7 @@ from exports.admin.base.forms import ActionForm, long_text
 from exports.admin.base.stale_forms import StaleGuard, get_shown_digest, is_stale, refuse_stale_form
 from exports.admin.base.views import reject_null_characters
 from exports.admin.contract_text import get_label, list_changes
-from exports.admin.match_counts import WITHHELD, may_count
+from exports.admin.match_counts import WITHHELD, CountPrecision, may_count
 from exports.admin.partners.base import (
     PartnerFormPage,
     PartnerPage,
@@ -311,9 +311,9 @@ class ReviewStep(EditorPage, PartnerFormPage):
 
         active = read_contract(self.destination.active_contract_id)
         contract = Contract.from_flat(self.draft.terms)
-        show_counts = self.may_count(contract)
+        precision = CountPrecision.EXACT if self.may_count(contract) else CountPrecision.WITHHELD
         return context | {
-            "effect": describe_effect(self.destination, active, contract, self.contact_fields, show_counts=show_counts),
+            "effect": describe_effect(self.destination, active, contract, self.contact_fields, precision=precision),
             "idle_exclusions": list_idle_exclusions(self.request, contract, self.contact_fields),
             "opt_out_notice": suggest_opt_out_marks(self.request, contract, self.contact_fields),
             "changes": list_changes(active, contract.shown_terms, self.contact_fields),

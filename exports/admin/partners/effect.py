@@ -9,13 +9,14 @@ from uuid import UUID
 from django.db import OperationalError
 from django.http import HttpRequest
 from django.urls import reverse
+from django.utils.text import capfirst
 
 from exports.admin.base.access import may
 from exports.admin.base.colleagues import advise
-from exports.admin.base.formats import counted
+from exports.admin.base.formats import counted, round_count
 from exports.admin.base.views import Notice
 from exports.admin.contract_text import ChangedTerm, describe_format, get_field_label
-from exports.admin.match_counts import WITHHELD
+from exports.admin.match_counts import WITHHELD, CountPrecision
 from exports.admin.selections import describe_selection
 from exports.choices import FieldType
 from exports.contacts.conditions import FilterEntry, list_field_keys
@@ -33,7 +34,7 @@ def describe_effect(
     after: Contract,
     fields: Fields,
     *,
-    show_counts: bool,
+    precision: CountPrecision,
     schedules: Iterable[Schedule] | None = None,
 ) -> str:
     """Summarize how a contract change would affect the exported data, based on the current contacts.
@@ -41,12 +42,12 @@ def describe_effect(
     For example: "4 → 59 contacts (55 new). Adds Street, Birthday". `schedules` are those that the version proposes.
     """
     parts = []
-    if show_counts:
-        parts.append(_describe_counts(destination.tenant_id, before, after, fields))
+    if precision is CountPrecision.WITHHELD:
+        parts.append(WITHHELD)
+    else:
+        parts.append(_describe_counts(destination.tenant_id, before, after, fields, precision))
         if after.one_row_per:
             parts.append("Some of them may share a row")
-    else:
-        parts.append(WITHHELD)
 
     parts.extend(_describe_field_changes(before, after, fields))
     if after.omit_removals:
@@ -140,13 +141,17 @@ def _describe_schedule(schedule: Schedule | None) -> list[str]:
     return lines
 
 
-def _describe_counts(tenant_id: UUID, before: Contract | None, after: Contract, fields: Fields) -> str:
+def _describe_counts(
+    tenant_id: UUID, before: Contract | None, after: Contract, fields: Fields, precision: CountPrecision
+) -> str:
     def count_allowed(contract: Contract, also: Sequence[FilterEntry] = ()) -> int:
         # Any member of a household can be the one that is sent, so the approval covers all of them.
         return ContactQuery(tenant_id, contract.model_copy(update={"one_row_per": None}), fields, also).count()
 
     try:
         count = count_allowed(after)
+        if precision is CountPrecision.ROUNDED:
+            return f"{capfirst(round_count(count))} contacts"
         if before is None or before.filters == after.filters:
             return counted(count, "contact")
         previous = count_allowed(before)

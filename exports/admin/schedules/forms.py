@@ -9,6 +9,7 @@ from cronsim import CronSimError
 from django import forms
 from django.utils import timezone
 
+from exports.actions.schedule_checks import find_minute_problem
 from exports.admin.selections import SelectionForm, name_value_input
 from exports.contracts.checks import list_time_zones
 from exports.models import Destination, Schedule
@@ -33,9 +34,9 @@ DAYS: Any = (
 class TimesForm(forms.Form):
     """The inputs that say when a schedule or a sync runs."""
 
-    days = forms.ChoiceField(
-        label="Days", choices=(*DAYS, ("", "Custom cron expression")), required=False, initial=EVERY_DAY
-    )
+    no_days_label = "Custom cron expression"
+
+    days = forms.ChoiceField(label="Days", choices=(*DAYS, ("", no_days_label)), required=False, initial=EVERY_DAY)
     at = forms.TimeField(label="Time", required=False, widget=forms.TimeInput({"type": "time"}, format="%H:%M"))
     time_zone = forms.ChoiceField(
         label="Time zone",
@@ -46,7 +47,7 @@ class TimesForm(forms.Form):
         label="Cron expression",
         required=False,
         max_length=200,
-        help_text="Instead of days and time, such as */30 8-17 * * 1-5.",
+        help_text="Instead of days and time. For 06:00 on Monday and Thursday: 0 6 * * 1,4",
     )
 
     def read_cron_line(self) -> str:
@@ -58,6 +59,10 @@ class TimesForm(forms.Form):
         has_neither = not line and not (days and at)
         if has_both or has_neither:
             raise forms.ValidationError({"at": "Enter either days and a time, or a cron expression."})
+        # A preselected choice does not show what the user wants.
+        if line and days and days != self.fields["days"].initial:
+            problem = f"The cron expression has its own days. Clear it, or set “Days” to “{self.no_days_label}”."
+            raise forms.ValidationError({"days": problem})
 
         if not line:
             line = f"{at.minute} {at.hour} {days}"
@@ -68,8 +73,10 @@ class TimesForm(forms.Form):
 
 
 class ScheduleForm(TimesForm, SelectionForm):
+    no_days_label = "None selected"
+
     # With a default, someone who overlooks this input would send a weekly mailing every day.
-    days = forms.ChoiceField(label="Days", choices=(("", "None selected"), *DAYS), required=False)
+    days = forms.ChoiceField(label="Days", choices=(("", no_days_label), *DAYS), required=False)
     window_hours = forms.IntegerField(
         label="Maximum delay (hours)",
         min_value=1,
@@ -83,6 +90,16 @@ class ScheduleForm(TimesForm, SelectionForm):
         coerce=lambda value: value == "True",
     )
     is_on = forms.BooleanField(label="Enabled", required=False, initial=True)
+
+    def __init__(self, *, stored_cron_line: str = "", **kwargs: Any) -> None:
+        super().__init__(**kwargs)
+        self.stored_cron_line = stored_cron_line
+
+    def read_cron_line(self) -> str:
+        line = super().read_cron_line()
+        if line != self.stored_cron_line and (problem := find_minute_problem(line)):
+            raise forms.ValidationError({"cron_line": problem})
+        return line
 
     def clean_destination(self) -> Destination:
         partner: Destination = self.cleaned_data["destination"]

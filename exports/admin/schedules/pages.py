@@ -14,6 +14,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.html import format_html
 
+from exports.actions.schedule_checks import find_early_run, list_waiting_exports
 from exports.admin.base import navigation
 from exports.admin.base.access import audit, require_permission
 from exports.admin.base.colleagues import advise
@@ -22,6 +23,7 @@ from exports.admin.base.navigation import MenuEntry
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import Notice, RecordType
 from exports.admin.schedules.forms import ScheduleForm, get_initial_values
+from exports.admin.schedules.notices import offer_cancellation
 from exports.admin.selections import SelectionFormView, describe_selection, get_audience
 from exports.contracts.versions import read_contract
 from exports.files.selections import save_selection
@@ -122,11 +124,17 @@ class ScheduleView(AddScheduleView):
     def get_initial(self) -> dict[str, Any]:
         return get_initial_values(self.record) | {"audience": get_audience(self.record.selection)}
 
+    def get_form_kwargs(self) -> dict[str, Any]:
+        return super().get_form_kwargs() | {"stored_cron_line": self.record.cron_line}
+
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         schedule: Schedule = self.record
         upcoming = []
         if first := schedule.next_run_at:
             upcoming = [first, *islice(schedule.due_times(first), MAX_UPCOMING_RUNS - 1)]
+        else:
+            waiting_exports = list_waiting_exports([schedule])
+            kwargs["waiting_notices"] = [offer_cancellation(self.request, waiting) for waiting in waiting_exports]
 
         runs = schedule.runs.order_by("-due_at")[:MAX_RECENT_RUNS]
         contract = read_contract(schedule.destination.active_contract_id)
@@ -146,6 +154,11 @@ class ScheduleView(AddScheduleView):
         if self.record.destination.archived_at:
             messages.warning(self.request, "The partner is archived, so its schedules cannot be changed.")
             return redirect("admin:exports_schedule_change", self.record.id)
+
+        early_run = find_early_run(self.record, Schedule(**form.get_values(self.record)))
+        # The agreement names its time, so that it does not cover another that the user enters afterwards.
+        if early_run and self.request.POST.get("agreed_run") != early_run.next_run_at.isoformat():
+            return self.render(form=form, early_run=early_run, status=409)
         return super().act(form)
 
     def save(self, form: ScheduleForm) -> Schedule:

@@ -57,7 +57,7 @@ _FALLBACKS: Final[dict[str, str]] = {
     "house_number": "n_civico numero_de_voie numer_domu nr_domu дом husnummer husnr",
     "address_line_2": "adresse_2 direccion_2 indirizzo_2 complemento numer_mieszkania nr_lokalu квартира",
     "postal_code": "code_postal codigo_postal cod_postal codice_postale codice_di_avviamento_postale почтовый_индекс"
-    " индекс postnr cp cap cep",
+    " индекс postnr cp cap cep postal",
     "city": "wohnort commune ciudad localidad poblacion municipio citta comune localita cidade localidade miasto"
     " miejscowosc город postort poststed",
 }

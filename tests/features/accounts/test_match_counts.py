@@ -9,8 +9,14 @@ from django.contrib.auth.models import Group, User
 from exports.actions.change_contract import store_credential
 from exports.models import AuditEntry, ConnectionTest, Destination, Tenant
 from exports.support.credentials import Secret
-from tests.support.console.pages import EVERYONE, EXPORTS, fields_of, signed_in, submit_form, text_of
-from tests.support.factories import ApiTestClientFactory, ContactFactory, ContractFactory
+from tests.support.console.pages import EVERYONE, EXPORTS, fields_of, sign_in_as, signed_in, submit_form, text_of
+from tests.support.factories import (
+    ApiTestClientFactory,
+    ContactFactory,
+    ContractFactory,
+    UnconfirmedAccountFactory,
+    UserFactory,
+)
 from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "worker"])
@@ -64,7 +70,7 @@ def test_editor_does_not_count_the_effect_of_an_unapproved_rule(
     assert preview.count == 3
 
 
-def test_proposal_is_counted_only_for_users_who_may_view_contacts(
+def test_proposal_is_counted_only_for_authors_who_may_view_contacts(
     web_client: RoleClient, editor_url: str, administrator: User
 ) -> None:
     submit_form(web_client, f"{editor_url}selection/", **condition("email", ANNA["email"]))
@@ -76,6 +82,39 @@ def test_proposal_is_counted_only_for_users_who_may_view_contacts(
     administrator.groups.add(Group.objects.get(name="Contact managers"))
 
     assert "2 → 1 contact" in text_of(web_client.get(proposal))
+
+
+def propose_city(author: RoleClient, editor_url: str, city: str) -> str:
+    submit_form(author, f"{editor_url}selection/", **condition("city", city))
+    url: str = submit_form(author, f"{editor_url}review/", reason="Only one city.")["Location"]
+    ConnectionTest.objects.all().delete()
+    return url
+
+
+def test_approver_sees_one_rounded_and_audited_total(web_client: RoleClient, editor_url: str, tenant: Tenant) -> None:
+    ContactFactory.create_batch(12, tenant=tenant, city="Ulm")
+    proposal = propose_city(web_client, editor_url, "Ulm")
+
+    page = sign_in_as("Export administrators", tenant, username="bea").get(proposal)
+
+    assert page.context["effect"] == "About 10 contacts"
+    assert "Reason (required)" in text_of(page)
+    entry = AuditEntry.objects.get(action="Counted contacts")
+    assert (entry.actor, entry.detail) == ("user:bea", f"Contract with {Destination.objects.get()}, version 2")
+
+
+def test_rounded_total_is_withheld_from_every_possible_author_and_from_viewers(
+    web_client: RoleClient, editor_url: str, tenant: Tenant, administrator: User
+) -> None:
+    Tenant.objects.update(allows_self_approval=True)
+    invited = UserFactory.create(tenants=[tenant], role="Export administrators")
+    UnconfirmedAccountFactory.create(user=invited, invited_by=administrator)
+    coauthor = sign_in_as("Export administrators", tenant)
+    propose_city(web_client, editor_url, "Berlin")
+    proposal = propose_city(coauthor, editor_url, "Bonn")
+
+    for reader in (web_client, coauthor, signed_in(invited), sign_in_as("Export viewers", tenant)):
+        assert WITHHELD in reader.get(proposal).context["effect"]
 
 
 @pytest.mark.usefixtures("editor_url")

@@ -139,7 +139,7 @@ def test_overview_counts_match_the_lists_they_link_to(viewer: RoleClient, approv
 
 
 def test_overview_shows_the_setup_checklist_until_the_first_delivery(viewer: RoleClient, tenant: Tenant) -> None:
-    assert overview(viewer).count("To do") == 4
+    assert overview(viewer).count("To do") == 5
     ContactFactory.create(tenant=tenant)
     destination = DestinationFactory.create(approved=True, tenant=tenant)
     assert overview(viewer).count("To do") == 1
@@ -148,6 +148,27 @@ def test_overview_shows_the_setup_checklist_until_the_first_delivery(viewer: Rol
     ExportFactory.create(destination=destination, completed=True)
 
     assert "Get started" not in overview(viewer)
+
+
+def test_checklist_asks_for_a_second_administrator_until_one_can_approve(tenant: Tenant) -> None:
+    owner = UserFactory.create(tenants=[tenant], is_superuser=True)
+    web_client = signed_in(owner)
+    UserFactory.create(tenants=[tenant], role="Export operators")
+    assert "To do Invite a second administrator" in overview(web_client)
+    assert "Invite a colleague</a>" in web_client.get("/admin/").text
+
+    colleague = UserFactory.create(tenants=[tenant], role="Export administrators")
+    unconfirmed = UnconfirmedAccountFactory.create(user=colleague, invited_by=owner)
+    assert "To do Invite a second administrator" in overview(web_client)
+
+    unconfirmed.delete()
+    assert "Done Invite a second administrator" in overview(web_client)
+
+
+def test_checklist_needs_no_second_administrator_with_self_approval(viewer: RoleClient) -> None:
+    Tenant.objects.update(allows_self_approval=True)
+
+    assert overview(viewer).count("To do") == 4
 
 
 def test_proposed_contract_is_listed_until_it_is_approved(destination: Destination) -> None:

@@ -609,3 +609,14 @@ def test_new_password_and_time_keep_the_confirmed_mapping(naming: str, make_offi
     assert office.catch_up_and_send() == without(0, 1)
     assert Sync.objects.get().cron_line == "30 5 L * *"
     assert fields_of(office.user.get(url)).items() >= {("days", "L * *"), ("at", "05:30")}
+
+
+def test_sync_may_run_every_minute_but_not_beside_chosen_days(make_office: MakeOffice) -> None:
+    office = make_office("full", "dated")
+    url = f"/admin/imports/files/{Sync.objects.get().id}/"
+
+    refused = submit_form(office.user, url, days="* * 1", at="", cron_line="* * * * *")
+    assert "set “Days” to “Custom cron expression”" in text_of(refused)
+
+    submit_form(office.user, url, days="", at="", cron_line="* * * * *")
+    assert Sync.objects.get().cron_line == "* * * * *"

@@ -54,6 +54,7 @@ def test_similar_header_is_not_recognized(header: str, part: str) -> None:
 @pytest.mark.parametrize(
     "header",
     [
+        "first_name,last_name,street,postal,city",
         "Vorname,Familienname,Anschrift,Postleitzahl,Wohnort",
         "Prénom,Nom de famille,Adresse 1,Code Postal,Commune",
         "Nombre,Apellidos,Dirección,Código postal,Población",
@@ -95,6 +96,7 @@ def recognize(header: str) -> dict[str, list[str]]:
 def test_fallback_changes_no_column_that_is_recognized_without_it(header: str) -> None:
     before = recognize(header)
     words = ["Contact Person", "Ansprechpartner", "Via", "Cap", "CP", "Str", "Nombre", "Nome", "Anschrift", "Navn"]
+    words.append("Postal")  # Beside a postal code, it is often a consent.
 
     for added in [*words, ";".join(words), "Home Via;Home CAP;Home Città", "Home Nome;Home Sobrenome"]:
         assert recognize(f"{added};{header}").items() >= before.items(), added

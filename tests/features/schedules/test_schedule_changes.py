@@ -1,0 +1,271 @@
+"""No way to set a schedule sends a file that its author does not expect."""
+
+import re
+from collections.abc import Callable
+from datetime import UTC, datetime, timedelta
+from io import StringIO
+from pathlib import Path
+from typing import Any
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.core.management import CommandError, call_command
+from django.utils import timezone
+
+from config.dev.partner import PartnerAccount
+from exports.actions.partner_files import export_partner
+from exports.admin.exports.urls import export_url
+from exports.admin.partners.base import destination_url, version_url
+from exports.models import Destination, DestinationContract, ExportJob, Schedule
+from tests.support.background import run_job
+from tests.support.console.pages import EVERYONE, fields_of, submit_form, text_of
+from tests.support.constants import ALIASES
+from tests.support.contracts import finish_test
+from tests.support.factories import ClientFactory, HoldFactory, ScheduleFactory
+from tests.support.letter_shop import ANN_AND_BOB, LetterShop, run_queued_exports
+from tests.support.roles import RoleClient, role
+from tests.support.worker import LocalWorker
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+ADD = "/admin/exports/schedule/add/"
+APPLY = "/admin/exports/destination/apply-file/"
+EVERY_MINUTE = "“* 5,6 * * *” sends a file every minute. To send on the hour, enter “0 5,6 * * *”."
+WAITING = "An export of the schedule “Weekly” is still waiting to be sent."
+APPROVAL = {"do": "approve", "reason": "Agreed"}
+CheckFile = Callable[[str], str]
+
+
+@pytest.fixture
+def shop(partner: PartnerAccount, local_worker: LocalWorker) -> LetterShop:
+    return LetterShop(partner, local_worker, ANN_AND_BOB)
+
+
+@pytest.fixture
+def ann(shop: LetterShop) -> RoleClient:
+    return shop.sign_in_as("Export administrators", username="ann")
+
+
+@pytest.fixture
+def ran_at() -> datetime:
+    return datetime.now(UTC).replace(second=0, microsecond=0) - timedelta(hours=2)
+
+
+@pytest.fixture
+def later(ran_at: datetime) -> datetime:
+    return ran_at + timedelta(hours=4)
+
+
+@pytest.fixture
+def url(shop: LetterShop, ran_at: datetime) -> str:
+    """Return the page of a weekly schedule, whose export of two hours ago is queued."""
+    schedule = ScheduleFactory.create(
+        destination=shop.destination, name="Weekly", cron_line=weekly(ran_at), next_run_at=ran_at, window_hours=12
+    )
+    run_job("exports.start_scheduled")
+    return f"/admin/exports/schedule/{schedule.id}/change/"
+
+
+@pytest.fixture(params=["console", "REST", "command"])
+def check_file(request: pytest.FixtureRequest, shop: LetterShop, ann: RoleClient, tmp_path: Path) -> CheckFile:
+    """Return a function that submits a partner file, and returns what its author is told."""
+
+    def in_console(text: str) -> str:
+        return text_of(upload(ann, text))
+
+    def over_rest(text: str) -> str:
+        client = ClientFactory.create(tenants=[shop.tenant], scopes=["partners"])
+        token = submit_form(ann, f"/admin/exports/client/{client.id}/tokens/issue/").context["secret"]
+        headers = {"Authorization": f"Token {token}"}
+        response = RoleClient().post("/api/v1/partner-files/", {"file": text}, "application/json", headers=headers)
+        return str(response.json())
+
+    def by_command(text: str) -> str:
+        path = tmp_path / "partner.toml"
+        path.write_text(text)
+        output = StringIO()
+        try:
+            with role("api"):
+                call_command("apply_partner", path, tenant=shop.tenant.slug, author="ann", stdout=output)
+        except CommandError as error:
+            return str(error)
+        return output.getvalue()
+
+    return {"console": in_console, "REST": over_rest, "command": by_command}[request.param]
+
+
+def weekly(at: datetime) -> str:
+    return f"{at.minute} {at.hour} * * {at.isoweekday()}"
+
+
+def enter(at: datetime) -> dict[str, str]:
+    return {"days": f"* * {at.isoweekday()}", "at": f"{at:%H:%M}"}
+
+
+def describe(last: datetime, following: datetime) -> str:
+    style = "%a %-d %b %Y %H:%M UTC"
+    return f"last ran on {last:{style}}. With this change, it would run again on {following:{style}}."
+
+
+def agree(question: Any) -> dict[str, str]:
+    [value] = re.findall(r'name="agreed_run" value="([^"]*)"', question.text)
+    return fields_of(question) | {"agreed_run": value}
+
+
+def edit_file(old: str, new: str) -> str:
+    text = export_partner(Destination.objects.get())
+    assert old in text
+    return text.replace(old, new)
+
+
+def upload(author: RoleClient, text: str) -> Any:
+    return submit_form(author, APPLY, file=SimpleUploadedFile("partner.toml", text.encode()), reason="As agreed")
+
+
+def propose_file(author: RoleClient, text: str) -> str:
+    author.post(APPLY, fields_of(upload(author, text)) | {"confirmed": "yes"})
+    version = DestinationContract.objects.latest("created_at")
+    finish_test(version)
+    return version_url(version)
+
+
+# A run that is brought forward
+
+
+def test_form_asks_before_it_brings_a_run_forward(ann: RoleClient, url: str, ran_at: datetime, later: datetime) -> None:
+    question = submit_form(ann, url, **enter(later))
+
+    assert describe(ran_at, later) in text_of(question)
+    assert ann.post(url, fields_of(question)).status_code == 409
+    assert Schedule.objects.get().next_run_at == ran_at + timedelta(days=7)
+
+    ann.post(url, agree(question))
+
+    assert Schedule.objects.get().next_run_at == later
+
+
+def test_agreement_covers_only_the_time_that_was_shown(
+    ann: RoleClient, url: str, ran_at: datetime, later: datetime
+) -> None:
+    question = submit_form(ann, url, **enter(later + timedelta(days=6)))
+
+    assert describe(ran_at, later) in text_of(ann.post(url, agree(question) | enter(later)))
+
+
+def test_form_asks_if_a_time_zone_brings_a_run_forward(ann: RoleClient, url: str, ran_at: datetime) -> None:
+    question = submit_form(ann, url, time_zone="America/Lima")
+
+    assert describe(ran_at, ran_at + timedelta(hours=5)) in text_of(question)
+
+
+def test_form_asks_if_a_run_was_moved_while_disabled(
+    ann: RoleClient, url: str, ran_at: datetime, later: datetime
+) -> None:
+    assert submit_form(ann, url, is_on="", **enter(later)).status_code == 302
+
+    assert describe(ran_at, later) in text_of(submit_form(ann, url, is_on="on"))
+
+
+def test_form_does_not_ask_about_other_changes(ann: RoleClient, url: str, ran_at: datetime) -> None:
+    for change in ({"name": "Calls"}, {"is_on": ""}, {"is_on": "on"}, enter(ran_at + timedelta(hours=1))):
+        assert submit_form(ann, url, **change).status_code == 302, change
+
+
+@pytest.mark.usefixtures("url")
+def test_author_of_a_file_is_told_of_an_early_run(check_file: CheckFile, ran_at: datetime, later: datetime) -> None:
+    assert describe(ran_at, later) in check_file(edit_file(weekly(ran_at), weekly(later)))
+
+
+@pytest.mark.usefixtures("url")
+@pytest.mark.parametrize("name", ["Weekly", "Renamed"])
+def test_approver_must_agree_to_an_early_run(
+    shop: LetterShop, ann: RoleClient, ran_at: datetime, later: datetime, name: str
+) -> None:
+    proposal = propose_file(ann, edit_file(weekly(ran_at), weekly(later)).replace("Weekly", name))
+    bob = shop.sign_in_as("Export administrators")
+
+    assert describe(ran_at, later) in text_of(submit_form(bob, proposal, **APPROVAL))
+    assert Schedule.objects.get().next_run_at == ran_at + timedelta(days=7)
+
+    submit_form(bob, proposal, **APPROVAL, accepts_early_runs="on")
+
+    assert Schedule.objects.get(next_run_at__gt=timezone.now()).next_run_at == later
+
+
+@pytest.mark.usefixtures("url")
+def test_file_that_only_renames_schedules_brings_no_run_forward(
+    shop: LetterShop, ann: RoleClient, later: datetime
+) -> None:
+    ScheduleFactory.create(
+        destination=shop.destination, name="Weekly too", cron_line=weekly(later), next_run_at=later, window_hours=12
+    )
+
+    shown = text_of(upload(ann, edit_file("Weekly", "Calls")))
+
+    assert "Calls too" in shown
+    assert "would run again" not in shown
+
+
+# An export that waits while its schedule is disabled
+
+
+def test_disabled_schedule_offers_to_cancel_its_held_export(shop: LetterShop, ann: RoleClient, url: str) -> None:
+    omar = shop.sign_in_as("Export operators", username="omar")
+    pause = HoldFactory.create(destination=shop.destination)
+    run_queued_exports(shop.worker)
+    cancel_url = export_url(ExportJob.objects.get().id, "cancel")
+    assert WAITING not in text_of(ann.get(url))
+
+    page = ann.get(submit_form(ann, url, is_on="").url)
+
+    assert f"{WAITING} Disabling the schedule does not cancel it. Ask omar to cancel it" in text_of(page)
+    assert cancel_url not in page.text
+    assert cancel_url in omar.get(url).text
+
+    submit_form(omar, cancel_url, reason="The campaign has ended")
+    assert submit_form(ann, f"/admin/exports/hold/{pause.id}/end/", reason="Open again").status_code == 302
+    run_queued_exports(shop.worker)
+
+    assert shop.read_files() == {}
+    assert WAITING not in text_of(ann.get(url))
+
+
+@pytest.mark.usefixtures("url")
+def test_file_that_disables_a_schedule_names_its_waiting_export(shop: LetterShop, ann: RoleClient) -> None:
+    text = edit_file("enabled = true", "enabled = false")
+
+    assert WAITING in text_of(upload(ann, text))
+    assert WAITING in text_of(shop.sign_in_as("Export administrators").get(propose_file(ann, text)))
+
+
+# Cron expressions
+
+
+def test_form_accepts_every_minute_only_if_it_is_explicit(ann: RoleClient) -> None:
+    assert EVERY_MINUTE in text_of(submit_form(ann, ADD, cron_line="* 5,6 * * *", **EVERYONE))
+
+    submit_form(ann, ADD, cron_line="*/1 5,6 * * *", **EVERYONE)
+
+    assert Schedule.objects.get().cron_line == "*/1 5,6 * * *"
+
+
+@pytest.mark.usefixtures("url")
+def test_file_with_a_star_for_the_minute_is_refused(check_file: CheckFile, ran_at: datetime) -> None:
+    assert f"schedules.0.cron: {EVERY_MINUTE}" in check_file(edit_file(weekly(ran_at), "* 5,6 * * *"))
+    assert DestinationContract.objects.count() == 1
+
+
+def test_stored_star_for_the_minute_stays_valid(shop: LetterShop, ann: RoleClient, url: str) -> None:
+    Schedule.objects.update(cron_line="* 5,6 * * *")
+
+    assert submit_form(ann, url, name="Calls").status_code == 302
+    for minute in ("*", "*/1"):
+        assert "The file changes nothing." in text_of(upload(ann, edit_file("*/1 5,6", f"{minute} 5,6")))
+    assert submit_form(ann, destination_url(shop.destination, "copy"), name="Copy").status_code == 302
+
+
+def test_days_beside_a_cron_expression_are_refused(ann: RoleClient) -> None:
+    refused = submit_form(ann, ADD, days="* * 1", cron_line="0 6 * * *", **EVERYONE)
+
+    assert "The cron expression has its own days. Clear it, or set “Days” to “None selected”." in text_of(refused)
+    assert not Schedule.objects.exists()
