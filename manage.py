@@ -5,6 +5,7 @@ import atexit
 import gc
 import os
 import sys
+from types import TracebackType
 
 import django
 from django.conf import settings
@@ -68,8 +69,20 @@ def load_application(command: str) -> None:
         startup.check("web" if command == "runserver" else command)
 
 
+def report_uncaught(kind: type[BaseException], error: BaseException, traceback: TracebackType | None) -> None:
+    """Report Ctrl-C in one line, with any notes that the interrupted code has added.
+
+    Unlike an `except` clause, this hook lets Python exit by the signal, which also stops a calling shell script.
+    """
+    if isinstance(error, KeyboardInterrupt):
+        sys.stderr.write(" ".join(["Interrupted.", *getattr(error, "__notes__", [])]) + "\n")
+    else:
+        sys.__excepthook__(kind, error, traceback)
+
+
 def main() -> None:
-    """Run the command. Configuration errors are reported without a traceback."""
+    """Run the command. Configuration errors and Ctrl-C are reported without a traceback."""
+    sys.excepthook = report_uncaught
     atexit.register(gc.freeze)  # Skips the final garbage collection, which takes longer than most commands.
     command = sys.argv[1] if len(sys.argv) > 1 else "help"
     try:

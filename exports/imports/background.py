@@ -12,18 +12,20 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import Final, cast
 
+from django.db import transaction
 from django.db.models import Exists, F, OuterRef, Q, QuerySet
 
 from exports import metrics
-from exports.background.backlogs import Backlog, claim_next
+from exports.background.backlogs import Backlog, claim_next, lock_next
 from exports.background.cron import run_due
 from exports.conf import IMPORT_THREADS
+from exports.imports import holds
 from exports.imports.lease import ImportStoppedError, lease_expiry
-from exports.imports.lifecycle import start_scheduled_sync
+from exports.imports.lifecycle import lock_sync, start_scheduled_sync
 from exports.imports.runner import run_import
 from exports.models import ContactImport, ImportSource, ImportStatus, Sync
 from exports.models.base import ClockTimestamp
-from exports.models.imports import ACTIVE_STATUSES, PAUSED_STATUSES, ContactImportQuerySet
+from exports.models.imports import ACTIVE_STATUSES, PAUSED_STATUSES
 
 MAX_SHORT_SECONDS: Final = 10
 MAX_INTERRUPTIONS: Final = 2
@@ -153,10 +155,14 @@ def _claim_next_import(*, may_be_long: bool) -> ContactImport | None:
 
 
 def _recover_interrupted() -> None:
-    expired = cast("ContactImportQuerySet", INTERRUPTED.find_due())
+    expired = INTERRUPTED.find_due()
     # The file of a command-line import was only on the machine that ran the command.
     is_final = Q(interruptions__gte=MAX_INTERRUPTIONS) | Q(source=ImportSource.COMMAND, size=None)
-    expired.filter(is_final).finish(ImportStatus.FAILED, detail="The importing process stopped unexpectedly.")
+    for record in expired.filter(is_final):
+        with transaction.atomic():
+            lock_sync(record)
+            if lock_next(expired.filter(id=record.id)):
+                holds.fail_interrupted(record)
     expired.exclude(is_final).update(
         status=ImportStatus.QUEUED, queued_at=ClockTimestamp(), interruptions=F("interruptions") + 1
     )

@@ -4,6 +4,7 @@
 deleted, its hold ends only through this module:
 
 - `end_covered()`: a later import has brought its data.
+- `fail_interrupted()`: a later import had brought its data before the failure was noticed.
 - `end_repeated()`: its file has been replaced by a version that was dealt with before.
 - `end_outages()`: it did not reach its server, and the sync has caught up.
 - `take_over()`: a later import waits in its place.
@@ -12,10 +13,11 @@ deleted, its hold ends only through this module:
 Lock the sync first, if there is one. Queue its next run in the same transaction, so that no export starts in between.
 """
 
+from typing import Final
+
 from django.db.models import Q
 
 from exports.imports import sync_files
-from exports.imports.report import Report
 from exports.models import (
     ContactImport,
     FileState,
@@ -28,17 +30,42 @@ from exports.models import (
 )
 from exports.models.imports import IS_UNCONFIRMED, OPEN_FILE_STATES, ContactImportQuerySet, Resolution, SyncFileQuerySet
 
+_BRINGS_DATA: Final = ~Q(source=ImportSource.FIELD) & (
+    Q(mode=ImportMode.FULL)
+    | Q(target=ImportTarget.OBJECTIONS)
+    | ~Q(added=0, changed=0, unchanged=0, deleted=0, kept_newer=0)
+)
+"""Excludes a field change, and a merge of no contacts or entries, which a broken job can write."""
 
-def end_covered(record: ContactImport, report: Report) -> None:
+
+def end_covered(record: ContactImport) -> None:
     """End the holds of the imports whose data the completed `record` repeats or replaces."""
     if record.file:
         _end_for_files(_find_replaced(record.file))
         if not _replaces_list(record):  # Only a file that replaces a list covers the imports of other sources.
             return
-    if _brings_data(record, report):
+    if ContactImport.objects.filter(_BRINGS_DATA, id=record.id).exists():
         covered = _find_covered(record)
-        sync_files.record_replacement(SyncFile.objects.filter(imports__in=covered))
-        _end(covered, Resolution.MADE_UP_FOR)
+        # Without this lock, recovery could fail one of them now, and neither transaction would see the other's result.
+        list(covered.filter(status=ImportStatus.RUNNING).select_for_update(no_key=True).values("id"))
+        _end_for_imports(covered)
+
+
+def fail_interrupted(record: ContactImport) -> None:
+    """Fail a locked import whose process has died. It holds exports unless a later import has brought its data.
+
+    It counted as running until its lease expired, so `end_covered()` has passed it over. No sync started meanwhile.
+    """
+    interrupted = ContactImport.objects.filter(id=record.id)
+    completed_since = ContactImport.objects.with_same_target(record).filter(
+        _BRINGS_DATA, status=ImportStatus.COMPLETED, sync=None, created_at__gt=record.created_at
+    )
+    detail = "The importing process stopped unexpectedly."
+    if any(_find_covered(later).contains(record) for later in completed_since):
+        interrupted.finish(ImportStatus.FAILED, detail=f"{detail} A later import has made up for it.")
+        _end_for_imports(interrupted)
+    else:
+        interrupted.finish(ImportStatus.FAILED, detail=detail)
 
 
 def end_repeated(file: SyncFile) -> None:
@@ -84,6 +111,11 @@ def _end_for_files(replaced: SyncFileQuerySet) -> None:
     sync_files.record_replacement(replaced)
 
 
+def _end_for_imports(covered: ContactImportQuerySet) -> None:
+    sync_files.record_replacement(SyncFile.objects.filter(imports__in=covered))
+    _end(covered, Resolution.MADE_UP_FOR)
+
+
 def _end(imports: ContactImportQuerySet, resolution: Resolution) -> None:
     _cancel_unconfirmed(imports)
     imports.resolve_failures(resolution)
@@ -91,15 +123,6 @@ def _end(imports: ContactImportQuerySet, resolution: Resolution) -> None:
 
 def _cancel_unconfirmed(imports: ContactImportQuerySet) -> None:
     imports.filter(IS_UNCONFIRMED).finish(ImportStatus.CANCELED, detail="Superseded by a later import.")
-
-
-def _brings_data(record: ContactImport, report: Report) -> bool:
-    """Return False for a field change, and for a merge of no contacts or entries, which a broken job can write."""
-    if record.source == ImportSource.FIELD:
-        return False
-    if record.mode == ImportMode.FULL or record.target == ImportTarget.OBJECTIONS:
-        return True
-    return bool(report.imported or report.counts["deleted"] or report.counts["kept_newer"])
 
 
 def _replaces_list(record: ContactImport) -> bool:

@@ -85,7 +85,7 @@ def import_file(
         settings: What is not given is detected, or taken from an earlier import.
         is_confirmed: Whether to complete the import whatever the checks find.
     """
-    record = ContactImport.objects.create(
+    record = ContactImport(
         tenant_id=tenant_id,
         source=ImportSource.COMMAND,
         target=target,
@@ -101,7 +101,14 @@ def import_file(
         created_by=created_by,
         confirmed_by=created_by if is_confirmed else "",
     )
-    run_import(record, file, on_progress)
+    try:
+        record.save(force_insert=True)
+        run_import(record, file, on_progress)
+    except KeyboardInterrupt as interrupt:
+        running = ContactImport.objects.filter(id=record.id, status=ImportStatus.RUNNING, attempt_id=record.attempt_id)
+        if running.finish(ImportStatus.CANCELED, detail=f"Cancelled by {created_by}."):
+            interrupt.add_note("The import was cancelled, and nothing was changed.")
+        raise
     record.refresh_from_db()
     return record
 
@@ -150,9 +157,6 @@ def run_import(record: ContactImport, file: IO[bytes] | None = None, on_progress
             finish_without_file(record, error, lease)
         except ImportStoppedError:
             logger.info("import_stopped", extra={"import_id": str(record.id)})
-        except KeyboardInterrupt:
-            lease.owned.finish(ImportStatus.CANCELED, detail=f"Cancelled by {record.created_by}.")
-            raise
         except Exception as error:  # noqa: BLE001 - recorded without its message, which may quote a contact
             _record_failure(record, error, lease)
     if record.file_id:
@@ -283,7 +287,7 @@ def _complete(record: ContactImport, report: Report, lease: ImportLease, **value
     if sync and record.file:
         finish_file(record, record.file, sync, report)
     else:
-        holds.end_covered(record, report)
+        holds.end_covered(record)
 
 
 def _pause(record: ContactImport, file: IO[bytes] | None, table: Table, lease: ImportLease, **values: Any) -> None:

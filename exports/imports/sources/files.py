@@ -253,7 +253,7 @@ def finish_file(record: ContactImport, file: SyncFile, sync: Sync, report: Repor
         holds.end_repeated(file)
     else:
         sync_files.record_import(file, report, is_review=record.needs_review)
-        holds.end_covered(record, report)
+        holds.end_covered(record)
     stalls.check_imported(record, file, sync)
     queue_next_file(sync)
     holds.end_outages(sync)
