@@ -26,7 +26,7 @@ from multiprocessing.process import BaseProcess
 from django.core.exceptions import ImproperlyConfigured
 
 from config.processes import EXIT_MISCONFIGURED, PROCESSES, select_system_variables
-from exports.support.periodic import stop_on_signal
+from exports.support.periodic import is_due, stop_on_signal
 
 logger = logging.getLogger(__name__)
 
@@ -82,7 +82,7 @@ def run_processes(environments: Mapping[str, dict[str, str]], bind: str, drain_s
         child = multiprocessing.Process(target=_run_child, args=(name, environments[name], bind), name=name)
         child.start()
         children[name] = child
-        started_at[name] = time.monotonic()
+        started_at[name] = time.time()
 
     try:
         for name in environments:
@@ -99,7 +99,7 @@ def run_processes(environments: Mapping[str, dict[str, str]], bind: str, drain_s
                 interval = PROCESSES[name].every_seconds
                 if status != 0 or interval is None:
                     logger.error("process_restarted", extra={"process_type": name, "exit_status": status})
-                elif time.monotonic() < started_at[name] + interval:
+                elif not is_due(started_at[name], interval):
                     continue
                 start(name)
                 child.close()

@@ -29,6 +29,7 @@ from config.local_installation import (
     read_env_file,
 )
 from exports.conf import BACKUP_EVERY_SECONDS
+from exports.support.periodic import is_due
 
 _CONNECT_TIMEOUT_SECONDS = 10
 _RETRY_SECONDS = 3600
@@ -152,8 +153,7 @@ class DailyBackups:
         if not self.is_enabled or self._process is not None:
             return
 
-        # The monotonic clock stops while a laptop sleeps. The wall clock may be set back, hence abs().
-        if abs(time.time() - self._checked_at) < _RETRY_SECONDS:
+        if not is_due(self._checked_at, _RETRY_SECONDS):
             return
         self._checked_at = time.time()
         if self._is_due():

@@ -1,6 +1,7 @@
 """The base class of the commands that run a background job without Celery."""
 
 import json
+import time
 from dataclasses import asdict
 from typing import Any
 
@@ -9,7 +10,9 @@ from django.db import close_old_connections
 
 from exports.background.jobs import run_and_record
 from exports.errors import ExportError
-from exports.support.periodic import BackgroundTask, stop_on_signal
+from exports.support.periodic import BackgroundTask, is_due, stop_on_signal
+
+POLL_SECONDS = 2.0
 
 
 class JobCommand(BaseCommand):
@@ -34,9 +37,12 @@ class JobCommand(BaseCommand):
             return
 
         stopped = stop_on_signal()
-        self._run_once()
-        while not stopped.wait(self.task.seconds):
-            self._run_once()
+        last_run_at = 0.0
+        while not stopped.is_set():
+            if is_due(last_run_at, self.task.seconds):
+                last_run_at = time.time()
+                self._run_once()
+            stopped.wait(min(self.task.seconds, POLL_SECONDS))
 
     def _run_once(self) -> None:
         close_old_connections()

@@ -4,6 +4,7 @@ import atexit
 import logging
 import signal
 import threading
+import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Any, Self
@@ -87,6 +88,15 @@ class PeriodicThread:
             self._woken.wait(self._every_seconds)
             self._woken.clear()
         connections.close_all()
+
+
+def is_due(last_run_at: float, every_seconds: float) -> bool:
+    """Return whether periodic work that last ran at the `time.time()` value `last_run_at` must run again.
+
+    Poll this instead of waiting out a long interval: timeouts and the monotonic clock stop while a machine sleeps.
+    The work is also due if the clock has been set back to before its last run.
+    """
+    return not 0 <= time.time() - last_run_at < every_seconds
 
 
 def stop_on_signal() -> threading.Event:
