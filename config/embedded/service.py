@@ -3,7 +3,7 @@
 import sys
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 
 from config.embedded.directory import StackDirectory, is_ready
@@ -57,6 +57,8 @@ def run_service(
         _wait_until_ready(process, *address)
         yield Service(process, directory, report)
     finally:
+        with suppress(OSError):  # The terminal may be closed, or Ctrl-C may have ended the reader of a pipe.
+            report(f"Stopping. Any export in progress gets up to {drain_seconds:g} seconds to finish.")
         directory.processes.stop(["serve"], drain_seconds + EXIT_TIMEOUT_SECONDS)
 
 

@@ -16,6 +16,7 @@ from tests.support.sftp.flaky_server import PASSWORD, Behaviour, FlakyFiles, run
 
 @dataclass(frozen=True)
 class GatedPartner:
+    account: PartnerAccount
     recipient: Recipient
     reached: threading.Event
     """Set by the server when the first request waits."""
@@ -38,11 +39,10 @@ def run_gated_partner(account: PartnerAccount, root: Path, request: str, **terms
 
     behaviour = Behaviour(before=wait_at_gate)
     with run_flaky_server(root, behaviour) as server:
-        recipient = RecipientFactory.create(
-            account=replace(account, password=PASSWORD, directory=root),
-            terms={"port": server.terms.port, "host_keys": server.terms.host_keys, **terms},
-        )
+        (host_key,) = server.terms.host_keys
+        account = replace(account, port=server.terms.port, host_key=host_key, password=PASSWORD, directory=root)
+        recipient = RecipientFactory.create(account=account, terms=terms)
         try:
-            yield GatedPartner(recipient, reached, opened, behaviour.published)
+            yield GatedPartner(account, recipient, reached, opened, behaviour.published)
         finally:
             opened.set()
