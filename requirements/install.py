@@ -106,4 +106,8 @@ def main(names: list[str]) -> None:
 
 
 if __name__ == "__main__":
-    main(sys.argv[1:])
+    try:
+        main(sys.argv[1:])
+    except KeyboardInterrupt:
+        print("Interrupted. The next start installs the packages again.", file=sys.stderr)
+        sys.exit(130)  # The conventional status after Ctrl-C.

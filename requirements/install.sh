@@ -20,11 +20,18 @@ find_python() {
     return 1
 }
 
-if ! .venv/bin/python -c 'import pip' >/dev/null 2>&1; then
+# An interrupted installer leaves incomplete packages, which its next run would take for installed.
+if [ -e .venv/.installing ] || ! .venv/bin/python -c 'import pip' >/dev/null 2>&1; then
     python=$(find_python)
     echo "creating .venv with $("$python" --version) ($python)"
     rm -rf .venv
     "$python" -m venv .venv
 fi
 
-exec .venv/bin/python requirements/install.py "$@"
+touch .venv/.installing
+status=0
+.venv/bin/python requirements/install.py "$@" || status=$?
+if [ "$status" -lt 128 ]; then # Higher statuses mean a signal.
+    rm .venv/.installing
+fi
+exit "$status"

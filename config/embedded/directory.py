@@ -216,11 +216,16 @@ class StackDirectory:
     def remove(self) -> None:
         """Stop all processes of the development stack, and delete its data directory."""
         self.processes.stop_all()
-        database = self.path / "postgres"
-        if database.is_symlink():
-            shutil.rmtree(database.resolve(), ignore_errors=True)
+        self.remove_folder("postgres")
         shutil.rmtree(self.path, ignore_errors=True)  # Another run may be starting in the same directory.
         self._lock.close()
+
+    def remove_folder(self, name: str) -> None:
+        """Delete the folder of a stopped server, if it exists. PostgreSQL's can be a link to another place."""
+        folder = self.path / name
+        shutil.rmtree(folder.resolve(), ignore_errors=True)
+        if folder.is_symlink():
+            folder.unlink()
 
     def _save(self, name: str, value: str | int) -> None:
         with self._state_lock:

@@ -17,7 +17,16 @@ from config.dev.demo.history import add_history
 from config.dev.demo.partners import ANALYTICS, get_account_name
 from config.dev.demo.plan import BUCKET, make_plan
 from config.dev.demo.receivers import MailServer, WebhookReceiver
-from config.dev.demo.samples import DOWNLOAD_TITLE, SAMPLES, Demo, Result, copy_bucket, run_download, run_sample
+from config.dev.demo.samples import (
+    DOWNLOAD_TITLE,
+    SAMPLES,
+    Demo,
+    Result,
+    copy_bucket,
+    run_download,
+    run_sample,
+    wait_for_schedule,
+)
 from config.dev.stack import DRAIN_SECONDS, Stack
 from config.embedded.builds import announce_builds
 from config.embedded.directory import LOOPBACK, StackDirectory, is_listening
@@ -35,12 +44,15 @@ SHORT_TIMINGS = {
 """Short enough to watch a recovery, and long enough for a busy laptop to keep its leases."""
 
 _PROGRESS_FILE = "demo-progress.json"
+_DATA_FOLDERS = ("postgres", "broker", "partner", "spool")
 _NOTIFICATION_TIMEOUT_SECONDS = 30
 
 
 class Progress(BaseModel):
     """What earlier starts have done. Doing it again would repeat exports, and undo the user's changes."""
 
+    is_disposable: bool = False
+    """Whether the demo created all data in the directory, and has not yet told anyone how to sign in."""
     seeded: dict[str, Any] = {}
     results: dict[str, Result] = {}
     has_history: bool = False
@@ -68,8 +80,7 @@ def run_demo(directory: Path, report: Callable[[str], None], *, once: bool, relo
         cleanup.callback(stack.stop)
         progress = Progress.load(directory)
         is_first_start = not progress.seeded
-        if not is_first_start:
-            require_earlier_ports(stack.directory)
+        prepare_directory(stack.directory, progress, report)
 
         stack.start()
         stack_environment = announce_builds([stack.postgres.build, stack.broker.build], report)
@@ -82,8 +93,9 @@ def run_demo(directory: Path, report: Callable[[str], None], *, once: bool, relo
         cleanup.callback(keep_bucket_files, stack.directory, bucket)
 
         address = f"http://{LOOPBACK}:{port}"
-        environment = stack_environment | SHORT_TIMINGS
-        environment |= {
+        environment = {
+            **stack_environment,
+            **SHORT_TIMINGS,
             "DJANGO_SETTINGS_MODULE": "config.settings.demo",
             "WEB_BIND": f"{host}:{port}",
             "PUBLIC_URL": address,
@@ -101,26 +113,43 @@ def run_demo(directory: Path, report: Callable[[str], None], *, once: bool, relo
             starting_service = background.submit(cleanup.enter_context, serving)
             if is_first_start:
                 progress.seeded = seed(stack, stack_environment, plan)
-                progress.save(directory)
             receiver.secret = progress.seeded["secrets"][receiver.url]
         service = starting_service.result()
         demo = Demo(service, address, progress.seeded, bucket)
+        if is_first_start:
+            wait_for_schedule(demo)
+            progress.is_disposable = False
+            progress.save(directory)
         report_access(demo, plan["people"], report)
 
         is_as_intended = run_samples(demo, progress, report)
         if is_first_start and not wait_for_notifications(mail_server, receiver, report):
             is_as_intended = False
-        if not once and not progress.has_history:
-            report("\nadding three weeks of history")
-            add_history(demo, environment["MIGRATION_DATABASE_URL"])
-            progress.has_history = True
-            progress.save(directory)
+        if not once:
+            add_missing_history(demo, progress, environment["MIGRATION_DATABASE_URL"], report)
         report(f"\nInvariant audit: {stack.manage(environment, 'audit_exports').strip()}")
 
         if not once:
             report(f"\nSign in at {address}/admin/ as root, and start with “Try it”.\nServing until Ctrl-C.")
             serve_until_stopped(service, console)
     return is_as_intended
+
+
+def prepare_directory(directory: StackDirectory, progress: Progress, report: Callable[[str], None]) -> None:
+    """Check that an earlier demo can continue, or discard the data of an interrupted first start.
+
+    Seeding takes many transactions. Resuming it would keep, for example, an empty list or a failed import.
+    Data that was there before the demo, such as a devstack's, is never discarded.
+    """
+    if progress.seeded:
+        require_earlier_ports(directory)
+    elif progress.is_disposable:
+        report("the first start did not finish, so this one begins again")
+        for name in _DATA_FOLDERS:
+            directory.remove_folder(name)
+    elif not any((directory.path / name).exists() for name in _DATA_FOLDERS):
+        progress.is_disposable = True
+        progress.save(directory.path)
 
 
 def serve_until_stopped(service: Service, console: Process | None) -> None:
@@ -193,6 +222,14 @@ def run_samples(demo: Demo, progress: Progress, report: Callable[[str], None]) -
         rows.append((title, result.status, result.at_partner, f"{result.seconds:.1f}", verdict))
     report("\n" + format_table(("export", "status", "at the partner", "seconds", ""), *rows))
     return all(result.is_as_intended for result in progress.results.values())
+
+
+def add_missing_history(demo: Demo, progress: Progress, owner_url: str, report: Callable[[str], None]) -> None:
+    if not progress.has_history:
+        report("\nadding three weeks of history")
+        add_history(demo, owner_url)
+        progress.has_history = True
+        progress.save(demo.service.directory.path)
 
 
 def wait_for_notifications(mail_server: MailServer, receiver: WebhookReceiver, report: Callable[[str], None]) -> bool:

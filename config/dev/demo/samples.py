@@ -116,17 +116,24 @@ class Demo:
             self.service.supervise()
 
 
+def wait_for_schedule(demo: Demo) -> None:
+    """Wait until the seeded schedule has created its sample export. By a later start, that run could be missed."""
+    (sample,) = (sample for sample in SAMPLES if sample.is_scheduled)
+    export_id = demo.seeded["scheduled"][sample.destination]
+    demo.wait_until(lambda: any(export["id"] == export_id for export in demo.call_api(sample.tenant, "")["results"]))
+
+
 def run_sample(demo: Demo, sample: Sample) -> Result:
     """Run one sample export until it reaches its expected or a final status."""
     started_at = time.monotonic()
     call = partial(demo.call_api, sample.tenant)
     if sample.is_scheduled:
         export_id = demo.seeded["scheduled"][sample.destination]
-        demo.wait_until(lambda: any(export["id"] == export_id for export in call("")["results"]))
     else:
         export_id = demo.create_export(sample.tenant, sample.destination, sample.title, is_crashed=sample.is_crashed)
     if sample.status == "Canceled":
-        call(f"{export_id}/cancellation-requests/", {"request_id": str(uuid.uuid4()), "reason": "wrong list"})
+        request_id = uuid.uuid5(uuid.UUID(export_id), "cancel")
+        call(f"{export_id}/cancellation-requests/", {"request_id": str(request_id), "reason": "wrong list"})
     demo.wait_until(lambda: call(f"{export_id}/")["status"] in {*_FINAL_STATUSES, sample.status})
     seconds = time.monotonic() - started_at
 

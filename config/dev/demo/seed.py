@@ -182,7 +182,7 @@ def seed_subscription(to: str, tenant: Tenant) -> str | None:
         kinds = [f"export.{status}" for status in sorted(TERMINAL)]
         subscription = Subscription(tenant=tenant, channel=channel.value, user=user, url=url, kinds=kinds)
         subscribe(subscription)
-    # An interrupted first start may have used another port.
+    # An earlier plan may have had another address.
     Subscription.objects.filter(id=subscription.id).update(url=url, due_at=ClockTimestamp())
     if user:
         return None

@@ -19,7 +19,9 @@ import psycopg
 import pytest
 import requests
 
-from config.dev.demo.run import require_earlier_ports
+from config.dev.demo.history import DAYS
+from config.dev.demo.partners import CATALOGUE, get_account_name
+from config.dev.demo.run import Progress, prepare_directory, require_earlier_ports
 from config.dev.demo.samples import SAMPLES, find_problem
 from config.embedded.directory import StackDirectory, find_free_port, is_listening
 from config.embedded.processes import PROJECT, DevstackError, wait_until
@@ -124,6 +126,50 @@ def test_restarted_demo_repeats_no_sample_and_keeps_changes(directory: Path) -> 
         assert query("SELECT count(*) FROM export_jobs") == [(len(SAMPLES) + 1,)]
         assert query("SELECT cron_line FROM schedules") == [("0 6 * * 1",)]
         assert query("SELECT id FROM auth_user_groups") == []
+
+
+@pytest.mark.soak
+def test_demo_is_whole_after_ctrl_c_at_each_stage_of_its_first_start(directory: Path) -> None:
+    def has_row(statement: str) -> bool:
+        with psycopg.connect(get_database_url(directory), dbname="exports") as connection:
+            return connection.execute(statement).fetchone() is not None
+
+    def interrupt(line: str, statement: str = "") -> None:
+        run = RunningCommand("manage.py", "demo", directory)
+        run.read_until(line)
+        assert not statement or wait_until(lambda: has_row(statement), TIMEOUT_SECONDS)
+        assert run.stop(signal.SIGINT) == 130, run.output
+
+    interrupt("creating roles and tables")
+    interrupt("creating two tenants, their contacts, partners and users", "SELECT FROM contact_imports")
+    interrupt(f"running an export: {SAMPLES[2].title}")
+    interrupt(f"running an export: {SAMPLES[-1].title}", "SELECT FROM export_jobs WHERE status = 'Delivering'")
+    interrupt("adding three weeks of history")
+
+    run = RunningCommand("manage.py", "demo", directory)
+    run.read_until("Serving until Ctrl-C.")
+    assert not has_row("SELECT FROM contact_imports WHERE status <> 'Completed'")
+    assert run.stop(signal.SIGINT) == 0, run.output
+    assert_every_outcome(run, directory)
+    assert len(list((directory / "partner" / get_account_name(CATALOGUE)).glob("maple_*.csv"))) == DAYS
+
+
+@pytest.mark.parametrize("is_from_demo", [True, False])
+def test_unfinished_demo_discards_only_data_of_its_own(directory: Path, *, is_from_demo: bool) -> None:
+    with contextlib.closing(StackDirectory(directory)) as opened:
+
+        def start() -> None:
+            prepare_directory(opened, Progress.load(directory), lambda _line: None)
+
+        if is_from_demo:
+            start()
+        (directory / "postgres/data").mkdir(parents=True)
+        (directory / "notes.txt").touch()
+        start()
+        start()
+
+    assert (directory / "postgres").exists() is not is_from_demo
+    assert (directory / "notes.txt").exists()
 
 
 @pytest.mark.soak

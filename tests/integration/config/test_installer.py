@@ -86,3 +86,31 @@ def test_packages_come_from_the_index_in_pips_configuration(
 
     assert (status != 0) is is_tampered
     assert [file.read_text().strip() for file in tmp_path.glob("venv/lib/*/*/sample-*/INSTALLER")] == installers
+
+
+@pytest.mark.parametrize(("ending", "is_kept"), [("kill -INT 0", False), ("exit 1", True)], ids=["Ctrl-C", "failure"])
+def test_make_recreates_the_environment_only_after_an_interruption(
+    tmp_path: Path, ending: str, *, is_kept: bool
+) -> None:
+    shutil.copy(BASE_DIR / "Makefile", tmp_path)
+    shutil.copytree(BASE_DIR / "requirements", tmp_path / "requirements")
+    python = tmp_path / "python"  # Stands in for the interpreter, which saves the downloads.
+    python.write_text("""#!/bin/sh
+        case "$*" in
+            "-m venv .venv") mkdir -p .venv/bin && cp "$0" .venv/bin/python ;;
+            *"install.py test") eval "$INSTALL_TEST_PACKAGES" ;;
+            "-c print(1)") echo 1 ;;
+        esac""")
+    python.chmod(0o755)
+
+    def make_install(script: str) -> int:
+        environment = {"PATH": os.environ["PATH"], "BASE_PYTHON": str(python), "INSTALL_TEST_PACKAGES": script}
+        command = ["make", "-C", str(tmp_path), "install"]
+        return subprocess.run(command, env=environment, start_new_session=True, check=False, timeout=60).returncode
+
+    assert make_install(f"touch .venv/package; {ending}") != 0
+    assert make_install("true") == 0
+
+    assert (tmp_path / ".venv/package").exists() is is_kept
+    assert (tmp_path / ".venv/.has-demo").exists()
+    assert not (tmp_path / ".venv/.installing").exists()
