@@ -8,6 +8,7 @@ from django.utils import timezone
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
+from exports.admin.base.emails import REPLACE_YOUR_LIST, write_email
 from exports.contracts.versions import read_contract
 from exports.models import ExportJob
 from exports.queries.deltas import ListRepair
@@ -18,10 +19,6 @@ from exports.support.dates import format_day, format_utc
 
 CHECK_THE_LOG: Final = (
     "If it is not in your folder, can your IT check the server's log? Your system may have picked it up."
-)
-REPLACE_YOUR_LIST: Final = (
-    "We will send you a file that has everyone, and not only the changes. "
-    "Please replace your list with that file, leaving out any rows that are marked as removed."
 )
 
 
@@ -131,7 +128,3 @@ def _describe_upload(history: History) -> str:
     assert sent_at is not None, "only a file that was sent is asked about"  # noqa: S101 - a caller's bug
     target = f" to {history.contract.connection.upload_target}" if history.contract else ""
     return f"At {format_utc(sent_at)} we started uploading {history.name_at_partner}{target}."
-
-
-def write_email(*paragraphs: str) -> str:
-    return "\n\n".join(("Hello,", *filter(None, paragraphs))) + "\n"

@@ -9,8 +9,8 @@ from typing import NamedTuple
 from django.utils import timezone
 from django.utils.html import format_html, format_html_join
 
+from exports.admin.base.emails import REPLACE_YOUR_LIST, write_email
 from exports.admin.base.formats import moment_tag
-from exports.admin.exports.partner_message import REPLACE_YOUR_LIST, write_email
 from exports.contracts.name_patterns import list_parts
 from exports.models import DatabaseRewind, Destination
 from exports.queries.evidence_text import SHOWN_KEY_LENGTH, format_actor, shorten_key

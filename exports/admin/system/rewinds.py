@@ -16,7 +16,6 @@ from exports.admin.base.access import audit, has_many_tenants, may, tenant_scope
 from exports.admin.base.navigation import MenuEntry
 from exports.admin.base.stale_forms import StaleGuard
 from exports.admin.base.views import AttentionItem, Page
-from exports.admin.exports.banner import Banner, Todo
 from exports.admin.system.rewind_forms import PAGES, Decision, DecisionsForm, FinishForm
 from exports.admin.system.rewind_text import describe_item, describe_lost_period, list_partner_rows
 from exports.models import RewindSignal, Tenant
@@ -79,10 +78,8 @@ class RewindReviewView(Page[Any]):
         review = self.review
         if review is None:
             return super().get_context_data(**kwargs)
-        why = "Exports may have been sent or cancelled in that time, and people may have opted out."
-        todo = Todo("No export is sent until you have finished these three steps.")
         context = {
-            "banner": Banner("amber", describe_lost_period(review.rewind), (why,), todo),
+            "lost_period": describe_lost_period(review.rewind),
             "partners": list(list_partner_rows(review)),
             "allowed_pages": [page for pages in PAGES.values() for page in pages if may(self.request, page.permission)],
             "unlisted_count": len(review.undecided[MAX_ITEMS:]),

@@ -411,6 +411,7 @@ def test_console_shows_possible_data_loss_after_a_restore(recipient: Recipient, 
     start, end = (f"{moment:%-d %b %Y %H:%M:%S}" for moment in (rewind.lost_from, rewind.detected_at))
 
     assert timedelta(hours=1) <= rewind.detected_at - rewind.lost_from < timedelta(hours=2)
+    assert read_banner(administrator.get(REVIEW_URL)).startswith("Our records from 03:00 to 03:00 today may be lost")
     assert f"Changes made between {start} and {end} may be lost." in text_of(administrator.get(REVIEW_URL))
     assert finish_review(administrator).status_code == 302
     page = administrator.get(f"/admin/contacts/{recipient.tenant.contacts.earliest('id').id}/")
