@@ -69,8 +69,8 @@ def find_possible_aliases(*actors: str) -> set[str]:
     An inviter can open a copied invitation link themselves. Until an owner confirms the new account, the two-person
     rule therefore counts it as its inviter, and so on along a chain of such invitations.
     """
-    accounts = UnconfirmedAccount.objects.select_related("user", "invited_by")
-    inviters = {actor_name(account.user): actor_name(account.invited_by) for account in accounts}
+    usernames = UnconfirmedAccount.objects.values_list("user__username", "invited_by__username")
+    inviters = {ActorKind.USER.add_prefix(user): ActorKind.USER.add_prefix(inviter) for user, inviter in usernames}
 
     def find_controller(name: str) -> str:
         while name in inviters:
@@ -224,6 +224,6 @@ def may_replace_unsent(user: User | AnonymousUser) -> bool:
     return user.has_perm("exports.replace_unsent_exportjob") or user.has_perm("exports.replace_exportjob")
 
 
-def name_roles(permission: str) -> str:
-    """Return a phrase that names the built-in roles with a permission. It is empty if only owners have it."""
-    return " or ".join(f"“{name}”" for name, permissions in GROUPS.items() if permission in permissions)
+def name_roles(*permissions: str) -> str:
+    """Return a phrase that names the built-in roles with any of `permissions`. It is empty if only owners have one."""
+    return " or ".join(f"“{name}”" for name, granted in GROUPS.items() if granted.intersection(permissions))

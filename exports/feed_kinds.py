@@ -1,24 +1,42 @@
 """The kinds of event in the notification feed. `docs/architecture.md` explains how to add one."""
 
 from enum import StrEnum
-from typing import Any, Final, Self
+from typing import Any, Final, NamedTuple, Self
 
 PROBLEM: Final = True
 ROUTINE: Final = False
 
 EXPORT_LIST_PAGE: Final = "exports/exportjob/?destination={destination_id}"
+ATTENTION_PAGE: Final = "attention/?tenant={tenant_id}"
+PROPOSAL_PAGE: Final = "exports/destinationcontract/{proposal_id}/change/"
 PAGES: Final = {
     "export": "exports/exportjob/{job_id}/change/",
     "destination": "exports/destination/{destination_id}/change/",
     "contract": "exports/destination/{destination_id}/change/",
     "database": "rewind/",
     "backup": "health/",
-    "notice": "attention/",  # Administrators get these messages, and may not see privacy requests.
+    "notice": ATTENTION_PAGE,  # Administrators get these messages, and may not see privacy requests.
     "import": "imports/",
     "schedule": "exports/schedule/",
     "webhook": "exports/subscription/",
 }
 """Maps an event's subject to its console page. Not URL names, because `reverse()` would load the whole console."""
+
+
+class Duty(NamedTuple):
+    """Who can act on a kind of event.
+
+    Attributes:
+        permissions: Whoever has one of them is emailed by default.
+        step: What their email tells them to do. Any other reader is told which roles can act.
+    """
+
+    permissions: tuple[str, ...] = ()
+    step: str = ""
+
+
+NO_DUTY: Final = Duty()
+RECONCILERS: Final = ("reconcile_exportjob", "correct_exportjob")
 
 
 class FeedKind(StrEnum):
@@ -28,17 +46,19 @@ class FeedKind(StrEnum):
         is_problem: Whether a person may have to act. A new subscription starts with these kinds.
         label: The name in the console, and the start of a message's headline.
         explanation: The text of a message. `{detail}` stands for the latest event's detail, and `{failure}` for the
-            reason why a single export did not complete.
+            reason why a single export did not complete. Any role can read it, so it asks for no step in the console.
     """
 
     is_problem: bool
     label: str
     explanation: str
+    duty: Duty
 
     def __new__(cls, value: str, *record: Any) -> Self:
         member = str.__new__(cls, value)
         member._value_ = value
-        member.is_problem, member.label, member.explanation = record
+        member.is_problem, member.label, member.explanation, *duty = record
+        member.duty = duty[0] if duty else NO_DUTY
         return member
 
     @property
@@ -55,19 +75,39 @@ class FeedKind(StrEnum):
         "export.OutcomeUnknown",
         PROBLEM,
         "Outcome unknown",
-        "We don't know whether it arrived. {failure} We will not resend this file. Reconcile it with their answer.",
+        "We don't know what arrived. {failure} We resend nothing unless someone decides so.",
+        Duty(RECONCILERS, "Ask the partner, and record their answer. The page has the question."),
+    )
+    SENT_TWICE = (
+        "export.SentTwice",
+        PROBLEM,
+        "Sent twice",
+        "The partner may have both a file and its replacement, so people could be contacted twice.",
+        Duty(("cancel_exportjob",), "Tell the partner to use only one. The page has the words."),
+    )
+    DISPUTED = (
+        "export.Disputed",
+        PROBLEM,
+        "Disputed",
+        "A later report contradicts our record of what arrived.",
+        Duty(RECONCILERS, "Open the page to see whether the record can be corrected, and by whom."),
     )
     FAILED = (
         "export.Failed",
         PROBLEM,
         "Failed",
-        "{failure} We will not send it again unless someone decides so. Open it to see what to do.",
+        "{failure} We resend nothing unless someone decides so.",
+        Duty(
+            ("replace_exportjob", "replace_unsent_exportjob"),
+            "Open the page to see the next step, and who may take it.",
+        ),
     )
     REJECTED_BY_PARTNER = (
         "export.RejectedByPartner",
         PROBLEM,
         "Rejected by the partner",
-        "Ask the partner why, then start a new export. The next file repeats the rejected changes.",
+        "If the partner gets only changes, the next file repeats the rejected ones.",
+        Duty(("add_exportjob",), "Ask the partner why, then start a new export."),
     )
     UNREACHABLE = (
         "destination.Unreachable",
@@ -85,13 +125,15 @@ class FeedKind(StrEnum):
         "export.Guard",
         PROBLEM,
         "Held by a safety check",
-        "{detail} Nothing has been sent. The export's page says whether it can start by itself or needs an operator.",
+        "{detail} Nothing has been sent. The export's page says whether it can start by itself.",
+        Duty(("release_guard",), "Review the check, and release the export only if its file is right."),
     )
     PROPOSED = (
         "contract.Proposed",
         ROUTINE,
         "Contract needs approval",
-        "An administrator must approve or decline the new version.",
+        "The new version takes effect only once it is approved.",
+        Duty(("confirm_destinationcontract",), "Review it, and approve or decline it."),
     )
     WAITING = (
         "export.Waiting",
@@ -109,19 +151,20 @@ class FeedKind(StrEnum):
         "import.Waiting",
         PROBLEM,
         "Import needs confirmation",
-        "No contacts were changed yet. Review the preview, then confirm or cancel the import.",
+        "No contacts were changed yet. The import waits until someone confirms or cancels it. The page says who can.",
     )
     SOURCE_STALLED = (
         "import.Stalled",
         PROBLEM,
         "Source stalled",
-        "Opt-outs may not be arriving. Check the source. If it has been retired, dismiss its last import.",
+        "Opt-outs may not be arriving. Have the source checked. If it is retired, its last import can be dismissed.",
     )
     NOTICE_UNSENT = (
         "notice.Unsent",
         PROBLEM,
         "Privacy notice not sent",
-        "{detail} A privacy officer can see why on the request's page.",
+        "{detail} The request's page says why.",
+        Duty(("change_privacyrequest",), "Have the cause mended, or tell the partner yourself."),
     )
     BACKUP_OVERDUE = (
         "backup.Overdue",
@@ -139,22 +182,28 @@ class FeedKind(StrEnum):
         "schedule.Missed",
         PROBLEM,
         "Scheduled export missed",
-        "{detail} The run did not start within the maximum delay. Start an export if the partner needs it.",
+        "{detail} The run did not start within the maximum delay. If a file is needed, an operator can start one.",
     )
     SKIPPED = ("schedule.Skipped", PROBLEM, "Scheduled export skipped", "{detail} The previous export was unfinished.")
     SWITCHED_OFF = (
         "webhook.SwitchedOff",
         PROBLEM,
         "Webhook disabled",
-        "The webhook failed for two days. Enable it again to resume where it stopped.",
+        "The webhook failed for two days. It resumes where it stopped once an administrator enables it.",
     )
     GIVEN_UP = (
         "webhook.GivenUp",
         PROBLEM,
         "Webhook event undelivered",
-        "Retries ended after two days. Fix the receiver, then redeliver the event in the console.",
+        "Retries ended after two days. Once the receiver works, an administrator can redeliver the event.",
     )
-    REJECTED = ("export.Rejected", PROBLEM, "Rejected", "Nothing was sent. The export's page shows the reason.")
+    REJECTED = (
+        "export.Rejected",
+        PROBLEM,
+        "Rejected",
+        "Nothing was sent.",
+        Duty(("add_exportjob",), "Open the page to see the reason and the next step."),
+    )
     STOPPED = ("export.Stopped", ROUTINE, "Stopped before sending began", "It will not be sent.")
     CANCELED = ("export.Canceled", ROUTINE, "Cancelled before sending began", "It will not be sent.")
     COMPLETED = ("export.Completed", ROUTINE, "Delivered", "The partner has the file.")

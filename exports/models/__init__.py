@@ -42,7 +42,15 @@ from exports.models.imports import (
     TlsMode,
 )
 from exports.models.lists import Closeness, IdentifierList, ListEntry, ListMatch, ListRelease
-from exports.models.notifications import Channel, FeedEvent, Interval, RefusedEvent, Subscription, SubscriptionSecret
+from exports.models.notifications import (
+    Channel,
+    FeedEvent,
+    Interval,
+    RefusedEvent,
+    ReportedProblem,
+    Subscription,
+    SubscriptionSecret,
+)
 from exports.models.operations import AttemptProgress, BackgroundJob, ExportProblem, Hold, ProcessHeartbeat
 from exports.models.privacy import (
     FormerIdentifiers,
@@ -140,6 +148,7 @@ __all__ = [
     "Recall",
     "RecallState",
     "RefusedEvent",
+    "ReportedProblem",
     "RequestKind",
     "RequestStatus",
     "RewindRelease",

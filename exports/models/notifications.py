@@ -46,6 +46,22 @@ class FeedEvent(models.Model):
         return f"{self.kind} {self.number}"
 
 
+class ReportedProblem(models.Model):
+    """Keeps a lasting problem of an export from being reported again once retention has deleted its `FeedEvent`."""
+
+    id = models.BigAutoField(primary_key=True)
+    job = unconstrained_foreign_key("exports.ExportJob")
+    kind = models.TextField()
+
+    class Meta:
+        db_table = "reported_problems"
+        default_permissions = ()
+        constraints = (models.UniqueConstraint(fields=("job", "kind"), name="uq_reported_problems"),)
+
+    def __str__(self) -> str:
+        return f"{self.kind} {self.job_id}"
+
+
 class Channel(models.TextChoices):
     MAIL = "mail", "Email to me"
     WEBHOOK = "webhook", "Signed webhook"
@@ -54,7 +70,7 @@ class Channel(models.TextChoices):
 
 
 class Interval(models.IntegerChoices):
-    """The minimum number of seconds between two notifications for the same subscription.
+    """The number of seconds for which a subscription holds back more of what it has just reported.
 
     Events that occur during the interval are sent together in the next notification. The interval does not apply
     to signed webhooks.
@@ -88,6 +104,7 @@ class Subscription(models.Model):
     is_active = models.BooleanField("enabled", default=True)
     is_default = models.BooleanField(default=False, db_default=False, editable=False)
     """Whether the user was subscribed without asking. That happens once, so that they can unsubscribe."""
+    is_edited = models.BooleanField(default=False, db_default=False, editable=False)
     unsubscribe_key = models.UUIDField(default=uuid.uuid4, unique=True, editable=False)
 
     cursor = models.BigIntegerField(default=0, editable=False)
@@ -99,7 +116,7 @@ class Subscription(models.Model):
     """Recent attempts to send a notification, newest first.
 
     Each entry contains the time, any error, and how many events the notification covered. It also
-    identifies the first of those events by number and kind, and says whether all of them were routine.
+    identifies the first of those events by number and kind, and lists the kinds of all.
     """
 
     class Meta:
@@ -120,6 +137,11 @@ class Subscription(models.Model):
     def __str__(self) -> str:
         name = Channel(self.channel).name.capitalize()
         return f"{name} to {self.host}" if self.host else name
+
+    @property
+    def follows_role(self) -> bool:
+        """Whether its user's permissions decide what it sends, because the user has chosen nothing."""
+        return self.is_default and not self.is_edited
 
     @property
     def host(self) -> str:

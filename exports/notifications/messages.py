@@ -1,85 +1,123 @@
-"""Formats notification events as JSON for API clients, and as summaries for email and chat.
+"""Formats notification events as JSON for API clients, and as summaries for email and chat."""
 
-A summary groups similar events together.
-"""
-
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import Any, NamedTuple
+from typing import Any
 from uuid import UUID
 
 from django.template.defaultfilters import pluralize
 
+from exports.access import name_roles
 from exports.conf import get_settings
-from exports.feed_kinds import EXPORT_LIST_PAGE, PAGES, FeedKind
-from exports.models import Channel, ExportJob, FeedEvent
-from exports.queries.evidence_text import failure_detail
+from exports.feed_kinds import ATTENTION_PAGE, EXPORT_LIST_PAGE, PAGES, PROPOSAL_PAGE, FeedKind
+from exports.models import Channel, CreationRequest, ExportJob, FeedEvent
+from exports.notifications.readers import Reader
+from exports.notifications.topics import Topic
+from exports.queries.evidence_text import failure_detail, find_cause
+from exports.queries.history import load_history
 from exports.queries.replacement_links import ReplacementLinks, find_replacement_links
-from exports.states import FailureReason
+from exports.states import Status
 from exports.support.printable import make_printable
 
 MAX_SUMMARIES = 20
 MAX_DETAIL_LENGTH = 500
+MAX_NAMED_EXPORTS = 5
+"""In one email, over all its summaries."""
 
 
 @dataclass(frozen=True, slots=True)
 class Summary:
+    """`names` are those of exports. They are free text, so only the body of an email has any."""
+
     headline: str
     explanation: str
     url: str
+    names: Sequence[str] = ()
 
 
-class _GroupKey(NamedTuple):
-    kind: FeedKind
-    destination_id: UUID | None
-    is_second_copy: bool
+def summarize_topics(topics: Sequence[Topic], reader: Reader | None) -> list[Summary]:
+    """Return at most `MAX_SUMMARIES` summaries, for the reader of an email, or for a chat if there is none."""
+    summaries = []
+    free_names = MAX_NAMED_EXPORTS if reader else 0
+    for topic in topics[:MAX_SUMMARIES]:
+        names = _list_names(topic, free_names)
+        free_names -= len(names)
+        explanation = " ".join(f"{_explain(topic, reader)} {_advise(topic, reader)}".split())
+        summaries.append(Summary(_write_headline(topic), explanation, _find_url(topic), names))
+    return summaries
 
 
-def summarize_events(events: Sequence[FeedEvent], names: Mapping[UUID | None, str]) -> list[Summary]:
-    """Group events by kind and destination, and return a summary of each group.
-
-    Return at most `MAX_SUMMARIES` summaries, most urgent first. The `names` argument maps destination IDs
-    to display names.
-    """
-    groups: dict[_GroupKey, list[FeedEvent]] = {}
-    for event in events:
-        key = _GroupKey(FeedKind(event.kind), event.destination_id, _is_second_copy(event))
-        groups.setdefault(key, []).append(event)
-
-    kinds_by_urgency = list(FeedKind)
-    keys = sorted(groups, key=lambda key: kinds_by_urgency.index(key.kind))
-    return [_summarize_events(key.kind, names.get(key.destination_id, ""), groups[key]) for key in keys[:MAX_SUMMARIES]]
+def _list_names(topic: Topic, limit: int) -> list[str]:
+    requests = CreationRequest.objects.filter(job_id__in=[event.job_id for event in topic.events if event.job_id])
+    names = requests.exclude(name="").order_by("recorded_at").values_list("name", flat=True)[:limit]
+    return [make_printable(name) for name in names]
 
 
-def _is_second_copy(event: FeedEvent) -> bool:
-    return event.kind == FeedKind.FAILED and event.detail == FailureReason.ORIGINAL_DELIVERED
+def _is_download(topic: Topic) -> bool:
+    return topic.kind is FeedKind.COMPLETED and topic.partner is not None and topic.partner.traits.stores_files
 
 
-def _summarize_events(kind: FeedKind, partner: str, events: Sequence[FeedEvent]) -> Summary:
-    first = events[0]
-    title = kind.label
-    explanation = kind.explanation
-    if kind is FeedKind.COMPLETED and first.destination and first.destination.traits.stores_files:
+def _write_headline(topic: Topic) -> str:
+    title = topic.kind.label
+    if _is_download(topic):
         title = "Ready to download"
-        explanation = "The user who started an export can download its file for one hour."
-    elif _is_second_copy(first):
+    elif topic.is_second_copy:
         title = "No second copy was sent"
-        explanation = "{failure} Its page says whether anything is left to do."
 
-    subject = partner or make_printable(first.detail or "")
-    page = PAGES[kind.subject]
+    subject = topic.partner.name if topic.partner else make_printable(topic.events[0].detail or "")
+    if topic.kind.subject == "export":
+        subject = f"{len(topic.events):,} export{pluralize(len(topic.events))} to {subject}"
+    return f"{title}: {subject}"
+
+
+def _explain(topic: Topic, reader: Reader | None) -> str:
+    if topic.is_settled:
+        return "This no longer needs attention."
+    if _is_download(topic):
+        return "The user who started an export can download its file for one hour."
+
+    latest = topic.events[-1]
     failure = ""
-    if kind.subject == "export":
-        subject = f"{len(events):,} export{pluralize(len(events))} to {partner}"
-        if len(events) > 1:
-            page = EXPORT_LIST_PAGE
-        elif first.job_id and "{failure}" in explanation:
-            failure = failure_detail(ExportJob.objects.get(id=first.job_id))[:MAX_DETAIL_LENGTH]
+    if len(topic.events) == 1 and latest.job_id and "{failure}" in topic.kind.explanation:
+        failure = _describe_failure(latest.job_id, reader)[:MAX_DETAIL_LENGTH]
+    return topic.kind.explanation.format(detail=make_printable(latest.detail or "", MAX_DETAIL_LENGTH), failure=failure)
 
-    detail = make_printable(events[-1].detail or "", MAX_DETAIL_LENGTH)
-    path = page.format(job_id=first.job_id, destination_id=first.destination_id)
-    url = f"{get_settings().public_url}/admin/{path}"
-    return Summary(f"{title}: {subject}", explanation.format(detail=detail, failure=failure).strip(), url)
+
+def _describe_failure(job_id: UUID, reader: Reader | None) -> str:
+    history = load_history(ExportJob.objects.get(id=job_id))
+    if reader is None and history.name:  # A cause can quote the file's name, which is made from the export's.
+        return ""
+    if history.job.status == Status.OUTCOME_UNKNOWN:
+        return find_cause(history)
+    return failure_detail(history.job, history)
+
+
+def _advise(topic: Topic, reader: Reader | None) -> str:
+    duty = topic.kind.duty
+    if reader and topic.is_task_of(reader):
+        return duty.step
+    if topic.is_settled or not duty.permissions:
+        return ""
+    return f"This is for a colleague with the role {name_roles(*duty.permissions)}."
+
+
+def _find_url(topic: Topic) -> str:
+    page = PAGES[topic.kind.subject]
+    if topic.proposal_id:
+        page = PROPOSAL_PAGE
+    elif topic.kind.subject == "export" and len(topic.events) > 1:
+        # "Needs attention" has the button for several exports, but lists none that we rejected.
+        is_listed = topic.kind.duty.permissions and topic.kind is not FeedKind.REJECTED and not topic.is_settled
+        page = ATTENTION_PAGE if is_listed else EXPORT_LIST_PAGE
+
+    first = topic.events[0]
+    path = page.format(
+        tenant_id=first.tenant_id,
+        destination_id=first.destination_id,
+        job_id=first.job_id,
+        proposal_id=topic.proposal_id,
+    )
+    return f"{get_settings().public_url}/admin/{path}"
 
 
 def get_subject(summaries: Sequence[Summary]) -> str:
@@ -91,7 +129,11 @@ def get_subject(summaries: Sequence[Summary]) -> str:
 
 
 def as_text(summaries: Sequence[Summary]) -> str:
-    return "\n\n".join(f"{summary.headline}\n{summary.explanation}\n{summary.url}" for summary in summaries)
+    paragraphs = []
+    for summary in summaries:
+        names = [f"- {name}" for name in summary.names]
+        paragraphs.append("\n".join((summary.headline, *names, summary.explanation, summary.url)))
+    return "\n\n".join(paragraphs)
 
 
 def as_json(events: Sequence[FeedEvent]) -> list[dict[str, Any]]:

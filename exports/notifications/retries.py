@@ -46,14 +46,13 @@ def handle_success(subscription: Subscription, events: Sequence[FeedEvent], dura
 
     Return the new field values that the caller must save on the subscription.
     """
-    delay = timedelta(seconds=subscription.interval_seconds)
+    delay = timedelta(seconds=subscription.interval_seconds if events else 0)
     if subscription.channel == Channel.WEBHOOK:
         delay = duration if duration > SLOW_RESPONSE else timedelta(0)
         subscription.refused.filter(event__in=events).delete()
     if subscription.failing_since is not None:  # the receiver has recovered, so retry the outage's events now
         subscription.refused.filter(since__gte=subscription.failing_since).update(due_at=ClockTimestamp())
-    last = events[-1].number if events else subscription.newest
-    return {"cursor": Greatest("cursor", last), "failing_since": None, "due_at": ClockTimestamp() + delay}
+    return {"failing_since": None, "due_at": ClockTimestamp() + delay}
 
 
 def handle_failure(

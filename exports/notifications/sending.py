@@ -10,7 +10,7 @@ import logging
 import time
 from collections.abc import Sequence
 from datetime import datetime, timedelta
-from typing import cast
+from typing import NamedTuple, cast
 from uuid import UUID
 
 from django.conf import settings
@@ -26,15 +26,16 @@ from exports.background.backlogs import Backlog, lease_next
 from exports.background.tenant_threads import TenantThreads, list_tenants
 from exports.conf import get_settings
 from exports.errors import describe_internal_error, redact
-from exports.feed_kinds import PROBLEM_KINDS, FeedKind
-from exports.models import Channel, Destination, FeedEvent, RefusedEvent, Subscription, Tenant
+from exports.feed_kinds import FeedKind
+from exports.models import Channel, FeedEvent, RefusedEvent, Subscription, Tenant
 from exports.models.base import ClockTimestamp
 from exports.notifications.connections import NotificationError, post
 from exports.notifications.feed import number_events
-from exports.notifications.messages import as_chat, as_json, as_text, get_subject, summarize_events
+from exports.notifications.messages import as_chat, as_json, as_text, get_subject, summarize_topics
+from exports.notifications.readers import load_readers
 from exports.notifications.retries import find_refused, handle_failure, handle_success
-from exports.notifications.subscribe import AUTH_BACKEND, find_unsubscribed_administrators, subscribe_administrators
-from exports.sql import execute
+from exports.notifications.subscribe import AUTH_BACKEND, list_due_defaults, update_defaults
+from exports.notifications.topics import list_topics
 from exports.support.credentials import SecretError, decrypt
 from exports.support.failpoints import failpoint
 from exports.support.printable import make_printable
@@ -50,6 +51,9 @@ This is several times longer than the timeout for sending one message.
 MAX_EVENTS_PER_MESSAGE = 10_000
 """The maximum number of events in one email or chat message. Further events go into the next message."""
 MAX_LOGGED_ATTEMPTS = 20
+MAX_MESSAGES_PER_HOUR = 4
+"""After this many, even another kind of problem waits for the subscription's interval."""
+URGENT_KINDS = frozenset(kind.value for kind in FeedKind if kind.is_problem or kind.duty.permissions)
 
 _VIEWERS = User.objects.with_perm("exports.view_exportjob", backend=AUTH_BACKEND)
 _MEMBERS = _VIEWERS.filter(Q(is_superuser=True) | Q(memberships__tenant=OuterRef("tenant")), id=OuterRef("user"))
@@ -67,23 +71,21 @@ UNNUMBERED_EVENTS = Backlog(FeedEvent.objects.filter(number=None), F("recorded_a
 """An event that has a subscriber wakes the job. The others can wait, because reading the feed numbers them too."""
 BACKLOGS = (UNNUMBERED_EVENTS, MESSAGES)
 
-# A message about routine events must not keep an alarm waiting for the rest of the interval.
-_HURRY_PROBLEMS = """
-UPDATE subscriptions s SET due_at = clock_timestamp()
-WHERE s.newest > s.cursor AND s.due_at > clock_timestamp() AND s.channel <> 'webhook' AND s.failing_since IS NULL
-  AND s.recent_attempts -> 0 -> 'is_routine' = 'true'
-  AND EXISTS (SELECT FROM feed_events e
-              WHERE e.tenant_id = s.tenant_id AND e.number > s.cursor
-                AND e.kind = ANY (%(kinds)s::text[]) AND s.kinds ? e.kind
-                AND (s.destination_id IS NULL OR s.destination_id = e.destination_id))
-RETURNING s.id
-"""
-
 _threads = TenantThreads()
 
 
+class _Attempt(NamedTuple):
+    """One try to send a message. `last_number` is that of the last event that it has sent or left out."""
+
+    events: Sequence[FeedEvent]
+    last_number: int | None
+    problem: str | None
+    duration: timedelta
+    retry_after: timedelta
+
+
 def run() -> None:
-    subscribe_administrators()  # First, because a subscription receives only the events that are numbered after it.
+    update_defaults()  # First, because a subscription receives only the events that are numbered after it.
     _threads.run(_find_due_tenants, send_next, MAX_RUN_SECONDS)
 
 
@@ -93,14 +95,36 @@ def find_unreachable(tenants: QuerySet[Tenant]) -> QuerySet[Tenant]:
     if settings.HAS_MAIL_SERVER:
         can_send |= Q(user__email__gt="")
     told = ACTIVE_SUBSCRIPTIONS.filter(can_send, kinds__contains=[FeedKind.GUARDED], failing_since=None)
-    soon_subscribed = [tenant_id for tenant_id, _ in find_unsubscribed_administrators(tenants)]
+    soon_subscribed = [
+        due.tenant_id for due in list_due_defaults(tenants) if due.is_active and FeedKind.GUARDED in due.kinds
+    ]
     return tenants.filter(is_active=True).exclude(id__in=told.values("tenant_id")).exclude(id__in=soon_subscribed)
 
 
 def _find_due_tenants() -> list[UUID]:
     number_events()
-    execute(_HURRY_PROBLEMS, {"kinds": PROBLEM_KINDS})
+    _hurry_other_problems()
     return list_tenants(MESSAGES.find_due(), "tenant_id", "due_at")
+
+
+def _hurry_other_problems() -> None:
+    """End the wait of each digest that has a kind of problem of which its reader has not just been told."""
+    waiting = ACTIVE_SUBSCRIPTIONS.filter(_HAS_NEW_EVENTS, due_at__gt=ClockTimestamp(), failing_since=None)
+    for subscription in waiting.exclude(channel=Channel.WEBHOOK).annotate(now=ClockTimestamp()):
+        if len(_list_messages(subscription, subscription.now - timedelta(hours=1))) >= MAX_MESSAGES_PER_HOUR:
+            continue
+        told = _list_messages(subscription, subscription.now - timedelta(seconds=subscription.interval_seconds))
+        if _find_unsent(subscription).filter(kind__in=URGENT_KINDS.difference(*told)).exists():
+            Subscription.objects.filter(id=subscription.id, due_at=subscription.due_at).update(due_at=subscription.now)
+
+
+def _list_messages(subscription: Subscription, since: datetime) -> list[list[str]]:
+    """Return the kinds of event in each message that was accepted since a time."""
+    return [
+        attempt.get("kinds", [attempt["kind"]])  # Releases up to 2.0 logged only the first.
+        for attempt in subscription.recent_attempts
+        if attempt["problem"] is None and datetime.fromisoformat(attempt["at"]) > since
+    ]
 
 
 def send_next(tenant_id: UUID | None = None) -> bool:
@@ -115,13 +139,15 @@ def send_next(tenant_id: UUID | None = None) -> bool:
     if subscription is None:
         return False
     refused = find_refused(subscription)
-    events = [refused.event] if refused else _find_events(subscription)
+    limit = 1 if subscription.channel == Channel.WEBHOOK else MAX_EVENTS_PER_MESSAGE
+    events = [refused.event] if refused else list(_find_unsent(subscription).order_by("number")[:limit])
+    last_number = events[-1].number if events else subscription.newest
     problem = None
     retry_after = timedelta(0)
     started_at = time.monotonic()
     try:
         if events:
-            _send(subscription, events)
+            events = _send(subscription, events)
             failpoint("notification.before")
     except (NotificationError, SecretError, OSError) as error:  # smtplib's errors are OSErrors
         problem = make_printable(str(error))
@@ -131,12 +157,13 @@ def send_next(tenant_id: UUID | None = None) -> bool:
     except Exception as error:  # one subscription must not block the others
         problem = describe_internal_error(error)
         logger.exception("notification_failed", exc_info=redact(error), extra={"subscription_id": subscription.id})
-    _record(subscription, events, problem, timedelta(seconds=time.monotonic() - started_at), retry_after)
+    duration = timedelta(seconds=time.monotonic() - started_at)
+    _record(subscription, _Attempt(events, last_number, problem, duration, retry_after))
     failpoint("notification.after")
     return True
 
 
-def _find_events(subscription: Subscription) -> list[FeedEvent]:
+def _find_unsent(subscription: Subscription) -> QuerySet[FeedEvent]:
     events = FeedEvent.objects.filter(
         tenant_id=subscription.tenant_id,
         number__gt=subscription.cursor,
@@ -145,31 +172,41 @@ def _find_events(subscription: Subscription) -> list[FeedEvent]:
     )
     if subscription.destination_id is not None:
         events = events.filter(destination_id=subscription.destination_id)
-    limit = 1 if subscription.channel == Channel.WEBHOOK else MAX_EVENTS_PER_MESSAGE
-    return list(events.order_by("number")[:limit])
+    return events
 
 
-def _send(subscription: Subscription, events: Sequence[FeedEvent]) -> None:
-    """Send one message. Raise NotificationError, SecretError or OSError on failure."""
-    channel = Channel(subscription.channel)
-    if channel is Channel.WEBHOOK:
-        body = json.dumps(as_json(events)[0], default=str).encode()
-        post(subscription.url, body, sign(subscription, str(events[0].number), body))
-        return
-    destinations = Destination.objects.filter(id__in={event.destination_id for event in events if event.destination_id})
-    summaries = summarize_events(events, dict(destinations.values_list("id", "name")))
-    if channel is not Channel.MAIL:
-        post(subscription.url, json.dumps(as_chat(channel, summaries)).encode(), {})
-        return
+def _send(subscription: Subscription, events: list[FeedEvent]) -> list[FeedEvent]:
+    """Send at most one message, and return its events. Raise NotificationError, SecretError or OSError on failure."""
+    match channel := Channel(subscription.channel):
+        case Channel.MAIL:
+            return _send_email(subscription, events)
+        case Channel.WEBHOOK:
+            body = json.dumps(as_json(events)[0], default=str).encode()
+            post(subscription.url, body, sign(subscription, str(events[0].number), body))
+        case _:
+            summaries = summarize_topics(list_topics(events), reader=None)
+            post(subscription.url, json.dumps(as_chat(channel, summaries)).encode(), {})
+    return events
+
+
+def _send_email(subscription: Subscription, events: list[FeedEvent]) -> list[FeedEvent]:
+    (reader,) = load_readers(User.objects.filter(id=cast("int", subscription.user_id)))
+    topics = list_topics(events)
+    if subscription.follows_role:
+        topics = [topic for topic in topics if topic.is_sent_by_default(reader)]
+    if not topics:
+        return []
+
+    summaries = summarize_topics(topics, reader)
     unsubscribe_url = f"{get_settings().public_url}/unsubscribe/{subscription.unsubscribe_key}/"
-    users = User.objects.filter(id__in=[subscription.user_id] if subscription.user_id else [])
     EmailMessage(
         subject=make_printable(get_subject(summaries)),
         body=f"{as_text(summaries)}\n\n-- \nUnsubscribe: {unsubscribe_url}\n",
-        to=list(users.values_list("email", flat=True)),
+        to=[reader.email],
         # One-click unsubscribe (RFC 8058).
         headers={"List-Unsubscribe": f"<{unsubscribe_url}>", "List-Unsubscribe-Post": "List-Unsubscribe=One-Click"},
     ).send()
+    return [event for topic in topics for event in topic.events]
 
 
 def sign(subscription: Subscription, event_id: str, body: bytes) -> dict[str, str]:
@@ -183,36 +220,31 @@ def sign(subscription: Subscription, event_id: str, body: bytes) -> dict[str, st
     return {"webhook-id": event_id, "webhook-timestamp": str(int(now.timestamp())), "webhook-signature": signatures}
 
 
-def _record(
-    subscription: Subscription,
-    events: Sequence[FeedEvent],
-    problem: str | None,
-    duration: timedelta,
-    retry_after: timedelta,
-) -> None:
+def _record(subscription: Subscription, attempt: _Attempt) -> None:
     """Record the result of sending a notification, and release this worker's lease on the subscription.
 
     Do nothing if the worker has already lost that lease.
     """
     now = cast("datetime", subscription.lease_expires_at) - LEASE  # the database's time when sending began
     attempts = list(subscription.recent_attempts)
-    if events:
-        attempt = {
+    if events := attempt.events:
+        entry = {
             "at": now.isoformat(),
             "count": len(events),
-            "problem": problem,
-            "is_routine": not any(event.kind in PROBLEM_KINDS for event in events),
+            "problem": attempt.problem,
+            "kinds": sorted({event.kind for event in events}),
             "number": events[0].number,
             "kind": events[0].kind,
         }
-        attempts.insert(0, attempt)
+        attempts.insert(0, entry)
 
     leased = Subscription.objects.filter(id=subscription.id, lease_expires_at=subscription.lease_expires_at)
     with transaction.atomic():
         if not leased.select_for_update().exists():
             return
-        if problem is None:
-            changes = handle_success(subscription, events, duration)
+        if attempt.problem is None:
+            changes = handle_success(subscription, events, attempt.duration)
+            changes["cursor"] = Greatest("cursor", attempt.last_number)
         else:
-            changes = handle_failure(subscription, events, problem, now, retry_after)
+            changes = handle_failure(subscription, events, attempt.problem, now, attempt.retry_after)
         leased.update(lease_expires_at=None, recent_attempts=attempts[:MAX_LOGGED_ATTEMPTS], **changes)

@@ -2,22 +2,21 @@
 
 import secrets
 from base64 import b64encode
+from collections import defaultdict
 from collections.abc import Iterable
 from contextlib import suppress
 from datetime import timedelta
-from uuid import UUID
 
 from django.conf import settings
 from django.contrib.auth.models import User
-from django.contrib.postgres.expressions import ArraySubquery
 from django.db import IntegrityError, transaction
-from django.db.models import Case, Exists, F, OuterRef, Q, QuerySet, When
+from django.db.models import Case, F, Q, QuerySet, When
 
 from exports.conf import get_settings
-from exports.feed_kinds import PROBLEM_KINDS, FeedKind
 from exports.models import Channel, FeedEvent, RefusedEvent, Subscription, SubscriptionSecret, Tenant
 from exports.models.base import ClockTimestamp
 from exports.notifications.feed import lock_numbering, number_events
+from exports.notifications.readers import load_readers
 from exports.support.credentials import Secret, encrypt
 
 AUTH_BACKEND = "django.contrib.auth.backends.ModelBackend"
@@ -37,26 +36,50 @@ def subscribe(subscription: Subscription) -> None:
         subscription.save(force_insert=True)
 
 
-def find_unsubscribed_administrators(tenants: QuerySet[Tenant]) -> list[tuple[UUID, int]]:
-    """Return the (tenant, user) IDs of the owners and administrators who have yet to be subscribed by default."""
+def list_due_defaults(tenants: QuerySet[Tenant]) -> list[Subscription]:
+    """Return the default subscriptions that are missing or out of date, as they should be. Nothing is saved.
+
+    A user gets one only if they have no subscription in the tenant, because any other is their own choice.
+    """
     if not settings.HAS_MAIL_SERVER:
         return []
-    has_chosen = Q(is_default=True) | Q(destination=None, kinds__contains=[FeedKind.GUARDED])
-    own = Subscription.objects.filter(has_chosen, user=OuterRef("id"), tenant=OuterRef(OuterRef("id")))
-    users = User.objects.with_perm("exports.change_destination", backend=AUTH_BACKEND).exclude(email="")
-    members = users.filter(Q(is_superuser=True) | Q(memberships__tenant=OuterRef("id")), ~Exists(own))
-    missing = tenants.filter(is_active=True).values_list("id", ArraySubquery(members.values("id").distinct()))
-    pairs = []
-    for tenant_id, user_ids in missing:
-        pairs += [(tenant_id, user_id) for user_id in user_ids]
-    return pairs
+    tenant_ids = set(tenants.filter(is_active=True).values_list("id", flat=True))
+    existing = defaultdict(list)
+    for subscription in (
+        Subscription.objects.filter(tenant_id__in=tenant_ids).exclude(user=None).defer("recent_attempts")
+    ):
+        existing[subscription.tenant_id, subscription.user_id].append(subscription)
+
+    due = []
+    for reader in load_readers(User.objects.filter(is_active=True).exclude(email="")):
+        kinds = reader.default_kinds
+        for tenant_id in tenant_ids if reader.is_owner else tenant_ids & reader.tenant_ids:
+            own = existing[tenant_id, reader.user_id]
+            if kinds and not own:
+                due.append(Subscription(tenant_id=tenant_id, user_id=reader.user_id, kinds=kinds, is_default=True))
+            for subscription in own:
+                if subscription.follows_role and set(subscription.kinds) != set(kinds):
+                    subscription.kinds = kinds
+                    due.append(subscription)
+    return due
 
 
-def subscribe_administrators() -> None:
-    """Subscribe owners and administrators to their tenants' problems, however they came by their access."""
-    for tenant_id, user_id in find_unsubscribed_administrators(Tenant.objects.all()):
-        with suppress(IntegrityError):  # A concurrent run was first.
-            subscribe(Subscription(tenant_id=tenant_id, user_id=user_id, kinds=PROBLEM_KINDS, is_default=True))
+def update_defaults() -> None:
+    """Subscribe each user to what they can act on, however they came by their access."""
+    for subscription in list_due_defaults(Tenant.objects.all()):
+        if subscription.pk is None:
+            with suppress(IntegrityError):  # A concurrent run was first.
+                subscribe(subscription)
+            continue
+        with lock_numbering() as latest:
+            unedited = Subscription.objects.filter(id=subscription.id, is_edited=False)
+            unedited.update(kinds=subscription.kinds, cursor=_keep_unsent_events(latest), newest=latest)
+
+
+def _keep_unsent_events(latest: int) -> Case:
+    """Return the cursor of a subscription whose kinds change, given the number of the latest event."""
+    was_unsubscribed = Q(channel=Channel.MAIL, is_active=False)
+    return Case(When(Q(newest__gt=F("cursor")) & ~was_unsubscribed, then=F("cursor")), default=latest)
 
 
 def change_subscription(subscription: Subscription, field_names: Iterable[str]) -> None:
@@ -70,9 +93,7 @@ def change_subscription(subscription: Subscription, field_names: Iterable[str]) 
     changed = {name: getattr(subscription, name) for name in field_names}
     number_events()
     with lock_numbering() as latest:
-        was_unsubscribed = Q(channel=Channel.MAIL, is_active=False)
-        cursor = Case(When(Q(newest__gt=F("cursor")) & ~was_unsubscribed, then=F("cursor")), default=latest)
-        rows.update(cursor=cursor, newest=latest, due_at=now, failing_since=None, **changed)
+        rows.update(cursor=_keep_unsent_events(latest), newest=latest, due_at=now, failing_since=None, **changed)
         subscription.refused.update(since=now, due_at=now)
 
 

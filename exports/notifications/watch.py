@@ -1,17 +1,28 @@
-"""Adds feed events for the problems that come with time alone, such as an expiring key. No trigger can see these."""
+"""Adds feed events for the problems that no trigger can see: those that come with time, or from several records."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from datetime import timedelta
 from typing import Final
+from uuid import UUID
 
+from django.db import transaction
+from django.db.models import Exists, OuterRef
 from django.db.models.functions import Now
 
 from exports.access import TenantScope
 from exports.feed_kinds import FeedKind
-from exports.models import FeedEvent, PrivacyNotice, Tenant
+from exports.models import ExportJob, FeedEvent, PrivacyNotice, ReportedProblem, Tenant
 from exports.notifications.feed import report_late_exports
-from exports.queries.attention import STALLED_SOURCES, describe_stalled_source, find_expiring_keys
+from exports.queries.attention import (
+    MAX_EXPORTS,
+    STALLED_SOURCES,
+    describe_stalled_source,
+    find_disputes,
+    find_expiring_keys,
+)
 from exports.queries.backups import find_overdue_backup
+from exports.queries.duplicates import find_open_duplicates
+from exports.queries.exports import any_of
 from exports.queries.rewinds import find_open_rewind
 from exports.support.dates import format_day, format_utc
 
@@ -20,13 +31,29 @@ NOTICE_GRACE: Final = timedelta(hours=2)
 
 
 def run() -> None:
-    """Report each problem once. It is reported again if it outlasts its event, which retention deletes."""
+    """Report each problem once. One that is not about an export is reported again if it outlasts its event."""
     report_late_exports()
     for find in (_find_stalled_sources, _find_rewind, _find_overdue_backup, _find_expiring_keys, _find_unsent_notices):
         for event in find():
             same = {name: getattr(event, name) for name in ("tenant_id", "destination_id", "kind", "detail")}
             if not FeedEvent.objects.filter(**same).exists():
                 event.save()
+
+    duplicates = find_open_duplicates(TenantScope(None), MAX_EXPORTS)
+    _report_only_once(FeedKind.SENT_TWICE, duplicates)
+    # A dispute can end with its duplicate's warning, so it waits for that.
+    _report_only_once(FeedKind.DISPUTED, set(find_disputes(TenantScope(None))).difference(duplicates))
+
+
+def _report_only_once(kind: FeedKind, job_ids: Collection[UUID]) -> None:
+    reported = ReportedProblem.objects.filter(job_id=OuterRef("id"), kind=kind)
+    for job in ExportJob.objects.filter(any_of("id", job_ids), ~Exists(reported)):
+        with transaction.atomic():
+            _problem, is_new = ReportedProblem.objects.get_or_create(job_id=job.id, kind=kind)
+            if is_new:
+                FeedEvent.objects.create(
+                    tenant_id=job.tenant_id, destination_id=job.destination_id, job_id=job.id, kind=kind
+                )
 
 
 def _find_stalled_sources() -> Iterator[FeedEvent]:

@@ -118,18 +118,9 @@ def find_undecided_exports(scope: TenantScope, limit: int = MAX_EXPORTS) -> list
     """
     failed = find_open_failures(scope).order_by("created_at", "id")
 
-    guards = Hold.objects.filter(cause=HoldCause.GUARD, ended_at=None)
-    guarded = ExportJob.objects.filter(
-        Exists(guards.filter(job_id=OuterRef("id"), version=OuterRef("version"))),
-        ~_has_delivered_original(),
-        # This lets PostgreSQL start from the few holds, and not from every queued export.
-        id__in=guards.values("job_id"),
-        status=Status.QUEUED,
-    )
-
     ids = list(failed.values_list("id", flat=True)[:limit])
-    ids.extend(scope.narrow(guarded).values_list("id", flat=True)[:limit])
-    ids.extend(_find_contradictions(scope))
+    ids.extend(find_guarded(scope).values_list("id", flat=True)[:limit])
+    ids.extend(find_disputes(scope))
     ids.extend(_find_recalled(scope, limit))
     ids.extend(find_open_duplicates(scope, limit))
     # An export can be listed for several reasons.
@@ -149,6 +140,19 @@ def find_open_failures(scope: TenantScope) -> QuerySet[ExportJob]:
     failed = scope.narrow(ExportJob.objects.filter(status__in=(Status.FAILED, Status.OUTCOME_UNKNOWN)))
     failed = failed.alias(repeated_by=select_repeating_export()).filter(repeated_by=None)
     return failed.exclude(Exists(replacements)).exclude(_has_delivered_original()).filter(_is_not_dismissed())
+
+
+def find_guarded(scope: TenantScope) -> QuerySet[ExportJob]:
+    """Return the exports that a safety check holds."""
+    guards = Hold.objects.filter(cause=HoldCause.GUARD, ended_at=None)
+    guarded = ExportJob.objects.filter(
+        Exists(guards.filter(job_id=OuterRef("id"), version=OuterRef("version"))),
+        ~_has_delivered_original(),
+        # This lets PostgreSQL start from the few holds, and not from every queued export.
+        id__in=guards.values("job_id"),
+        status=Status.QUEUED,
+    )
+    return scope.narrow(guarded)
 
 
 def _has_delivered_original() -> Exists:
@@ -228,7 +232,7 @@ def _find_late_evidence() -> list[ExportAttemptEvent]:
     )
 
 
-def _find_contradictions(scope: TenantScope) -> Iterator[UUID]:
+def find_disputes(scope: TenantScope) -> Iterator[UUID]:
     """Yield the IDs of exports whose recorded outcome conflicts with delivery evidence that arrived later.
 
     Skip an export if a user has dismissed it since that evidence arrived.

@@ -10,7 +10,7 @@ from datetime import datetime
 from typing import NamedTuple
 from uuid import UUID
 
-from django.db.models import Exists, Func, JSONField, OuterRef, Q
+from django.db.models import Exists, Func, JSONField, OuterRef, Q, Subquery
 
 from exports.access import TenantScope
 from exports.delivery.evidence import PartnerStatement
@@ -126,7 +126,9 @@ def _find_candidates(scope: TenantScope, limit: int) -> list[UUID]:
         created_at__lt=OuterRef("created_at"),
     )
     # A scalar subquery uses the index. An EXISTS under OR is planned as a scan of all events.
-    arrived = earlier.alias(yes=yeses.values("id")[:1]).filter(Q(status=Status.COMPLETED) | Q(yes__isnull=False))
+    arrived = earlier.alias(yes=Subquery(yeses.values("id")[:1])).filter(
+        Q(status=Status.COMPLETED) | Q(yes__isnull=False)
+    )
     replacements = ExportJob.objects.filter(
         Exists(arrived),
         ~Exists(DuplicateClosure.objects.filter(job_id=OuterRef("id"))),

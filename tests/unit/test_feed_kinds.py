@@ -8,15 +8,15 @@ from django.urls import resolve
 from exports.conf import get_settings
 from exports.feed_kinds import FeedKind
 from exports.models import FeedEvent
-from exports.notifications.messages import summarize_events
+from exports.notifications.messages import summarize_topics
+from exports.notifications.topics import Topic
 
 
 @pytest.mark.parametrize("kind", FeedKind)
 def test_message_has_a_text_and_links_to_a_page(kind: FeedKind) -> None:
     event = FeedEvent(kind=kind, destination_id=uuid4(), job_id=uuid4(), detail="{braces}")
-    FeedEvent.destination.field.set_cached_value(event, None)
 
-    (summary,) = summarize_events([event, event], {event.destination_id: "Printer"})
+    (summary,) = summarize_topics([Topic(kind, None, [event, event])], None)
 
     assert summary.headline.startswith(f"{kind.label}: ")
     assert summary.explanation.endswith(".")

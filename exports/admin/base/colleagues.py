@@ -20,8 +20,6 @@ from exports.notifications.subscribe import AUTH_BACKEND
 MAX_NAMES: Final = 3
 OWNER: Final = "change_tenant"
 """A permission that no built-in role has. It also stands for access to the installation's settings."""
-ADMINISTRATOR: Final = "change_destination"
-"""The permission of those who are told about the installation's own problems, as they are by email."""
 ADD_AN_OWNER: Final = "Whoever runs this installation can add an owner with “manage.py createsuperuser”."
 
 

@@ -33,13 +33,13 @@ class SubscriptionForm(forms.ModelForm):  # type: ignore[type-arg] # generic to 
         )
     )
     interval_seconds = forms.TypedChoiceField(
-        label="Maximum frequency",
+        label="Frequency",
         choices=Interval.choices,
         coerce=int,
         initial=Interval.HOUR,
         help_text=(
-            "The first event and the first problem are sent at once, later ones in a digest. "
-            "Webhooks are never delayed."
+            "More of the same waits for a digest. Another kind of problem is sent at once, up to three more times "
+            "an hour. Webhooks are never delayed."
         ),
     )
 

@@ -110,7 +110,9 @@ class SubscriptionView(FormPage[Subscription]):
 
         When a webhook is re-enabled, sending resumes with the oldest event that the webhook has not received.
         """
-        change_subscription(self.record, EDITED_FIELDS)
+        if form.has_changed():
+            self.record.is_edited = True
+        change_subscription(self.record, (*EDITED_FIELDS, "is_edited"))
         changed = ", ".join(str(form[name].label) for name in form.changed_data)
         audit(self.request, "Changed notification", self.record, changed)
 

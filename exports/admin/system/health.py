@@ -11,12 +11,13 @@ from exports import models
 from exports.access import IMPORT_PERMISSIONS, TenantScope
 from exports.admin.base import navigation
 from exports.admin.base.access import may, per_request, selected_scope
-from exports.admin.base.colleagues import ADMINISTRATOR, advise
+from exports.admin.base.colleagues import advise
 from exports.admin.base.navigation import MenuEntry
 from exports.admin.base.views import AttentionItem, Page
 from exports.admin.system.records import CANCELLATION_REQUESTS, DELIVERY_KEYS
 from exports.background.heartbeats import BEAT, ComponentStatus, read_heartbeats
 from exports.conf import get_settings
+from exports.notifications.readers import ADMINISTRATOR
 from exports.operations import health
 from exports.queries.backups import find_last_backup
 

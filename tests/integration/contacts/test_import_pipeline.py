@@ -35,7 +35,8 @@ from exports.imports.row_hashes import RowHashes
 from exports.imports.runner import import_file
 from exports.management import import_command
 from exports.models import Contact, ContactImport, ContactImportChunk, ContactStore, FeedEvent, Tenant
-from exports.notifications.messages import summarize_events
+from exports.notifications.messages import summarize_topics
+from exports.notifications.topics import list_topics
 from exports.sql import execute
 from exports.support.credentials import new_key
 from tests.support.contacts import delete, import_text, queue, read_values, run_imports
@@ -216,7 +217,7 @@ def test_import_with_risky_deletions_requires_confirmation(
         import_text(tenant, content, "--full")
 
     assert (waiting.value.returncode, get_ids(tenant)) == (3, before)
-    (message,) = summarize_events([FeedEvent.objects.get(kind="import.Waiting")], {})
+    (message,) = summarize_topics(list_topics([FeedEvent.objects.get(kind="import.Waiting")]), None)
     assert reason in message.headline
     confirm_latest()
     assert get_ids(tenant) == after

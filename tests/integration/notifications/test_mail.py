@@ -88,7 +88,7 @@ def test_email_explains_the_event_and_links_to_the_export(
     (mail,) = server.mails
     text = mail.get_content()
     assert (mail["To"], mail["Subject"]) == ("vera@example.org", f"Failed: 1 export to {destination.name}")
-    assert "The file could not be built. Nothing was sent. We will not send it again unless someone decides" in text
+    assert "The file could not be built. Nothing was sent. We resend nothing unless someone decides" in text
     assert CONSOLE + reverse("admin:exports_exportjob_change", args=[job.id]) in text
 
 

@@ -15,12 +15,14 @@ import psycopg
 import pytest
 from django.contrib.auth.models import User
 from django.db import connection
+from django.test import override_settings
 from django.urls import reverse
 
 from config.dev.partner import PartnerAccount
 from config.dev.stack import Stack
 from config.embedded.processes import PROJECT
 from exports import __version__
+from exports.access import GROUPS
 from exports.contracts.columns import derive_columns
 from exports.contracts.drafts import Draft, find_problems
 from exports.contracts.versions import load_versions, read_contract
@@ -36,18 +38,23 @@ from exports.models import (
     ExportAttemptEvent,
     ExportJob,
     Hold,
+    Subscription,
     Tenant,
 )
+from exports.notifications.feed import number_events
+from exports.notifications.subscribe import update_defaults
 from exports.states import EventKind, Status
 from tests.support.audit import find_violations
 from tests.support.console.pages import sign_in_with_all_roles, signed_in
 from tests.support.constants import ALIASES
 from tests.support.database.scratch import manage
 from tests.support.downloads import file_url, read_body
+from tests.support.factories import UserFactory
 from tests.support.installation import run_python
 from tests.support.recovery import recover
 from tests.support.releases import dumps
 from tests.support.releases.sample import create_sample
+from tests.support.roles import run_as
 from tests.support.worker import LocalWorker
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
@@ -100,6 +107,7 @@ def check_upgrade(admin_url: str, account: PartnerAccount, dump: Path) -> None:
         assert find_violations() == []
         _check_documents()
         _check_pages()
+        _check_that_the_past_is_not_reported()
 
         recover()
         worker = LocalWorker()  # The threads of an earlier one would be connected to the test database.
@@ -138,12 +146,24 @@ def _check_pages() -> None:
         assert client.get(reverse("admin:exports_exportjob_change", args=[job.id])).status_code == 200
 
 
+def _check_that_the_past_is_not_reported() -> None:
+    for role in GROUPS:
+        UserFactory.create(tenants=[Tenant.objects.get()], role=role, email="newly-told@example.org")
+    with override_settings(HAS_MAIL_SERVER=True):
+        run_as("worker", update_defaults)
+    run_as("worker", number_events)
+
+    subscriptions = Subscription.objects.filter(user__email="newly-told@example.org")
+    assert {subscription.newest - subscription.cursor for subscription in subscriptions} == {0}
+
+
 def test_database_of_this_version_can_be_recorded(
     stack: Stack, admin_url: str, local_worker: LocalWorker, tmp_path: Path
 ) -> None:
     """`make release-data` runs this test, and keeps the dump."""
     account = dumps.add_account(stack)
     create_sample(account, local_worker)
+    run_as("worker", number_events)  # No migration does that for this version.
     dump = tmp_path / f"{__version__}.sql"
     dumps.write_dump(admin_url, account, dump)
     for file in account.directory.iterdir():

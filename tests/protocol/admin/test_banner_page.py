@@ -125,7 +125,9 @@ def download(partner: Destination, **state: bool) -> ExportJob:
 
 
 def stored(partner: Destination) -> ExportJob:
-    return StoredFileFactory.create(job=download(partner, completed=True)).job
+    job = download(partner, completed=True)
+    StoredFileFactory.create(job=job)
+    return job
 
 
 def let_expire(job: ExportJob) -> ExportJob:

@@ -9,7 +9,8 @@ from exports.access import APPROVERS
 from exports.admin.exports.urls import export_url
 from exports.delivery.evidence import Interrupted
 from exports.models import Destination, ExportJob, FeedEvent, Tenant
-from exports.notifications.messages import summarize_events
+from exports.notifications.messages import summarize_topics
+from exports.notifications.topics import list_topics
 from exports.queries.delivery_case import load_evidence
 from exports.states import FailureReason, Status
 from tests.support import decisions, transitions
@@ -122,7 +123,7 @@ def test_needless_replacement_is_no_failure_while_its_original_is_delivered(
     assert list_export_ids(viewer, status="failed") == list_export_ids(viewer, ATTENTION) == []
     assert "Failed 1" not in text_of(viewer.get(EXPORTS))
     assert "Failed: 1" not in viewer.get("/admin/").text
-    (email,) = summarize_events(list(FeedEvent.objects.filter(job_id=replacement.id)), {})
+    (email,) = summarize_topics(list_topics(list(FeedEvent.objects.filter(job_id=replacement.id))), None)
     assert email.headline.startswith("No second copy was sent")
     assert api_client.get(f"{replacement.id}/").json()["status"] == Status.FAILED
 

@@ -116,8 +116,16 @@ def render_statements() -> str:
 
 
 def render_events() -> str:
-    rows = ((f"`{kind}`", kind.label, "Yes" if kind.is_problem else "") for kind in FeedKind)
-    return format_table(("Type", "In the console", "May need a person"), rows)
+    rows = (
+        (
+            f"`{kind}`",
+            kind.label,
+            "Yes" if kind.is_problem else "",
+            " or ".join(f"`{name}`" for name in kind.duty.permissions),
+        )
+        for kind in FeedKind
+    )
+    return format_table(("Type", "In the console", "A problem", "Permission to act"), rows)
 
 
 TABLES: dict[str, Callable[[], str]] = {
