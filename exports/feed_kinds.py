@@ -145,7 +145,7 @@ class FeedKind(StrEnum):
         "import.Failed",
         PROBLEM,
         "Import failed",
-        "No contacts were changed. Exports use the previous data until an import completes.",
+        "This import changed no contacts. The page says whether exports wait because of it.",
     )
     IMPORT_WAITING = (
         "import.Waiting",

@@ -118,9 +118,8 @@ def find_open_duplicates(scope: TenantScope, limit: int) -> list[UUID]:
 def _find_candidates(scope: TenantScope, limit: int) -> list[UUID]:
     """Return the IDs of the originals whose histories may show an open pair."""
     records = ExportAttemptEvent.objects.filter(job_id=OuterRef("id"), kind=EventKind.DELIVERY_EVIDENCE)
-    yeses = records.alias(record=Func("detail", function="exports_evidence", output_field=JSONField())).filter(
-        record__contains={"kind": "partner_statement", "received": True}
-    )
+    record = Func("detail", function="exports_evidence", output_field=JSONField())
+    yeses = records.alias(record=record).filter(Q(record__contains={"kind": "partner_statement", "received": True}))
     earlier = ExportJob.objects.filter(
         Q(id=OuterRef("replaces_job_id")) | Q(replaces_job_id=OuterRef("replaces_job_id")),
         created_at__lt=OuterRef("created_at"),

@@ -127,7 +127,11 @@ def test_cancelling_in_time_and_too_late(
     look(omar, "1b-cancelled", "Cancelled before sending began", "Nothing was sent.")
 
     delivered = send(start(printer, "Winter offer"))
-    team.visit("omar", delivered, "cancel").page.get_by_label("Reason").fill("Wrong segment")
+    look(team.visit("omar", delivered), "17-delivered", f"Sent by mistake? Ask Minster Print ({PIA}) not to use it.")
+    with omar.page.expect_navigation():
+        omar.page.get_by_role("link", name="It was a mistake").click()
+    look(omar, "17b-mistake", "Was “Winter offer” a mistake?")
+    omar.page.get_by_label("Reason").fill("Wrong segment")
     press(omar, "Record the mistake")
     advice = f"Ask Minster Print ({PIA}) to delete {short_name(delivered)} without using it."
     look(team.visit("omar", delivered), "3-too-late", "Too late to cancel: the file was delivered", advice)
@@ -141,6 +145,27 @@ def test_cancelling_in_time_and_too_late(
         omar.page.get_by_label(f"Select {job.id}").check()
     press(omar, "Cancel")
     look(omar, "2-cancel-several", "Cancel 1 of 3 exports?", f"{PIA} · {short_name(several[0])}", "Cancel 1 export")
+
+
+def test_partner_that_has_both_files_is_told(
+    team: Team, tenant: Tenant, server: TroubledServer, send: Callable[[ExportJob], ExportJob]
+) -> None:
+    server.breaks_at_rename = True
+    job = send(start(server.add_partner(tenant, "Minster Print", contact=PIA), "Spring appeal"))
+    server.breaks_at_rename = False
+    send(ExportFactory.create(original=job))
+    rosa = team.visit("rosa", job, "reconcile")
+    answer(rosa, "They received it", "Pia by phone")
+    press(rosa, "Mark as delivered")
+    assert len(server.list_received()) == 2
+
+    HoldFactory.create(tenant=tenant, reason="Checking what went out")
+    UserFactory.create(tenants=[tenant], role="Export administrators", username="ada")
+    rosa.open("/admin/")
+    look(rosa, "18b-overview", "Ask them to use only one of the two files", "To stop all exports, ask ada.")
+    look(team.visit("rosa", job), "18-twice", "Minster Print may have this twice", f"Tell Minster Print ({PIA})")
+    press(rosa, "I have asked them")
+    look(rosa, "18c-asked", "rosa asked Minster Print to use only one file")
 
 
 def test_full_disk_is_explained_while_it_lasts_and_afterwards(

@@ -182,7 +182,7 @@ def test_name_conflict_of_an_earlier_release_may_be_the_original(
 def test_yes_and_a_note_reconcile_an_export(staff: RoleClient, unknown: ExportJob, *, has_replacement: bool) -> None:
     url = export_url(unknown.id, "reconcile")
     if has_replacement:
-        ExportFactory.create(original=unknown, completed=True)
+        ExportFactory.create(original=unknown, completed=True, partner_deduplicates=True)
     preview = text_of(submit_form(staff, url, **YES, preview="yes"))
     assert f"Did you receive contacts-{unknown.delivery_key[:8]}….csv, sent today at" in preview
     assert ("Another export used the same file name." in preview) is has_replacement
