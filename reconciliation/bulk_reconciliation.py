@@ -6,11 +6,11 @@ The SQL statement is the same as for reconciling one export.
 from collections.abc import Sequence
 from typing import Final
 
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 
 from exports.actions.bulk_action import BUSY
 from exports.models import BulkAction, BulkActionItem, ExportJob
-from exports.states import EventKind, FailureReason, Status
+from exports.states import UNFINISHED, EventKind, FailureReason, Status
 from reconciliation.actions import Decision, DecisionResult, append_record, reconcile_outcome
 from reconciliation.answers import ANSWER_REFERENCE, NO_ANSWER, Answer, choose_outcome
 from reconciliation.case import AttemptCase, load_attempt_cases
@@ -25,23 +25,22 @@ NOW_DISPUTED: Final = "AnswerSaved"
 CHANGED: Final = "ChangedMeanwhile"
 
 
-def find_other_failures(action: BulkAction) -> QuerySet[ExportJob]:
-    """Return the partner's exports that were not chosen, and that its list could show to be wrongly recorded."""
-    failures = ExportJob.objects.filter(
-        destination_id__in=action.items.values("job__destination_id"),
-        status=Status.FAILED,
-        failure_reason=FailureReason.NOT_DELIVERED,
-    )
-    return failures.exclude(id__in=action.items.values("job_id"))
+def find_other_exports_at_risk(action: BulkAction) -> QuerySet[ExportJob]:
+    """Return the partner's exports that were not chosen, and that could be sent again although its list has them."""
+    is_failed = Q(status=Status.FAILED, failure_reason=FailureReason.NOT_DELIVERED)
+    replacements = ExportJob.objects.filter(status__in=UNFINISHED, replaces_job_id__isnull=False)
+    is_being_replaced = Q(status=Status.OUTCOME_UNKNOWN, id__in=replacements.values("replaces_job_id"))
+    exports = ExportJob.objects.filter(destination_id__in=action.items.values("job__destination_id"))
+    return exports.filter(is_failed | is_being_replaced).exclude(id__in=action.items.values("job_id"))
 
 
 def store_proposals(reply: PartnerReply, chosen: Sequence[AttemptCase]) -> None:
     """Store a proposal for each export of an unconfirmed action.
 
-    The failed exports that the partner has listed are added to it, because someone might otherwise send them again.
+    Those of `find_other_exports_at_risk()` that the partner has listed are added to it.
     """
-    failures = find_other_failures(reply.action).filter(expected_file_name__in=reply.listing.files)
-    added = load_attempt_cases(list(failures.select_related("destination").order_by("created_at")))
+    listed = find_other_exports_at_risk(reply.action).filter(expected_file_name__in=reply.listing.files)
+    added = load_attempt_cases(list(listed.select_related("destination").order_by("created_at")))
     items = [
         BulkActionItem(action=reply.action, job=case.job, proposal=encode_proposal(reply.propose(case)))
         for case in (*chosen, *added)
@@ -74,15 +73,24 @@ def reconcile_item(item: BulkActionItem) -> str:
     # Whatever has happened since the preview, their yes must keep a failed export from being sent again.
     is_disputed = job.status == Status.FAILED and proposal.answer is Answer.RECEIVED
     has_news = len(answered.evidence) != proposal.evidence_count + len(records)
-    if not is_disputed and (has_news or not _still_applies(proposal, answered)):
+    is_outdated = not is_disputed and (has_news or not _still_applies(proposal, answered))
+    if is_outdated and not _speaks_against_replacement(proposal, case):
         return CHANGED
 
     for record in unsaved:
         if not append_record(job.id, job.get_attempt_id(), record):
             return CHANGED
+    if is_outdated:
+        return CHANGED
     if proposal.outcome is None or is_disputed:
         return NOW_DISPUTED if is_disputed else STILL_UNKNOWN
     return _record_outcome(item.action, answered, proposal.outcome, proposal.reference)
+
+
+def _speaks_against_replacement(proposal: Proposal, case: AttemptCase) -> bool:
+    """Return whether the answer is a yes, while a replacement is under way. Once saved, it puts a warning on both."""
+    replacement = case.history.replacement
+    return proposal.answer is Answer.RECEIVED and replacement is not None and replacement.status in UNFINISHED
 
 
 def _still_applies(proposal: Proposal, answered: AttemptCase) -> bool:

@@ -30,17 +30,19 @@ _SIZE: Final = re.compile(r"\d+|\d{1,3}([\s.,']\d{3})+")
 _LONG_LISTING: Final = re.compile(r"-[-rwxsStT]{9}\S*(?: \S+){3} (?P<size>\S+) (?:\S+ ){0,3}[\d:.+-]+ (?P<path>\S+)")
 _FOLDER_LISTING: Final = re.compile(
     r"""
-    (?<!\S)[-dl](?:r[-w][-xsS])[-rwxsStT*]{6}       # the permissions in `ls -l`
+    r[-w][-xsS](?:[-r*][-w*][-xsStT*]){2}           # permissions, as in `ls -l`
     | ^(?:total|insgesamt)\ [\d.,]+[KMG]?$          # all that it prints for an empty folder
     | [$\#>]\ ?(?:ls|ll|dir)(?:\ |$)                # a command that was copied with its output
     | ^[0-9a-f]{64}\ \S+$                           # `sha256sum`
     | ^\d{4}-\d\d-\d\d\ \d\d:\d\d:\d\d\ \d+\ \S+$   # `aws s3 ls`
     | ^Directory(?::|\ of)\ | <DIR> | ^-a---        # `dir` on Windows
+    | ^\d\d[./]\d\d[./]\d{4}\ \d\d:\d\d\ (?:[AP]M\ )?[\d.,]+\ \S+$   # one of its rows
     """,
     re.VERBOSE,
 )
 _FILE_NAME: Final = re.compile(r"[\w.-]+\.[A-Za-z]\w*")
-_REMARK: Final = re.compile(r"[^\W_].*:|[^\W\d]+(?:[ ,'\u2019]+[^\W\d]+)+[.,!?]?")
+_LETTER: Final = re.compile(r"[^\W\d_]")
+_NAME_OR_TIME: Final = re.compile(r"\w[./\\_]\w|^/|[A-Za-z]-?\d|\d:\d\d")
 _STATUS_HEADER: Final = re.compile(r"status|result|error|ergebnis|fehler")
 _SIZE_HEADER: Final = re.compile(r"size|length|byte|grösse|groesse")
 _BYTE_ORDER_MARKS: Final = {b"\xef\xbb\xbf": "utf-8-sig", b"\xff\xfe": "utf-16", b"\xfe\xff": "utf-16"}
@@ -106,7 +108,7 @@ def read_partner_list(content: bytes, names: Collection[str]) -> PartnerList:
         raise PartnerListError(f"The list has more than {MAX_LINES:,} lines. Ask for only the names of our files.")
     plain_lines = [" ".join(line.split()) for line in lines]
     try:
-        rows = _read_columns(lines) or [row for line in plain_lines for row in _read_line(line, wanted)]
+        rows = _read_columns(lines, wanted) or [row for line in plain_lines for row in _read_line(line, wanted)]
     except csv.Error as error:
         raise PartnerListError("The list cannot be read as a table. Is a quotation mark left open?") from error
 
@@ -129,7 +131,7 @@ def _decode(content: bytes) -> str:
         return content.decode("latin-1")  # accepts every byte; our own names have ASCII letters only
 
 
-def _read_columns(lines: list[str]) -> list[_Row] | None:
+def _read_columns(lines: list[str], wanted: frozenset[str]) -> list[_Row] | None:
     """Parse the lines as CSV with a header row.
 
     Return None if the header row has no column for the file name.
@@ -159,6 +161,10 @@ def _read_columns(lines: list[str]) -> list[_Row] | None:
 
     # Without `strict`, an unclosed quotation mark would hide all later rows, whose files would count as not received.
     _header, *rows = reader(lines, strict=True)
+    for row in rows:
+        for index, cell in enumerate(row):
+            if index not in {positions.get("size"), positions.get("sha256")} and cell.strip() not in wanted:
+                _refuse_remark(cell.strip())
     return [_Row(get_base_name(read(row, "name")), read(row, "size"), read(row, "sha256")) for row in rows]
 
 
@@ -174,12 +180,20 @@ def _read_line(line: str, wanted: frozenset[str]) -> list[_Row]:
         return [_Row(names[0], "", hashes[0])]
     if not hashes and all(name in wanted or _FILE_NAME.fullmatch(name) for name in names):
         return [_Row(name, "", "") for name in names]
-    if _REMARK.fullmatch(line):  # A heading such as "Not received:" would reverse what the list says.
+    _refuse_remark(line)
+    return []
+
+
+def _refuse_remark(text: str) -> None:
+    """Raise PartnerListError for a line or a cell of mere words. "Missing" or "no" would reverse what the list says."""
+    if not _LETTER.search(text) or _FOLDER_LISTING.search(text):
+        return
+    is_heading = text[0].isalnum() and text.endswith(":")
+    if is_heading or not _NAME_OR_TIME.search(text):
         raise PartnerListError(
-            f"We cannot tell what “{make_printable(line, MAX_QUOTED_LENGTH)}” means for the list. "
+            f"We cannot tell what “{make_printable(text, MAX_QUOTED_LENGTH)}” means for the list. "
             "Keep only the names of the files that they received."
         )
-    return []
 
 
 def get_base_name(path: str) -> str:

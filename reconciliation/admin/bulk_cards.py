@@ -105,7 +105,7 @@ def list_result_cards(request: HttpRequest, exports: Sequence[ProposedExport]) -
     if changed := by_category[None]:
         rows = [describe_file(export.history) for export in changed[:MAX_ROWS]]
         title = f"Changed since the preview ({len(changed):,})"
-        explanation = "Your answer was not applied, or there has been a later decision."
+        explanation = "Your answer decided nothing, or there has been a later decision."
         cards.append(FileCard(title, len(changed), rows, explanation, "Open each one to see where it stands."))
     for category in Category:
         if members := by_category[category]:
@@ -160,9 +160,7 @@ def _describe_export(category: Category, export: ProposedExport) -> FileRow:
 
 
 def _advise(card: FileCard, category: Category, histories: Sequence[History]) -> FileCard:
-    job = histories[0].job
-    contact = partner_message.find_contact(job)
-    whom = f"{job.destination.name} ({contact})" if contact else job.destination.name
+    whom = partner_message.name_contact(histories[0].job)
     explanation = step = email = ""
     match category:
         case Category.UNDECIDED:
@@ -183,6 +181,8 @@ def _advise(card: FileCard, category: Category, histories: Sequence[History]) ->
             step = "Once the answer is saved, open each one: its page says who can correct it."
         case Category.DENIED:
             explanation = "They may get no privacy notices about a file that is marked as not delivered."
+            latest = partner_message.describe_sending_time(histories[-1].job)  # They are in the order of sending.
+            step = f"The latest was sent {latest}. If they checked their log before then, ask them again first."
     return replace(card, explanation=explanation, step=step, email=email)
 
 

@@ -14,7 +14,7 @@ from exports.states import Status
 from exports.support.dates import format_day
 from reconciliation.admin.answer_form import ask_who_told
 from reconciliation.answers import Answer
-from reconciliation.bulk_reconciliation import find_other_failures
+from reconciliation.bulk_reconciliation import find_other_exports_at_risk
 from reconciliation.case import AttemptCase
 from reconciliation.partner_list import PartnerList, PartnerListError, read_partner_list
 from reconciliation.proposals import PartnerReply, ReplyKind, is_mentioned, list_names
@@ -135,7 +135,7 @@ class ReplyForm(ActionForm):
 
     def _read_list(self, field: str, content: bytes) -> None:
         names = {name for case in self.cases for name in list_names(case)}
-        names.update(filter(None, find_other_failures(self.action).values_list("expected_file_name", flat=True)))
+        names.update(filter(None, find_other_exports_at_risk(self.action).values_list("expected_file_name", flat=True)))
         try:
             self.listing = read_partner_list(content, names)
         except PartnerListError as error:

@@ -16,7 +16,7 @@ from exports.admin.exports.banner import tell_story
 from exports.admin.exports.bulk import BULK_ACTION_TYPES
 from exports.admin.exports.bulk_replace import is_replacement_advised
 from exports.admin.exports.next_steps import NextSteps, Step, Task, list_next_steps
-from exports.admin.exports.partner_message import find_contact
+from exports.admin.exports.partner_message import name_contact
 from exports.admin.exports.remedies import Remedy
 from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url
@@ -168,9 +168,7 @@ def _summarize_group(situations: list[Situation], shared: SharedStep) -> str:
     if shared.remedy:
         return shared.remedy.explanation
     if shared.kind == "reconcile":
-        contact = find_contact(job)
-        whom = f"{job.destination.name} ({contact})" if contact else job.destination.name
-        return f"Ask {whom} which of them their server's log shows."
+        return f"Ask {name_contact(job)} which of them their server's log shows."
     if shared.kind == "replace":
         return _summarize_failures(situations)
 

@@ -35,7 +35,7 @@ from exports.admin.exports.news import (
     find_latest_news,
 )
 from exports.admin.exports.next_steps import CANCELS_REPLACEMENTS, CLOSES_DUPLICATES, NextSteps, Step, Task
-from exports.admin.exports.partner_message import describe_lookalike, file_tag, find_contact, name_holder
+from exports.admin.exports.partner_message import describe_lookalike, file_tag, name_holder
 from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url
 from exports.admin.match_counts import describe_rows
@@ -905,7 +905,7 @@ def _write_duplicate_todo(steps: NextSteps, duplicate: Duplicate) -> Todo:
     job = history.job
     sentence: str = format_html(
         "Tell {}: “If you have {} twice, use only one. If you have not started, take the later one, from {}.”",
-        _name_contact(job),
+        partner_message.name_contact(job),
         file_tag(history),
         moment_tag(duplicate.resent_at),
     )
@@ -1020,12 +1020,7 @@ def _find_taken_name(history: History) -> str:
 
 def _ask(history: History, request: str) -> str:
     """Return a sentence such as "Ask Minster Print (Pia, 0113 496 0000) to free some space."."""
-    return format_html("Ask {} {}.", _name_contact(history.job), request)
-
-
-def _name_contact(job: ExportJob) -> str:
-    contact = find_contact(job)
-    return f"{name_holder(job)} ({contact})" if contact else name_holder(job)
+    return format_html("Ask {} {}.", partner_message.name_contact(history.job), request)
 
 
 def _assign(steps: NextSteps, deed: str, opening: str = "") -> str:

@@ -37,6 +37,11 @@ def find_contact(job: ExportJob) -> str:
     return contract.connection.contact
 
 
+def name_contact(job: ExportJob) -> str:
+    contact = find_contact(job)
+    return f"{name_holder(job)} ({contact})" if contact else name_holder(job)
+
+
 def file_tag(history: History) -> SafeString:
     """Return the shortened name under which the partner knows the export's file."""
     return format_html("<code>{}</code>", shorten_name(history.name_at_partner, history.job))

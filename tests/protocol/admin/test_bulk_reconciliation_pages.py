@@ -330,3 +330,31 @@ def test_saved_checksum_of_a_file_that_was_sent_twice_proves_nothing(
     transitions.append_evidence(job, decisions.build_partner_statement(job).model_copy(update={"name": None}))
 
     assert "This answer settles nothing" in preview(staff, open_form(staff, job), "missing")
+
+
+def test_list_stops_the_replacement_of_a_file_that_was_not_selected(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    selected, replaced = ExportFactory.create_batch(2, destination=approved_destination, unknown=True)
+    replacement = ExportFactory.create(original=replaced)
+    path = open_form(staff, selected)
+
+    assert "That stops its replacement" in preview_list(staff, path, str(replaced.expected_file_name))
+    confirm(staff, path)
+
+    assert read_banner(staff.get(export_url(replacement.id))).startswith("This replacement is not needed")
+
+
+def test_yes_that_news_has_overtaken_still_warns_of_the_replacement(
+    staff: RoleClient, operator: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
+    ExportFactory.create(original=job)
+    path = open_form(staff, job)
+    preview_list(staff, path, str(job.expected_file_name))
+    transitions.append_evidence(job, transitions.INCONCLUSIVE_EVIDENCE)
+
+    confirm(staff, path)
+
+    assert reload(job).status == Status.OUTCOME_UNKNOWN
+    assert read_banner(operator.get(export_url(job.id))).endswith("so cancel the replacement.")
