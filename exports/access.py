@@ -154,7 +154,7 @@ ROLE_SUMMARIES = {
     "Export operators": "start, cancel and release exports, and replace those that were not sent",
     "Downloaders": "see contacts, start and cancel exports, and download their own exports' files",
     APPROVERS: "replace failed and unknown exports",
-    "Reconciliation staff": "reconcile and correct outcomes",
+    "Reconciliation staff": "reconcile and correct outcomes, and cancel replacements",
     "Privacy officers": "see contacts, and record objections and erasures",
     "Contact managers": "see and import contacts, and manage fields, lists and syncs",
     "Export administrators": "manage partners, schedules, API clients and the team",

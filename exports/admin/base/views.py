@@ -86,6 +86,10 @@ class AttentionItem:
     posts_exports: bool = False
 
     @property
+    def export_ids(self) -> str:
+        return " ".join(str(export.id) for export in self.exports)
+
+    @property
     def count(self) -> int:
         """How much the row adds to the number in the sidebar."""
         return len(self.exports) or 1

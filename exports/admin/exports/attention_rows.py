@@ -101,8 +101,7 @@ def _describe_export(steps: NextSteps) -> AttentionItem:
     subject = job.destination.name
     if situation.history.name:
         subject = f"{situation.history.name} · {subject}"
-    story = tell_story(situation)
-    summary = story.summary or story.heading
+    summary = tell_story(situation).brief
     if situation.is_made_up_for:
         summary = f"{summary.rstrip('.')}. Another export has the same selection."
 
@@ -184,7 +183,7 @@ def _summarize_group(situations: list[Situation], shared: SharedStep) -> str:
 def _summarize_failures(situations: list[Situation]) -> str:
     partner = situations[0].job.destination.name
     denied = sum(situation.may_have_arrived for situation in situations)
-    causes = {story.summary or story.heading for story in map(tell_story, situations)}
+    causes = {tell_story(situation).brief for situation in situations if not denied}
     if denied == len(situations):
         summary = f"{partner} says that they never arrived."
     elif denied:

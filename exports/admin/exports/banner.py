@@ -22,7 +22,7 @@ from exports.actor_names import ActorKind
 from exports.admin import status_text
 from exports.admin.base.access import may
 from exports.admin.base.buttons import Button, CopyButton, LinkButton, Style, SubmitButton
-from exports.admin.base.colleagues import ADD_AN_OWNER, ask_second_person, name_colleagues
+from exports.admin.base.colleagues import ADD_AN_OWNER, advise, ask_second_person, name_colleagues
 from exports.admin.base.formats import moment_tag, render_component
 from exports.admin.base.views import Notice
 from exports.admin.exports import partner_message
@@ -85,6 +85,10 @@ class Story(NamedTuple):
     heading: str
     why: tuple[str, ...] = ()
     summary: str = ""
+
+    @property
+    def brief(self) -> str:
+        return self.summary or self.heading
 
 
 class Todo(NamedTuple):
@@ -263,11 +267,13 @@ def offer_mistake_report(steps: NextSteps, banner: Banner) -> Todo | None:
     situation = steps.situation
     job = situation.job
     was_asked = any(recall.state == RecallState.ASKED for recall in situation.history.recalls)
-    if not situation.can_be_recalled or situation.recall or situation.open_duplicate or was_asked:
+    if not situation.can_be_recalled or situation.recall or was_asked:
         return None
 
     sentence = _join("Sent by mistake?", _ask(situation.history, "not to use it"))
-    if job.destination.traits.stores_files:  # The reader may be its recipient.
+    if situation.open_duplicate:  # Its banner says to use one of the files.
+        sentence = "Should neither file have been sent?"
+    elif job.destination.traits.stores_files:  # The reader may be its recipient.
         sentence = "Prepared by mistake?"
     if not steps.may_cancel:
         names = name_colleagues(steps.request, job.tenant_id, *steps.cancel_permissions)
@@ -887,9 +893,9 @@ def _write_recall_todo(steps: NextSteps) -> Todo:
     job = steps.situation.job
     repair = choose_list_repair(job)
     sentence = _join(_ask_to_delete(steps), _advise_on_deleted_changes(steps, repair))
-    buttons: list[Button] = [
-        CopyButton(COPY_EMAIL, partner_message.write_deletion_email(steps.situation.history, repair))
-    ]
+    has_other_copy = bool(steps.situation.other_deliveries)
+    email = partner_message.write_deletion_email(steps.situation.history, repair, has_other_copy=has_other_copy)
+    buttons: list[Button] = [CopyButton(COPY_EMAIL, email)]
     if steps.may_cancel:
         url = export_url(job.id, "cancel_recall")
         if repair is ListRepair.REPLACE_LIST:
@@ -940,7 +946,7 @@ def _ask_to_delete(steps: NextSteps) -> str:
         request = format_html("to delete {} without using it", file_tag(history))
     else:
         request = format_html("to delete {} without using it, if it arrives or has arrived", file_tag(history))
-    return _join(_ask(history, request), TWO_FILES if situation.duplicate else "")
+    return _join(_ask(history, request), TWO_FILES if situation.other_deliveries else "")
 
 
 def _advise_on_deleted_changes(steps: NextSteps, repair: ListRepair) -> str:
@@ -954,11 +960,12 @@ def _advise_on_deleted_changes(steps: NextSteps, repair: ListRepair) -> str:
         effect = "has everyone"
     if not steps.may_cancel:
         return request
+    tenant_id = steps.situation.job.tenant_id
     return _join(
         request,
-        f"After “I have asked them”, the next file {effect},",
-        "so have the selection corrected or the partner paused first.",
-        "If they have already used the file, choose “No need”.",
+        f"After “I have asked them”, the next file {effect}.",
+        advise(steps.request, tenant_id, "add_hold", "correct the selection or pause the partner first"),
+        "If they have already used the file, choose “No need”. A corrected selection then puts their list right.",
     )
 
 

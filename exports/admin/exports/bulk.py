@@ -146,7 +146,8 @@ class PlanView(Page[Any]):
             rows = form.get_exports()
             chosen_by = list(form.describe().values())
         else:
-            ids = list(filter(None, map(as_uuid, request.POST.getlist("job"))))
+            posted = " ".join(request.POST.getlist("job"))  # A button of "Needs attention" has several in one value.
+            ids = list(filter(None, map(as_uuid, posted.split())))
             rows = visible_exports(tenant_scope(request)).filter(any_of("id", ids))
 
         job_ids = sort_by_urgency(rows, MAX_EXPORTS)

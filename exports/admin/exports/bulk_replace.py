@@ -184,8 +184,7 @@ def _find_better_step(situation: Situation) -> Omission:
 
 def _write_note(situation: Situation, repeated_name: str | None) -> str:
     """Say why we think that it was not delivered. `repeated_name` is that of an export for the same people, if any."""
-    story = tell_story(situation)
-    note = story.summary or story.heading
+    note = tell_story(situation).brief
     if situation.may_have_arrived:
         denied = situation.unproved_deliveries[-1].history
         answer = find_partner_answer(denied)

@@ -17,6 +17,10 @@ from exports.queries.evidence_text import format_actor, shorten_name
 from exports.queries.history import History
 from exports.support.dates import format_day, format_utc
 
+OTHER_COPY: Final = (
+    "We may also have sent a file of the same name at another time. "
+    "Please tell us whether you have that one, and wait for our answer before you use or delete it."
+)
 CHECK_THE_LOG: Final = (
     "If it is not in your folder, can your IT check the server's log? Your system may have picked it up."
 )
@@ -107,13 +111,15 @@ def write_log_email(histories: Sequence[History]) -> str:
     )
 
 
-def write_deletion_email(history: History, repair: ListRepair) -> str:
+def write_deletion_email(history: History, repair: ListRepair, *, has_other_copy: bool) -> str:
     if history.job.destination.traits.stores_files:
         return write_email(f"Please do not download {history.name_at_partner} or pass it on, and delete any copy.")
+    must_replace_list = repair is ListRepair.REPLACE_LIST
     return write_email(
         _describe_upload(history),
         "It should not have been sent. If you have it or receive it, please delete it without using it, and confirm.",
-        REPLACE_YOUR_LIST if repair is ListRepair.REPLACE_LIST else "",
+        OTHER_COPY if has_other_copy else "",
+        f"The following applies only if you have not used it. {REPLACE_YOUR_LIST}" if must_replace_list else "",
     )
 
 

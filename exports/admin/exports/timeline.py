@@ -21,6 +21,7 @@ from exports.models import AuditEntry, CancellationRequest, DuplicateState, Expo
 from exports.queries.duplicates import Duplicate
 from exports.queries.evidence_text import (
     MAX_REASON_LENGTH,
+    describe_lost_delivery,
     find_cause,
     format_actor,
     is_user_decision,
@@ -302,7 +303,9 @@ def build_stages(history: History, badge: Badge) -> list[Stage]:
     labels = ("Prepare", "Send", "Confirm")
     if job.destination.traits.stores_files:
         labels = ("Prepare", "Store", "Download")
-    note = "Not reached" if job.status in TERMINAL else ""
+    note = ""
+    if job.status in TERMINAL:
+        note = "Not recorded" if describe_lost_delivery(history) else "Not reached"
     ahead = [Stage(label, note) for label in labels[len(passed) :]]
     return [*passed, current, *ahead]
 

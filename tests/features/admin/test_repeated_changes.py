@@ -66,7 +66,8 @@ def test_recalled_file_is_repeated_once_even_after_later_files(shop: LetterShop,
     press(operator, page, "I have asked them")
     repeat = shop.export()
 
-    assert "repeats its changes, so have the selection corrected or the partner paused first" in read_banner(page)
+    assert "the next file repeats its changes." in read_banner(page)
+    assert "correct the selection or pause the partner first" in read_banner(page).lower()
     assert read_changes(shop, repeat) == {"ann": "gone"}
     assert build_list(shop, first, *later, repeat) == PEOPLE.keys() - {"ann"}
     assert read_changes(shop, shop.export()) == {}

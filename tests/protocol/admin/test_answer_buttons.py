@@ -221,13 +221,13 @@ def test_yes_that_is_only_saved_makes_every_page_stop_the_waiting_replacement(
     submit_form(staff, export_url(job.id, "reconcile"), statement="missing", **SOURCE)
     waiting = ExportFactory.create(original=original or job)
     url = export_url(job.id, "answer")
-    assert read_banner(staff.get(url)).endswith("Ask olga to cancel the replacement while they check.")
+    assert read_banner(staff.get(url)).endswith("Cancel the replacement while they check.")
     assert "This does not stop the replacement." in read_choice(staff.get(url), "received").consequence
 
     submit_form(staff, url, statement="received", **SOURCE)
 
     for path in (url, export_url(job.id), export_url(waiting.id)):
-        assert read_banner(staff.get(path)).lower().endswith("ask olga to cancel the replacement."), path
+        assert f'{export_url(waiting.id, "cancel")}">Cancel the replacement' in staff.get(path).text, path
     for path in (export_url(job.id), export_url(waiting.id), "/admin/attention/"):
         assert find_suggested(operator.get(path)) == {"Cancel the replacement": export_url(waiting.id, "cancel")}
 

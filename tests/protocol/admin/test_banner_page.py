@@ -135,7 +135,7 @@ def let_expire(job: ExportJob) -> ExportJob:
     return job
 
 
-def hold(cause: HoldCause, reason: str, **values: bool) -> Events:
+def hold(cause: HoldCause, reason: str, **values: Any) -> Events:
     return [partial(held, cause=cause, reason=reason, **values)]
 
 
