@@ -107,7 +107,7 @@ class FeedKind(StrEnum):
         PROBLEM,
         "Rejected by the partner",
         "If the partner gets only changes, the next file repeats the rejected ones.",
-        Duty(("add_exportjob",), "Ask the partner why, then start a new export."),
+        Duty(("add_exportjob",), "Ask the partner why. Before you start a new export, check that no colleague has."),
     )
     UNREACHABLE = (
         "destination.Unreachable",

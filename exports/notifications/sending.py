@@ -87,6 +87,8 @@ class _Attempt(NamedTuple):
 def run() -> None:
     update_defaults()  # First, because a subscription receives only the events that are numbered after it.
     _threads.run(_find_due_tenants, send_next, MAX_RUN_SECONDS)
+    # Someone who gets their access back must not be emailed all that happened meanwhile.
+    Subscription.objects.filter(_HAS_NEW_EVENTS, ~Exists(_MEMBERS), channel=Channel.MAIL).update(cursor=F("newest"))
 
 
 def find_unreachable(tenants: QuerySet[Tenant]) -> QuerySet[Tenant]:
@@ -95,10 +97,9 @@ def find_unreachable(tenants: QuerySet[Tenant]) -> QuerySet[Tenant]:
     if settings.HAS_MAIL_SERVER:
         can_send |= Q(user__email__gt="")
     told = ACTIVE_SUBSCRIPTIONS.filter(can_send, kinds__contains=[FeedKind.GUARDED], failing_since=None)
-    soon_subscribed = [
-        due.tenant_id for due in list_due_defaults(tenants) if due.is_active and FeedKind.GUARDED in due.kinds
-    ]
-    return tenants.filter(is_active=True).exclude(id__in=told.values("tenant_id")).exclude(id__in=soon_subscribed)
+    untold = tenants.filter(is_active=True).exclude(id__in=told.values("tenant_id"))
+    soon_told = [due.tenant_id for due in list_due_defaults(untold) if due.is_active and FeedKind.GUARDED in due.kinds]
+    return untold.exclude(id__in=soon_told)
 
 
 def _find_due_tenants() -> list[UUID]:
@@ -192,8 +193,9 @@ def _send(subscription: Subscription, events: list[FeedEvent]) -> list[FeedEvent
 def _send_email(subscription: Subscription, events: list[FeedEvent]) -> list[FeedEvent]:
     (reader,) = load_readers(User.objects.filter(id=cast("int", subscription.user_id)))
     topics = list_topics(events)
-    if subscription.follows_role:
-        topics = [topic for topic in topics if topic.is_sent_by_default(reader)]
+    if subscription.is_default:
+        chosen = set(subscription.kinds).difference(reader.default_kinds) if subscription.is_edited else set()
+        topics = [topic for topic in topics if topic.kind in chosen or topic.is_sent_by_default(reader)]
     if not topics:
         return []
 

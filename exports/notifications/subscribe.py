@@ -13,6 +13,7 @@ from django.db import IntegrityError, transaction
 from django.db.models import Case, F, Q, QuerySet, When
 
 from exports.conf import get_settings
+from exports.feed_kinds import PROBLEM_KINDS
 from exports.models import Channel, FeedEvent, RefusedEvent, Subscription, SubscriptionSecret, Tenant
 from exports.models.base import ClockTimestamp
 from exports.notifications.feed import lock_numbering, number_events
@@ -37,13 +38,13 @@ def subscribe(subscription: Subscription) -> None:
 
 
 def list_due_defaults(tenants: QuerySet[Tenant]) -> list[Subscription]:
-    """Return the default subscriptions that are missing or out of date, as they should be. Nothing is saved.
-
-    A user gets one only if they have no subscription in the tenant, because any other is their own choice.
-    """
+    """Return the default subscriptions that are missing or out of date, as they should be. Nothing is saved."""
     if not settings.HAS_MAIL_SERVER:
         return []
     tenant_ids = set(tenants.filter(is_active=True).values_list("id", flat=True))
+    if not tenant_ids:
+        return []
+
     existing = defaultdict(list)
     for subscription in (
         Subscription.objects.filter(tenant_id__in=tenant_ids).exclude(user=None).defer("recent_attempts")
@@ -55,7 +56,7 @@ def list_due_defaults(tenants: QuerySet[Tenant]) -> list[Subscription]:
         kinds = reader.default_kinds
         for tenant_id in tenant_ids if reader.is_owner else tenant_ids & reader.tenant_ids:
             own = existing[tenant_id, reader.user_id]
-            if kinds and not own:
+            if kinds and not any(map(_takes_place_of_default, own)):
                 due.append(Subscription(tenant_id=tenant_id, user_id=reader.user_id, kinds=kinds, is_default=True))
             for subscription in own:
                 if subscription.follows_role and set(subscription.kinds) != set(kinds):
@@ -64,10 +65,15 @@ def list_due_defaults(tenants: QuerySet[Tenant]) -> list[Subscription]:
     return due
 
 
+def _takes_place_of_default(own: Subscription) -> bool:
+    """Return False only for a subscription that says nothing about which problems its user wants to hear of."""
+    return own.is_default or own.is_edited or not own.is_active or any(kind in PROBLEM_KINDS for kind in own.kinds)
+
+
 def update_defaults() -> None:
     """Subscribe each user to what they can act on, however they came by their access."""
     for subscription in list_due_defaults(Tenant.objects.all()):
-        if subscription.pk is None:
+        if not subscription.pk:
             with suppress(IntegrityError):  # A concurrent run was first.
                 subscribe(subscription)
             continue

@@ -16,6 +16,7 @@ from exports.models import Destination, FeedEvent
 from exports.notifications.readers import Reader
 from exports.queries.attention import MAX_EXPORTS, find_disputes, find_guarded, find_open_failures
 from exports.queries.duplicates import find_open_duplicates
+from exports.queries.exports import any_of
 from exports.states import FailureReason, Status
 
 
@@ -80,12 +81,13 @@ def _find_settled(kind: FeedKind, events: Sequence[FeedEvent]) -> set[UUID]:
         return set()
 
     scope = TenantScope(frozenset({events[0].tenant_id}))
+    failures = find_open_failures(scope).filter(any_of("id", job_ids))
     listed: Iterable[UUID]
     match kind:
         case FeedKind.OUTCOME_UNKNOWN:
-            listed = find_open_failures(scope).filter(status=Status.OUTCOME_UNKNOWN).values_list("id", flat=True)
+            listed = failures.filter(status=Status.OUTCOME_UNKNOWN).values_list("id", flat=True)
         case FeedKind.FAILED:
-            listed = find_open_failures(scope).filter(status=Status.FAILED).values_list("id", flat=True)
+            listed = failures.filter(status=Status.FAILED).values_list("id", flat=True)
         case FeedKind.GUARDED:
             listed = find_guarded(scope).values_list("id", flat=True)
         case FeedKind.DISPUTED:

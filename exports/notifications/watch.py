@@ -6,12 +6,12 @@ from typing import Final
 from uuid import UUID
 
 from django.db import transaction
-from django.db.models import Exists, OuterRef
+from django.db.models import BooleanField, Exists, Func, OuterRef
 from django.db.models.functions import Now
 
 from exports.access import TenantScope
 from exports.feed_kinds import FeedKind
-from exports.models import ExportJob, FeedEvent, PrivacyNotice, ReportedProblem, Tenant
+from exports.models import ExportAttemptEvent, ExportJob, FeedEvent, PrivacyNotice, ReportedProblem, Tenant
 from exports.notifications.feed import report_late_exports
 from exports.queries.attention import (
     MAX_EXPORTS,
@@ -24,6 +24,7 @@ from exports.queries.backups import find_overdue_backup
 from exports.queries.duplicates import find_open_duplicates
 from exports.queries.exports import any_of
 from exports.queries.rewinds import find_open_rewind
+from exports.states import EventKind
 from exports.support.dates import format_day, format_utc
 
 NOTICE_GRACE: Final = timedelta(hours=2)
@@ -41,8 +42,15 @@ def run() -> None:
 
     duplicates = find_open_duplicates(TenantScope(None), MAX_EXPORTS)
     _report_only_once(FeedKind.SENT_TWICE, duplicates)
-    # A dispute can end with its duplicate's warning, so it waits for that.
-    _report_only_once(FeedKind.DISPUTED, set(find_disputes(TenantScope(None))).difference(duplicates))
+    # A dispute can end with its duplicate's warning, so it waits for that. A rejection has an event of its own.
+    disputes = set(find_disputes(TenantScope(None))).difference(duplicates)
+    _report_only_once(FeedKind.DISPUTED, disputes - _find_rejected(disputes))
+
+
+def _find_rejected(job_ids: Collection[UUID]) -> set[UUID]:
+    evidence = ExportAttemptEvent.objects.filter(job_id__in=job_ids, kind=EventKind.DELIVERY_EVIDENCE)
+    is_rejection = Func("detail", function="exports_is_rejection", output_field=BooleanField())
+    return set(evidence.filter(is_rejection).values_list("job_id", flat=True))
 
 
 def _report_only_once(kind: FeedKind, job_ids: Collection[UUID]) -> None:

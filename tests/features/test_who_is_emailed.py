@@ -101,7 +101,11 @@ def send_twice(partner: Destination) -> None:
         ("Failed", histories.build_failed, {"operator", "approver"}),
         ("Failed", situations.denied, {"operator", "approver"}),
         ("Rejected", histories.rejected, {"operator", "downloader"}),
-        ("Rejected by the partner", report(FeedKind.REJECTED_BY_PARTNER), {"operator", "downloader"}),
+        (
+            "Rejected by the partner",
+            lambda partner: situations.save_rejection(situations.delivered(partner)),
+            {"operator", "downloader"},
+        ),
         ("Held by a safety check", lambda partner: situations.guard(histories.queued(partner)), {"operator"}),
         ("Sent twice", send_twice, {"operator", "downloader"}),
         ("Privacy notice not sent", report(FeedKind.NOTICE_UNSENT), {"officer"}),
@@ -252,3 +256,24 @@ def test_link_for_several_works_while_another_organization_is_selected(
     page = clerk.get(find_path(collect(server)["clerk"]), follow=True)
 
     assert "Reconcile 3 exports" in text_of(page)
+
+
+def test_subscription_to_deliveries_is_no_choice_about_problems(server: MailServer, destination: Destination) -> None:
+    user = add_user(destination.tenant, "clerk")
+    SubscriptionFactory.create(tenant=destination.tenant, by_email=True, user=user, kinds=[FeedKind.COMPLETED])
+
+    situations.unknown(destination)
+
+    assert collect(server).keys() == {"clerk"}
+
+
+def test_returning_colleague_is_not_told_the_past(server: MailServer, destination: Destination) -> None:
+    add_user(destination.tenant, "operator")
+    collect(server)
+    User.objects.update(is_active=False)
+    histories.rejected(destination)
+    collect(server)
+
+    User.objects.update(is_active=True)
+
+    assert collect(server) == {}
