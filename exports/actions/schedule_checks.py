@@ -44,7 +44,7 @@ class EarlyRun(NamedTuple):
         following = self.next_run_at.astimezone(zone)
         return (
             f"The {_name(self.schedule)} last ran on {last:%a} {format_zoned(last)}. "
-            f"With this change, it would run again on {following:%a} {format_zoned(following)}."
+            f"With this change, the next run would be on {following:%a} {format_zoned(following)}."
         )
 
 
@@ -61,7 +61,8 @@ def find_early_run(old: Schedule, new: Schedule) -> EarlyRun | None:
     # The times may have been changed in an earlier step, while the schedule was disabled. Then the last run is not
     # one of them, and it is close if none of them has passed since.
     first_due_at = new.get_next_run(last_run_at - timedelta(seconds=1))
-    was_moved_while_disabled = old.next_run_at is None and last_run_at < new.next_run_at == first_due_at
+    is_first_since_last_run = new.next_run_at == first_due_at and new.next_run_at > last_run_at
+    was_moved_while_disabled = old.next_run_at is None and is_first_since_last_run
     if is_brought_forward or was_moved_while_disabled:
         return EarlyRun(old, last_run_at, new.next_run_at)
     return None

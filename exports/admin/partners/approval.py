@@ -113,7 +113,7 @@ class DecisionForm(ActionForm):
         is_approving = self.data.get("do") != "decline"
         if early_runs:
             self.fields["accepts_early_runs"] = forms.BooleanField(
-                label="Send the next file early",
+                label="I accept that the next file goes early",
                 help_text=" ".join(early_run.describe() for early_run in early_runs),
                 required=is_approving,
                 error_messages={"required": "Agree to the early file, or approve this version after its time."},

@@ -14,7 +14,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.html import format_html
 
-from exports.actions.schedule_checks import find_early_run, list_waiting_exports
+from exports.actions.schedule_checks import EarlyRun, find_early_run, list_waiting_exports
 from exports.admin.base import navigation
 from exports.admin.base.access import audit, require_permission
 from exports.admin.base.colleagues import advise
@@ -72,6 +72,11 @@ class AddScheduleView(SelectionFormView):
     audit_action = "Created schedule"
 
     def act(self, form: ScheduleForm) -> HttpResponse:
+        early_run = self.find_early_run(form)
+        # The agreement names its time, so that it does not cover another that the user enters afterwards.
+        if early_run and self.request.POST.get("agreed_run") != early_run.next_run_at.isoformat():
+            return self.render(form=form, early_run=early_run, status=409)
+
         with transaction.atomic():
             # The second of two simultaneous submissions waits here, and then sees the first one's schedule.
             Destination.objects.select_for_update(no_key=True).get(id=form.cleaned_data["destination"].id)
@@ -85,6 +90,15 @@ class AddScheduleView(SelectionFormView):
             audit(self.request, self.audit_action, schedule, detail, tenant_id=schedule.destination.tenant_id)
         messages.success(self.request, "Saved the schedule.")
         return redirect("admin:exports_schedule_change", schedule.id)
+
+    def find_early_run(self, form: ScheduleForm) -> EarlyRun | None:
+        """Compare it with the disabled schedules of the same contacts, whose place it may take."""
+        new = Schedule(**form.get_values(None))
+        disabled = form.cleaned_data["destination"].schedules.filter(next_run_at=None).select_related("selection")
+        for old in disabled:
+            if _get_content(old.selection) == _get_content(form.selection) and (early_run := find_early_run(old, new)):
+                return early_run
+        return None
 
     def save(self, form: ScheduleForm) -> Schedule:
         return Schedule.objects.create(destination=form.cleaned_data["destination"], **form.get_values(None))
@@ -155,11 +169,10 @@ class ScheduleView(AddScheduleView):
             messages.warning(self.request, "The partner is archived, so its schedules cannot be changed.")
             return redirect("admin:exports_schedule_change", self.record.id)
 
-        early_run = find_early_run(self.record, Schedule(**form.get_values(self.record)))
-        # The agreement names its time, so that it does not cover another that the user enters afterwards.
-        if early_run and self.request.POST.get("agreed_run") != early_run.next_run_at.isoformat():
-            return self.render(form=form, early_run=early_run, status=409)
         return super().act(form)
+
+    def find_early_run(self, form: ScheduleForm) -> EarlyRun | None:
+        return find_early_run(self.record, Schedule(**form.get_values(self.record)))
 
     def save(self, form: ScheduleForm) -> Schedule:
         """Update the schedule. Existing exports keep their contact selection."""

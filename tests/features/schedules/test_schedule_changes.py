@@ -104,7 +104,7 @@ def enter(at: datetime) -> dict[str, str]:
 
 def describe(last: datetime, following: datetime) -> str:
     style = "%a %-d %b %Y %H:%M UTC"
-    return f"last ran on {last:{style}}. With this change, it would run again on {following:{style}}."
+    return f"last ran on {last:{style}}. With this change, the next run would be on {following:{style}}."
 
 
 def agree(question: Any) -> dict[str, str]:
@@ -166,6 +166,19 @@ def test_form_asks_if_a_run_was_moved_while_disabled(
     assert describe(ran_at, later) in text_of(submit_form(ann, url, is_on="on"))
 
 
+def test_form_asks_if_a_new_schedule_replaces_a_disabled_one(
+    ann: RoleClient, url: str, ran_at: datetime, later: datetime
+) -> None:
+    same_contacts = fields_of(ann.get(url))
+    submit_form(ann, url, is_on="")
+
+    question = ann.post(ADD, same_contacts | enter(later))
+
+    assert describe(ran_at, later) in text_of(question)
+    assert Schedule.objects.count() == 1
+    assert ann.post(ADD, agree(question)).status_code == 302
+
+
 def test_form_does_not_ask_about_other_changes(ann: RoleClient, url: str, ran_at: datetime) -> None:
     for change in ({"name": "Calls"}, {"is_on": ""}, {"is_on": "on"}, enter(ran_at + timedelta(hours=1))):
         assert submit_form(ann, url, **change).status_code == 302, change
@@ -203,7 +216,7 @@ def test_file_that_only_renames_schedules_brings_no_run_forward(
     shown = text_of(upload(ann, edit_file("Weekly", "Calls")))
 
     assert "Calls too" in shown
-    assert "would run again" not in shown
+    assert "the next run would be" not in shown
 
 
 # An export that waits while its schedule is disabled
