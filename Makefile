@@ -54,8 +54,8 @@ DEMO_REQUIREMENTS := requirements/base.txt requirements/demo.txt requirements/in
 	@sh requirements/install.sh test
 	@touch $@
 
-# Recreate the virtual environment if its interpreter no longer runs, or if an installation was interrupted.
-ifneq ($(shell [ ! -e .venv/.installing ] && $(PYTHON) -c "print(1)" 2>/dev/null),1)
+# Recreate the virtual environment if its interpreter no longer runs.
+ifneq ($(shell $(PYTHON) -c "print(1)" 2>/dev/null),1)
 .PHONY: broken
 .venv/.has-demo .venv/.has-moto: broken
 endif

@@ -21,14 +21,23 @@ find_python() {
 }
 
 # An interrupted installer leaves incomplete packages, which its next run would take for installed.
-if [ -e .venv/.installing ] || ! .venv/bin/python -c 'import pip' >/dev/null 2>&1; then
+if [ -e .venv/.installing ] && [ ! -e .venv/.has-demo ]; then
+    rm -rf .venv # It was never usable, so nothing runs from it.
+fi
+
+if ! .venv/bin/python -c 'import pip' >/dev/null 2>&1; then
     python=$(find_python)
     echo "creating .venv with $("$python" --version) ($python)"
     rm -rf .venv
     "$python" -m venv .venv
 fi
 
-touch .venv/.installing
+if [ -e .venv/.installing ]; then
+    # shellcheck disable=SC2046 # one argument per set
+    PIP_IGNORE_INSTALLED=1 .venv/bin/python requirements/install.py $(cat .venv/.installing)
+fi
+
+echo "$@" >.venv/.installing
 status=0
 .venv/bin/python requirements/install.py "$@" || status=$?
 if [ "$status" -lt 128 ]; then # Higher statuses mean a signal.

@@ -88,10 +88,8 @@ def test_packages_come_from_the_index_in_pips_configuration(
     assert [file.read_text().strip() for file in tmp_path.glob("venv/lib/*/*/sample-*/INSTALLER")] == installers
 
 
-@pytest.mark.parametrize(("ending", "is_kept"), [("kill -INT 0", False), ("exit 1", True)], ids=["Ctrl-C", "failure"])
-def test_make_recreates_the_environment_only_after_an_interruption(
-    tmp_path: Path, ending: str, *, is_kept: bool
-) -> None:
+@pytest.mark.parametrize(("ending", "is_redone"), [("kill -INT 0", True), ("exit 1", False)], ids=["Ctrl-C", "failure"])
+def test_make_overwrites_packages_only_after_an_interruption(tmp_path: Path, ending: str, *, is_redone: bool) -> None:
     shutil.copy(BASE_DIR / "Makefile", tmp_path)
     shutil.copytree(BASE_DIR / "requirements", tmp_path / "requirements")
     python = tmp_path / "python"  # Stands in for the interpreter, which saves the downloads.
@@ -109,8 +107,9 @@ def test_make_recreates_the_environment_only_after_an_interruption(
         return subprocess.run(command, env=environment, start_new_session=True, check=False, timeout=60).returncode
 
     assert make_install(f"touch .venv/package; {ending}") != 0
-    assert make_install("true") == 0
+    assert make_install('[ -z "${PIP_IGNORE_INSTALLED:-}" ] || touch .venv/redone') == 0
 
-    assert (tmp_path / ".venv/package").exists() is is_kept
+    assert (tmp_path / ".venv/redone").exists() is is_redone
+    assert (tmp_path / ".venv/package").exists(), "A service may be running from this environment."
     assert (tmp_path / ".venv/.has-demo").exists()
     assert not (tmp_path / ".venv/.installing").exists()
