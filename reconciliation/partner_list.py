@@ -140,18 +140,9 @@ def _read_columns(lines: list[str], wanted: frozenset[str]) -> list[_Row] | None
     first = lines[0] if lines else ""
     delimiter = max(",;\t|", key=first.count)  # The most frequent one in the header row.
     reader = partial(csv.reader, delimiter=delimiter, skipinitialspace=True)
-    headers = [re.sub(r"[\W_]", "", header.casefold()) for header in next(reader([first]))]
-    positions: dict[str, int] = {}
-    for column, pattern in HEADERS.items():
-        if matching := [header for header in headers if pattern.fullmatch(header)]:
-            # Beside a name column, a path column usually holds only the folder.
-            positions[column] = headers.index(max(matching, key=lambda header: "name" in header))
-    if "name" not in positions:
+    positions = _find_columns(next(reader([first])))
+    if positions is None:
         return None
-    if "size" not in positions and any(map(_SIZE_HEADER.search, headers)):
-        raise PartnerListError("The size column was not recognized. Give sizes in bytes, under the header “size”.")
-    if any(map(_STATUS_HEADER.search, headers)):
-        raise PartnerListError("We cannot read a status column. Keep only the files that they received, and remove it.")
 
     def read(row: list[str], column: str) -> str:
         index = positions.get(column)
@@ -166,6 +157,23 @@ def _read_columns(lines: list[str], wanted: frozenset[str]) -> list[_Row] | None
             if index not in {positions.get("size"), positions.get("sha256")} and cell.strip() not in wanted:
                 _refuse_remark(cell.strip())
     return [_Row(get_base_name(read(row, "name")), read(row, "size"), read(row, "sha256")) for row in rows]
+
+
+def _find_columns(header_row: list[str]) -> dict[str, int] | None:
+    """Return the position of each column of `HEADERS` that a table has, or None if it has no names."""
+    headers = [re.sub(r"[\W_]", "", header.casefold()) for header in header_row]
+    positions: dict[str, int] = {}
+    for column, pattern in HEADERS.items():
+        if matching := [header for header in headers if pattern.fullmatch(header)]:
+            # Beside a name column, a path column usually holds only the folder.
+            positions[column] = headers.index(max(matching, key=lambda header: "name" in header))
+    if "name" not in positions:
+        return None
+    if "size" not in positions and any(map(_SIZE_HEADER.search, headers)):
+        raise PartnerListError("The size column was not recognized. Give sizes in bytes, under the header “size”.")
+    if any(map(_STATUS_HEADER.search, headers)):
+        raise PartnerListError("We cannot read a status column. Keep only the files that they received, and remove it.")
+    return positions
 
 
 def _read_line(line: str, wanted: frozenset[str]) -> list[_Row]:

@@ -228,9 +228,9 @@ class AttentionView(Page[Any]):
 
     def get(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
         """Show all tenants if an email's link is about another one than the user last selected."""
-        if TENANT_FIELD not in request.GET:
+        if "tenant" not in request.GET:
             return super().get(request, *args, **kwargs)
-        if request.session.get(TENANT_FIELD, "") not in {"", request.GET[TENANT_FIELD]}:
+        if request.session.get(TENANT_FIELD, "") not in {"", request.GET["tenant"]}:
             request.session[TENANT_FIELD] = ""
         return redirect(request.path)
 

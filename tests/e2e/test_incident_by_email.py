@@ -10,6 +10,8 @@ from urllib.parse import urljoin
 
 import pytest
 import requests
+from django.contrib.auth.hashers import PBKDF2PasswordHasher, make_password
+from django.contrib.auth.models import User
 
 from config.dev.demo.receivers import MailServer
 from config.dev.partner import PartnerAccount
@@ -19,7 +21,7 @@ from exports.feed_kinds import FeedKind
 from exports.models import ExportJob, FeedEvent, Subscription, Tenant
 from exports.notifications.sending import MESSAGES
 from exports.states import Status
-from tests.support.console.pages import fields_of, find_suggested
+from tests.support.console.pages import fields_of, find_suggested, text_of
 from tests.support.constants import PASSWORD
 from tests.support.docs.banners import TEAM
 from tests.support.factories import ContactFactory, DestinationFactory, ExportFactory, TenantFactory, UserFactory
@@ -41,6 +43,9 @@ def mail(tenant: Tenant, stack: Stack, spool: Path) -> Iterator[MailServer]:
     for name, role in TEAM.items():
         UserFactory.create(tenants=[tenant], role=role, username=name, email=f"{name}@example.org")
     UserFactory.create(tenants=[TenantFactory.create()], role="Export administrators", email="stranger@example.org")
+
+    # Only the tests' settings accept the factory's quick hash.
+    User.objects.update(password=make_password(PASSWORD, hasher=PBKDF2PasswordHasher()))
 
     port = find_free_port()
     address = f"http://localhost:{port}"
@@ -74,7 +79,7 @@ def follow_email(server: MailServer, name: str, button: str, **values: str) -> N
         def post(url: str, data: dict[str, str]) -> requests.Response:
             token = {"csrfmiddlewaretoken": str(session.cookies["csrftoken"])}
             response = session.post(url, data | token, timeout=TIMEOUT_SECONDS)
-            assert response.history, response.text
+            assert response.history, text_of(response)
             return response
 
         login = session.get(re.findall(r"http\S+", body)[0], timeout=TIMEOUT_SECONDS)

@@ -750,7 +750,7 @@ def _warn_of_restore(situation: Situation) -> str:
         sighting = format_html("<code>{}</code> was on their server after a restore or failover.", file)
         is_unexplained = situation.job.status == Status.FAILED and not situation.unproved_deliveries
         return _join(sighting, "Someone may have sent it in the period that we lost." if is_unexplained else "")
-    return "A restore or failover may have lost records, so we don't know whether someone sent a replacement."
+    return "A restore or failover may have lost records, so we don't know whether someone sent it again."
 
 
 def _list_circumstances(situation: Situation, *, is_cause_told: bool = False) -> Iterator[str]:

@@ -41,9 +41,8 @@ def create_denied(partner: Destination) -> None:
 
 def press(user: RoleClient, path: str, label: str) -> str:
     """Press a row's button, and return the URL of the form that it opens."""
-    forms = re.findall(r'<form [^>]*action="([^"]+)"(.*?)</form>', user.get(path).content.decode(), re.DOTALL)
-    ((url, inputs),) = [(url, inputs) for url, inputs in forms if f">{label}<" in inputs]
-    return str(user.post(url, {"job": re.findall(r'name="job" value="([^"]+)"', inputs)})["Location"])
+    ((url, ids),) = re.findall(rf'formaction="([^"]+)"\s+name="job" value="([^"]+)"[^>]*>{label}<', user.get(path).text)
+    return str(user.post(url, {"job": ids})["Location"])
 
 
 @pytest.mark.parametrize("path", [ATTENTION, OVERVIEW])
