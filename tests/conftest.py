@@ -1,6 +1,7 @@
 """Configuration for all tests: processes, ordering, Hypothesis settings and database clean-up."""
 
 import os
+import signal
 from collections.abc import Iterator
 from typing import Any
 
@@ -32,6 +33,9 @@ settings.register_profile(
     "shared machine", deadline=None, derandomize=not HAS_CHOSEN_SEED, suppress_health_check=[HealthCheck.too_slow]
 )
 settings.load_profile("shared machine")
+
+# A shell's background job ignores SIGINT. Its children would inherit that, and no test could press Ctrl-C.
+signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
 def pytest_xdist_auto_num_workers() -> int:

@@ -85,7 +85,9 @@ def follow_email(server: MailServer, name: str, button: str, **values: str) -> N
         login = session.get(re.findall(r"http\S+", body)[0], timeout=TIMEOUT_SECONDS)
         page = post(login.url, {"login": name, "password": PASSWORD})
         form = session.get(urljoin(page.url, find_suggested(page)[button]), timeout=TIMEOUT_SECONDS)
-        post(form.url, fields_of(form) | values)
+        result = post(form.url, fields_of(form) | values)
+        if "reauthenticate" in result.url:
+            post(result.url, {"password": PASSWORD})
 
 
 def test_unknown_outcome_is_reconciled_and_replaced(mail: MailServer, tenant: Tenant, tmp_path: Path) -> None:
