@@ -73,7 +73,8 @@ class PartnerView(PartnerPage):
         destination = self.destination
         versions = self.versions
         contract = read_contract(destination.active_contract_id)
-        holds = list(_find_holds(destination, destination.tenant_id).order_by("created_at"))
+        # With ORDER BY, PostgreSQL can choose to walk through all holds by their age.
+        holds = sorted(_find_holds(destination, destination.tenant_id), key=lambda hold: hold.created_at)
         state = get_state(destination, is_held=bool(holds))
         may_edit = may(request, "add_destinationcontract") and state is not PartnerState.ARCHIVED
         draft = destination.drafts.filter(author=self.actor).exclude(changes={}).first() if may_edit else None

@@ -331,7 +331,7 @@ def test_plan_of_a_bulk_cancellation_follows_its_exports(
 
     expect(page.locator("#groups h2")).to_have_text("Too late to cancel")
     expect(page.locator("#groups li")).to_contain_text("Delivered")
-    expect(page.locator("#buttons button")).to_have_text("Record the mistake")
+    expect(page.locator("#buttons button")).to_have_text("Record my request")
 
 
 def test_page_without_updates_says_how_old_it_is(owner: BrowserTab, printer: Destination) -> None:
