@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Final, NamedTuple
+from uuid import UUID
 
 from django.http import HttpRequest
 
@@ -101,6 +102,7 @@ def list_result_cards(request: HttpRequest, exports: Sequence[ProposedExport]) -
     for export in exports:
         by_category[_find_present_category(export)].append(export)
 
+    undecided = set(find_undecided_exports(tenant_scope(request)))
     cards = []
     if changed := by_category[None]:
         rows = [describe_file(export.history) for export in changed[:MAX_ROWS]]
@@ -111,7 +113,7 @@ def list_result_cards(request: HttpRequest, exports: Sequence[ProposedExport]) -
         if members := by_category[category]:
             card = _build_card(category, members, "marked")
             if category in OUTCOMES:
-                card = _advise_on_decided(request, card, members)
+                card = _advise_on_decided(request, card, members, undecided)
             elif card.email:
                 card = replace(card, step=f"{card.step} Then enter their answer under “Needs attention”.")
             cards.append(card)
@@ -186,12 +188,13 @@ def _advise(card: FileCard, category: Category, histories: Sequence[History]) ->
     return replace(card, explanation=explanation, step=step, email=email)
 
 
-def _advise_on_decided(request: HttpRequest, card: FileCard, exports: Sequence[ProposedExport]) -> FileCard:
+def _advise_on_decided(
+    request: HttpRequest, card: FileCard, exports: Sequence[ProposedExport], undecided: set[UUID]
+) -> FileCard:
     """Give the advice of the exports' own pages, which know of late cancellations, later exports and contracts."""
     jobs = [export.history.job for export in exports]
     all_steps = list_next_steps(request, jobs)
     to_replace = [steps for steps in all_steps if is_replacement_advised(steps)]
-    undecided = set(find_undecided_exports(tenant_scope(request)))
     others = [
         steps
         for steps in all_steps

@@ -246,8 +246,9 @@ class Situation:
     @property
     def awaits_next_delta(self) -> bool:
         """Whether it has failed, and the partner's next file will have its changes."""
-        gets_more = self.mailing.is_delta and not self.job.destination.archived_at
-        return self.is_failed_delta and gets_more and not self.changes_repeated_by
+        if not self.is_failed_delta or self.changes_repeated_by:
+            return False
+        return self.mailing.is_delta and not self.job.destination.archived_at
 
     @property
     def has_replaceable_status(self) -> bool:
