@@ -15,7 +15,7 @@ from exports.admin.base.views import AttentionItem, NamedExport
 from exports.admin.exports.banner import tell_story
 from exports.admin.exports.bulk import BULK_ACTION_TYPES
 from exports.admin.exports.bulk_replace import is_replacement_advised
-from exports.admin.exports.next_steps import NextSteps, Step, Task, list_next_steps
+from exports.admin.exports.next_steps import NextSteps, StepLink, Task, list_next_steps
 from exports.admin.exports.partner_message import name_contact
 from exports.admin.exports.remedies import Remedy
 from exports.admin.exports.situations import Situation
@@ -105,7 +105,7 @@ def _describe_export(steps: NextSteps) -> AttentionItem:
     if situation.is_made_up_for:
         summary = f"{summary.rstrip('.')}. Another export has the same selection."
 
-    step = steps.shortcut or Step("Open", export_url(job.id))
+    step = steps.shortcut or StepLink("Open", export_url(job.id))
     return AttentionItem(
         tone=situation.badge.tone,
         label=situation.badge.label,

@@ -34,7 +34,7 @@ from exports.admin.exports.news import (
     find_decision,
     find_latest_news,
 )
-from exports.admin.exports.next_steps import CANCELS_REPLACEMENTS, CLOSES_DUPLICATES, NextSteps, Step, Task
+from exports.admin.exports.next_steps import CANCELS_REPLACEMENTS, CLOSES_DUPLICATES, NextSteps, StepLink, Task
 from exports.admin.exports.partner_message import describe_lookalike, file_tag, name_holder
 from exports.admin.exports.situations import Situation
 from exports.admin.exports.urls import export_url
@@ -246,7 +246,7 @@ def write_replacement_warning(steps: NextSteps, *, does_yes_stop_it: bool) -> Ba
 
 class Offer(NamedTuple):
     question: str
-    step: Step
+    step: StepLink
 
 
 def offer_correction(steps: NextSteps) -> Offer | None:
@@ -500,13 +500,13 @@ def _tell_too_late(situation: Situation, request: CancellationRequest) -> Story:
         case _:
             fate = "may have arrived"
 
-    requester = format_actor(request.requested_by)
-    began = _say_when_sending_began(request, job)
-    why: str = format_html("{} tried to cancel at {}, but {}.", requester, moment_tag(request.recorded_at), began)
-    is_mistake = situation.history.is_mistake_report(request)
     # Someone may think of replacing a failed export, and must know the reason.
-    if is_mistake or job.status == Status.FAILED:
+    if situation.history.is_mistake_report(request) or job.status == Status.FAILED:
         why = _say_who_tried_to_cancel(situation, request)
+    else:
+        requester = format_actor(request.requested_by)
+        began = _say_when_sending_began(request, job)
+        why = format_html("{} tried to cancel at {}, but {}.", requester, moment_tag(request.recorded_at), began)
     file = situation.history.stored_file
     downloads = "No download is recorded yet." if file and not file.downloads.all() else ""
     return Story(f"Too late to cancel: the file {fate}", (why, downloads), "Too late to cancel: ask them to delete it")
@@ -863,8 +863,8 @@ def _write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch p
         case Task.DISMISS_FOUND:
             return Todo(_join("Do not send it again.", _assign(steps, "dismiss this export")), buttons)
         case Task.ASK_ABOUT_DISPUTE:
-            email = CopyButton(COPY_EMAIL, partner_message.write_arrival_email(history))
-            return Todo(_ask(history, format_html("what happened to {}", file_tag(history))), (email,))
+            question = _ask(history, format_html("what happened to {}", file_tag(history)))
+            return Todo(question, _offer_arrival_email(history))
         case Task.ASK_TO_REMOVE_FILE:
             name = evidence_text.shorten_name(_find_taken_name(history), history.job)
             file = format_html("<code>{}</code>", name) if name else "that file"
@@ -969,7 +969,7 @@ def _advise_on_deleted_changes(steps: NextSteps, repair: ListRepair) -> str:
     )
 
 
-def _ask_and_pass_on(steps: NextSteps, history: History, step: Step | None = None) -> Todo:
+def _ask_and_pass_on(steps: NextSteps, history: History, step: StepLink | None = None) -> Todo:
     """Have the partner asked whether a file arrived. `step` is where this user records the answer, if it is known."""
     if step is None:
         subject = next(other for other in steps.situation.same_key if other.history is history)
@@ -981,8 +981,7 @@ def _ask_and_pass_on(steps: NextSteps, history: History, step: Step | None = Non
     then = f"Then tell {names}, who can record the answer."
     if not names:
         then = f"Nobody in the team can record the answer. {ADD_AN_OWNER}"
-    email = CopyButton(COPY_EMAIL, partner_message.write_arrival_email(history))
-    return Todo(_join(_ask_whether_it_arrived(history), then), (email,))
+    return Todo(_join(_ask_whether_it_arrived(history), then), _offer_arrival_email(history))
 
 
 def _ask_whether_it_arrived(history: History) -> str:
@@ -1000,8 +999,11 @@ def _ask_before_sending(situation: Situation) -> Todo:
         return Todo(_join(_ask(situation.history, "whether they received a file of this export"), then))
     if sent[-1].found_file:
         then = "Send it again only if it is not."
-    email = CopyButton(COPY_EMAIL, partner_message.write_arrival_email(sent[-1]))
-    return Todo(_join(_ask_whether_it_arrived(sent[-1]), then), (email,))
+    return Todo(_join(_ask_whether_it_arrived(sent[-1]), then), _offer_arrival_email(sent[-1]))
+
+
+def _offer_arrival_email(history: History) -> tuple[Button, ...]:
+    return (CopyButton(COPY_EMAIL, partner_message.write_arrival_email(history)),)
 
 
 def _ask_to_accept(history: History, when: str = "") -> str:
@@ -1066,7 +1068,7 @@ def _assign_correction(steps: NextSteps, disputed: History) -> str:
     return _join(rule, notice.sentence, *notice.notes)
 
 
-def _suggest(step: Step | None, style: Style = Style.PRIMARY) -> tuple[Button, ...]:
+def _suggest(step: StepLink | None, style: Style = Style.PRIMARY) -> tuple[Button, ...]:
     return (LinkButton(step.label, step.url, style, is_suggested=True),) if step else ()
 
 

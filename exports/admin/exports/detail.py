@@ -17,7 +17,7 @@ from exports.admin.contract_text import describe_column, describe_condition, des
 from exports.admin.exports.action_page import EXPORT, ExportPage
 from exports.admin.exports.banner import Banner, Offer, Todo, offer_correction, offer_mistake_report, write_banner
 from exports.admin.exports.cancel import describe_own_request
-from exports.admin.exports.next_steps import ButtonAction, NextSteps, Step
+from exports.admin.exports.next_steps import ButtonAction, NextSteps, StepLink
 from exports.admin.exports.timeline import build_stages, build_timeline
 from exports.admin.selections import describe_selection
 from exports.admin.status_text import describe_decision
@@ -98,7 +98,7 @@ def _count_free_places(banner: Banner, mistake: Todo | None) -> int:
     return MAX_BUTTONS - 1 - len(taken)
 
 
-def _make_button(step: Step, steps: NextSteps) -> Button:
+def _make_button(step: StepLink, steps: NextSteps) -> Button:
     action = ButtonAction(step.action)
     match action:
         case ButtonAction.CANCEL:

@@ -52,7 +52,7 @@ class ButtonAction(StrEnum):
     SEND_NOW = "send_now"
 
 
-class Step(NamedTuple):
+class StepLink(NamedTuple):
     """A link or a button. `action` is the name of its `ExportAction`, if it acts on this export."""
 
     label: str
@@ -96,7 +96,7 @@ class Advice(NamedTuple):
     """
 
     task: Task
-    step: Step | None = None
+    step: StepLink | None = None
     permission: str = ""
     subject: Situation | None = None
 
@@ -118,11 +118,11 @@ class NextSteps:
             self._offered[name] = action.accepts(self.request, self.situation)
         return self._offered[name]
 
-    def offer(self, name: str) -> Step | None:
+    def offer(self, name: str) -> StepLink | None:
         if not self.is_offered(name):
             return None
         label = ACTIONS[name].get_label(self.situation)
-        return Step(label, export_url(self.situation.job.id, name), name)
+        return StepLink(label, export_url(self.situation.job.id, name), name)
 
     @cached_property
     def advice(self) -> Advice:
@@ -163,7 +163,7 @@ class NextSteps:
                 return marking
 
         cancel = NextSteps(self.request, replacement).offer("cancel")
-        step = Step("Cancel the replacement", cancel.url) if cancel else None
+        step = StepLink("Cancel the replacement", cancel.url) if cancel else None
         return Advice(Task.CANCEL_REPLACEMENT, step)
 
     def _advise_on_unknown(self, unknown: Situation) -> Advice:
@@ -180,12 +180,12 @@ class NextSteps:
         if self.situation.is_not_needed:
             return Advice(Task.NOTHING)
         if hold and hold.cause == HoldCause.GUARD:
-            review = Step("Review", reverse("admin:exports_hold_end", args=[hold.id]))
+            review = StepLink("Review", reverse("admin:exports_hold_end", args=[hold.id]))
             step = review if may(self.request, "release_guard") else None
             return Advice(Task.REVIEW_SAFETY_CHECK, step, "release_guard")
         if hold and is_ours_to_mend(hold):
             link = find_remedy_link(self.request, hold, self.situation.job.destination_id)
-            return Advice(Task.MEND_CONNECTION, Step(*link) if link else None, "add_destinationcontract")
+            return Advice(Task.MEND_CONNECTION, StepLink(*link) if link else None, "add_destinationcontract")
         return Advice(Task.NOTHING)
 
     def _advise_on_delivered(self) -> Advice:
@@ -195,7 +195,7 @@ class NextSteps:
             return Advice(Task.DOWNLOAD, download)
         return Advice(Task.NOTHING)
 
-    def _advise_on_dispute(self, disputed: Situation, correction: Step | None) -> Advice:
+    def _advise_on_dispute(self, disputed: Situation, correction: StepLink | None) -> Advice:
         """Advise on an export that is recorded as failed, although its file seems to have arrived."""
         if correction or is_correctable(disputed):
             return Advice(Task.CORRECT, correction, "correct_exportjob", disputed)
@@ -209,7 +209,7 @@ class NextSteps:
     def _point_to_other_export(self) -> Advice | None:
         situation = self.situation
         if later_id := situation.changes_repeated_by:
-            return Advice(Task.OPEN_OTHER_EXPORT, Step("Open the later export", export_url(later_id)))
+            return Advice(Task.OPEN_OTHER_EXPORT, StepLink("Open the later export", export_url(later_id)))
         if situation.replacement:
             return _open("Open its replacement", situation.replacement)
         if disputed := situation.disputed_failure:
@@ -233,7 +233,7 @@ class NextSteps:
         if (conflict := situation.name_conflict) and situation.is_replaceable:
             return self._advise_on_name_conflict(conflict)
         if unknown := situation.unknown_export:
-            return Advice(Task.RECONCILE_EARLIER_EXPORT, Step("Open the earlier export", export_url(unknown.id)))
+            return Advice(Task.RECONCILE_EARLIER_EXPORT, StepLink("Open the earlier export", export_url(unknown.id)))
         return self._suggest_remedy_or_resend()
 
     def _advise_dismissal(self, task: Task) -> Advice:
@@ -250,7 +250,7 @@ class NextSteps:
         step = NextSteps(self.request, sender).correction
         if step:
             subject = "the original" if sender is self.situation.original else "the earlier replacement"
-            step = Step(f"Ask the partner about {subject}", step.url)
+            step = StepLink(f"Ask the partner about {subject}", step.url)
         return Advice(Task.ASK_ABOUT_FOUND_FILE, step, "reconcile_exportjob", sender)
 
     @property
@@ -273,21 +273,21 @@ class NextSteps:
             for permission in remedy.permissions:
                 if not may(self.request, permission):
                     return Advice(Task.APPLY_REMEDY, permission=permission)
-            return Advice(Task.APPLY_REMEDY, Step(remedy.label, remedy.url))
+            return Advice(Task.APPLY_REMEDY, StepLink(remedy.label, remedy.url))
         if situation.is_replaceable:
             permission = "replace_exportjob" if situation.may_have_arrived else "replace_unsent_exportjob"
             return Advice(Task.REPLACE, self.offer("replace"), permission)
         permission = "download_exportjob" if situation.job.destination.traits.needs_user else "add_exportjob"
         return Advice(Task.RUN_AGAIN, self.offer("again"), permission)
 
-    def _offer_for_original(self, name: str, label: str) -> Step | None:
+    def _offer_for_original(self, name: str, label: str) -> StepLink | None:
         step = NextSteps(self.request, self.situation.original).offer(name)
         if step is None:
             return None
-        return Step(label, step.url)
+        return StepLink(label, step.url)
 
     @property
-    def suggested(self) -> Step | None:
+    def suggested(self) -> StepLink | None:
         if self.is_partner_first and self.advice.task not in {Task.RECONCILE, Task.MARK_AS_DELIVERED, Task.CORRECT}:
             return None
         return self.advice.step
@@ -303,19 +303,19 @@ class NextSteps:
         return self.is_recall_first or self.situation.open_duplicate is not None
 
     @cached_property
-    def shortcut(self) -> Step | None:
+    def shortcut(self) -> StepLink | None:
         """The one step that a row of a list shows."""
         if self.situation.is_not_needed or self.is_partner_first:
             return None
         return self.suggested or self.offer("cancel")
 
     @cached_property
-    def correction(self) -> Step | None:
+    def correction(self) -> StepLink | None:
         """The page on which this user can report that the recorded outcome is wrong."""
         return self.offer("correct") or self.offer("answer")
 
     @cached_property
-    def others(self) -> list[Step]:
+    def others(self) -> list[StepLink]:
         """Everything that is offered, except the suggested step and `correction`."""
         job = self.situation.job
         steps = []
@@ -327,7 +327,7 @@ class NextSteps:
         if hold and hold.id:
             stored = Hold.objects.select_related("destination").filter(id=hold.id)
             for label, url in end_links(self.request, stored):
-                steps.append(Step(label, url))
+                steps.append(StepLink(label, url))
 
         # While a doubt keeps the remedy from being suggested, it is still the only way on.
         remedy = self.situation.remedy
@@ -338,15 +338,15 @@ class NextSteps:
             or self.situation.late_cancellation
         )
         if remedy and is_in_doubt and may(self.request, *remedy.permissions):
-            steps.append(Step(remedy.label, remedy.url))
+            steps.append(StepLink(remedy.label, remedy.url))
 
         if job.delivery_authorized_at:
-            steps.append(Step("Receipt", export_url(job.id, "receipt"), ButtonAction.RECEIPT))
+            steps.append(StepLink("Receipt", export_url(job.id, "receipt"), ButtonAction.RECEIPT))
         shown_elsewhere = {step.url for step in (self.suggested, self.correction) if step}
         return [step for step in steps if step.url not in shown_elsewhere]
 
     @property
-    def harmless(self) -> list[Step]:
+    def harmless(self) -> list[StepLink]:
         """The other steps that deserve a button, if there is room. None of them can send a second file."""
         names = {ButtonAction.CANCEL, ButtonAction.SEND_NOW, ButtonAction.RECEIPT}
         if self.situation.is_disputed or self.is_dismissed_with_one_click:
@@ -386,7 +386,7 @@ def is_correctable(situation: Situation) -> bool:
 
 
 def _open(label: str, other: ExportJob) -> Advice:
-    return Advice(Task.OPEN_OTHER_EXPORT, Step(label, export_url(other.id)))
+    return Advice(Task.OPEN_OTHER_EXPORT, StepLink(label, export_url(other.id)))
 
 
 def list_next_steps(request: HttpRequest, jobs: Sequence[ExportJob]) -> list[NextSteps]:
