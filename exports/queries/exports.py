@@ -13,7 +13,7 @@ from exports.access import Rows, TenantScope
 from exports.actor_names import ActorKind
 from exports.models import CancellationRequest, CreationRequest, Delivery, Destination, ExportJob, OutboxMessage, Tenant
 from exports.queries.keyset import Keyset
-from exports.states import FailureReason, Status
+from exports.states import UNFINISHED, FailureReason, Status
 
 NEWEST_FIRST = Keyset(("created_at", "id"))
 """The sort order of export lists. A database index supports this order."""
@@ -55,6 +55,10 @@ def any_of(column: str, ids: Iterable[UUID] | Iterable[int]) -> Func:
 
 def visible_exports(scope: TenantScope) -> QuerySet[ExportJob]:
     return scope.narrow(ExportJob.objects.select_related("tenant", "destination"))
+
+
+def count_unfinished(scope: TenantScope) -> int:
+    return scope.narrow(ExportJob.objects.filter(status__in=UNFINISHED)).count()
 
 
 def find_export(scope: TenantScope, job_id: UUID | None, *, actor: str) -> ExportJob | None:

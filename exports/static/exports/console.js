@@ -1,7 +1,7 @@
 /* Progressive enhancements. Every action also works without this script.
 
    data-live          Replace this element (it needs an id) periodically, unless it is in use. "always" skips that check.
-   data-interval      While this element is present, wait this many seconds between those replacements.
+   data-interval      While the server sends this element, wait this many seconds between those replacements.
    data-source        Take those replacements from this link's page, instead of the current one.
    data-seconds-left  Count down. At zero, replace the banner's heading and explanation with the text of data-ended.
    data-load          Load this element's text from the given URL.
@@ -98,13 +98,13 @@
             || (!selection.isCollapsed && region.contains(selection.anchorNode));
     }
 
-    function getInterval() {
-        const seconds = document.querySelector("[data-interval]")?.dataset.interval;
+    function getInterval(page) {
+        const seconds = page.querySelector("[data-interval]")?.dataset.interval;
         return seconds ? seconds * 1000 : REFRESH_MS;
     }
 
     class LiveUpdates {
-        delay = getInterval();
+        delay = getInterval(document);
         paused = false;
 
         constructor() {
@@ -138,8 +138,9 @@
                 const response = await fetchInBackground(document.querySelector("[data-source]")?.href ?? location.href);
                 if (response.type === "opaqueredirect") return this.indicate("Signed out: reload the page", "red");
                 if (!response.ok) throw new Error(String(response.status));
-                this.update(await parse(response));
-                this.delay = getInterval();
+                const page = await parse(response);
+                this.delay = getInterval(page); // A region that is in use keeps its outdated attribute.
+                this.update(page);
             } catch {
                 this.delay = Math.min(this.delay * 2, MAX_REFRESH_MS);
                 this.indicate("Out of date: reconnecting", "amber");

@@ -21,6 +21,7 @@ from tests.support.worker import LocalWorker, paused_at
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 LIST = "/admin/exports/exportjob/"
+PAGES_OF_MANY_EXPORTS = ("/admin/", "/admin/attention/", LIST)
 OUTCOME_URL = re.compile(r"/change/\?cancellation=")
 
 
@@ -126,23 +127,62 @@ def test_back_moves_no_tick_to_another_export(operator: BrowserTab, destination:
     assert not page.get_by_label(f"Select {colleagues.id}").is_checked()
 
 
-def test_overview_refreshes_rarely_until_an_export_is_in_progress(
-    operator: BrowserTab, destination: Destination
+def open_with_paused_clock(tab: BrowserTab, path: str) -> None:
+    """Open a page, and count its further requests in the script's variable `sent`."""
+    tab.page.clock.install(time=0)
+    tab.page.clock.pause_at(3_600)
+    tab.open(path)
+    tab.page.evaluate("() => { const send = fetch; window.sent = 0; fetch = (...args) => (sent++, send(...args)); }")
+
+
+@pytest.mark.parametrize("path", PAGES_OF_MANY_EXPORTS)
+def test_page_refreshes_rarely_until_an_export_is_in_progress(
+    operator: BrowserTab, destination: Destination, path: str
 ) -> None:
     page = operator.page
-    page.clock.install(time=0)
-    page.clock.pause_at(3_600)
-    operator.open("/admin/")
-    page.evaluate("() => { const send = fetch; window.sent = 0; fetch = (...args) => (sent++, send(...args)); }")
+    open_with_paused_clock(operator, path)
     ExportFactory.create(destination=destination)
 
     page.clock.run_for(29_000)
     assert page.evaluate("sent") == 0
     page.clock.run_for(1_000)
-    expect(page.locator("#numbers")).to_contain_text(re.compile(r"In progress\s*1"))
+    expect(page.locator("[data-interval]")).to_have_count(0)
 
     page.clock.run_for(5_000)
     assert page.evaluate("sent") == 2
+
+
+def test_list_becomes_live_although_its_rows_are_in_use(operator: BrowserTab, destination: Destination) -> None:
+    page = operator.page
+    delivered = ExportFactory.create(destination=destination, completed=True)
+    open_with_paused_clock(operator, LIST)
+    page.get_by_label(f"Select {delivered.id}").check()
+    ExportFactory.create(destination=destination)
+
+    page.clock.run_for(30_000)
+    expect(page.locator("#tabs")).to_contain_text("In progress 1")
+
+    page.clock.run_for(5_000)
+    assert page.evaluate("sent") == 2
+
+
+@pytest.mark.parametrize("path", PAGES_OF_MANY_EXPORTS)
+def test_hidden_tab_refreshes_only_when_it_is_shown_again(operator: BrowserTab, path: str) -> None:
+    page = operator.page
+    open_with_paused_clock(operator, path)
+    # A headless browser hides no tab.
+    set_hidden = """value => {
+        Object.defineProperty(document, "hidden", { value, configurable: true });
+        document.dispatchEvent(new Event("visibilitychange"));
+    }"""
+
+    page.evaluate(set_hidden, arg=True)
+    page.clock.run_for(40_000)
+    assert page.evaluate("sent") == 0
+
+    page.evaluate(set_hidden, arg=False)
+    page.clock.run_for(1)
+    assert page.evaluate("sent") == 1
 
 
 def test_list_shows_fourteen_exports_without_scrolling(operator: BrowserTab, destination: Destination) -> None:
