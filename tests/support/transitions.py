@@ -165,6 +165,10 @@ def backdate_creation(job: ExportJob, seconds: float) -> None:
     _backdate("created_at", [job], seconds)
 
 
+def backdate_authorization(job: ExportJob, seconds: float) -> None:
+    _backdate("delivery_authorized_at", [job], seconds)
+
+
 def _backdate(column: str, jobs: Sequence[ExportJob], seconds: float) -> None:
     # No production statement moves a timestamp back, so this runs as the table owner.
     with connections["default"].cursor() as cursor:

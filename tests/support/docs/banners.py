@@ -9,12 +9,22 @@ from django.http import HttpRequest
 from django.utils.html import strip_tags
 
 from exports.admin.base.buttons import Button
-from exports.admin.exports.banner import Banner, Todo, write_banner, write_cancel_banner, write_replace_banner
+from exports.admin.exports.banner import (
+    Banner,
+    Todo,
+    describe_cancellation,
+    tell_story,
+    write_banner,
+    write_cancel_banner,
+    write_replace_banner,
+)
 from exports.admin.exports.detail import arrange_other_steps
 from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.situations import Situation
+from exports.models import Tenant
 from reconciliation.admin.correct import CorrectView, LateAnswerView
 from reconciliation.admin.reconcile import ReconcileView
+from tests.support.console.pages import sign_in_as
 
 TEAM = {
     "olga": "Export operators",
@@ -41,6 +51,12 @@ A test generates it from the console's code. Every time is shown as 03:00, and �
 """ + "".join(f"| {name} | {role} |\n" for name, role in TEAM.items())
 
 
+def sign_in_team(tenant: Tenant) -> dict[str, HttpRequest]:
+    """Return a request of each member of `TEAM`."""
+    clients = {name: sign_in_as(group, tenant, username=name) for name, group in TEAM.items()}
+    return {name: client.get("/admin/exports/hold/").wsgi_request for name, client in clients.items()}
+
+
 def describe_situation(
     title: str, situation: Situation, requests: Mapping[str, HttpRequest], *, is_listed: bool
 ) -> str:
@@ -54,8 +70,11 @@ def describe_situation(
         readers[_format_row(steps[name], banner)].append(name)
 
     attention = ", and it is under *Needs attention*" if is_listed else ""
-    lines = [f"### {title}", "", f"Its badge is *{situation.badge.label}*{attention}.", "", f"> {story}", ""]
-    lines += ["| Reader | In the banner | Below it | Other buttons |", "| --- | --- | --- | --- |"]
+    introduction = f"Its badge is *{situation.badge.label}*{attention}."
+    if summary := tell_story(situation).summary:
+        introduction += f" A list says: {_read(summary)}"
+    lines = [f"### {title}", "", introduction, "", f"> {story}", ""]
+    lines += ["| Reader | In the banner | Below it | Other buttons | In a list |", "| --- | --- | --- | --- | --- |"]
     for row, names in sorted(readers.items(), key=lambda item: BYSTANDER in item[1]):
         everyone = "The others" if len(readers) > 1 else "Everyone"
         lines.append(f"| {everyone if BYSTANDER in names else ', '.join(names)} | {row} |")
@@ -73,14 +92,15 @@ def _format_row(steps: NextSteps, banner: Banner) -> str:
     if others.correction:
         below.append(f"{others.correction.question} *{others.correction.step.label}*")
     buttons = [_format_buttons(others.buttons), *(f"*More → {label}*" for label, _url in others.more)]
-    return " | ".join((_format_todo(banner.todo), "<br>".join(below), ", ".join(filter(None, buttons))))
+    shortcut = f"*{steps.shortcut.label}*" if steps.shortcut else ""
+    return " | ".join((_format_todo(banner.todo), "<br>".join(below), ", ".join(filter(None, buttons)), shortcut))
 
 
 def _describe_forms(steps: Mapping[str, NextSteps], story: str) -> Iterator[str]:
     """Yield the banners of the forms, each for the role that the form is meant for."""
     forms: dict[str, Banner | None] = {}
     situation = steps["olga"].situation
-    if situation.is_cancellable or situation.can_be_recalled:
+    if situation.is_cancellable or situation.can_be_recalled or situation.history.cancellations:
         forms["On *Cancel*, olga"] = write_cancel_banner(steps["olga"])
     if steps["ruth"].is_offered("replace"):
         forms["On *Replace*, ruth"] = write_replace_banner(steps["ruth"], has_buttons=True)
@@ -93,6 +113,11 @@ def _describe_forms(steps: Mapping[str, NextSteps], story: str) -> Iterator[str]
     for where, banner in forms.items():
         if banner:
             yield f"{where} reads: {_format_story(banner).replace(story, '…')} {_format_todo(banner.todo)}".strip()
+
+    if situation.history.cancellations:
+        latest = max(situation.history.cancellations, key=lambda request: request.recorded_at)
+        if notice := describe_cancellation(latest, steps["olga"]):
+            yield _read(f"Whoever cancelled it last is told: {notice.sentence} {' '.join(notice.notes)}")
 
 
 def _format_story(banner: Banner) -> str:

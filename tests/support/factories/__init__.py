@@ -38,6 +38,7 @@ from tests.support.factories.destinations import (
 from tests.support.factories.exports import (
     AttemptProgressFactory,
     DeltaFileFactory,
+    DownloadFactory,
     ExportedContactsFactory,
     ExportFactory,
     RemovalRowFactory,
@@ -70,6 +71,7 @@ __all__ = [
     "DeltaFileFactory",
     "DestinationFactory",
     "DestinationSecretFactory",
+    "DownloadFactory",
     "ExportBatchFactory",
     "ExportFactory",
     "ExportedContactsFactory",

@@ -20,6 +20,7 @@ from exports.models import (
     DeltaFile,
     DeltaRow,
     Destination,
+    Download,
     ExportedContacts,
     ExportJob,
     RewindScan,
@@ -202,6 +203,15 @@ class StoredFileFactory(DjangoModelFactory[StoredFile]):
     job = factory.SubFactory(ExportFactory, completed=True)
     tenant = factory.SelfAttribute("job.tenant")
     expires_at = ClockTimestamp() + DOWNLOAD_PERIOD
+
+
+class DownloadFactory(DjangoModelFactory[Download]):
+    class Meta:
+        model = Download
+
+    id = factory.LazyFunction(uuid.uuid4)
+    file = factory.SubFactory(StoredFileFactory)
+    downloaded_by = factory.SelfAttribute("file.job.created_by")
 
 
 class DeltaFileFactory(DjangoModelFactory[DeltaFile]):

@@ -1,0 +1,59 @@
+"""Without any one branch of the advice, docs/reference/banners.md would change, and so `make test` would fail."""
+
+from collections.abc import Callable
+from functools import partial
+from unittest.mock import patch
+
+import pytest
+from django.utils import timezone
+
+from exports.admin.exports import banner, next_steps
+from exports.models import Tenant
+from tests.support.docs.banner_situations import bring_about_sections
+from tests.support.docs.banners import describe_situation, sign_in_team
+from tests.support.mutants.branches import Branch, BranchSwitch
+from tests.support.roles import role
+
+pytestmark = [pytest.mark.mutants, pytest.mark.django_db(transaction=True, databases="__all__")]
+
+NOT_ON_THE_PAGE = [
+    # These need another team or another process. test_banner_page.py has a test for each.
+    ("_ask_and_pass_on", "step is None"),
+    ("_ask_and_pass_on", "not names"),
+    ("is_correctable", "action is None"),
+    # This changes only a button's address, which test_repeated_changes.py follows.
+    ("_write_recall_todo", "repair is ListRepair.REPLACE_LIST"),
+    # No valid history lacks these records.
+    ("_tell_cancelled", "request is None"),
+    ("_say_until_when", "history.contract is None or began_at is None"),
+    ("_say_when_sending_began", "request.found_delivery_authorized_at is None"),
+]
+
+
+def is_changed(describe: Callable[[], str], expected: str) -> bool:
+    try:
+        return describe() != expected
+    except (AssertionError, AttributeError, IndexError, KeyError, TypeError, UnboundLocalError, ValueError):
+        return True
+
+
+def test_page_of_banners_notices_each_disabled_branch(tenant: Tenant, monkeypatch: pytest.MonkeyPatch) -> None:
+    switch = BranchSwitch()
+    for module in (next_steps, banner):
+        switch.instrument(module, monkeypatch)
+    requests = sign_in_team(tenant)
+
+    noticed: set[Branch] = set()
+    for _chapter, title, situation in bring_about_sections(tenant):
+        describe = partial(describe_situation, title, situation, requests, is_listed=False)
+        with role("api"), patch.object(timezone, "now", return_value=timezone.now()):
+            switch.taken.clear()
+            expected = describe()
+            for branch in switch.taken - noticed:
+                with switch.disable(branch):
+                    if is_changed(describe, expected):
+                        noticed.add(branch)
+            assert describe() == expected, f"“{title}” has changed by itself."
+
+    unnoticed = [(branch.function, branch.condition) for branch in switch.branches if branch not in noticed]
+    assert sorted(unnoticed) == sorted(NOT_ON_THE_PAGE), "Add a situation for each branch to banner_situations.py."

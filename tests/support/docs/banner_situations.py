@@ -1,0 +1,440 @@
+"""The situations of docs/reference/banners.md. `make mutants` fails if a branch of the advice has none."""
+
+from collections.abc import Callable, Iterator
+from datetime import UTC, datetime
+from functools import partial
+from typing import Any, NamedTuple
+
+from exports.actions.recalls import close_recalls
+from exports.actions.review_rewind import drop_item
+from exports.admin.exports.situations import Situation, load_situation
+from exports.choices import HoldCause
+from exports.delivery.evidence import Interrupted
+from exports.models import Destination, ExportJob, Hold, RecallState, StoredFile, Tenant
+from exports.queries.rewind_review import Review
+from exports.queue.holds import hold_for_sources
+from exports.states import FailureReason
+from exports.worker.rechecks import OVERTAKEN
+from tests.support import transitions
+from tests.support import valid_histories as histories
+from tests.support.deltas import DELTA_TERMS
+from tests.support.downloads import expire
+from tests.support.factories import (
+    AttemptProgressFactory,
+    ContactFactory,
+    ContractFactory,
+    DeltaFileFactory,
+    DestinationFactory,
+    DownloadFactory,
+    ExportedContactsFactory,
+    ExportFactory,
+    HoldFactory,
+    RemovalRowFactory,
+    RewindScanFactory,
+    StoredFileFactory,
+)
+from tests.support.monitoring import ALL_COMPONENTS, set_heartbeats
+from tests.support.privacy import suppress
+from tests.support.rewinds import rewind_database
+from tests.support.roles import role
+from tests.support.situations import (
+    add_replacement,
+    archive_partner,
+    block_replacement,
+    cancel,
+    correct_to_delivered,
+    corrected_against_proof,
+    delay,
+    delayed,
+    deliver_replacement,
+    delivered,
+    denied,
+    dismiss,
+    found_by_replacement,
+    give_up,
+    guard,
+    held,
+    its_original,
+    its_replacement,
+    mark_as_delivered,
+    mark_as_not_delivered,
+    name_occupied,
+    overwrite,
+    partner_disabled,
+    refused,
+    replacement_dismissed,
+    replacement_disputed,
+    report_mistake,
+    save_cannot_tell,
+    save_no,
+    save_rejection,
+    save_yes,
+    selects_missing_field,
+    sent_again,
+    unknown,
+    unproved_and_moved,
+)
+
+DAY_SECONDS = 86_400
+FAR_FUTURE = datetime(2200, 1, 1, tzinfo=UTC)
+
+Events = list[Callable[[Any], ExportJob]]
+"""The first creates an export for a partner. Each of the others takes an export, and returns the one to go on with."""
+
+
+def start(partner: Destination, **values: Any) -> ExportJob:
+    return ExportFactory.create(destination=partner, **values)
+
+
+def report_progress(job: ExportJob, **values: int) -> ExportJob:
+    AttemptProgressFactory.create(job=job, **values)
+    return job
+
+
+def wait_for_import(job: ExportJob) -> ExportJob:
+    hold_for_sources(job, "An import of contacts is running.", "worker-1")
+    return job
+
+
+def overtake(job: ExportJob) -> ExportJob:
+    Hold.objects.filter(job_id=job.id).update(manual_reason=OVERTAKEN)
+    return job
+
+
+def stop_all_processes(job: ExportJob) -> ExportJob:
+    set_heartbeats(*ALL_COMPONENTS, seconds_ago=DAY_SECONDS)
+    return job
+
+
+def interrupt(job: ExportJob) -> ExportJob:
+    transitions.append_evidence(job, Interrupted(step="write", text="The connection was lost."))
+    return job
+
+
+def lose_server(job: ExportJob) -> ExportJob:
+    reason = "The connection was refused."
+    HoldFactory.create(destination=job.destination, cause=HoldCause.UNREACHABLE, reason=reason, is_outage=True)
+    return job
+
+
+def pass_deadline(job: ExportJob) -> ExportJob:
+    transitions.backdate_authorization(job, DAY_SECONDS)
+    return job
+
+
+def damage_evidence(job: ExportJob) -> ExportJob:
+    transitions.append_evidence(job, "unreadable")
+    return job
+
+
+def ask_to_delete(job: ExportJob) -> ExportJob:
+    assert close_recalls(job.id, RecallState.ASKED, closed_by="user:olga")
+    return job
+
+
+def fetch(job: ExportJob, *, is_presumed: bool = False) -> ExportJob:
+    DownloadFactory.create(file=StoredFile.objects.get(job=job), is_presumed=is_presumed)
+    return job
+
+
+def stall(job: ExportJob) -> ExportJob:
+    transitions.expire_lease(job)
+    return job
+
+
+def disable_partner(job: ExportJob) -> ExportJob:
+    Destination.objects.filter(id=job.destination_id).update(is_enabled=False)
+    return job
+
+
+def fail_another(job: ExportJob) -> ExportJob:
+    return histories.build_failed(job.destination)
+
+
+def stop_as_second_copy(job: ExportJob) -> ExportJob:
+    return add_replacement(job, failed=True, failure_reason=FailureReason.ORIGINAL_DELIVERED)
+
+
+def send_only_changes(partner: Destination, **state: bool) -> ExportJob:
+    ContractFactory.create(destination=partner, active=True, terms=DELTA_TERMS)
+    partner.refresh_from_db()
+    return ExportFactory.create(destination=partner, **state)
+
+
+def fail_direct_upload(partner: Destination) -> ExportJob:
+    ContractFactory.create(destination=partner, active=True, terms={"publishing": "direct"})
+    partner.refresh_from_db()
+    return histories.reconciled(partner)
+
+
+def object_to(job: ExportJob) -> ExportJob:
+    contact = ContactFactory.create(tenant=job.tenant)
+    ExportedContactsFactory.create(job=job, contact_id=contact.id)
+    suppress(job.tenant, external_id=contact.external_id)
+    return job
+
+
+def deliver_removal(partner: Destination, *, has_forgotten_removals: bool = False) -> ExportJob:
+    job = send_only_changes(partner, completed=True)
+    RemovalRowFactory.create(file=DeltaFileFactory.create(job=job, has_forgotten_removals=has_forgotten_removals))
+    return job
+
+
+def deliver_another(job: ExportJob) -> ExportJob:
+    delivered(job.destination)
+    return job
+
+
+def download(partner: Destination, **state: Any) -> ExportJob:
+    shop = DestinationFactory.create(tenant=partner.tenant, name=f"{partner.name}b", kind="download", approved=True)
+    return ExportFactory.create(destination=shop, created_by="user:dora", **state)
+
+
+def stored(partner: Destination) -> ExportJob:
+    job = download(partner, completed=True)
+    StoredFileFactory.create(job=job)
+    return job
+
+
+def let_expire(job: ExportJob) -> ExportJob:
+    expire(job)
+    return job
+
+
+def hold(cause: HoldCause, reason: str, **values: Any) -> Events:
+    return [partial(held, cause=cause, reason=reason, **values)]
+
+
+CHAPTERS: dict[str, dict[str, Events]] = {
+    "Before sending": {
+        "It is waiting": [partial(start, counted_rows=396)],
+        "It has a start time": [delayed],
+        "Its partner was disabled meanwhile": [partial(start, counted_rows=396), disable_partner],
+        "It is being prepared": [histories.running, partial(report_progress, rows_done=1_200)],
+        "It is stopping": [histories.running, cancel],
+        "It was asked to stop twice": [histories.running, cancel, cancel],
+        "It was cancelled": [histories.queued, cancel],
+        "It was cancelled twice": [histories.queued, cancel, cancel],
+        "It was stopped": [histories.running, cancel, transitions.stop, cancel],
+        "It was rejected": [histories.rejected, cancel],
+    },
+    "Holds": {
+        "Its partner is paused": hold(HoldCause.PAUSED, "Shop closed"),
+        "Its hold has an end": hold(HoldCause.PAUSED, "Shop closed", until=FAR_FUTURE),
+        "An import is due": [histories.queued, wait_for_import],
+        "A safety check holds it": [histories.queued, guard],
+        "A later export has overtaken it": [histories.queued, guard, overtake],
+        "Earlier exports are running": hold(HoldCause.FULL, "The limit is reached."),
+        "Their server is down": hold(HoldCause.UNREACHABLE, "The connection was refused.", is_outage=True),
+        "Our password is refused": hold(HoldCause.UNREACHABLE, "The password was refused."),
+        "Their host key has changed": hold(HoldCause.UNREACHABLE, "The host key has changed.", has_new_identity=True),
+        "Their server refuses files": hold(HoldCause.REFUSED, "Their disk may be full."),
+    },
+    "Sending and delivery": {
+        "It is being sent": [histories.delivering, partial(report_progress, bytes_done=500, bytes_total=2_000)],
+        "Their disk is full": [refused],
+        "Sending was interrupted": [histories.delivering, interrupt],
+        "Their server went down meanwhile": [histories.delivering, lose_server, pass_deadline],
+        "Sending has stalled": [histories.delivering, stall],
+        "It was delivered": [delivered],
+        "It was delivered, but they deny it": [delivered, save_no],
+        "That dispute was dismissed": [delivered, save_no, dismiss],
+        "It was delivered, and they rejected it": [delivered, save_rejection],
+    },
+    "Failures": {
+        "The build failed": [histories.build_failed],
+        "It failed, and was then cancelled": [histories.build_failed, cancel],
+        "It failed, and its evidence is unreadable": [histories.delivering, damage_evidence, give_up],
+        "Their disk stayed full": [refused, give_up],
+        "Its name was taken": [name_occupied],
+        "Its conditions name a deleted field": [partial(selects_missing_field, failed=True)],
+        "Its partner is disabled": [partner_disabled],
+        "Its partner is archived": [histories.build_failed, archive_partner],
+        "It was cancelled when its partner was archived": [histories.queued, archive_partner],
+        "It was dismissed": [histories.build_failed, dismiss],
+        "A colleague has sent the same mailing": [sent_again],
+        "It was dismissed after that": [sent_again, dismiss],
+        "It was cancelled, and a colleague has sent the mailing": [histories.queued, cancel, deliver_another],
+        "An earlier export of the mailing is unknown": [unknown, fail_another],
+        "Its partner is disabled too": [unknown, fail_another, disable_partner],
+    },
+    "Unknown outcomes": {
+        "The outcome is unknown": [unknown],
+        "They cannot tell": [unknown, save_cannot_tell],
+        "A yes is saved": [unknown, save_yes],
+        "They describe another file": [unknown, partial(save_yes, size=10)],
+        "It was marked as delivered": [unknown, save_yes, mark_as_delivered],
+        "It was marked as not delivered, on their word": [denied],
+        "It was marked as not delivered, without asking": [unknown, mark_as_not_delivered],
+        "Their folder has moved since": [unproved_and_moved],
+        "A field of its conditions was deleted since": [partial(selects_missing_field, reconciled_to_failed=True)],
+        "They have it after all": [denied, save_yes],
+        "They have it after all, and it has been corrected before": [corrected_against_proof, save_yes],
+    },
+    "Replacements": {
+        "A failure has a replacement": [histories.build_failed, add_replacement],
+        "That failure was then cancelled": [histories.build_failed, add_replacement, cancel],
+        "That replacement was cancelled": [histories.build_failed, add_replacement, its_replacement, cancel],
+        "That replacement failed, and was dismissed": [replacement_dismissed],
+        "A build failed, and they confirm its disputed replacement": [replacement_disputed],
+        "An unknown outcome has a replacement": [unknown, add_replacement, its_replacement, delay, its_original],
+        "That replacement is being prepared": [unknown, partial(add_replacement, running=True)],
+        "That replacement is unknown too": [unknown, partial(add_replacement, publish_timed_out=True)],
+        "The replacement of an unknown outcome is waiting": [unknown, add_replacement, its_replacement, delay],
+        "The replacement of an unknown outcome was cancelled": [unknown, add_replacement, its_replacement, cancel],
+        "A yes is saved, and a replacement waits": [unknown, add_replacement, save_yes],
+        "That waiting replacement": [unknown, add_replacement, save_yes, its_replacement, delay],
+        "They have it after all, and a replacement waits": [denied, add_replacement, save_yes],
+        "That replacement was cancelled in time": [denied, add_replacement, save_yes, its_replacement, cancel],
+        "A replacement was cancelled, and the original cannot be corrected": [
+            corrected_against_proof,
+            add_replacement,
+            save_yes,
+            its_replacement,
+            cancel,
+        ],
+        "They have it after all, and a replacement is being sent": [
+            denied,
+            partial(add_replacement, delivering=True),
+            save_yes,
+        ],
+        "It was corrected to delivered, and a replacement waits": [denied, add_replacement, correct_to_delivered],
+        "That replacement is not needed": [denied, add_replacement, correct_to_delivered, its_replacement, delay],
+        "A safety check holds that replacement": [
+            denied,
+            add_replacement,
+            correct_to_delivered,
+            its_replacement,
+            guard,
+        ],
+        "A replacement was not needed": [unknown, stop_as_second_copy, save_yes, mark_as_delivered, its_replacement],
+        "A replacement found the file": [partial(found_by_replacement, denied)],
+        "The replacement that found it": [partial(found_by_replacement, denied), its_replacement],
+        "A replacement was delivered": [denied, deliver_replacement, its_replacement],
+    },
+    "Name conflicts": {
+        "A replacement found a file of the original's size": [denied, block_replacement],
+        "They have denied it again since": [denied, block_replacement, save_no],
+        "An earlier replacement may have left the file": [
+            denied,
+            partial(add_replacement, reconciled_to_failed=True),
+            block_replacement,
+        ],
+        "A replacement found a file of another size": [denied, partial(block_replacement, size=10), its_replacement],
+    },
+    "Mistakes": {
+        "It was cancelled while it was being sent": [histories.delivering, cancel],
+        "It was cancelled too late, and was delivered": [delivered, cancel],
+        "It was cancelled too late, and then failed": [refused, cancel, give_up],
+        "It was reported as a mistake": [delivered, report_mistake],
+        "They were asked to delete it": [delivered, report_mistake, ask_to_delete],
+        "An unknown outcome was a mistake": [unknown, report_mistake],
+        "It was a mistake, and a replacement waits": [unknown, add_replacement, report_mistake],
+    },
+    "Files of changes": {
+        "A file of changes was a mistake": [deliver_removal, report_mistake],
+        "One of its removals was erased": [partial(deliver_removal, has_forgotten_removals=True), report_mistake],
+        "A file of changes failed": [partial(send_only_changes, failed=True)],
+        "A later file has repeated them": [partial(send_only_changes, failed=True), deliver_another],
+        "A file of changes was cancelled too late, and failed": [
+            partial(send_only_changes, delivering=True),
+            cancel,
+            give_up,
+        ],
+    },
+    "Sent twice": {
+        "A yes comes after the replacement": [denied, deliver_replacement, save_yes],
+        "The replacement of that pair": [denied, deliver_replacement, save_yes, its_replacement],
+        "A yes came before the replacement": [unknown, save_yes, deliver_replacement],
+        "Their yes describes another file": [denied, deliver_replacement, partial(save_yes, size=10)],
+        "Both arrivals are proved": [denied, partial(deliver_replacement, sha256=bytes(32)), correct_to_delivered],
+        "The replacement could overwrite": [unknown, save_yes, overwrite],
+        "They ignore second copies": [denied, partial(deliver_replacement, partner_deduplicates=True), save_yes],
+        "The replacement was cancelled too late": [denied, deliver_replacement, save_yes, its_replacement, cancel],
+    },
+    "Downloads": {
+        "It is ready": [stored],
+        "It was downloaded": [stored, fetch],
+        "The record of its download may be lost": [stored, partial(fetch, is_presumed=True)],
+        "It is recorded as downloaded, without a file": [partial(download, completed=True)],
+        "A download is waiting": [partial(download, counted_rows=396)],
+        "A download's outcome is unknown": [partial(download, unknown=True)],
+        "It was downloaded, and then cancelled": [stored, fetch, cancel],
+        "Someone in it has objected": [stored, object_to],
+        "It has expired": [stored, let_expire],
+        "A download failed": [partial(download, failed=True)],
+        "A download was a mistake": [stored, report_mistake],
+    },
+    # This chapter is the last, because the processes stay down.
+    "Outages": {"Our workers are down": [histories.queued, stop_all_processes]},
+}
+BEFORE_A_RESTORE: dict[str, Events] = {
+    "It was waiting": [histories.queued],
+    "It had been cancelled": [histories.queued, cancel],
+    "It had failed": [histories.build_failed],
+    "A file of changes had failed": [partial(send_only_changes, failed=True)],
+    "It had been marked as not delivered": [denied],
+}
+ENDED_AFTER_A_RESTORE: dict[str, Events] = {
+    "It was waiting, and was cancelled afterwards": [histories.queued, cancel],
+    "It was being prepared, and stopped as a second copy": [
+        denied,
+        partial(add_replacement, running=True),
+        correct_to_delivered,
+        its_replacement,
+        partial(transitions.fail, reason=FailureReason.ORIGINAL_DELIVERED),
+    ],
+}
+"""The last event of each comes after the restore."""
+FOUND_AFTER_A_RESTORE: dict[str, Events] = {
+    "Its upload had failed, and a file was found that may be incomplete": [fail_direct_upload],
+    "It was waiting, and its file was found": [histories.queued],
+    "It had failed, and a lost replacement's file was found": [histories.build_failed],
+    "Its outcome was unknown, and its file was found": [unknown],
+}
+
+
+def bring_about(events: Events, tenant: Tenant) -> ExportJob:
+    """Use a partner of its own, so that no other export is for the same people."""
+    name = f"Partner {Destination.objects.count():03}"
+    terms = {"contact": "Pia, 0113 496 0000"}
+    create, *later_events = events
+    job = create(DestinationFactory.create(tenant=tenant, name=name, approved=True, terms=terms))
+    for event in later_events:
+        job = event(job)
+    return job
+
+
+class Section(NamedTuple):
+    chapter: str
+    title: str
+    situation: Situation
+
+
+def bring_about_sections(tenant: Tenant) -> Iterator[Section]:
+    """Yield each situation as soon as it exists, long before its lease or its deadline ends."""
+    set_heartbeats(*ALL_COMPONENTS, seconds_ago=-DAY_SECONDS)  # They stay fresh, however long this takes.
+    for chapter, situations in CHAPTERS.items():
+        for title, events in situations.items():
+            yield Section(chapter, title, _load(bring_about(events, tenant)))
+
+    # Last, because a restore changes what is known about every older export.
+    jobs = {title: bring_about(events, tenant) for title, events in BEFORE_A_RESTORE.items()}
+    found = {title: bring_about(events, tenant) for title, events in FOUND_AFTER_A_RESTORE.items()}
+    ended = {title: bring_about(events[:-1], tenant) for title, events in ENDED_AFTER_A_RESTORE.items()}
+    rewind = rewind_database()
+    for title, job in ended.items():
+        ENDED_AFTER_A_RESTORE[title][-1](job)
+    for job in found.values():
+        RewindScanFactory.create(rewind=rewind, job=job)
+    with role("api"):
+        for item in Review(rewind).undecided:
+            if item.file:
+                drop_item(rewind, item, "user:alice")
+    for title, job in (jobs | ended | found).items():
+        yield Section("After a restore or failover", title, _load(job))
+
+
+def _load(job: ExportJob) -> Situation:
+    with role("api"):
+        return load_situation(ExportJob.objects.get(id=job.id))
