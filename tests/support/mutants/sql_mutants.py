@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from itertools import pairwise
 
 _TOKEN = re.compile(r"'(?:[^']|'')*'|%\(\w+\)s|\w+|[()]|\S")
+_COMMENT = re.compile(r"^ *--.*\n", re.MULTILINE)
 _BEGINS = {"WHERE", "ON", "AND", "OR", "WHEN"}
 _ENDS = {
     "AND",
@@ -58,6 +59,7 @@ def make_mutants(statement: str, text: str) -> list[Mutant]:
 
     A mutant is named after the removed safeguard. If several mutants would have the same name, they are numbered.
     """
+    text = _COMMENT.sub("", text)
     found = []
     occurrences = Counter[str]()
     for without, mutated in (*_without_conditions(text), *_without_locks(text), *_without_records(text)):
