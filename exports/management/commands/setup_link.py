@@ -3,6 +3,7 @@
 from typing import Any
 
 from django.core.management import BaseCommand
+from django.urls import reverse
 
 from exports.actions.team import make_setup_token
 from exports.conf import get_settings
@@ -21,5 +22,4 @@ class Command(BaseCommand):
         if token is None:
             self.stderr.write("This installation is already set up. Invite more users on the Team page.")
         else:
-            # `reverse()` would import every view, which takes a fifth of the time of `manage.py setup`.
-            self.stdout.write(f"{get_settings().public_url.rstrip('/')}/admin/account/link/setup/{token}/")
+            self.stdout.write(get_settings().public_url.rstrip("/") + reverse("setup", args=[token]))

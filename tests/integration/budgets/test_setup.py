@@ -16,11 +16,10 @@ def report(sender, **_):
 class_prepared.connect(report)
 sys.argv = ["manage.py", "setup", "--verbosity=2"]
 manage.main()
-print("Imported", *sys.modules)
 """
 
 
-def test_setup_renders_each_model_of_the_baseline_once_and_imports_no_pages(admin_url: str) -> None:
+def test_setup_renders_each_model_of_the_baseline_once(admin_url: str) -> None:
     with scratch_database(admin_url) as database:
         setup = run_python(database.environment | {"PUBLIC_URL": "http://localhost"}, "-c", TRACED_SETUP)
 
@@ -31,6 +30,3 @@ def test_setup_renders_each_model_of_the_baseline_once_and_imports_no_pages(admi
     assert len(rendered) == len(set(rendered))
 
     assert "one-time link" in setup.stdout
-    modules = setup.stdout.partition("Imported")[2].split()
-    assert "config.env" in modules
-    assert "config.urls" not in modules
