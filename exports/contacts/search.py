@@ -44,7 +44,7 @@ class _Count(NamedTuple):
 
 
 _counts: Final[dict[UUID, _Count]] = {}
-"""Each tenant's latest count, by its ID."""
+"""Each tenant's latest count, by its ID. Unlike an `lru_cache`, a dictionary can be filled from one query."""
 
 
 def count_contacts(stores: Collection[ContactStore]) -> int:
