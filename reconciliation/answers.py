@@ -10,7 +10,7 @@ from exports.states import Status
 from reconciliation.case import AttemptCase
 
 
-class Answer(StrEnum):
+class ArrivalAnswer(StrEnum):
     RECEIVED = "received"
     INCOMPLETE = "incomplete"
     MISSING = "missing"
@@ -30,14 +30,14 @@ def choose_outcome(answer: str, case: AttemptCase) -> Status | None:
     may have used it, and marking that file as not delivered is the first step to a duplicate.
     """
     recorded = case.job.status
-    if answer == Answer.INCOMPLETE:
+    if answer == ArrivalAnswer.INCOMPLETE:
         return None  # Whatever proves the data file, a decision would end our tries to deliver the control file.
     if case.proven_status not in {None, recorded}:
         return case.proven_status
-    if answer == Answer.RECEIVED and not case.differences:
+    if answer == ArrivalAnswer.RECEIVED and not case.differences:
         is_enough = recorded == Status.OUTCOME_UNKNOWN or (recorded == Status.FAILED and case.may_be_marked_delivered)
         return Status.COMPLETED if is_enough else None
-    if answer == Answer.MISSING and recorded == Status.OUTCOME_UNKNOWN and not case.has_sign_of_arrival:
+    if answer == ArrivalAnswer.MISSING and recorded == Status.OUTCOME_UNKNOWN and not case.has_sign_of_arrival:
         return Status.FAILED
     return None
 

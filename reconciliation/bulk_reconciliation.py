@@ -12,7 +12,7 @@ from exports.actions.bulk_action import BUSY
 from exports.models import BulkAction, BulkActionItem, ExportJob
 from exports.states import UNFINISHED, EventKind, FailureReason, Status
 from reconciliation.actions import Decision, DecisionResult, append_record, reconcile_outcome
-from reconciliation.answers import ANSWER_REFERENCE, NO_ANSWER, Answer, choose_outcome
+from reconciliation.answers import ANSWER_REFERENCE, NO_ANSWER, ArrivalAnswer, choose_outcome
 from reconciliation.case import AttemptCase, load_attempt_cases
 from reconciliation.proposals import PartnerReply, Proposal, decode_proposal, encode_proposal, may_be_another_exports
 
@@ -71,7 +71,7 @@ def reconcile_item(item: BulkActionItem) -> str:
         return str(job.status)
 
     # Whatever has happened since the preview, their yes must keep a failed export from being sent again.
-    is_disputed = job.status == Status.FAILED and proposal.answer is Answer.RECEIVED
+    is_disputed = job.status == Status.FAILED and proposal.answer is ArrivalAnswer.RECEIVED
     has_news = len(answered.evidence) != proposal.evidence_count + len(records)
     is_outdated = not is_disputed and (has_news or not _still_applies(proposal, answered))
     if is_outdated and not _speaks_against_replacement(proposal, case):
@@ -90,14 +90,14 @@ def reconcile_item(item: BulkActionItem) -> str:
 def _speaks_against_replacement(proposal: Proposal, case: AttemptCase) -> bool:
     """Return whether the answer is a yes, while a replacement is under way. Once saved, it puts a warning on both."""
     replacement = case.history.replacement
-    return proposal.answer is Answer.RECEIVED and replacement is not None and replacement.status in UNFINISHED
+    return proposal.answer is ArrivalAnswer.RECEIVED and replacement is not None and replacement.status in UNFINISHED
 
 
 def _still_applies(proposal: Proposal, answered: AttemptCase) -> bool:
     """Check again, because a replacement can send or see a file without adding to this export's evidence."""
     if (answered.job.status, answered.job.attempt_id) != (Status.OUTCOME_UNKNOWN, proposal.attempt_id):
         return False
-    if proposal.answer is Answer.RECEIVED and may_be_another_exports(answered):
+    if proposal.answer is ArrivalAnswer.RECEIVED and may_be_another_exports(answered):
         return False
     return proposal.outcome in {None, choose_outcome(proposal.answer or NO_ANSWER, answered)}
 

@@ -21,7 +21,7 @@ from exports.delivery.evidence import (
 )
 from exports.delivery.facts import Case, ExpectedFile
 from exports.delivery.proof_rules import STATUS_BY_CONCLUSION, UNPROVEN, Conclusion, Evaluator, Verdict, evaluate
-from exports.delivery.statements import Difference, disputes_delivery, find_current_statement, find_differences
+from exports.delivery.statements import FileDifference, disputes_delivery, find_current_statement, find_differences
 from exports.models import ExportJob
 from exports.queries.delivery_case import (
     add_lookalikes,
@@ -143,7 +143,7 @@ class AttemptCase:
         return statement
 
     @property
-    def differences(self) -> list[Difference]:
+    def differences(self) -> list[FileDifference]:
         statement = find_current_statement(self.evidence)
         if statement is None:
             return []

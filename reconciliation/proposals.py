@@ -18,7 +18,7 @@ from exports.models import BulkAction, ExportJob
 from exports.queries.evidence_text import SHOWN_KEY_LENGTH
 from exports.states import FailureReason, Status
 from reconciliation.actions import UserEvidence
-from reconciliation.answers import Answer, choose_outcome, is_denial_premature
+from reconciliation.answers import ArrivalAnswer, choose_outcome, is_denial_premature
 from reconciliation.case import AttemptCase
 from reconciliation.corrections import is_confirmed
 from reconciliation.partner_list import ListedFile, PartnerList
@@ -89,7 +89,7 @@ class Proposal:
     evidence_count: int
     category: Category = Category.UNAFFECTED
     detail: str = ""
-    answer: Answer | None = None
+    answer: ArrivalAnswer | None = None
     size: int | None = None
     sha256: str | None = None
 
@@ -101,12 +101,12 @@ class Proposal:
         """Return the answer as evidence. It is the same on every call, so a retry can tell that it is saved."""
         source = {"reference": self.reference, "observed_by": action.requested_by, "observed_at": action.created_at}
         match self.answer:
-            case Answer.RECEIVED:
+            case ArrivalAnswer.RECEIVED:
                 file = {"name": job.expected_file_name, "size": self.size, "sha256": self.sha256}
                 return [PartnerStatement.model_validate({"received": True, **file, **source})]
-            case Answer.MISSING:
+            case ArrivalAnswer.MISSING:
                 return [PartnerStatement.model_validate({"received": False, **source})]
-            case Answer.UNSURE:
+            case ArrivalAnswer.UNSURE:
                 return [Document.model_validate({"is_partner_answer": True, **source})]
             case _:
                 return []
@@ -114,12 +114,12 @@ class Proposal:
 
 _PROPOSAL: Final = TypeAdapter(Proposal)
 _OLD_GROUPS: Final = {
-    "disputed": (Category.DISPUTED, Answer.RECEIVED),
-    "different": (Category.DOUBTFUL, Answer.RECEIVED),
-    "named": (Category.CONFIRMED, Answer.RECEIVED),
+    "disputed": (Category.DISPUTED, ArrivalAnswer.RECEIVED),
+    "different": (Category.DOUBTFUL, ArrivalAnswer.RECEIVED),
+    "named": (Category.CONFIRMED, ArrivalAnswer.RECEIVED),
     "delivered": (Category.PROVED_DELIVERED, None),
     "not_delivered": (Category.PROVED_UNDELIVERED, None),
-    "missing": (Category.UNDECIDED, Answer.UNSURE),
+    "missing": (Category.UNDECIDED, ArrivalAnswer.UNSURE),
 }
 """The groups of releases up to 2.0. Those did not ask where a list was from, so it counts as a folder's."""
 
@@ -132,7 +132,7 @@ def decode_proposal(stored: dict[str, Any]) -> Proposal:
     if "group" in stored:  # The action was confirmed before an upgrade.
         category, answer = _OLD_GROUPS[stored["group"]]
         if stored["size"] is not None or stored["sha256"]:
-            answer = Answer.RECEIVED
+            answer = ArrivalAnswer.RECEIVED
         stored = stored | {"reply": ReplyKind.FOLDER_LIST, "category": category, "answer": answer}
     return _PROPOSAL.validate_python(stored)
 
@@ -198,7 +198,9 @@ class PartnerReply:
             return _leave(blank, "Their list has this name twice, with different sizes or content.")
         if entries:
             (file,) = entries
-            return self._judge_yes(case, replace(blank, answer=Answer.RECEIVED, size=file.size, sha256=file.sha256))
+            return self._judge_yes(
+                case, replace(blank, answer=ArrivalAnswer.RECEIVED, size=file.size, sha256=file.sha256)
+            )
         return self._judge_omission(case, blank) if is_unknown else blank
 
     def _find_entries(self, case: AttemptCase) -> set[ListedFile]:
@@ -222,7 +224,7 @@ class PartnerReply:
         differences = " ".join(difference.text for difference in answered.differences)
         if case.job.status == Status.FAILED:
             return replace(yes, category=Category.DISPUTED, detail=differences)
-        if choose_outcome(Answer.RECEIVED, answered) is not Status.COMPLETED:
+        if choose_outcome(ArrivalAnswer.RECEIVED, answered) is not Status.COMPLETED:
             return _leave(yes, differences or answered.verdict.reason)
         if doubt := self._find_doubt(answered, yes):
             return _leave(yes, doubt)
@@ -258,11 +260,11 @@ class PartnerReply:
         if saved and saved.received:  # This reply may be the older one, so it must not take that answer back.
             return _leave(blank, "They said earlier that they have a file of this name.")
 
-        unsure = replace(blank, answer=Answer.UNSURE)
+        unsure = replace(blank, answer=ArrivalAnswer.UNSURE)
         has_trace = is_mentioned(case, self.listing)
         if self.kind.is_from_log and not has_trace:
-            return self._judge_denial(case, replace(blank, answer=Answer.MISSING))
-        match choose_outcome(Answer.UNSURE, self._with_answer(case, unsure)):
+            return self._judge_denial(case, replace(blank, answer=ArrivalAnswer.MISSING))
+        match choose_outcome(ArrivalAnswer.UNSURE, self._with_answer(case, unsure)):
             case Status.COMPLETED:
                 return replace(unsure, category=Category.PROVED_DELIVERED, detail=case.verdict.reason)
             case Status.FAILED if not has_trace:
@@ -274,8 +276,8 @@ class PartnerReply:
         answered = self._with_answer(case, denial)
         is_premature = is_denial_premature(answered)
         if is_premature:
-            denial = replace(denial, answer=Answer.UNSURE)
-        if choose_outcome(Answer.MISSING, answered) is not Status.FAILED:
+            denial = replace(denial, answer=ArrivalAnswer.UNSURE)
+        if choose_outcome(ArrivalAnswer.MISSING, answered) is not Status.FAILED:
             return _leave(denial, "It is not in their log, but it was reported or seen there earlier.")
         return replace(denial, category=Category.MAY_STILL_ARRIVE if is_premature else Category.DENIED)
 

@@ -47,7 +47,7 @@ APPROVER_REQUIRED = (
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class YesNoAnswer:
     """A user's answer to one of the yes-or-no questions on the form for replacing an export.
 
     `source` says where the information comes from. The console leaves it empty unless the records give the answer.
@@ -64,9 +64,9 @@ class Answers:
     If `list_objections()` finds a risk, the user must also give a justification in `why_nevertheless`.
     """
 
-    original_may_still_upload: Answer
-    reconciliation_was_tried: Answer
-    partner_deduplicates: Answer
+    original_may_still_upload: YesNoAnswer
+    reconciliation_was_tried: YesNoAnswer
+    partner_deduplicates: YesNoAnswer
     why_nevertheless: str = ""
 
 
@@ -392,7 +392,7 @@ def _format_reason(request: ReplacementRequest) -> str:
     return "\n".join([request.reason.strip(), *lines])
 
 
-def _format_answer(answer: Answer, *, yes: str, no: str) -> str:
+def _format_answer(answer: YesNoAnswer, *, yes: str, no: str) -> str:
     sentence = yes if answer.yes else no
     if answer.source:
         return f"{sentence}: {answer.source}"

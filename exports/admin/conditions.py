@@ -25,8 +25,8 @@ from exports.contacts.conditions import (
     WITH_SEVERAL_VALUES,
     WITHOUT_VALUE,
     Condition,
+    ConditionGroup,
     FilterEntry,
-    Group,
     is_group,
     read_stored,
     walk,
@@ -171,7 +171,7 @@ class GroupingFormSet(RowFormSet):
     def __init__(self, data: QueryDict | None = None, *, contact_fields: Fields, rows: Sequence[Row] = ()) -> None:
         flat = []
         for index, entry in enumerate(read_stored(list(rows))):
-            group = str(index) if isinstance(entry, Group) else ""
+            group = str(index) if isinstance(entry, ConditionGroup) else ""
             flat += [condition.model_dump(warnings=False) | {"group": group} for condition in walk([entry])]
         super().__init__(data, contact_fields=contact_fields, rows=flat)
         self.form_kwargs["list_names"] = _find_list_names(contact_fields)
@@ -213,7 +213,7 @@ class GroupingFormSet(RowFormSet):
         entries: list[FilterEntry] = []
         for row in self.rows:
             if is_group(row):
-                entries.append(Group.model_validate(row))
+                entries.append(ConditionGroup.model_validate(row))
             else:
                 entries.append(Condition.model_validate(row))
         return entries

@@ -13,8 +13,8 @@ from exports.contacts.conditions import (
     OPERATOR_LABELS,
     WITH_DAYS,
     Condition,
+    ConditionGroup,
     FilterEntry,
-    Group,
     OneRowPer,
     list_field_keys,
     walk,
@@ -223,7 +223,7 @@ def describe_term(name: str, value: Any, fields: Fields) -> list[str]:
 
 def _describe_value(value: object, fields: Fields) -> str:
     match value:
-        case Condition() | Group():
+        case Condition() | ConditionGroup():
             return describe_condition(value, fields)
         case OneRowPer():
             return describe_rule(value, fields)

@@ -28,7 +28,7 @@ from exports.contacts.write_log import Coverage, WriteTime, log_deletion, log_wr
 from exports.import_settings import PARSE_SETTINGS
 from exports.imports.reading.phone_columns import join_phones
 from exports.models import AuditEntry, ClientScope, Contact, ContactField
-from exports.queries.explanations import Answer, explain_for_partners
+from exports.queries.explanations import SelectionAnswer, explain_for_partners
 
 
 class CountryQuery(TenantQuery):
@@ -102,7 +102,7 @@ class ContactSerializer(serializers.Serializer[Any]):
     updated_at = serializers.DateTimeField()
 
 
-class AnswerSerializer(serializers.Serializer[Answer]):
+class AnswerSerializer(serializers.Serializer[SelectionAnswer]):
     """Whether the contact would be sent to a partner now."""
 
     destination_id = serializers.UUIDField(source="destination.id")
@@ -119,7 +119,7 @@ class AnswerSerializer(serializers.Serializer[Answer]):
     )
     problem = serializers.CharField(allow_blank=True)
 
-    def get_is_selected(self, answer: Answer) -> bool | None:
+    def get_is_selected(self, answer: SelectionAnswer) -> bool | None:
         if answer.problem:
             return None
         return answer.explanation is None

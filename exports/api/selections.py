@@ -13,8 +13,8 @@ from exports.contacts.conditions import (
     MAX_CONDITIONS,
     POSTAL_ADDRESS,
     Condition,
+    ConditionGroup,
     FilterEntry,
-    Group,
     OneRowPer,
     is_group,
     walk,
@@ -64,8 +64,8 @@ class GroupSerializer(StrictSerializer):
 
     any_of = serializers.ListField(child=ConditionSerializer(), min_length=1, max_length=MAX_CONDITIONS)
 
-    def validate(self, attrs: dict[str, Any]) -> Group:
-        return Group(**attrs)
+    def validate(self, attrs: dict[str, Any]) -> ConditionGroup:
+        return ConditionGroup(**attrs)
 
 
 @extend_schema_field(PolymorphicProxySerializer("ConditionOrGroup", [ConditionSerializer, GroupSerializer], None))

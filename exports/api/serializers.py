@@ -11,7 +11,7 @@ from drf_spectacular.utils import OpenApiExample, extend_schema_field, extend_sc
 from rest_framework import serializers
 
 from exports.actions.create_export import MAX_NAME_LENGTH, validate_start_time
-from exports.actions.create_replacement import Answer, Answers
+from exports.actions.create_replacement import Answers, YesNoAnswer
 from exports.actions.request_cancellation import decide
 from exports.api.selections import SelectionBody
 from exports.api.strict import IdField, PageQuery, RequestIdField, StrictSerializer
@@ -143,8 +143,8 @@ class AnswerBody(StrictSerializer):
     yes = serializers.BooleanField()
     source = serializers.CharField(max_length=MAX_LINE_LENGTH)  # type: ignore[assignment] # the metaclass removes declared fields
 
-    def validate(self, attrs: dict[str, Any]) -> Answer:
-        return Answer(**attrs)
+    def validate(self, attrs: dict[str, Any]) -> YesNoAnswer:
+        return YesNoAnswer(**attrs)
 
 
 class AnswersBody(StrictSerializer):

@@ -100,7 +100,7 @@ class Condition(BaseModel):
         return self
 
 
-class Group(BaseModel):
+class ConditionGroup(BaseModel):
     """Conditions of which at least one must hold. Groups do not nest."""
 
     model_config = ConfigDict(frozen=True, extra="forbid")
@@ -108,7 +108,7 @@ class Group(BaseModel):
     any_of: tuple[Condition, ...] = Field(min_length=1)
 
 
-FilterEntry = Condition | Group
+FilterEntry = Condition | ConditionGroup
 
 
 class OneRowPer(BaseModel):
@@ -128,7 +128,7 @@ class OneRowPer(BaseModel):
 def walk(entries: Iterable[FilterEntry]) -> Iterator[Condition]:
     """Yield every condition in order, including those in groups."""
     for entry in entries:
-        if isinstance(entry, Group):
+        if isinstance(entry, ConditionGroup):
             yield from entry.any_of
         else:
             yield entry
@@ -143,7 +143,7 @@ def find_list_conditions(entries: Iterable[FilterEntry]) -> list[Condition]:
 
 
 def is_group(entry: object) -> bool:
-    return isinstance(entry, Group) or (isinstance(entry, Mapping) and "any_of" in entry)
+    return isinstance(entry, ConditionGroup) or (isinstance(entry, Mapping) and "any_of" in entry)
 
 
 def read_stored(stored: Stored) -> list[FilterEntry]:
@@ -156,7 +156,7 @@ def read_stored(stored: Stored) -> list[FilterEntry]:
     entries: list[FilterEntry] = []
     for entry in stored:
         if is_group(entry):
-            entries.append(Group.model_construct(any_of=tuple(map(read, entry["any_of"]))))
+            entries.append(ConditionGroup.model_construct(any_of=tuple(map(read, entry["any_of"]))))
         else:
             entries.append(read(entry))
     return entries
@@ -172,7 +172,7 @@ def rewrite_stored(stored: Stored, change: Callable[[Condition], Mapping[str, ob
 
     rewritten: Stored = []
     for entry in read_stored(stored):
-        if isinstance(entry, Group):
+        if isinstance(entry, ConditionGroup):
             rewritten.append({"any_of": [rewrite(condition) for condition in entry.any_of]})
         else:
             rewritten.append(rewrite(entry))
@@ -186,7 +186,7 @@ def _check_count(entries: tuple[FilterEntry, ...]) -> tuple[FilterEntry, ...]:
 
 
 _TaggedEntry = Annotated[
-    Annotated[Condition, Tag("condition")] | Annotated[Group, Tag("group")],
+    Annotated[Condition, Tag("condition")] | Annotated[ConditionGroup, Tag("group")],
     Discriminator(lambda entry: "group" if is_group(entry) else "condition"),
 ]
 Conditions = Annotated[tuple[_TaggedEntry, ...], AfterValidator(_check_count)]

@@ -221,7 +221,7 @@ def _lock_matches(target: IdentifierList) -> IdentifierList:
     return locked
 
 
-class Difference(NamedTuple):
+class ListDifference(NamedTuple):
     added: int
     unchanged: int
     deleted: int
@@ -276,7 +276,7 @@ class NewEntries:
         """Take entries off the list, unless they are added again later."""
         self._removed.update(hashes)
 
-    def save(self, *, replaces: bool, checkpoint: Callable[[], None]) -> Difference:
+    def save(self, *, replaces: bool, checkpoint: Callable[[], None]) -> ListDifference:
         """Write only what differs from the stored entries."""
         added = unchanged = deleted = 0
         for part in self._ranges.values():
@@ -296,7 +296,7 @@ class NewEntries:
 
         if self.has_changes and self._is_postal:
             match_all_contacts(self._list, checkpoint)
-        return Difference(added, unchanged, deleted)
+        return ListDifference(added, unchanged, deleted)
 
     def _insert_entries(self, part: _Range, hashes: list[int]) -> None:
         if self._is_postal:

@@ -10,7 +10,7 @@ MAX_TEST_SECONDS: Final = 60.0
 """The time limit for a whole connection test. Testing a nearby server takes less than three seconds."""
 
 
-class Step(BaseModel, frozen=True):
+class ConnectionTestStep(BaseModel, frozen=True):
     name: str
     passed: bool
     text: str
@@ -25,12 +25,12 @@ class ConnectionReport(BaseModel, frozen=True):
         problem_step: The step at which `problem` occurred, if any.
     """
 
-    steps: tuple[Step, ...] = ()
+    steps: tuple[ConnectionTestStep, ...] = ()
     problem: str = ""
     problem_step: str | None = None
 
     @property
-    def other_steps(self) -> list[Step]:
+    def other_steps(self) -> list[ConnectionTestStep]:
         """The steps of the connection test, excluding any failed step that is already described in `problem`."""
         return [step for step in self.steps if step.passed or step.name != self.problem_step]
 

@@ -12,7 +12,7 @@ from typing import Annotated, Any, Final, Self
 from pydantic import Field, model_validator
 
 from exports.choices import Operator
-from exports.contacts.conditions import Conditions, Group, OneRowPer, find_list_conditions
+from exports.contacts.conditions import ConditionGroup, Conditions, OneRowPer, find_list_conditions
 from exports.contacts.normalization import normalize_country
 from exports.contracts.base import UNLESS_DOWNLOADED, Applies, ContractPart, Line, Terms
 from exports.contracts.column_formats import FORMATS, ColumnFormat
@@ -260,7 +260,7 @@ class SelectionTerms(Terms):
         for condition in find_list_conditions(self.filters):
             if condition.operator is Operator.ON_LIST:
                 yield "filters", "A list cannot choose whom a contract covers. Use “is on list” in an export instead."
-            elif any(isinstance(entry, Group) and condition in entry.any_of for entry in self.filters):
+            elif any(isinstance(entry, ConditionGroup) and condition in entry.any_of for entry in self.filters):
                 yield "filters", "In a contract, “is not on list” must hold for everyone. Move it out of the group."
 
     def _find_delta_conflicts(self) -> Iterator[tuple[str, str]]:

@@ -7,25 +7,25 @@ from exports.delivery.evidence import Evidence, FoundByReplacement, PartnerState
 from exports.delivery.facts import ExpectedFile
 
 
-class Difference(NamedTuple):
+class FileDifference(NamedTuple):
     """An attribute in which the partner's file differs from ours. `text` is a sentence with both values."""
 
     attribute: Literal["name", "size", "sha256"]
     text: str
 
 
-def find_differences(statement: PartnerStatement, sent: ExpectedFile) -> list[Difference]:
+def find_differences(statement: PartnerStatement, sent: ExpectedFile) -> list[FileDifference]:
     """Compare each value that the partner has given. One that matches does not make up for one that differs."""
     differences = []
     if statement.name is not None and statement.name != sent.name:
         text = f"The partner's file is named {statement.name}, ours {sent.name}."
-        differences.append(Difference("name", text))
+        differences.append(FileDifference("name", text))
     if statement.size is not None and statement.size != sent.size:
         text = f"The partner's file has {statement.size:,} bytes, ours has {sent.size:,}."
-        differences.append(Difference("size", text))
+        differences.append(FileDifference("size", text))
     if statement.sha256 is not None and statement.sha256.lower() != sent.sha256.lower():
         text = f"The partner's SHA-256 is {statement.sha256}, ours is {sent.sha256}."
-        differences.append(Difference("sha256", text))
+        differences.append(FileDifference("sha256", text))
     return differences
 
 

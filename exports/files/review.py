@@ -13,7 +13,7 @@ from exports.files.counts import BuildCounts, StepKind
 from exports.files.exclusions import describe_idle_exclusions
 from exports.files.list_conditions import compose_is_invalid
 from exports.files.preview import MAX_LISTED_CONTACTS
-from exports.files.source import ContactQuery, ContactReference, Step, read_statistics
+from exports.files.source import ContactQuery, ContactReference, QueryStep, read_statistics
 from exports.models import Contact, ContactField
 from exports.sql import execute
 
@@ -23,7 +23,7 @@ MAX_LISTED_GROUPS: Final = 5
 
 
 @dataclass(frozen=True, slots=True)
-class Group:
+class ContactGroup:
     """Contacts that get one row. `names` has some of them by contact number, starting with the one that is sent."""
 
     names: dict[int, str]
@@ -46,7 +46,7 @@ class Review:
     empty_rows: int
     idle_exclusions: list[str]
     """Warnings about conditions that leave nobody out."""
-    largest_groups: list[Group]
+    largest_groups: list[ContactGroup]
 
     @property
     def first_row(self) -> int:
@@ -80,7 +80,7 @@ def review_file(query: ContactQuery, destination_id: UUID, page: int = 1) -> Rev
     )
 
 
-def _list_largest_groups(query: ContactQuery) -> list[Group]:
+def _list_largest_groups(query: ContactQuery) -> list[ContactGroup]:
     groups = query.find_largest_groups(MAX_LISTED_GROUPS, MAX_LISTED_MEMBERS)
     all_numbers: list[int] = []
     for numbers, _size in groups:
@@ -90,7 +90,7 @@ def _list_largest_groups(query: ContactQuery) -> list[Group]:
     largest = []
     for numbers, size in groups:
         names = {number: contacts[number].get_title(query.fields.values()) for number in numbers}
-        largest.append(Group(names, size))
+        largest.append(ContactGroup(names, size))
     return largest
 
 
@@ -121,7 +121,7 @@ class Explanation:
         is_unverifiable: Whether an invalid value keeps the contact from being compared with one of the step's lists.
     """
 
-    step: Step
+    step: QueryStep
     sent_instead: Contact | None = None
     tested: tuple[ContactField, ...] = ()
     is_unverifiable: bool = False
@@ -149,7 +149,7 @@ def explain(query: ContactQuery, contact: Contact) -> Explanation | None:
     return None
 
 
-def _list_tested_fields(query: ContactQuery, step: Step) -> tuple[ContactField, ...]:
+def _list_tested_fields(query: ContactQuery, step: QueryStep) -> tuple[ContactField, ...]:
     if step.entry is None:
         return ()
     keys = dict.fromkeys(condition.field for condition in walk([step.entry]))
@@ -157,7 +157,7 @@ def _list_tested_fields(query: ContactQuery, step: Step) -> tuple[ContactField, 
     return tuple(query.fields[key] for key in keys if key in query.fields)
 
 
-def _is_unverifiable(query: ContactQuery, step: Step, contact: Contact) -> bool:
+def _is_unverifiable(query: ContactQuery, step: QueryStep, contact: Contact) -> bool:
     if step.entry is None:
         return False
     template = sql.SQL("SELECT true FROM contacts contact WHERE id = {} AND {}")
@@ -176,10 +176,10 @@ def _explain_key(query: ContactQuery, contact: Contact) -> Explanation | None:
     )
     ((text, winner),) = execute(select.as_string(), prepare=False)
     if not text:
-        return Explanation(Step(StepKind.EMPTY_KEY, "Empty key"))
+        return Explanation(QueryStep(StepKind.EMPTY_KEY, "Empty key"))
     if winner == contact.id:
         return None
-    return Explanation(Step(StepKind.DUPLICATE_KEY, "Same key"), _find_contact(winner))
+    return Explanation(QueryStep(StepKind.DUPLICATE_KEY, "Same key"), _find_contact(winner))
 
 
 def _shares(expression: sql.Composable, contact: Contact) -> sql.Composed:

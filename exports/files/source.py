@@ -100,7 +100,7 @@ class ContactReference(NamedTuple):
     number: int
 
 
-class Step(NamedTuple):
+class QueryStep(NamedTuple):
     """One step of a selection.
 
     Attributes:
@@ -159,7 +159,7 @@ class ContactQuery:
         return find_list_conditions([*self.contract.filters, *self.conditions])
 
     @cached_property
-    def steps(self) -> list[Step]:
+    def steps(self) -> list[QueryStep]:
         """The steps in order. The rows, the waterfall and the explanation for one contact all derive from them."""
         entries = [*self.contract.filters, *self.conditions]
         labels = label_entries(entries, self.fields)
@@ -168,18 +168,18 @@ class ContactQuery:
             is_from_contract = index < len(self.contract.filters)
             kind = StepKind.CONTRACT_CONDITION if is_from_contract else StepKind.EXPORT_CONDITION
             passes = compose_entry(entry, self.fields, self.contract.time_zone, lists=self.lists)
-            steps.append(Step(kind, labels[index], passes, entry))
+            steps.append(QueryStep(kind, labels[index], passes, entry))
 
         if self.numbers is not None:
             is_listed = sql.SQL("contact.id = ANY ({}::bigint[])").format(list(self.numbers))
-            steps.append(Step(StepKind.LISTED_IDS, "Not listed by ID", is_listed))
-        steps.append(Step(StepKind.PRIVACY_REQUESTS, "Privacy requests", self._is_not_suppressed()))
+            steps.append(QueryStep(StepKind.LISTED_IDS, "Not listed by ID", is_listed))
+        steps.append(QueryStep(StepKind.PRIVACY_REQUESTS, "Privacy requests", self._is_not_suppressed()))
         if self.rule:
             if self.rule.field in ADDRESS_RULES:
                 key = ADDRESS_RULES[self.rule.field].lower()
             else:
                 key = get_field(self.rule.field, self.fields).label
-            steps.append(Step(StepKind.ONE_ROW_PER, f"Same {key}"))
+            steps.append(QueryStep(StepKind.ONE_ROW_PER, f"Same {key}"))
         return steps
 
     def cells(self) -> sql.Composed:
@@ -378,7 +378,7 @@ class ContactQuery:
         tests = [self._tests_invalid_value(step) for step in self.steps]
         return sql.SQL("CASE WHEN {} THEN ARRAY[{}] END").format(self._has_invalid(), sql.SQL(", ").join(tests))
 
-    def _tests_invalid_value(self, step: Step) -> sql.Composable:
+    def _tests_invalid_value(self, step: QueryStep) -> sql.Composable:
         if step.entry is None:
             return sql.SQL("false")
         tests = []

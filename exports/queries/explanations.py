@@ -19,7 +19,7 @@ MAX_RECENT_EXPORTS: Final = 20
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class SelectionAnswer:
     """Whether one contact would be sent to one partner.
 
     Attributes:
@@ -34,7 +34,7 @@ class Answer:
     problem: str = ""
 
 
-def explain_for_partners(contact: Contact) -> Iterator[Answer]:
+def explain_for_partners(contact: Contact) -> Iterator[SelectionAnswer]:
     """Yield an answer for each enabled partner with an approved contract.
 
     If the contract selects the contact, a second answer covers the partner's latest one-off selection.
@@ -55,14 +55,16 @@ def explain_for_partners(contact: Contact) -> Iterator[Answer]:
             yield _answer(contact, destination, contract, request)
 
 
-def _answer(contact: Contact, destination: Destination, contract: Contract, request: CreationRequest | None) -> Answer:
+def _answer(
+    contact: Contact, destination: Destination, contract: Contract, request: CreationRequest | None
+) -> SelectionAnswer:
     try:
         query = load_query(contact.tenant_id, contract, request.selection if request else None)
-        return Answer(destination, request, explain(query, contact))
+        return SelectionAnswer(destination, request, explain(query, contact))
     except SelectionError as error:
-        return Answer(destination, request, problem=str(error))
+        return SelectionAnswer(destination, request, problem=str(error))
     except OperationalError:
-        return Answer(destination, request, problem="The contacts could not be read in time.")
+        return SelectionAnswer(destination, request, problem="The contacts could not be read in time.")
 
 
 def _find_latest_selection(destination: Destination) -> CreationRequest | None:

@@ -24,7 +24,7 @@ from reconciliation.admin.choices import (
     explain_needed_proof,
     list_answers,
 )
-from reconciliation.answers import ANSWER_REFERENCE, NO_ANSWER, Answer, is_denial_premature
+from reconciliation.answers import ANSWER_REFERENCE, NO_ANSWER, ArrivalAnswer, is_denial_premature
 from reconciliation.case import AttemptCase
 from reconciliation.partner_list import get_base_name, parse_size
 
@@ -176,8 +176,8 @@ class AnswerForm(ActionForm):
         options = []
         for radio in self["statement"]:
             answer = str(radio.data["value"])
-            takes_reason = answer == Answer.MISSING and self.asks_for_denial_reason
-            options.append(Option(radio, self.choices[answer], answer == Answer.RECEIVED, takes_reason))
+            takes_reason = answer == ArrivalAnswer.MISSING and self.asks_for_denial_reason
+            options.append(Option(radio, self.choices[answer], answer == ArrivalAnswer.RECEIVED, takes_reason))
         return options
 
     @property
@@ -196,7 +196,7 @@ class AnswerForm(ActionForm):
 
     @property
     def asks_for_denial_reason(self) -> bool:
-        denial = self.choices[Answer.MISSING]
+        denial = self.choices[ArrivalAnswer.MISSING]
         return denial.outcome is Status.FAILED and is_denial_premature(denial.case)
 
     @property
@@ -213,7 +213,7 @@ class AnswerForm(ActionForm):
     def needs_values(self) -> bool:
         """Whether the partner's yes corrects the record only together with a size or a checksum."""
         is_failed = self.case.job.status == Status.FAILED
-        return self.may_decide and is_failed and self.choices[Answer.RECEIVED].outcome is None
+        return self.may_decide and is_failed and self.choices[ArrivalAnswer.RECEIVED].outcome is None
 
     @property
     def shows_comparison(self) -> bool:
@@ -221,7 +221,7 @@ class AnswerForm(ActionForm):
 
     @property
     def proof_hint(self) -> str:
-        case = self.choices[Answer.RECEIVED].case
+        case = self.choices[ArrivalAnswer.RECEIVED].case
         if case.proven_status is Status.COMPLETED:
             return "With this answer, our records prove that it arrived."
         return "" if self.needs_values else explain_needed_proof(case)
@@ -234,7 +234,7 @@ class AnswerForm(ActionForm):
     def comparison(self) -> list[ComparisonRow]:
         sent = self.case.sent
         badges = {}
-        if statement := find_current_statement(self._list_records(Answer.RECEIVED)):
+        if statement := find_current_statement(self._list_records(ArrivalAnswer.RECEIVED)):
             badges = {name: SAME for name in COMPARED if getattr(statement, name) is not None}
             for difference in find_differences(statement, sent):
                 badges[difference.attribute] = DIFFERS
@@ -274,11 +274,11 @@ class AnswerForm(ActionForm):
         records: list[UserEvidence] = []
         if answer in HAS_FILE:
             file: dict[str, Any] = {name: values.get(name) for name in COMPARED}
-            is_incomplete = answer == Answer.INCOMPLETE
+            is_incomplete = answer == ArrivalAnswer.INCOMPLETE
             records.append(PartnerStatement(received=True, lacks_control_files=is_incomplete, **file, **source))
-        elif answer == Answer.MISSING:
+        elif answer == ArrivalAnswer.MISSING:
             records.append(PartnerStatement(received=False, **source))
-        elif answer == Answer.UNSURE:
+        elif answer == ArrivalAnswer.UNSURE:
             records.append(Document(is_partner_answer=True, **source))
 
         if values.get("is_revoked"):
@@ -326,7 +326,7 @@ class AnswerForm(ActionForm):
         values = self.cleaned_data
         source = values["evidence_ref"]
         reason = values["reason"]
-        if not values["resolution"] and self.answer == Answer.MISSING:
+        if not values["resolution"] and self.answer == ArrivalAnswer.MISSING:
             reason = values["denial_reason"]
 
         if self.is_proven:
@@ -377,7 +377,7 @@ class AnswerForm(ActionForm):
     def _clean_named_outcome(self) -> None:
         if not self.errors and self.new_status is not self.choices[self.answer].outcome:
             self.add_error(None, OTHER_RESULT)
-        elif self.answer == Answer.MISSING and self.asks_for_denial_reason:
+        elif self.answer == ArrivalAnswer.MISSING and self.asks_for_denial_reason:
             self._require("denial_reason")
 
     def _clean_other_decision(self) -> None:
@@ -406,9 +406,9 @@ class AnswerForm(ActionForm):
 
 def _fill_in(statement: PartnerStatement) -> dict[str, Any]:
     if not statement.received:
-        return {"statement": Answer.MISSING, "evidence_ref": statement.reference}
+        return {"statement": ArrivalAnswer.MISSING, "evidence_ref": statement.reference}
     return {
-        "statement": Answer.INCOMPLETE if statement.lacks_control_files else Answer.RECEIVED,
+        "statement": ArrivalAnswer.INCOMPLETE if statement.lacks_control_files else ArrivalAnswer.RECEIVED,
         "name": statement.name,
         "size": statement.size,
         "sha256": statement.sha256,

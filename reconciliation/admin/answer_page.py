@@ -26,7 +26,7 @@ from exports.queries.history import History
 from exports.states import Status
 from reconciliation.actions import Decision, DecisionResult, add_evidence
 from reconciliation.admin.answer_form import AnswerForm
-from reconciliation.answers import Answer
+from reconciliation.answers import ArrivalAnswer
 from reconciliation.case import AttemptCase, load_attempt_case
 from reconciliation.conf import ALIAS
 
@@ -81,7 +81,7 @@ class AnswerPage(ExportAction):
 
     def get_banner(self) -> Banner | None:
         unfilled = AnswerForm(None, case=self.case, actor=self.actor, may_decide=self.may_decide)
-        does_yes_decide = unfilled.choices[Answer.RECEIVED].outcome is Status.COMPLETED
+        does_yes_decide = unfilled.choices[ArrivalAnswer.RECEIVED].outcome is Status.COMPLETED
         is_original = self.record.replaces_job_id is None
         return write_replacement_warning(self.steps, does_yes_stop_it=does_yes_decide and is_original)
 

@@ -8,21 +8,21 @@ from exports.delivery.proof_rules import UNPROVEN
 from exports.delivery.statements import find_current_statement
 from exports.queries.evidence_text import name_outcome
 from exports.states import UNFINISHED, Status
-from reconciliation.answers import Answer, choose_outcome
+from reconciliation.answers import ArrivalAnswer, choose_outcome
 from reconciliation.case import AttemptCase, describe_needed_proof
 from reconciliation.corrections import is_confirmed
 
-HAS_FILE: Final = (Answer.RECEIVED, Answer.INCOMPLETE)
+HAS_FILE: Final = (ArrivalAnswer.RECEIVED, ArrivalAnswer.INCOMPLETE)
 LABELS: Final[dict[str, str]] = {
-    Answer.RECEIVED: "They received it",
-    Answer.INCOMPLETE: "They received it, but not its control file",
-    Answer.MISSING: "They checked the server's log, and never received it",
-    Answer.UNSURE: "It is not in their folder, or they are not sure",
+    ArrivalAnswer.RECEIVED: "They received it",
+    ArrivalAnswer.INCOMPLETE: "They received it, but not its control file",
+    ArrivalAnswer.MISSING: "They checked the server's log, and never received it",
+    ArrivalAnswer.UNSURE: "It is not in their folder, or they are not sure",
 }
 DOWNLOAD_LABELS: Final[dict[str, str]] = {
-    Answer.RECEIVED: "They downloaded it",
-    Answer.MISSING: "They never downloaded it",
-    Answer.UNSURE: "They are not sure",
+    ArrivalAnswer.RECEIVED: "They downloaded it",
+    ArrivalAnswer.MISSING: "They never downloaded it",
+    ArrivalAnswer.UNSURE: "They are not sure",
 }
 BUTTONS: Final = {Status.COMPLETED: "Mark as delivered", Status.FAILED: "Mark as not delivered"}
 SAVE: Final = "Save the answer"
@@ -51,9 +51,9 @@ class Choice(NamedTuple):
         return BUTTONS[self.outcome] if self.outcome else SAVE
 
 
-def list_answers(case: AttemptCase) -> list[Answer]:
+def list_answers(case: AttemptCase) -> list[ArrivalAnswer]:
     has_control_files = case.delivery is not None and bool(case.delivery.terms.control_files)
-    return [answer for answer in Answer if answer is not Answer.INCOMPLETE or has_control_files]
+    return [answer for answer in ArrivalAnswer if answer is not ArrivalAnswer.INCOMPLETE or has_control_files]
 
 
 def describe_choice(answer: str, case: AttemptCase, *, may_decide: bool) -> Choice:
@@ -92,7 +92,7 @@ def _list_consequences(answer: str, case: AttemptCase, outcome: Status | None) -
         yield "It can then be replaced, and they may get no privacy notices about it."
     elif outcome is Status.FAILED:
         yield "They may then get no privacy notices about it."
-    elif outcome is None and answer == Answer.INCOMPLETE:
+    elif outcome is None and answer == ArrivalAnswer.INCOMPLETE:
         can_deliver = is_unknown and are_control_files_missing(case.answered_delivery)
         yield "We try to deliver the control file." if can_deliver else "The control file can no longer be delivered."
 
@@ -102,9 +102,9 @@ def _list_warnings(answer: str, case: AttemptCase, outcome: Status | None, *, ma
         yield "This is not the file that we sent."
         yield from (difference.text for difference in case.differences)
         yield "Check what you entered, or ask whether they renamed, converted or unpacked it."
-    elif answer == Answer.RECEIVED and case.proven_status is None and case.job.status != Status.COMPLETED:
+    elif answer == ArrivalAnswer.RECEIVED and case.proven_status is None and case.job.status != Status.COMPLETED:
         yield from _list_doubts_about_yes(case, outcome, may_decide=may_decide)
-    elif answer == Answer.MISSING and outcome is None and case.job.status != Status.FAILED:
+    elif answer == ArrivalAnswer.MISSING and outcome is None and case.job.status != Status.FAILED:
         yield _advise_on_denial(case, may_decide=may_decide)
 
 

@@ -13,7 +13,7 @@ from exports.models import BulkAction
 from exports.states import Status
 from exports.support.dates import format_day
 from reconciliation.admin.answer_form import ask_who_told
-from reconciliation.answers import Answer
+from reconciliation.answers import ArrivalAnswer
 from reconciliation.bulk_reconciliation import find_other_exports_at_risk
 from reconciliation.case import AttemptCase
 from reconciliation.partner_list import PartnerList, PartnerListError, read_partner_list
@@ -22,9 +22,9 @@ from reconciliation.proposals import PartnerReply, ReplyKind, is_mentioned, list
 MAX_UPLOAD_BYTES: Final = 20 * 1024 * 1024
 LIST: Final = "list"
 SAME_FOR_ALL: Final[dict[str, ReplyKind]] = {
-    Answer.RECEIVED: ReplyKind.ALL,
-    Answer.MISSING: ReplyKind.NONE_IN_LOG,
-    Answer.UNSURE: ReplyKind.UNSURE,
+    ArrivalAnswer.RECEIVED: ReplyKind.ALL,
+    ArrivalAnswer.MISSING: ReplyKind.NONE_IN_LOG,
+    ArrivalAnswer.UNSURE: ReplyKind.UNSURE,
 }
 NOT_A_LOG: Final = (
     "This list shows a folder, so it lacks the files that their system has picked up. "
@@ -48,7 +48,7 @@ class ReplyForm(ActionForm):
 
     statement = radio_choice(
         "What did they say?",
-        [(value, value) for value in (Answer.RECEIVED, LIST, Answer.MISSING, Answer.UNSURE)],
+        [(value, value) for value in (ArrivalAnswer.RECEIVED, LIST, ArrivalAnswer.MISSING, ArrivalAnswer.UNSURE)],
         error_messages={"required": "Select what they said."},
     )
     lines = conditional(forms.CharField(label="Paste the names", widget=forms.Textarea({"rows": 4, "cols": 60})))

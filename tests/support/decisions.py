@@ -8,10 +8,10 @@ from dataclasses import replace
 from typing import Any
 
 from exports.actions.create_replacement import (
-    Answer,
     Answers,
     ReplacementRequest,
     ReplacementResult,
+    YesNoAnswer,
     create_replacement,
 )
 from exports.delivery.evidence import PartnerStatement
@@ -32,9 +32,9 @@ RECONCILER = "user:rosa"
 CORRECTOR = "user:rudi"
 APPROVER = "user:ruth"
 SAFE_ANSWERS = Answers(
-    original_may_still_upload=Answer(yes=False, source="its credentials were revoked"),
-    reconciliation_was_tried=Answer(yes=True, source="ticket 7"),
-    partner_deduplicates=Answer(yes=True, source="contract, section 4"),
+    original_may_still_upload=YesNoAnswer(yes=False, source="its credentials were revoked"),
+    reconciliation_was_tried=YesNoAnswer(yes=True, source="ticket 7"),
+    partner_deduplicates=YesNoAnswer(yes=True, source="contract, section 4"),
 )
 
 

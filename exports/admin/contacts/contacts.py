@@ -29,7 +29,7 @@ from exports.models.audit import format_contact_numbers
 from exports.privacy.disclosures import find_disclosures
 from exports.privacy.subjects import find_suppressing_requests
 from exports.queries.contacts import filter_contacts
-from exports.queries.explanations import Answer, explain_for_partners
+from exports.queries.explanations import SelectionAnswer, explain_for_partners
 from exports.queries.keyset import Keyset
 
 LISTED_FIELDS: Final = (FieldType.EMAIL, FieldRole.COMPANY, FieldRole.CITY, FieldType.COUNTRY)
@@ -47,7 +47,7 @@ class ListedContact(NamedTuple):
 class PartnerAnswer(NamedTuple):
     """Whether a partner would get a contact, why, and who would be sent in its place."""
 
-    answer: Answer
+    answer: SelectionAnswer
     reason: str = ""
     other_name: str = ""
 
@@ -182,7 +182,7 @@ class ContactView(Page[Contact]):
             **kwargs,
         )
 
-    def _describe(self, answer: Answer) -> PartnerAnswer:
+    def _describe(self, answer: SelectionAnswer) -> PartnerAnswer:
         if answer.explanation is None:
             return PartnerAnswer(answer)
         other = answer.explanation.sent_instead

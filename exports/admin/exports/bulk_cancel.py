@@ -30,7 +30,7 @@ class Row(NamedTuple):
     details: tuple[str, ...] = ()
 
 
-class Group(NamedTuple):
+class ProspectGroup(NamedTuple):
     """Exports with the same prospect. `rows` has only the newest, because someone who cancels is in a hurry."""
 
     title: str
@@ -40,9 +40,9 @@ class Group(NamedTuple):
 
 
 class Prospects(NamedTuple):
-    in_time: Group
-    too_late: Group
-    ended: Group
+    in_time: ProspectGroup
+    too_late: ProspectGroup
+    ended: ProspectGroup
 
     @property
     def title(self) -> str:
@@ -68,12 +68,12 @@ def group_by_prospect(request: HttpRequest, jobs: QuerySet[ExportJob]) -> Prospe
     )
 
 
-def _list_plainly(request: HttpRequest, title: str, jobs: QuerySet[ExportJob]) -> Group:
+def _list_plainly(request: HttpRequest, title: str, jobs: QuerySet[ExportJob]) -> ProspectGroup:
     rows = [Row(steps.situation) for steps in list_next_steps(request, _list_newest(jobs))]
-    return Group(title, jobs.count(), rows)
+    return ProspectGroup(title, jobs.count(), rows)
 
 
-def list_too_late(request: HttpRequest, jobs: QuerySet[ExportJob]) -> Group:
+def list_too_late(request: HttpRequest, jobs: QuerySet[ExportJob]) -> ProspectGroup:
     rows = []
     for steps in list_next_steps(request, _list_newest(jobs)):
         situation = steps.situation
@@ -85,7 +85,7 @@ def list_too_late(request: HttpRequest, jobs: QuerySet[ExportJob]) -> Group:
         details = (whom, file_tag(situation.history), REPEAT_DELETED_CHANGES if situation.history.is_delta else "")
         rows.append(Row(situation, tuple(filter(None, details))))
     advice = CANNOT_TAKE_BACK if any(row.details for row in rows) else ""
-    return Group("Too late to cancel", jobs.count(), rows, advice)
+    return ProspectGroup("Too late to cancel", jobs.count(), rows, advice)
 
 
 def _list_newest(jobs: QuerySet[ExportJob]) -> list[ExportJob]:

@@ -9,7 +9,7 @@ from typing import Any, Final
 from django import forms
 from django.http import QueryDict
 
-from exports.actions.create_replacement import Answer, Answers, find_refusal
+from exports.actions.create_replacement import Answers, YesNoAnswer, find_refusal
 from exports.admin.base.forms import MAX_REASON_LENGTH, ActionForm, hidden_uuid, radio_choice, short_text
 from exports.admin.exports.situations import Situation
 from exports.delivery.evidence import AccessRevoked
@@ -60,7 +60,7 @@ class ReplaceForm(ActionForm):
         original: ExportJob,
         is_unsent: bool,
         may_overwrite: bool,
-        known: Mapping[str, Answer],
+        known: Mapping[str, YesNoAnswer],
         initial: dict[str, Any],
     ) -> None:
         super().__init__(data, initial=initial)
@@ -109,9 +109,9 @@ class ReplaceForm(ActionForm):
         return combine_answers(self.known, self.cleaned_data, self.cleaned_data["reason"])
 
 
-def combine_answers(known: Mapping[str, Answer], entered: Mapping[str, str], reason: str) -> Answers:
+def combine_answers(known: Mapping[str, YesNoAnswer], entered: Mapping[str, str], reason: str) -> Answers:
     """Take each answer from the records if they have it, and otherwise from what the user entered."""
-    answers = {name: known.get(name) or Answer(yes=entered[name] == "yes") for name in QUESTIONS}
+    answers = {name: known.get(name) or YesNoAnswer(yes=entered[name] == "yes") for name in QUESTIONS}
     return Answers(
         original_may_still_upload=answers["may_still_upload"],
         reconciliation_was_tried=answers["was_tried"],
@@ -142,7 +142,7 @@ def _may_find_a_file(original: History) -> bool:
     return any(job.delivery_authorized_at or job.failure_reason == FailureReason.FINAL_NAME_OCCUPIED for job in jobs)
 
 
-def find_known_answers(situation: Situation) -> dict[str, Answer]:
+def find_known_answers(situation: Situation) -> dict[str, YesNoAnswer]:
     """Return the answers to the form's risk questions that the original's records already give, by input name.
 
     `may_still_upload` asks whether its worker could still send it, and `was_tried` whether the partner was asked.
@@ -157,9 +157,9 @@ def find_known_answers(situation: Situation) -> dict[str, Answer]:
     for event in original.attempt_events:
         record = original.evidence.get(event.id)
         if event.kind == EventKind.FINISHED:
-            known["may_still_upload"] = Answer(yes=False, source="Our system recorded that its sending ended.")
+            known["may_still_upload"] = YesNoAnswer(yes=False, source="Our system recorded that its sending ended.")
         elif isinstance(record, AccessRevoked):
-            known["may_still_upload"] = Answer(yes=False, source=describe_evidence(record))
+            known["may_still_upload"] = YesNoAnswer(yes=False, source=describe_evidence(record))
     if answer := find_partner_answer(original):
-        known["was_tried"] = Answer(yes=True, source=describe_evidence(answer, read_expected_file(original.job)))
+        known["was_tried"] = YesNoAnswer(yes=True, source=describe_evidence(answer, read_expected_file(original.job)))
     return known

@@ -51,7 +51,7 @@ class ContactRow:
     """Whether it has the person's name, but neither an ID nor an email address that tells it from a relative."""
 
 
-class Difference(NamedTuple):
+class FieldDifference(NamedTuple):
     label: str
     value: str
     known_value: str
@@ -68,7 +68,7 @@ class Question:
 
     row: ContactRow
     known: ContactRow | None
-    values: list[Difference]
+    values: list[FieldDifference]
 
     @property
     def is_left_out(self) -> bool:
@@ -213,13 +213,13 @@ def _find_birthdays(fields: Mapping[str, ContactField]) -> list[ContactField]:
     return birthdays
 
 
-def _list_differences(contact: Contact, known: Contact, fields: Iterable[ContactField]) -> list[Difference]:
+def _list_differences(contact: Contact, known: Contact, fields: Iterable[ContactField]) -> list[FieldDifference]:
     differences = []
     for field in fields:
         value = contact.get_original(field) or ""
         known_value = known.get_original(field) or ""
         if value != known_value:
-            differences.append(Difference(field.label, value, known_value))
+            differences.append(FieldDifference(field.label, value, known_value))
     return differences
 
 

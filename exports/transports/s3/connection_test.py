@@ -9,7 +9,7 @@ from http import HTTPStatus
 from typing import Any, Final
 
 from exports.contracts.connection import ConnectionTerms
-from exports.contracts.connection_report import MAX_TEST_SECONDS, ConnectionReport, Step
+from exports.contracts.connection_report import MAX_TEST_SECONDS, ConnectionReport, ConnectionTestStep
 from exports.delivery.evidence import Found
 from exports.errors import PartnerUnavailableError
 from exports.transports.s3.bucket import Bucket
@@ -173,7 +173,7 @@ class ConnectionTest:
 
     def _add_step(self, name: str, text: str, *, passed: bool = True) -> None:
         now = time.monotonic()
-        step = Step(name=name, passed=passed, text=text, seconds=round(now - self._step_started_at, 3))
+        step = ConnectionTestStep(name=name, passed=passed, text=text, seconds=round(now - self._step_started_at, 3))
         self._step_started_at = now
         self._change(steps=(*self._report.steps, step))
 

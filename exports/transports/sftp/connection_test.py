@@ -16,7 +16,7 @@ import uuid
 from collections.abc import Callable, Iterable, Mapping
 from typing import Final, NamedTuple, NoReturn
 
-from exports.contracts.connection_report import MAX_TEST_SECONDS, Step
+from exports.contracts.connection_report import MAX_TEST_SECONDS, ConnectionTestStep
 from exports.contracts.contract import Contract
 from exports.delivery.evidence import Found, Reply, ServerResponse, StatResult
 from exports.errors import PartnerUnavailableError
@@ -111,7 +111,7 @@ class _TestRun:
 
     def add_step(self, name: StepName, text: str, *, passed: bool = True) -> None:
         now = time.monotonic()
-        step = Step(name=name, passed=passed, text=text, seconds=round(now - self._step_started_at, 3))
+        step = ConnectionTestStep(name=name, passed=passed, text=text, seconds=round(now - self._step_started_at, 3))
         self._step_started_at = now
         self._change(steps=(*self._report.steps, step))
 

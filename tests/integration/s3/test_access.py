@@ -21,7 +21,7 @@ from exports.transports.s3.credentials import AccessKey
 from tests.support.factories import ContractFactory
 from tests.support.recovery import recover
 from tests.support.roles import run_as
-from tests.support.s3.gateway import Answer, Call, Fault, make_error
+from tests.support.s3.gateway import Call, Fault, GatewayResponse, make_error
 from tests.support.s3.partner import FILE, BucketPartner, MakePartner
 
 pytestmark = [pytest.mark.django_db(transaction=True, databases="__all__"), pytest.mark.usefixtures("check_invariants")]
@@ -52,9 +52,9 @@ def amazon(make_bucket_partner: MakePartner, settings: Any, monkeypatch: pytest.
 
 
 def require_external_id(external_id: object) -> Fault:
-    def check(call: Call) -> Answer:
+    def check(call: Call) -> GatewayResponse:
         if call.operation == "post" and parse_qs(call.body.decode())["ExternalId"] != [str(external_id)]:
-            return Answer(403, b"<ErrorResponse>%s</ErrorResponse>" % make_error(403, "AccessDenied").body)
+            return GatewayResponse(403, b"<ErrorResponse>%s</ErrorResponse>" % make_error(403, "AccessDenied").body)
         return call.forward()
 
     return check
@@ -160,7 +160,7 @@ def test_certificate_is_verified_and_the_hold_ends_once_it_is_valid(
 @ONLY_MOTO
 def test_redirect_is_explained_and_not_followed(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True)
-    moved = Answer(301, make_error(301, "PermanentRedirect").body, {"x-amz-bucket-region": "eu-west-1"})
+    moved = GatewayResponse(301, make_error(301, "PermanentRedirect").body, {"x-amz-bucket-region": "eu-west-1"})
     partner.gateway.default = lambda _: moved
 
     assert ("Set the region to eu-west-1" in read_hold(partner), len(partner.gateway.calls)) == (True, 1)
@@ -183,7 +183,7 @@ def test_wrong_secret_and_a_write_only_policy_are_explained(make_bucket_partner:
 def test_nothing_is_sent_unless_the_server_confirms_kms_encryption(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True, kms_key="partner-key")
 
-    def omit_confirmation(call: Call) -> Answer:  # MinIO does.
+    def omit_confirmation(call: Call) -> GatewayResponse:  # MinIO does.
         return replace(call.forward(), headers={})
 
     partner.gateway.inject("create", omit_confirmation)
@@ -197,7 +197,7 @@ def test_nothing_is_sent_unless_the_server_confirms_kms_encryption(make_bucket_p
     assert (job.status, head["ServerSideEncryption"]) == (Status.COMPLETED, "aws:kms")
 
 
-def ignore_condition(call: Call) -> Answer:
+def ignore_condition(call: Call) -> GatewayResponse:
     call.headers.pop("if-none-match", None)
     return call.forward()
 
@@ -233,7 +233,7 @@ def test_server_that_rejects_conditions_works_with_the_suggested_term(
 @ONLY_MOTO
 def test_connection_test_catches_a_server_that_does_not_abort(make_bucket_partner: MakePartner) -> None:
     partner = make_bucket_partner(has_gateway=True, test_writes_files=False)
-    partner.gateway.inject("abort", lambda _: Answer(204))
+    partner.gateway.inject("abort", lambda _: GatewayResponse(204))
 
     assert "accepts data for an aborted upload" in run_test(partner).problem
     assert (run_test(partner).problem, partner.gateway.count("complete")) == ("", 0)
@@ -262,7 +262,7 @@ def test_connection_test_names_the_missing_permission(
 ) -> None:
     partner = make_bucket_partner(has_gateway=True)
     body = f"<Error><Code>AccessDenied</Code><Message>{message}</Message></Error>"
-    partner.gateway.inject(operation, lambda _: Answer(403, body.encode()))
+    partner.gateway.inject(operation, lambda _: GatewayResponse(403, body.encode()))
 
     problem = run_test(partner).problem
 

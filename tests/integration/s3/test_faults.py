@@ -26,7 +26,7 @@ from tests.support.faults.child_processes import run_in_child
 from tests.support.privacy import suppress
 from tests.support.queries import reload
 from tests.support.recovery import recover
-from tests.support.s3.gateway import FAULTS, Answer, Call, make_error
+from tests.support.s3.gateway import FAULTS, Call, GatewayResponse, make_error
 from tests.support.s3.partner import FILE, BucketPartner, MakePartner
 from tests.support.scale import SCALE, SEED
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS, wait_until
@@ -168,7 +168,7 @@ def test_replacement_waits_for_a_complete_that_the_server_has_begun(
     delayed: list[Call] = []
     partner.gateway.inject("complete", delayed.append)
     original = partner.run()
-    partner.gateway.inject("abort", lambda _: Answer(204))
+    partner.gateway.inject("abort", lambda _: GatewayResponse(204))
     instead_of_waiting.append(delayed[0].forward)
 
     replacement = partner.run(replace(original))
@@ -196,7 +196,7 @@ def test_confirmation_after_a_fence_proves_nothing(make_bucket_partner: MakePart
     original = partner.create_export()
     with paused_at("delivery.after_publish") as pause:
         confirmation = b"<CompleteMultipartUploadResult><ETag>1</ETag></CompleteMultipartUploadResult>"
-        partner.gateway.inject("complete", lambda _: Answer(200, confirmation))
+        partner.gateway.inject("complete", lambda _: GatewayResponse(200, confirmation))
         running = partner.worker.start(original)
         pause.wait()
         transitions.expire_lease(original)
@@ -286,7 +286,7 @@ def test_shutdown_interrupts_a_part_but_not_a_complete(
         shutdowns.append(callback)
         return lambda: None
 
-    def shut_down(call: Call) -> Answer:
+    def shut_down(call: Call) -> GatewayResponse:
         shutdowns[-1]()
         return call.forward()
 

@@ -10,7 +10,7 @@ from exports.transports.s3 import transport
 from exports.transports.s3.session import S3Session
 from tests.support.queries import get_terms
 from tests.support.roles import run_as
-from tests.support.s3.gateway import Answer
+from tests.support.s3.gateway import GatewayResponse
 from tests.support.s3.partner import BucketPartner, MakePartner
 
 pytestmark = [
@@ -40,7 +40,7 @@ def test_response_that_could_exhaust_memory_is_rejected(hostile: BucketPartner) 
         (LISTING.format(" " * 3_000_000).encode(), "too large"),
         (LISTING.format(f"<Contents><Key>{'ä' * 513}</Key></Contents>").encode(), "more than 1,024 bytes"),
     ):
-        hostile.gateway.inject("list", lambda _, body=body: Answer(200, body))  # type: ignore[misc]
+        hostile.gateway.inject("list", lambda _, body=body: GatewayResponse(200, body))  # type: ignore[misc]
         with pytest.raises(PartnerUnavailableError, match=message):
             open_session(hostile)
 
@@ -51,14 +51,14 @@ def test_object_may_have_any_content_but_its_error_may_not(hostile: BucketPartne
     with closing(open_session(hostile)) as session:
         assert b"".join(session.stream("a")) == content
 
-        hostile.gateway.inject("get", lambda _: Answer(403, ENTITIES.encode()))
+        hostile.gateway.inject("get", lambda _: GatewayResponse(403, ENTITIES.encode()))
         with pytest.raises(PartnerUnavailableError, match="not an S3 response"):
             list(session.stream("a"))
 
 
 def test_endless_listing_ends(hostile: BucketPartner) -> None:
     with closing(open_session(hostile)) as session:
-        hostile.gateway.default = lambda _: Answer(200, ENDLESS.encode())
+        hostile.gateway.default = lambda _: GatewayResponse(200, ENDLESS.encode())
         with pytest.raises(PartnerUnavailableError, match="within 200 pages"):
             session.list_files()
     with pytest.raises(PartnerUnavailableError, match="within 20 pages"):

@@ -11,7 +11,7 @@ from reconciliation.polling import poll_destination
 from tests.support.factories import DestinationSecretFactory
 from tests.support.oracle.driver import INTERRUPTED_AT, Driver, Hooks, Outcome, Result, Servers, interrupt
 from tests.support.roles import run_as
-from tests.support.s3.gateway import Answer, Call, Gateway, make_error
+from tests.support.s3.gateway import Call, Gateway, GatewayResponse, make_error
 
 BUCKETS = ("oracle-0", "oracle-1")
 
@@ -36,7 +36,7 @@ class BucketServers(Servers):
             self.client.delete_object(Bucket=bucket, Key=each["Key"])
         return taken
 
-    def _answer(self, call: Call) -> Answer:
+    def _answer(self, call: Call) -> GatewayResponse:
         is_stuck = call.operation == "abort" and _get_upload_id(call) in self.stuck_uploads
         return make_error(403, "AccessDenied") if is_stuck else call.forward()
 

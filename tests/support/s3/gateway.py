@@ -15,7 +15,7 @@ from tests.support.servers.tls import make_certificate
 
 
 @dataclass(frozen=True)
-class Answer:
+class GatewayResponse:
     status: int
     body: bytes = b""
     headers: dict[str, str] = field(default_factory=dict)
@@ -30,26 +30,26 @@ class Call:
     target: str
     headers: dict[str, str]
     body: bytes
-    forward: Callable[[], Answer]
+    forward: Callable[[], GatewayResponse]
 
 
-Fault = Callable[[Call], Answer | None]
+Fault = Callable[[Call], GatewayResponse | None]
 """Handles a call. None closes the connection without a response."""
 
 
-def make_error(status: int, code: str) -> Answer:
-    return Answer(status, f"<Error><Code>{code}</Code><Message>Injected.</Message></Error>".encode())
+def make_error(status: int, code: str) -> GatewayResponse:
+    return GatewayResponse(status, f"<Error><Code>{code}</Code><Message>Injected.</Message></Error>".encode())
 
 
-def _after_forwarding(answer: Answer | None) -> Fault:
-    def fault(call: Call) -> Answer | None:
+def _after_forwarding(answer: GatewayResponse | None) -> Fault:
+    def fault(call: Call) -> GatewayResponse | None:
         call.forward()
         return answer
 
     return fault
 
 
-def _repeat(call: Call) -> Answer:
+def _repeat(call: Call) -> GatewayResponse:
     call.forward()
     return call.forward()
 
@@ -58,14 +58,14 @@ FAULTS: dict[str, Fault] = {
     "lost_request": lambda _: None,
     "lost_response": _after_forwarding(None),
     "repeated": _repeat,
-    "empty_200": lambda _: Answer(200),
-    "html_200": lambda _: Answer(200, b"<html><body>Sign in to the proxy</body></html>"),
+    "empty_200": lambda _: GatewayResponse(200),
+    "html_200": lambda _: GatewayResponse(200, b"<html><body>Sign in to the proxy</body></html>"),
     "error_in_200": lambda _: make_error(200, "InternalError"),
     "slow_down": lambda _: make_error(503, "SlowDown"),
     "false_error": _after_forwarding(make_error(500, "InternalError")),
     "false_412": _after_forwarding(make_error(412, "PreconditionFailed")),
     "false_redirect": _after_forwarding(
-        Answer(307, make_error(307, "TemporaryRedirect").body, {"x-amz-bucket-region": "eu-west-1"})
+        GatewayResponse(307, make_error(307, "TemporaryRedirect").body, {"x-amz-bucket-region": "eu-west-1"})
     ),
 }
 
@@ -113,7 +113,7 @@ class Gateway(ThreadingHTTPServer):
         """Apply a fault to the `nth` call of an operation from now on."""
         self._faults[operation, self.count(operation) + nth] = fault
 
-    def answer(self, call: Call) -> Answer | None:
+    def answer(self, call: Call) -> GatewayResponse | None:
         with self._lock:
             self.calls.append(call)
             fault = self._faults.pop((call.operation, self.count(call.operation)), self.default)
@@ -128,12 +128,12 @@ class _Handler(BaseHTTPRequestHandler):
         self.close_connection = True
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
 
-        def forward() -> Answer:
+        def forward() -> GatewayResponse:
             with closing(http.client.HTTPConnection(gateway.backend, timeout=60)) as connection:
                 connection.request(self.command, self.path, call.body, call.headers)
                 response = connection.getresponse()
                 headers = {name.lower(): value for name, value in response.getheaders()}
-                answer = Answer(response.status, response.read(), headers)
+                answer = GatewayResponse(response.status, response.read(), headers)
             if call.operation == "complete" and answer.status == 200:
                 gateway.after_publishing()
             return answer

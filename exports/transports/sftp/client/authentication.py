@@ -17,7 +17,7 @@ from exports.support.credentials import Secret
 from exports.support.printable import make_printable
 from exports.transports.sftp.client.keys import InvalidCredentialError, load_private_key
 
-Step = Callable[[], Sequence[str]]
+AuthenticationStep = Callable[[], Sequence[str]]
 """A function that tries one SSH authentication method and returns the methods that the server still requires."""
 
 MAX_PROMPT_LENGTH: Final = 200
@@ -76,7 +76,7 @@ def _explain_refusal(user: str, refused: Sequence[str], required: Sequence[str])
 
 def _list_steps(
     transport: Transport, user: str, secret: Secret, dialog: "_PasswordDialog"
-) -> Iterator[tuple[str, Step]]:
+) -> Iterator[tuple[str, AuthenticationStep]]:
     if not (secret.private_key or secret.password):
         raise InvalidCredentialError("The stored credential contains neither a password nor a key.")
     if secret.private_key:
