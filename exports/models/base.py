@@ -6,7 +6,7 @@ from django.db import models
 from django.db.models import Func
 
 from exports.errors import DirectWriteError
-from exports.stored_formats import Format
+from exports.stored_formats import VERSION_KEY, Format
 
 
 class ClockTimestamp(Func):
@@ -51,6 +51,16 @@ class VersionedJSONField(models.JSONField):
         if isinstance(value, dict):
             value = self.stored_format.stamp(value)
         return super().get_db_prep_save(value, connection)
+
+    def value_to_string(self, obj: models.Model) -> Any:
+        """Give `dumpdata` the document with its version, so that a later release can upgrade it."""
+        return self.stored_format.stamp(self.value_from_object(obj))
+
+    def to_python(self, value: Any) -> Any:
+        """Upgrade a document from `loaddata`. Model validation passes a current one, which has no version key."""
+        if isinstance(value, dict) and VERSION_KEY in value:
+            return self.stored_format.upgrade(value)
+        return value
 
     def get_transform(self, name: str) -> Any:  # noqa: ARG002
         """Refuse lookups of keys, such as `terms__host`."""

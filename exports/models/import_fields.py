@@ -69,6 +69,14 @@ class ImportSettingsField(VersionedJSONField):
             value = value.as_json()
         return super().get_db_prep_save(value, connection)
 
+    def value_to_string(self, obj: models.Model) -> Any:
+        return self.stored_format.stamp(self.value_from_object(obj).as_json())
+
+    def to_python(self, value: Any) -> Any:
+        if isinstance(value, dict):
+            return ImportSettings.model_validate(super().to_python(value))
+        return value
+
 
 class DataclassListField(models.JSONField, Generic[_Item]):
     """Holds a list of dataclass objects as a JSON array. Loading ignores the keys that a later release adds."""
@@ -91,9 +99,23 @@ class DataclassListField(models.JSONField, Generic[_Item]):
         items = super().from_db_value(value, expression, connection)
         if items is None:  # an outer join found no row
             return None
-        return [self._adapter.validate_python(item) for item in items]
+        return self._load(items)
 
     def get_db_prep_save(self, value: Any, connection: Any) -> Any:
         if isinstance(value, list):
-            value = [self._adapter.dump_python(item, mode="json") for item in value]
+            value = self._dump(value)
         return super().get_db_prep_save(value, connection)
+
+    def value_to_string(self, obj: models.Model) -> Any:
+        return self._dump(self.value_from_object(obj))
+
+    def to_python(self, value: Any) -> Any:
+        if isinstance(value, list):
+            return self._load(value)
+        return value
+
+    def _load(self, items: list[Any]) -> list[_Item]:
+        return [self._adapter.validate_python(item) for item in items]
+
+    def _dump(self, items: list[_Item]) -> list[Any]:
+        return [self._adapter.dump_python(item, mode="json") for item in items]
