@@ -9,7 +9,7 @@ the models.
 """
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
 from typing import NamedTuple, TypeVar
 from uuid import UUID
@@ -333,10 +333,13 @@ class ExportJobManager(StatementManager[Model]):
         )
         return [woken_id for (woken_id,) in rows]
 
+    def originals_and_replacements(self, original_ids: Collection[UUID]) -> models.QuerySet[Model]:
+        """Return the given original exports and their replacements, which share their delivery keys."""
+        return self.filter(models.Q(id__in=original_ids) | models.Q(replaces_job_id__in=original_ids))
+
     def authorized_for_key(self, original_id: UUID) -> models.QuerySet[Model]:
         """Return an original export and its replacements, omitting any never authorized for delivery."""
-        same_key = models.Q(id=original_id) | models.Q(replaces_job_id=original_id)
-        return self.filter(same_key, delivery_authorized_at__isnull=False)
+        return self.originals_and_replacements([original_id]).filter(delivery_authorized_at__isnull=False)
 
 
 class AttemptEventManager(StatementManager[Model]):

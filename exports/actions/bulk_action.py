@@ -15,7 +15,6 @@ from uuid import UUID
 
 from django.contrib.auth.models import User
 from django.db import transaction
-from django.db.models import Q
 from django.db.models.functions import Greatest
 from pydantic import BaseModel
 
@@ -169,7 +168,7 @@ def _replace(item: BulkActionItem) -> str:
     proposal = ReplacementProposal.model_validate(item.proposal)
     original_id = item.job.original_id
     replacement_id = _derive_request_id(item.action, original_id)
-    same_key = ExportJob.objects.filter(Q(id=original_id) | Q(replaces_job_id=original_id)).order_by("created_at")
+    same_key = ExportJob.objects.originals_and_replacements([original_id]).order_by("created_at")
     histories = load_histories(same_key)
     if replacement_id in histories:
         return REPLACED

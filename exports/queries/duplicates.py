@@ -103,7 +103,7 @@ def find_duplicate(same_key: Sequence[History]) -> Duplicate | None:
 def find_open_duplicates(scope: TenantScope, limit: int) -> list[UUID]:
     """Return the ID of the earlier export of each open pair. Usually there is none, and then this takes one query."""
     original_ids = _find_candidates(scope, limit)
-    jobs = ExportJob.objects.filter(Q(id__in=original_ids) | Q(replaces_job_id__in=original_ids))
+    jobs = ExportJob.objects.originals_and_replacements(original_ids)
     histories = load_histories(sorted(jobs, key=lambda job: job.created_at)).values()
     prefetch_requests(histories)
     prefetch_decisions(histories)

@@ -199,8 +199,7 @@ class History:
     @cached_property
     def related(self) -> list[ExportJob]:
         """The other exports with the same delivery key: the original export and its replacements."""
-        original = self.job.original_id
-        same_key = ExportJob.objects.filter(Q(id=original) | Q(replaces_job_id=original))
+        same_key = ExportJob.objects.originals_and_replacements([self.job.original_id])
         return _newest(same_key.exclude(id=self.job.id), "created_at")
 
     @cached_property
@@ -336,7 +335,7 @@ def prefetch_decisions(histories: Collection[History]) -> None:
     closures = _load_duplicate_closures(history.job for history in histories)
 
     original_ids = {history.job.original_id for history in histories}
-    same_keys = ExportJob.objects.filter(Q(id__in=original_ids) | Q(replaces_job_id__in=original_ids))
+    same_keys = ExportJob.objects.originals_and_replacements(original_ids)
     by_original = defaultdict(list)
     for job in sorted(same_keys, key=lambda job: job.created_at):
         by_original[job.original_id].append(job)

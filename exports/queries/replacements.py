@@ -7,7 +7,7 @@ from collections.abc import Collection
 from typing import Final
 from uuid import UUID
 
-from django.db.models import Max, Q
+from django.db.models import Max
 
 from exports.delivery.facts import Case
 from exports.delivery.proof_rules import Conclusion, Evaluator, evaluate
@@ -27,8 +27,7 @@ def find_proven_unsent(original_ids: Collection[UUID]) -> set[UUID]:
     """
     unsent = set(original_ids) - find_rewound(original_ids)
 
-    same_keys = Q(any_of("id", original_ids)) | Q(any_of("replaces_job_id", original_ids))
-    authorized = ExportJob.objects.filter(same_keys, delivery_authorized_at__isnull=False)
+    authorized = ExportJob.objects.originals_and_replacements(original_ids).filter(delivery_authorized_at__isnull=False)
     cases = load_cases([job for job in authorized if job.status == Status.FAILED])
     for job in authorized:
         if not _proves_unsent(cases.get(job.id)):

@@ -4,7 +4,7 @@ from collections.abc import Collection
 from typing import Final
 from uuid import UUID
 
-from django.db.models import OuterRef, Q, Subquery
+from django.db.models import OuterRef, Subquery
 from django.db.models.functions import Coalesce
 
 from exports.contracts.contract import Contract
@@ -44,8 +44,7 @@ def list_sent_contracts(original_ids: Collection[UUID]) -> dict[UUID, list[UUID]
     claims = ExportAttemptEvent.objects.filter(
         kind=EventKind.CLAIMED, job_id=OuterRef("id"), attempt_id=OuterRef("attempt_id")
     )
-    same_keys = Q(id__in=original_ids) | Q(replaces_job_id__in=original_ids)
-    authorized = ExportJob.objects.filter(same_keys, delivery_authorized_at__isnull=False)
+    authorized = ExportJob.objects.originals_and_replacements(original_ids).filter(delivery_authorized_at__isnull=False)
     rows = authorized.values_list(Coalesce("replaces_job_id", "id"), Subquery(claims.values("contract_id")[:1]))
 
     versions: dict[UUID, list[UUID]] = {original_id: [] for original_id in original_ids}
