@@ -87,20 +87,28 @@ class LogLine:
     tenant_id: UUID | None
 
 
-def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: str, limit: int) -> list[LogLine]:
-    """Return up to `limit` audit log entries, newest first.
+@dataclass(frozen=True, slots=True)
+class AuditFilter:
+    """Selects entries of the audit log.
 
-    Args:
-        scope: The tenants to include. Entries without a tenant are included only if the scope is
-            unrestricted.
+    Attributes:
+        scope: The tenants to include. Entries without a tenant are included only if the scope is unrestricted.
         condition: A filter on the fields of `LogLine`.
         actor: The name of a user or API client, or empty for all.
         category: A `Category` value, or empty for all.
-        limit: The maximum number of entries to return. It also limits the rows read from each table.
     """
+
+    scope: TenantScope
+    condition: Q
+    actor: str
+    category: str
+
+
+def read_audit_log(wanted: AuditFilter, limit: int) -> list[LogLine]:
+    """Return up to `limit` audit log entries, newest first. No more rows than that are read from each table."""
     columns = ("at", "who", "what", "subject", "note", "export_id", "owner", "event_id")
     found: list[Any] = []
-    for rows in _filter_sources(scope, condition, actor, category):
+    for rows in _filter_sources(wanted):
         found += rows.order_by("-at").values_list(*columns, named=True)[:limit]
     newest = sorted(found, key=lambda row: row.at, reverse=True)[:limit]
 
@@ -121,25 +129,25 @@ def read_audit_log(scope: TenantScope, condition: Q, *, actor: str, category: st
     ]
 
 
-def has_more_entries(scope: TenantScope, condition: Q, *, actor: str, category: str, limit: int) -> bool:
-    """Return whether more than `limit` entries match, without reading them. See `read_audit_log()`."""
+def has_more_entries(wanted: AuditFilter, limit: int) -> bool:
+    """Return whether more than `limit` entries match, without reading them."""
     count = 0
-    for rows in _filter_sources(scope, condition, actor, category):
+    for rows in _filter_sources(wanted):
         count += rows.order_by("-at").values("at")[: limit + 1].count()
         if count > limit:
             return True
     return False
 
 
-def _filter_sources(scope: TenantScope, condition: Q, actor: str, category: str) -> Iterator[QuerySet[Any]]:
-    for source_category, source in _list_sources(category):
-        if category and category != source_category:
+def _filter_sources(wanted: AuditFilter) -> Iterator[QuerySet[Any]]:
+    for source_category, source in _list_sources(wanted.category):
+        if wanted.category and wanted.category != source_category:
             continue
-        rows = scope.narrow(source, "owner").filter(condition)
-        if actor and source_category is Category.STARTS:
-            rows = rows.filter(who__in=match_creators(actor))
-        elif actor:
-            rows = rows.filter(who__in=expand_actor_name(actor))
+        rows = wanted.scope.narrow(source, "owner").filter(wanted.condition)
+        if wanted.actor and source_category is Category.STARTS:
+            rows = rows.filter(who__in=match_creators(wanted.actor))
+        elif wanted.actor:
+            rows = rows.filter(who__in=expand_actor_name(wanted.actor))
         yield rows
 
 

@@ -20,7 +20,7 @@ from exports.admin.base.views import Page
 from exports.admin.status_text import describe_decision
 from exports.models import Tenant
 from exports.queries import keyset
-from exports.queries.audit_log import Category, LogLine, has_more_entries, read_audit_log
+from exports.queries.audit_log import AuditFilter, Category, LogLine, has_more_entries, read_audit_log
 
 MAX_DOWNLOAD_ROWS = 50_000
 CSV_HEADER = ("time", "organization", "actor", "action", "subject", "details", "export")
@@ -60,20 +60,14 @@ class AuditLogView(Page[Any]):
     def form(self) -> AuditFilterForm:
         return AuditFilterForm(self.request.GET)
 
-    def read(self, limit: int) -> list[LogLine]:
-        if not self.form.is_valid():
-            return []
-        return read_audit_log(
-            self._get_scope(),
-            self.form.get_condition(),
-            actor=self.form.cleaned_data["actor"],
-            category=self.form.cleaned_data["category"],
-            limit=limit,
-        )
+    def build_filter(self) -> AuditFilter:
+        """Return the filter that the user has chosen. The form must be valid."""
+        chosen = self.form.cleaned_data
+        return AuditFilter(self._get_scope(), self.form.get_condition(), chosen["actor"], chosen["category"])
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         # The extra line is the first of the next page.
-        lines = self.read(PAGE_SIZE + 1)
+        lines = read_audit_log(self.build_filter(), PAGE_SIZE + 1) if self.form.is_valid() else []
         next_cursor = None
         if len(lines) > PAGE_SIZE:
             next_cursor = lines.pop().at.isoformat()
@@ -113,16 +107,11 @@ class AuditDownloadView(AuditLogView):
 
     def _read_all(self) -> list[LogLine] | None:
         """Return the matching entries, or None if there are too many. Counting them is much faster than reading."""
-        if has_more_entries(
-            self._get_scope(),
-            self.form.get_condition(),
-            actor=self.form.cleaned_data["actor"],
-            category=self.form.cleaned_data["category"],
-            limit=MAX_DOWNLOAD_ROWS,
-        ):
+        wanted = self.build_filter()
+        if has_more_entries(wanted, MAX_DOWNLOAD_ROWS):
             return None
 
-        lines = self.read(MAX_DOWNLOAD_ROWS + 1)  # Entries may have been added since the count.
+        lines = read_audit_log(wanted, MAX_DOWNLOAD_ROWS + 1)  # Entries may have been added since the count.
         return None if len(lines) > MAX_DOWNLOAD_ROWS else lines
 
 
