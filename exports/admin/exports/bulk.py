@@ -73,23 +73,17 @@ class BulkActionType:
     """An action that can be applied to many exports.
 
     Attributes:
-        plan_page: The confirmation page of an action that another app adds.
+        plan_page: Shows what the action will do, and takes the user's confirmation.
         result_page: Takes the place of the table of results once every export is processed, unless it returns None.
     """
 
     label: str
     title: str
+    plan_page: Callable[[HttpRequest, "BulkView"], HttpResponse]
     is_dangerous: bool = False
-    plan_page: Callable[[HttpRequest, "BulkView"], HttpResponse] | None = None
     result_page: Callable[[HttpRequest, "BulkView"], HttpResponse | None] | None = None
 
 
-BULK_ACTION_TYPES = {
-    "cancel": BulkActionType("Cancel", "Cancel exports", is_dangerous=True),
-    "dismiss": BulkActionType("Dismiss", "Dismiss exports"),
-    "replace": BulkActionType("Replace", "Replace exports"),
-}
-"""Maps each value of `BulkAction.kind` to its action type. The reconciliation app adds one more entry."""
 RESULTS: dict[str, str] = {
     **OUTCOMES,
     BUSY: "Not confirmed, because the export or the database was busy. It can be tried again",
@@ -209,13 +203,7 @@ class BulkView(BulkPage):
         if action.confirmed_at:
             retry_busy(action)
             return HttpResponseRedirect(bulk_url(action.id))
-        if self.kind.plan_page:
-            return self.kind.plan_page(request, self)
-        if action.kind == "cancel":
-            return self._plan_cancellations()
-        if action.kind == "replace":
-            return self._plan_replacements()
-        return self._plan_dismissals()
+        return self.kind.plan_page(request, self)
 
     @property
     def jobs(self) -> QuerySet[ExportJob]:
@@ -224,70 +212,6 @@ class BulkView(BulkPage):
     @cached_property
     def steps(self) -> list[NextSteps]:
         return list_next_steps(self.request, list(self.jobs))
-
-    def _plan_cancellations(self) -> HttpResponse:
-        form = CancelReasonForm(posted_data(self.request))
-        if form.is_valid():  # None is skipped, because every request to cancel is recorded (invariant I9).
-            confirm(self.record, form.cleaned_data["reason"])
-            return HttpResponseRedirect(bulk_url(self.record.id))
-
-        prospects = group_by_prospect(self.request, self.jobs)
-        return self._render_plan("admin/exports/bulk/cancel.html", form, prospects=prospects, title=prospects.title)
-
-    def _plan_replacements(self) -> HttpResponse:
-        replacements = plan_replacements(self.steps)
-        state = replacements.read_state()
-        if is_stale(self.request, state):
-            return refuse_stale_form(self.request, bulk_url(self.record.id))
-
-        form = BulkReplaceForm(posted_data(self.request), replacements)
-        if form.is_valid():
-            reason = form.cleaned_data["reason"]
-            confirm(self.record, reason, proposals=form.build_proposals(), skipped=form.list_skipped())
-            return HttpResponseRedirect(bulk_url(self.record.id))
-
-        return self._render_plan(
-            "admin/exports/bulk/replace.html",
-            form,
-            title="Send replacements?" if replacements.offered else "No replacement can be sent from here",
-            shown_state=get_shown_digest(self.request, state),
-        )
-
-    def _plan_dismissals(self) -> HttpResponse:
-        outcomes = {steps.situation.job.id: _predict_dismissal(steps) for steps in self.steps}
-        form = ReasonForm(posted_data(self.request))
-        if form.is_valid():
-            skipped = {job_id: outcome for job_id, outcome in outcomes.items() if outcome != DISMISSED}
-            confirm(self.record, form.cleaned_data["reason"], skipped=skipped)
-            return HttpResponseRedirect(bulk_url(self.record.id))
-
-        counts = Counter(outcomes.values())
-        return self._render_plan(
-            "admin/exports/bulk/dismiss.html",
-            form,
-            exports=self._list_first_exports(),
-            expected=[(count, RESULTS[outcome]) for outcome, count in counts.most_common()],
-            button=f"Dismiss {counted(counts[DISMISSED], 'export')}",
-        )
-
-    def _list_first_exports(self) -> list[Situation]:
-        """Return as many exports as a user can tick on one page."""
-        situations = [steps.situation for steps in self.steps]
-        return sorted(situations, key=lambda situation: situation.job.created_at, reverse=True)[:PAGE_SIZE]
-
-    def _render_plan(self, template: str, form: ActionForm, **context: Any) -> HttpResponse:
-        partners = self.jobs.values_list("tenant__name", "destination__name")
-        by_partner = partners.annotate(count=Count("id")).order_by("-count")
-        total = self.record.items.count()
-        return self.render_template(
-            template,
-            status=400 if form.is_bound else 200,
-            form=form,
-            total=total,
-            is_truncated=total == MAX_EXPORTS,
-            partners=list(by_partner[:MAX_SHOWN]) if total > PAGE_SIZE else [],
-            **context,
-        )
 
     def _render_progress(self, action: BulkAction) -> HttpResponse:
         by_outcome = action.items.values_list("outcome").annotate(count=Count("id")).order_by("-count")
@@ -311,6 +235,85 @@ class BulkView(BulkPage):
             max_shown=MAX_SHOWN,
             table=bulk_url(action.id, "bulk_table"),
         )
+
+
+def _plan_cancellations(request: HttpRequest, page: BulkView) -> HttpResponse:
+    form = CancelReasonForm(posted_data(request))
+    if form.is_valid():  # None is skipped, because every request to cancel is recorded (invariant I9).
+        confirm(page.record, form.cleaned_data["reason"])
+        return HttpResponseRedirect(bulk_url(page.record.id))
+
+    prospects = group_by_prospect(request, page.jobs)
+    return _render_plan(page, "admin/exports/bulk/cancel.html", form, prospects=prospects, title=prospects.title)
+
+
+def _plan_replacements(request: HttpRequest, page: BulkView) -> HttpResponse:
+    replacements = plan_replacements(page.steps)
+    state = replacements.read_state()
+    if is_stale(request, state):
+        return refuse_stale_form(request, bulk_url(page.record.id))
+
+    form = BulkReplaceForm(posted_data(request), replacements)
+    if form.is_valid():
+        reason = form.cleaned_data["reason"]
+        confirm(page.record, reason, proposals=form.build_proposals(), skipped=form.list_skipped())
+        return HttpResponseRedirect(bulk_url(page.record.id))
+
+    return _render_plan(
+        page,
+        "admin/exports/bulk/replace.html",
+        form,
+        title="Send replacements?" if replacements.offered else "No replacement can be sent from here",
+        shown_state=get_shown_digest(request, state),
+    )
+
+
+def _plan_dismissals(request: HttpRequest, page: BulkView) -> HttpResponse:
+    outcomes = {steps.situation.job.id: _predict_dismissal(steps) for steps in page.steps}
+    form = ReasonForm(posted_data(request))
+    if form.is_valid():
+        skipped = {job_id: outcome for job_id, outcome in outcomes.items() if outcome != DISMISSED}
+        confirm(page.record, form.cleaned_data["reason"], skipped=skipped)
+        return HttpResponseRedirect(bulk_url(page.record.id))
+
+    counts = Counter(outcomes.values())
+    return _render_plan(
+        page,
+        "admin/exports/bulk/dismiss.html",
+        form,
+        exports=_list_first_exports(page),
+        expected=[(count, RESULTS[outcome]) for outcome, count in counts.most_common()],
+        button=f"Dismiss {counted(counts[DISMISSED], 'export')}",
+    )
+
+
+def _list_first_exports(page: BulkView) -> list[Situation]:
+    """Return as many exports as a user can tick on one page."""
+    situations = [steps.situation for steps in page.steps]
+    return sorted(situations, key=lambda situation: situation.job.created_at, reverse=True)[:PAGE_SIZE]
+
+
+def _render_plan(page: BulkView, template: str, form: ActionForm, **context: Any) -> HttpResponse:
+    partners = page.jobs.values_list("tenant__name", "destination__name")
+    by_partner = partners.annotate(count=Count("id")).order_by("-count")
+    total = page.record.items.count()
+    return page.render_template(
+        template,
+        status=400 if form.is_bound else 200,
+        form=form,
+        total=total,
+        is_truncated=total == MAX_EXPORTS,
+        partners=list(by_partner[:MAX_SHOWN]) if total > PAGE_SIZE else [],
+        **context,
+    )
+
+
+BULK_ACTION_TYPES = {
+    "cancel": BulkActionType("Cancel", "Cancel exports", _plan_cancellations, is_dangerous=True),
+    "dismiss": BulkActionType("Dismiss", "Dismiss exports", _plan_dismissals),
+    "replace": BulkActionType("Replace", "Replace exports", _plan_replacements),
+}
+"""Maps each value of `BulkAction.kind` to its action type. The reconciliation app adds one more entry."""
 
 
 class DownloadResultsView(BulkPage):
