@@ -20,6 +20,7 @@ from django.db import transaction
 from django.utils import timezone
 
 from config.dev.demo.contacts import CONSENT_FIELDS, make_contacts
+from config.dev.demo.partners import EXPORT_NAMES, MAILING_HOUSE
 from exports.actions.change_contract import ApprovalResult, decide_contract, propose_contract, store_credential
 from exports.choices import Approval, FieldType, ListKind, OptOutValue, TransportKind
 from exports.contacts.fields import add_field, get_fields, mark_opt_out
@@ -97,7 +98,7 @@ def seed_schedule(destination_id: str) -> str:
     schedule, _ = Schedule.objects.update_or_create(
         id=uuid5(UUID(destination_id), "demo"),
         defaults=times,
-        create_defaults=times | {"destination_id": UUID(destination_id), "name": "Daily letters"},
+        create_defaults=times | {"destination_id": UUID(destination_id), "name": EXPORT_NAMES[MAILING_HOUSE]},
     )
     return str(schedule.export_id(now))
 
