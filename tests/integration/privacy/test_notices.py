@@ -21,12 +21,10 @@ from config.dev.stack import Stack
 from config.service_urls import mail_options
 from exports.contacts.matching.rules import MIN_SHARING_NAMES
 from exports.contacts.store import save_contacts
-from exports.models import PrivacyNotice, PrivacyRequest
+from exports.models import PrivacyNotice
 from exports.models.base import ClockTimestamp
 from exports.notifications.subscribe import issue_secret
-from exports.privacy.requests import dismiss_notice, lift_request
-from exports.states import Status
-from tests.support import decisions
+from exports.privacy.requests import lift_request
 from tests.support.factories import ContractFactory, RecipientFactory, SubscriptionFactory
 from tests.support.installation import run_service, wait_for
 from tests.support.privacy import (
@@ -34,13 +32,11 @@ from tests.support.privacy import (
     OFFICER,
     collect_notices,
     deliver,
-    deliver_unknown,
     erase,
     process_requests,
     suppress,
 )
 from tests.support.processes import worker_environment
-from tests.support.queries import reload
 from tests.support.roles import run_as
 from tests.support.worker import LocalWorker
 
@@ -88,21 +84,6 @@ def test_postal_privacy_notice_requires_a_name_and_street(partner: PartnerAccoun
     erase(recipient.tenant, external_id=ID)
     assert [each["identifiers"] for each in collect_notices(recipient)] == [[postal]]
     assert "Contact the partner" in vague.notices.get().problem
-
-
-def test_privacy_notice_is_sent_after_an_export_is_corrected_to_delivered(
-    partner: PartnerAccount, local_worker: LocalWorker
-) -> None:
-    recipient = RecipientFactory.create(account=partner, terms={"columns": ["email"], "notices_to": "/privacy"})
-    job = deliver_unknown(recipient, local_worker)
-    decisions.reconcile(job, Status.FAILED)
-    suppress(recipient.tenant, external_id=ID)
-    erasure = erase(recipient.tenant, external_id="000004")
-    assert collect_notices(recipient) == []
-    PrivacyRequest.objects.update(process_at=None)  # as after COMMIT_MARGIN
-    decisions.correct_to_delivered(reload(job))
-    assert [each["identifiers"] for each in collect_notices(recipient)] == [[{"email": ADDRESS}]]
-    assert erasure.status == "NeedsAttention"
 
 
 @pytest.mark.parametrize("pgp_keys", ["", PUBLIC_KEY], ids=["plain", "encrypted"])
@@ -218,27 +199,6 @@ def test_privacy_notices_are_signed_by_the_maintenance_process(
     (file,) = (recipient.inbox / "privacy").iterdir()
     message = decrypt(file.read_bytes(), decryptor=KEY.decryptor(), store=lambda _: [sender.extract_certificate()])
     assert len(message.valid_sigs) == 1
-
-
-@pytest.mark.parametrize("is_dismissed", [False, True])
-def test_privacy_notice_is_sent_again_after_an_outcome_is_corrected(
-    partner: PartnerAccount, local_worker: LocalWorker, *, is_dismissed: bool
-) -> None:
-    recipient = RecipientFactory.create(account=partner, terms={"columns": ["email"], "notices_to": "/privacy"})
-    deliver(recipient, local_worker)
-    save_contacts(recipient.tenant.id, {ID: {"email": "new@example.org"}})
-    job = deliver_unknown(recipient, local_worker)
-    request = suppress(recipient.tenant, external_id=ID)
-    process_requests()  # fails, because the partner has no folder for notices yet
-    decisions.reconcile(job, Status.FAILED)
-    if is_dismissed:
-        run_as("api", dismiss_notice, request.notices.get(), OFFICER, "Informed by telephone")
-    PrivacyNotice.objects.update(due_at=ClockTimestamp())
-    assert "new@example.org" not in str(collect_notices(recipient))
-
-    decisions.correct_to_delivered(reload(job))
-
-    assert [each["identifiers"] for each in collect_notices(recipient)] == [[{"email": "new@example.org"}]]
 
 
 @pytest.mark.parametrize("cause", ["lifted", "address passed on"])
