@@ -12,6 +12,7 @@ from django.contrib.auth.models import Group, User
 from config.env import Environment
 from tests.support.console.pages import signed_in, submit_form, text_of
 from tests.support.constants import PASSWORD
+from tests.support.factories import UserFactory
 from tests.support.roles import RoleClient
 
 pytestmark = [
@@ -38,16 +39,39 @@ def provider_url() -> Iterator[str]:
 
 @pytest.fixture(autouse=True)
 def _provider(provider_url: str, settings: Any) -> None:
+    use_provider(provider_url, settings)
+
+
+@pytest.fixture(scope="module")
+def other_provider_url() -> Iterator[str]:
+    """Run a provider at which the subject "first" is a stranger."""
+    users = [
+        oidc_provider_mock.User(sub="first", claims=SUBJECTS["stranger"]),
+        oidc_provider_mock.User(sub="second", claims=SUBJECTS["second"]),
+    ]
+    with oidc_provider_mock.run_server_in_thread(user_claims=users) as server:
+        yield f"http://localhost:{server.server_port}"
+
+
+def use_provider(provider_url: str, settings: Any) -> None:
     environment = Environment.model_construct(oidc_url=provider_url, oidc_client_id="console", oidc_client_secret="s")
     settings.SOCIALACCOUNT_PROVIDERS = {"openid_connect": {"APPS": environment.identity_providers}}
 
 
-def sign_in(subject: str, query: str = "") -> Any:
-    web_client = RoleClient()
+def fetch_callback_url(web_client: RoleClient, subject: str, query: str = "") -> str:
     authorize = web_client.get(f"/admin/account/oidc/company/login/{query}")["Location"]
     assert "code_challenge_method=S256" in authorize
-    callback = requests.post(authorize, {"sub": subject}, allow_redirects=False, timeout=30).headers["Location"]
-    return web_client.get(callback)
+    return requests.post(authorize, {"sub": subject}, allow_redirects=False, timeout=30).headers["Location"]
+
+
+def sign_in(subject: str, query: str = "") -> Any:
+    web_client = RoleClient()
+    return web_client.get(fetch_callback_url(web_client, subject, query))
+
+
+def assert_refused(response: Any, reason: str) -> None:
+    assert "_auth_user_id" not in response.client.session
+    assert reason in text_of(response)
 
 
 def test_sso_login_keeps_the_existing_password_valid(administrator: User) -> None:
@@ -88,6 +112,47 @@ def test_sso_rejects_an_unverified_or_unknown_email_address(subject: str, helper
     assert rejected.status_code == 403
     assert helper in text_of(rejected)
     assert (User.objects.count(), SocialAccount.objects.count()) == (1, 0)
+
+
+def test_link_holds_only_at_its_own_issuer(settings: Any, administrator: User, other_provider_url: str) -> None:
+    assert sign_in("first")["Location"] == "/admin/"
+    use_provider(other_provider_url, settings)
+
+    assert_refused(sign_in("first"), "No active account matches")
+    assert SocialAccount.objects.get().extra_data == {}, "the stranger's claims are not kept"
+
+    assert sign_in("second").client.session["_auth_user_id"] == str(administrator.id)
+    assert SocialAccount.objects.get().uid == "second"
+
+
+@pytest.mark.usefixtures("administrator")
+def test_sso_rejects_a_token_of_an_unexpected_issuer(settings: Any) -> None:
+    (provider,) = settings.SOCIALACCOUNT_PROVIDERS["openid_connect"]["APPS"]
+    provider["settings"]["openid_configuration_overrides"] = {"issuer": "https://id.example.org"}
+
+    assert_refused(sign_in("first"), "could not complete the sign-in")
+
+
+@pytest.mark.usefixtures("administrator")
+def test_sso_rejects_a_callback_from_another_browser() -> None:
+    callback = fetch_callback_url(RoleClient(), "first")
+
+    assert_refused(RoleClient().get(callback), "was not started in this browser")
+
+
+def test_sso_rejects_a_deactivated_user_with_or_without_a_link(administrator: User) -> None:
+    sign_in("first")
+    User.objects.filter(id=administrator.id).update(is_active=False)
+    assert_refused(sign_in("first"), "is deactivated")
+
+    SocialAccount.objects.all().delete()
+    assert_refused(sign_in("first"), "No active account matches")
+
+
+def test_sso_rejects_an_address_that_two_users_share(administrator: User) -> None:
+    UserFactory.create(email=administrator.email)
+
+    assert_refused(sign_in("first"), "No active account matches")
 
 
 def test_sso_rejects_a_user_whose_invitation_was_not_emailed(administrator: User) -> None:
