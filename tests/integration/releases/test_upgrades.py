@@ -45,7 +45,7 @@ from exports.notifications.feed import number_events
 from exports.notifications.subscribe import update_defaults
 from exports.states import EventKind, Status
 from tests.support.audit import find_violations
-from tests.support.console.pages import sign_in_with_all_roles, signed_in
+from tests.support.console.pages import list_export_ids, sign_in_with_all_roles, signed_in
 from tests.support.constants import ALIASES
 from tests.support.database.scratch import manage
 from tests.support.downloads import file_url, read_body
@@ -76,6 +76,10 @@ UNION ALL SELECT id::text, concat_ws(' ', job_id, attempt_id, kind, contract_id,
 FROM export_attempt_events
 UNION ALL SELECT id::text, concat_ws(' ', job_id, outcome, requested_by) FROM cancellation_requests
 UNION ALL SELECT attempt_id::text, concat_ws(' ', part, md5(members)) FROM exported_contacts
+"""
+UNREPLACED_FAILURES = """
+SELECT id::text, status FROM export_jobs j
+WHERE status IN ('Failed', 'OutcomeUnknown') AND NOT EXISTS (SELECT FROM export_jobs WHERE replaces_job_id = j.id)
 """
 
 
@@ -182,6 +186,20 @@ def test_database_of_this_version_can_be_recorded(
 @pytest.mark.parametrize("version", RELEASED)
 def test_released_database_is_upgraded_audited_and_delivers(stack: Stack, admin_url: str, version: str) -> None:
     check_upgrade(admin_url, dumps.add_account(stack), dumps.RELEASES / f"{version}.sql")
+
+
+@pytest.mark.parametrize("version", ["1.3.0", "2.0.0"])
+def test_upgrade_adds_no_old_export_to_needs_attention(stack: Stack, admin_url: str, version: str) -> None:
+    """These releases did not list a delivered export that someone had cancelled too late."""
+    with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / f"{version}.sql") as database:
+        listed_before = {job_id for job_id, _status in fetch(UNREPLACED_FAILURES)}
+        too_late = fetch("SELECT job_id::text, outcome FROM cancellation_requests WHERE outcome = 'TooLate'")
+        assert {job_id for job_id, _outcome in too_late} - listed_before
+
+        manage(database, "setup", **dumps.SETTINGS)
+
+        client = sign_in_with_all_roles(Tenant.objects.get())
+        assert set(list_export_ids(client, "/admin/attention/")) == listed_before
 
 
 def test_setup_hashes_contacts_again_if_a_migration_asks_for_it(stack: Stack, admin_url: str) -> None:
