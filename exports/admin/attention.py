@@ -36,7 +36,7 @@ from exports.queries.attention import (
     find_proposals,
     find_undecided_exports,
 )
-from exports.queries.exports import count_unfinished
+from exports.queries.exports import has_unfinished_exports
 from exports.queries.holds import ActiveHold, Scope
 from exports.support.dates import format_day
 
@@ -244,7 +244,7 @@ class AttentionView(Page[Any]):
             unlisted_count=count_unlisted(self.request, items),
             is_count_capped=len(find_undecided(self.request)) == MAX_UNDECIDED,
             holds=list_active_holds(self.request) if may(self.request, "view_hold") else [],
-            in_progress=count_unfinished(selected_scope(self.request)),
+            in_progress=has_unfinished_exports(selected_scope(self.request)),
             freeze_links=freeze_links(self.request),
             **kwargs,
         )

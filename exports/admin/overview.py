@@ -43,8 +43,8 @@ from exports.contracts.versions import load_versions
 from exports.models import AuthorizedFile, ContactStore, Destination, DestinationContract, ExportJob, Schedule, Tenant
 from exports.notifications.sending import find_unreachable
 from exports.queries.attention import find_proposals
-from exports.queries.exports import IS_NOT_NEEDED, count_unfinished
-from exports.states import Status
+from exports.queries.exports import IS_NOT_NEEDED
+from exports.states import UNFINISHED, Status
 
 MAX_ITEMS: Final = 6
 MAX_PARTNERS: Final = 25
@@ -127,7 +127,7 @@ def _build_overview_context(request: HttpRequest) -> dict[str, Any]:
         "attention_count": refresh_item_count(request),
         "has_more_items": count_unlisted(request, items) > 0,
         "delivered": delivered.filter(created_at__gte=timezone.now() - timedelta(days=1)).count(),
-        "in_progress": count_unfinished(scope),
+        "in_progress": exports.filter(status__in=UNFINISHED).count(),
         "contacts": contacts,
         "imported_at": max((store.imported_at for store in stores if store.imported_at), default=None),
         "partners": partners[:MAX_PARTNERS],

@@ -57,8 +57,8 @@ def visible_exports(scope: TenantScope) -> QuerySet[ExportJob]:
     return scope.narrow(ExportJob.objects.select_related("tenant", "destination"))
 
 
-def count_unfinished(scope: TenantScope) -> int:
-    return scope.narrow(ExportJob.objects.filter(status__in=UNFINISHED)).count()
+def has_unfinished_exports(scope: TenantScope) -> bool:
+    return scope.narrow(ExportJob.objects.filter(status__in=UNFINISHED)).exists()
 
 
 def find_export(scope: TenantScope, job_id: UUID | None, *, actor: str) -> ExportJob | None:

@@ -32,7 +32,7 @@ from exports.admin.exports.start import StartExportView
 from exports.files.columns import escape_formula
 from exports.models import AuthorizedFile, CreationRequest, ExportJob
 from exports.queries.evidence_text import shorten_name
-from exports.queries.exports import NEWEST_FIRST, count_unfinished
+from exports.queries.exports import NEWEST_FIRST, has_unfinished_exports
 from exports.queries.keyset import Keyset
 from exports.states import Status
 
@@ -102,7 +102,7 @@ class ExportListView(Page[Any]):
             tabs=list(_build_tabs(counts)),
             page=page,
             rows=[_describe_row(steps) for steps in list_next_steps(request, page.rows)],
-            in_progress=count_unfinished(form.scope),
+            in_progress=has_unfinished_exports(form.scope),
             bulk_actions=bulk_actions,
             unfinished=describe_unfinished(request) if bulk_actions else [],
             **kwargs,
