@@ -117,7 +117,7 @@ def test_first_household_mailing_takes_at_most_45_actions(
     customers = make_customers()
     households: dict[tuple[str, ...], Customer] = {}
     for each in customers:
-        if each["Address1"] and each["BlockMail"] != "Y":
+        if each["Address1"] and "Y" not in {each["BlockMail"], each["OptOutShare"]}:
             households.setdefault((each["Address1"], each["Address2"], each["LastName"]), each)
     with (
         run_openssh(tmp_path / "sshd") as partner,
