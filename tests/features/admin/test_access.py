@@ -1,10 +1,12 @@
 """Tests for role and tenant checks in the console.
 
-They cover the export pages, the hold pages, and each model's list and detail pages.
+They cover the export pages, the hold pages, and each model's list and detail pages. No test may change the
+records of `own` or `other`, because all share them.
 """
 
 import uuid
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Any
 
 import pytest
@@ -32,20 +34,16 @@ from exports.models import (
 from exports.queue.holds import hold_for_review
 from tests.support.console.crawler import list_custom_urls
 from tests.support.console.pages import sign_in_as, signed_in
-from tests.support.constants import ALIASES
 from tests.support.factories import (
     ApiTestClientFactory,
     DestinationFactory,
     ExportFactory,
     HoldFactory,
     ScheduleFactory,
-    TenantFactory,
     UserFactory,
 )
 from tests.support.roles import RoleClient, run_as
 from tests.support.transitions import cancel
-
-pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 OPERATORS = "Export operators"
 APPROVERS = "Export replacement approvers"
@@ -90,6 +88,7 @@ class TenantPages:
     def action_url(self, name: str) -> str:
         return reverse(f"admin:exports_exportjob_{name}", args=[self.job.id])
 
+    @cached_property
     def records(self) -> dict[str, object]:
         """Map each model name to the primary key of a sample object that belongs to `self.tenant`."""
         return {
@@ -105,14 +104,24 @@ class TenantPages:
         }
 
 
-def create_tenant_pages(tenant: Tenant | None = None) -> TenantPages:
-    destination = DestinationFactory.create(approved=True, tenant=tenant or TenantFactory.create())
+def create_tenant_pages() -> TenantPages:
+    destination = DestinationFactory.create(approved=True)
     job = ExportFactory.create(destination=destination, unknown=True)
     waiting = ExportFactory.create(destination=destination)
     run_as("worker", hold_for_review, waiting, [Finding(check=Check.NO_CONTACTS)], "worker-1")
     pause = HoldFactory.create(destination=destination)
     cancel(job)
     return TenantPages(destination.tenant, job, pause, Hold.objects.get(job_id=waiting.id))
+
+
+@pytest.fixture(scope="module")
+def own(shared_rows: None) -> TenantPages:  # noqa: ARG001 - commits and cleans up the rows
+    return create_tenant_pages()
+
+
+@pytest.fixture(scope="module")
+def other(shared_rows: None) -> TenantPages:  # noqa: ARG001 - commits and cleans up the rows
+    return create_tenant_pages()
 
 
 def get_url(name: str, key: object) -> str:
@@ -143,29 +152,25 @@ def test_all_export_and_hold_urls_have_an_access_test() -> None:
 
 
 @pytest.mark.parametrize("group", GROUPS)
-def test_model_pages_enforce_role_and_tenant(group: str) -> None:
-    mine = create_tenant_pages()
-    own = mine.records()
-    inaccessible = create_tenant_pages().records()
-    web_client = sign_in_as(group, mine.tenant)
-    assert set(own) | PER_USER_MODELS == {str(model._meta.model_name) for model in MODEL_ADMINS}
+def test_model_pages_enforce_role_and_tenant(own: TenantPages, other: TenantPages, group: str) -> None:
+    inaccessible = other.records
+    web_client = sign_in_as(group, own.tenant)
+    assert set(own.records) | PER_USER_MODELS == {str(model._meta.model_name) for model in MODEL_ADMINS}
 
-    for name, key in own.items():
+    for name, key in own.records.items():
         is_allowed = group in {ADMINISTRATORS, "Export auditors"} or name not in ADMINISTRATOR_LISTS
-        listed = web_client.get(reverse(f"admin:exports_{name}_changelist"), {"q": str(own["exportjob"])})
+        listed = web_client.get(reverse(f"admin:exports_{name}_changelist"), {"q": str(own.job.id)})
         assert listed.status_code == (200 if is_allowed else 403), name
         assert get_url(name, inaccessible[name]) not in listed.content.decode(), name
         assert web_client.get(get_url(name, key)).status_code == (200 if is_allowed else 403), name
         missing = 2_000_000_000 if isinstance(key, int) else uuid.uuid4()
-        responses = [web_client.get(get_url(name, other)) for other in (inaccessible[name], missing, "x")]
+        responses = [web_client.get(get_url(name, each)) for each in (inaccessible[name], missing, "x")]
         assert [response.status_code for response in responses] == [404 if is_allowed else 403] * 3, name
         assert len({response.content for response in responses}) == 1, name
 
 
 @pytest.mark.parametrize("group", GROUPS)
-def test_export_actions_enforce_role_and_tenant(group: str) -> None:
-    own = create_tenant_pages()
-    inaccessible = create_tenant_pages()
+def test_export_actions_enforce_role_and_tenant(own: TenantPages, other: TenantPages, group: str) -> None:
     web_client = sign_in_as(group, own.tenant)
     before = count_rows()
 
@@ -176,17 +181,27 @@ def test_export_actions_enforce_role_and_tenant(group: str) -> None:
         refused = {"again": 405, "send_now": 302, "correct": 409, "answer": 409}.get(name, 400)
         body = {} if name == "dismiss" else INVALID_DATA
         assert web_client.post(own.action_url(name), body).status_code == (refused if is_allowed else 403), name
-        missing = [own.action_url(name).replace(str(own.job.id), other) for other in (str(uuid.uuid4()), "x")]
         for method in (web_client.get, web_client.post):
-            responses = [method(url) for url in (inaccessible.action_url(name), *missing)]
-            assert [response.status_code for response in responses] == [404] * 3, name
-            assert len({response.content for response in responses}) == 1, name
+            assert method(other.action_url(name)).status_code == 404, name
     assert count_rows() == before
 
 
+@pytest.mark.parametrize(("name", "allowed"), ACTION_ROLES.items())
+def test_export_of_another_tenant_looks_like_a_missing_one(
+    own: TenantPages, other: TenantPages, name: str, allowed: str
+) -> None:
+    urls = [reverse(f"admin:exports_exportjob_{name}", args=[key]) for key in (other.job.id, uuid.uuid4(), "x")]
+
+    for group in (allowed, "Export viewers"):
+        web_client = sign_in_as(group, own.tenant)
+        for method in (web_client.get, web_client.post):
+            responses = [method(url) for url in urls]
+            assert [response.status_code for response in responses] == [404] * 3, group
+            assert len({response.content for response in responses}) == 1, group
+
+
 @pytest.mark.parametrize("group", GROUPS)
-def test_bulk_action_is_accessible_only_to_its_creator(group: str) -> None:
-    own = create_tenant_pages()
+def test_bulk_action_is_accessible_only_to_its_creator(own: TenantPages, group: str) -> None:
     has_bulk_actions = any(may_act(group, *each) for each in BULK_ACTION_TYPES.items())
     author = sign_in_as(OPERATORS, own.tenant)
     web_client = sign_in_as(group, own.tenant)
@@ -209,16 +224,14 @@ def test_bulk_action_is_accessible_only_to_its_creator(group: str) -> None:
 
 
 @pytest.mark.parametrize("group", GROUPS)
-def test_hold_actions_enforce_role_and_tenant(group: str) -> None:
-    own = create_tenant_pages()
-    inaccessible = create_tenant_pages()
+def test_hold_actions_enforce_role_and_tenant(own: TenantPages, other: TenantPages, group: str) -> None:
     is_allowed = group == ADMINISTRATORS
     web_client = sign_in_as(group, own.tenant)
     before = count_rows()
     pause = reverse("admin:exports_hold_pause")
     freeze = reverse("admin:exports_hold_freeze")
 
-    for records, opened, refused in ((own, 200, 400), (inaccessible, 404, 404)):
+    for records, opened, refused in ((own, 200, 400), (other, 404, 404)):
         for scope in (f"destination={records.job.destination_id}", f"tenant={records.tenant.id}"):
             assert web_client.get(f"{pause}?{scope}").status_code == (opened if is_allowed else 403)
             assert web_client.post(f"{pause}?{scope}", INVALID_DATA).status_code == (refused if is_allowed else 403)
@@ -228,14 +241,14 @@ def test_hold_actions_enforce_role_and_tenant(group: str) -> None:
         end = reverse("admin:exports_hold_end", args=[hold.id])
         assert web_client.get(end).status_code == (200 if group == ends else 403)
         assert web_client.post(end, {}).status_code == (400 if group == ends else 403)
-    for hold_id in (inaccessible.pause.id, inaccessible.guard.id, uuid.uuid4()):
+    for hold_id in (other.pause.id, other.guard.id, uuid.uuid4()):
         assert web_client.post(reverse("admin:exports_hold_end", args=[hold_id]), {"reason": "x"}).status_code == 404
     assert count_rows() == before
 
 
 @pytest.mark.parametrize("group", GROUPS)
-def test_freezing_all_exports_requires_administrator_role(group: str) -> None:
-    web_client = sign_in_as(group, TenantFactory.create(), TenantFactory.create())
+def test_freezing_all_exports_requires_administrator_role(own: TenantPages, other: TenantPages, group: str) -> None:
+    web_client = sign_in_as(group, own.tenant, other.tenant)
     freeze = reverse("admin:exports_hold_freeze")
 
     assert web_client.get(freeze).status_code == (200 if group == ADMINISTRATORS else 403)
@@ -254,11 +267,11 @@ def list_urls(records: TenantPages) -> list[str]:
     return [*map(records.action_url, ACTION_ROLES), *map(reverse, plain), *named]
 
 
-def test_anonymous_requests_redirect_to_sign_in(web_client: RoleClient) -> None:
-    records = create_tenant_pages()
+def test_anonymous_requests_redirect_to_sign_in(own: TenantPages) -> None:
+    web_client = RoleClient()
     before = count_rows()
 
-    for url in list_urls(records):
+    for url in list_urls(own):
         for method in (web_client.get, web_client.post):
             response = method(url)
             assert response.status_code == 302, url
@@ -266,41 +279,38 @@ def test_anonymous_requests_redirect_to_sign_in(web_client: RoleClient) -> None:
     assert count_rows() == before
 
 
-def test_user_without_a_role_sees_only_the_overview() -> None:
-    records = create_tenant_pages()
-    web_client = signed_in(UserFactory.create(tenants=[records.tenant]))
+def test_user_without_a_role_sees_only_the_overview(own: TenantPages) -> None:
+    web_client = signed_in(UserFactory.create(tenants=[own.tenant]))
 
-    for url in list_urls(records)[1:]:
+    for url in list_urls(own)[1:]:
         if url != "/admin/":
             assert web_client.get(url).status_code in {403, 404, 405}, url
     assert "You have no role yet." in web_client.get("/admin/").content.decode()
 
 
-def test_removing_a_role_revokes_access_immediately() -> None:
-    records = create_tenant_pages()
-    user = UserFactory.create(tenants=[records.tenant], role=STAFF)
+def test_removing_a_role_revokes_access_immediately(own: TenantPages) -> None:
+    user = UserFactory.create(tenants=[own.tenant], role=STAFF)
     web_client = signed_in(user)
-    assert web_client.get(records.action_url("reconcile")).status_code == 200
+    assert web_client.get(own.action_url("reconcile")).status_code == 200
 
     user.groups.remove(Group.objects.get(name=STAFF))
 
-    assert web_client.get(records.action_url("reconcile")).status_code == 403
+    assert web_client.get(own.action_url("reconcile")).status_code == 403
 
 
-def test_forms_require_csrf_token() -> None:
-    records = create_tenant_pages()
+def test_forms_require_csrf_token(own: TenantPages) -> None:
     web_client = signed_in(UserFactory.create(is_superuser=True))
     before = count_rows()
     web_client.handler.enforce_csrf_checks = True
-    urls = [records.action_url(name) for name in ACTION_ROLES]
+    urls = [own.action_url(name) for name in ACTION_ROLES]
 
     for url in (*urls, f"{reverse('admin:exports_exportjob_many')}?kind=cancel&matching=yes"):
         assert web_client.post(url, INVALID_DATA).status_code == 403, url
     assert count_rows() == before
 
 
-def test_builtin_admin_forms_cannot_modify_records() -> None:
-    keys = create_tenant_pages().records()
+def test_builtin_admin_forms_cannot_modify_records(own: TenantPages) -> None:
+    keys = own.records
     web_client = signed_in(UserFactory.create(is_superuser=True))
 
     for model in MODEL_ADMINS.keys() - {Client, Schedule, Subscription}:
@@ -313,10 +323,9 @@ def test_builtin_admin_forms_cannot_modify_records() -> None:
         assert list(model._default_manager.order_by("pk").values()) == rows, name
 
 
-def test_builtin_admin_views_do_not_expose_other_tenants() -> None:
-    mine = TenantFactory.create()
-    inaccessible = create_tenant_pages().records()
-    user: User = UserFactory.create(tenants=[mine], role=ADMINISTRATORS)
+def test_builtin_admin_views_do_not_expose_other_tenants(own: TenantPages, other: TenantPages) -> None:
+    inaccessible = other.records
+    user: User = UserFactory.create(tenants=[own.tenant], role=ADMINISTRATORS)
     user.user_permissions.add(Permission.objects.get(codename="view_contact"))
     web_client = signed_in(user)
     urls = [
@@ -332,8 +341,8 @@ def test_builtin_admin_views_do_not_expose_other_tenants() -> None:
         assert web_client.get("/admin/exports/exportjob/", {column: "a"}).status_code == 400
 
 
-def test_builtin_user_and_group_pages_are_disabled() -> None:
-    user = UserFactory.create(tenants=[TenantFactory.create()], role="Export viewers")
+def test_builtin_user_and_group_pages_are_disabled(own: TenantPages) -> None:
+    user = UserFactory.create(tenants=[own.tenant], role="Export viewers")
     group = user.groups.get()
     web_client = signed_in(UserFactory.create(is_superuser=True))
     urls = [f"/admin/auth/user/{user.id}/delete/", "/admin/auth/group/add/"]

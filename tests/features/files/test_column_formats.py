@@ -43,13 +43,14 @@ WORDS = {
     ColumnFormat.NATIONAL: "DE",
 }
 VERBATIM = [encoding for encoding in Encoding if encoding is not Encoding.ASCII]
-CODECS = {Encoding.WINDOWS_1252: "cp1252", Encoding.UTF_8_SIG: "utf-8"}
-"""Maps a contract's encoding to the Python codec to use, if the two names differ."""
 
 
 def characters_of(encoding: Encoding) -> st.SearchStrategy[str]:
     """Return a Hypothesis strategy for encodable text that often contains CSV metacharacters."""
-    any_character = st.characters(codec=CODECS.get(encoding, encoding), exclude_characters="\0")
+    if encoding in {Encoding.UTF_8, Encoding.UTF_8_SIG}:
+        any_character = st.characters(exclude_categories=["Cs"], exclude_characters="\0")
+    else:  # With `codec`, Hypothesis would first try to encode all of Unicode.
+        any_character = st.sampled_from(bytes(range(1, 256)).decode(encoding, "ignore"))
     return st.text(st.sampled_from(",;\t|\"\r\n\\.'= ü") | any_character, max_size=12)
 
 

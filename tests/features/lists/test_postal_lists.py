@@ -28,6 +28,20 @@ no-flat,Hal,Hart,Oak Avenue,3,,02134,DE
 no-given,,Ito,Elm Street,7,,60601,DE
 """
 EVERYONE = {line.partition(",")[0] for line in CONTACTS.splitlines()[1:]}
+LISTS = [
+    ("postal", "address,zip\n12 Mill Rd,06457", "house spouse", ""),
+    ("postal", "address,zip\n3 Oak Ave Apt 1,2134", "flat-1", "no-flat"),
+    ("postal", "street,house number,zip\nOak Ave,3,02134", "no-flat", "flat-1 flat-2"),
+    ("postal", "address,zip\n12 S. Mill,06457\n3 Oak #2,02134", "", "house spouse flat-2 no-flat"),
+    ("name_postal", "name,address,zip\nRita Stone,12 Mill Rd,06457\nNed Nash,Mill Rd,06457", "", "next-door"),
+    ("name_postal", "name,address,zip\nNed Nash,16 Mill Rd,06457\nR Stone,12 Mill Rd,06457", "", "house"),
+    ("name_postal", "name,address,zip\nFay Fox,3 Oak Av #19F,02134\nH Hart,3 Oak Av #4B,02134", "", "no-flat"),
+    ("name_postal", 'name,address,zip\n"Stone, Mr Robert",12 Mill Rd,06457', "house", ""),
+    ("name_postal", "name,address,zip\nBob Stone,12 Mill Rd,06457\nKen Ito,7 Elm St,60601", "", "house no-given"),
+    ("name_postal", "name,address,zip\nThe Stone Family,12 Mill Rd,06457", "", "house spouse"),
+    ("name_postal", "name,address,zip\nGus Gray,3 Oak Ave,", "", "flat-2"),
+]
+"""Each list's kind and content, the contacts at the same address, and those at a near one."""
 
 
 @pytest.fixture(autouse=True)
@@ -35,33 +49,18 @@ def small_pages(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(list_matches, "PAGE_SIZE", 2)
 
 
-@pytest.mark.parametrize(
-    ("kind", "content", "same", "near"),
-    [
-        ("postal", "address,zip\n12 Mill Rd,06457", "house spouse", ""),
-        ("postal", "address,zip\n3 Oak Ave Apt 1,2134", "flat-1", "no-flat"),
-        ("postal", "street,house number,zip\nOak Ave,3,02134", "no-flat", "flat-1 flat-2"),
-        ("postal", "address,zip\n12 S. Mill,06457\n3 Oak #2,02134", "", "house spouse flat-2 no-flat"),
-        ("name_postal", "name,address,zip\nRita Stone,12 Mill Rd,06457\nNed Nash,Mill Rd,06457", "", "next-door"),
-        ("name_postal", "name,address,zip\nNed Nash,16 Mill Rd,06457\nR Stone,12 Mill Rd,06457", "", "house"),
-        ("name_postal", "name,address,zip\nFay Fox,3 Oak Av #19F,02134\nH Hart,3 Oak Av #4B,02134", "", "no-flat"),
-        ("name_postal", 'name,address,zip\n"Stone, Mr Robert",12 Mill Rd,06457', "house", ""),
-        ("name_postal", "name,address,zip\nBob Stone,12 Mill Rd,06457\nKen Ito,7 Elm St,60601", "", "house no-given"),
-        ("name_postal", "name,address,zip\nThe Stone Family,12 Mill Rd,06457", "", "house spouse"),
-        ("name_postal", "name,address,zip\nGus Gray,3 Oak Ave,", "", "flat-2"),
-    ],
-)
-def test_list_selects_the_same_address_and_leaves_out_near_ones_too(
-    centre: CallCentre, kind: str, content: str, same: str, near: str
-) -> None:
+def test_list_selects_the_same_address_and_leaves_out_near_ones_too(centre: CallCentre) -> None:
     centre.change_contract(check_size_change=False)
     import_text(centre.tenant, CONTACTS, "--add-fields", "--confirm")
-    path = centre.add_list("Returns", kind, content)
-
-    assert EVERYONE - set(centre.receive_where(not_on("Returns", kind))) == {*same.split(), *near.split()}
     is_cy = {"field": "external_id", "operator": "is", "values": ["cy"]}  # so that the file is never empty
-    assert centre.receive_where({"any_of": [on("Returns", kind), is_cy]}) == ["cy", *same.split()]
-    assert centre.call("get", path).json()["size"] == content.count("\n")
+
+    for number, (kind, content, same, near) in enumerate(LISTS):
+        name = f"Returns {number}"
+        path = centre.add_list(name, kind, content)
+
+        assert EVERYONE - set(centre.receive_where(not_on(name, kind))) == {*same.split(), *near.split()}, content
+        assert centre.receive_where({"any_of": [on(name, kind), is_cy]}) == ["cy", *same.split()], content
+        assert centre.call("get", path).json()["size"] == content.count("\n")
 
 
 def test_replacement_removes_the_near_matches_of_a_removed_entry(centre: CallCentre) -> None:

@@ -9,7 +9,7 @@ from django.utils import timezone
 
 from exports.admin.exports import banner, next_steps
 from exports.models import Tenant
-from tests.support.docs.banner_situations import bring_about_sections
+from tests.support.docs.banner_situations import bring_about_chapters
 from tests.support.docs.banners import describe_situation, sign_in_team
 from tests.support.mutants.branches import Branch, BranchSwitch
 from tests.support.roles import role
@@ -37,6 +37,20 @@ def is_changed(describe: Callable[[], str], expected: str) -> bool:
         return True
 
 
+def find_noticed(switch: BranchSwitch, describe: Callable[[], str], *, skipped: set[Branch]) -> set[Branch]:
+    """Return the branches without which `describe()` fails or returns another text."""
+    switch.taken.clear()
+    expected = describe()
+
+    noticed = set()
+    for branch in switch.taken - skipped:
+        with switch.disable(branch):
+            if is_changed(describe, expected):
+                noticed.add(branch)
+    assert describe() == expected, "The text has changed by itself."
+    return noticed
+
+
 def test_page_of_banners_notices_each_disabled_branch(tenant: Tenant, monkeypatch: pytest.MonkeyPatch) -> None:
     switch = BranchSwitch()
     for module in (next_steps, banner):
@@ -44,16 +58,12 @@ def test_page_of_banners_notices_each_disabled_branch(tenant: Tenant, monkeypatc
     requests = sign_in_team(tenant)
 
     noticed: set[Branch] = set()
-    for _chapter, title, situation in bring_about_sections(tenant):
-        describe = partial(describe_situation, title, situation, requests, is_listed=False)
+    for _chapter, by_title in bring_about_chapters(tenant):
+        # No lease may end meanwhile.
         with role("api"), patch.object(timezone, "now", return_value=timezone.now()):
-            switch.taken.clear()
-            expected = describe()
-            for branch in switch.taken - noticed:
-                with switch.disable(branch):
-                    if is_changed(describe, expected):
-                        noticed.add(branch)
-            assert describe() == expected, f"“{title}” has changed by itself."
+            for title, situation in by_title.items():
+                describe = partial(describe_situation, title, situation, requests, is_listed=False)
+                noticed |= find_noticed(switch, describe, skipped=noticed)
 
     unnoticed = [(branch.function, branch.condition) for branch in switch.branches if branch not in noticed]
     assert sorted(unnoticed) == sorted(NOT_ON_THE_PAGE), "Add a situation for each branch to banner_situations.py."

@@ -91,9 +91,10 @@ def test_button_records_what_it_names(staff: RoleClient, approved_destination: D
     for answer, button in zip(ANSWERS, buttons, strict=True):
         job = make(approved_destination)
         url = export_url(job.id, page)
-        assert read_choice(staff.get(url), answer).button == button, answer
+        opened = staff.get(url)
+        assert read_choice(opened, answer).button == button, answer
 
-        assert submit_form(staff, url, statement=answer, **SOURCE).status_code == 302
+        assert staff.post(url, {**fields_of(opened), "statement": answer, **SOURCE}).status_code == 302
 
         assert reload(job).status == RESULTS.get(button, job.status), answer
 

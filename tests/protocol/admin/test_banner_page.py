@@ -3,7 +3,6 @@
 import os
 import re
 from collections.abc import Mapping
-from itertools import groupby
 
 import pytest
 from django.http import HttpRequest
@@ -18,7 +17,7 @@ from exports.queries.attention import find_undecided_exports
 from tests.support import situations
 from tests.support.console.banners import read_banner
 from tests.support.console.pages import sign_in_with_all_roles
-from tests.support.docs.banner_situations import bring_about_sections
+from tests.support.docs.banner_situations import bring_about_chapters
 from tests.support.docs.banners import INTRODUCTION, TEAM, describe_situation, sign_in_team
 from tests.support.docs.pages import DOCS
 from tests.support.factories import UserFactory
@@ -42,13 +41,13 @@ def test_page_of_banners_is_up_to_date(tenant: Tenant) -> None:
     requests = sign_in_team(tenant)
 
     parts = [INTRODUCTION]
-    for chapter, sections in groupby(bring_about_sections(tenant), key=lambda section: section.chapter):
+    for chapter, by_title in bring_about_chapters(tenant):
         parts.append(f"## {chapter}\n")
-        for _chapter, title, situation in sections:
-            with role("api"):
+        with role("api"):
+            listed = find_undecided_exports(TenantScope(None))
+            for title, situation in by_title.items():
                 assert_named_colleagues_can_act(title, situation, requests)
-                is_listed = situation.job.id in find_undecided_exports(TenantScope(None))
-                parts.append(describe_situation(title, situation, requests, is_listed=is_listed))
+                parts.append(describe_situation(title, situation, requests, is_listed=situation.job.id in listed))
 
     page = "\n".join(parts)
     if os.environ.get(UPDATE):

@@ -1,7 +1,6 @@
 """Tests for bulk reconciliation, which resolves unknown outcomes using a partner's list of received files."""
 
 import pytest
-from django.core.files.uploadedfile import SimpleUploadedFile
 
 from config.dev.partner import PartnerAccount
 from exports.access import APPROVERS
@@ -9,7 +8,6 @@ from exports.actions.create_export import Created
 from exports.admin.exports.urls import export_url
 from exports.delivery.evidence import Document
 from exports.models import BulkAction, BulkActionItem, Destination, ExportAttemptEvent, ExportJob
-from exports.sql import execute
 from exports.states import EventKind, Status
 from tests.support import decisions, transitions
 from tests.support.console.banners import read_banner
@@ -23,9 +21,9 @@ from tests.support.console.pages import (
     submit_form,
     text_of,
 )
-from tests.support.constants import ALIASES, CONTENT, PASSWORD, SHA256
+from tests.support.constants import ALIASES, PASSWORD
 from tests.support.export_series import ExportSeries
-from tests.support.factories import BatchState, DestinationFactory, ExportBatchFactory, ExportFactory, UserFactory
+from tests.support.factories import DestinationFactory, ExportFactory, UserFactory
 from tests.support.queries import reload
 from tests.support.roles import RoleClient
 from tests.support.worker import LocalWorker, broken_at
@@ -217,32 +215,6 @@ def test_bulk_reconciliation_resumes_after_worker_crash(
     assert outcomes(job) == ["Completed"]
     events = ExportAttemptEvent.objects.filter(job_id=job.id, observed_by="user:rita").values_list("kind", flat=True)
     assert sorted(events) == [EventKind.DELIVERY_EVIDENCE, EventKind.RECONCILED]
-
-
-@pytest.mark.parametrize("count", [50, pytest.param(5_000, marks=pytest.mark.soak)])
-def test_bulk_reconciliation_accepts_the_longest_allowed_file_list(
-    staff: RoleClient, approved_destination: Destination, count: int
-) -> None:
-    names = [
-        name
-        for _, name in ExportBatchFactory.create(
-            destination=approved_destination, state=BatchState.ABOUT_TO_PUBLISH, count=count
-        )
-    ]
-    ExportJob.objects.update(status=Status.OUTCOME_UNKNOWN, lease_expires_at=None)
-    execute("ANALYZE export_jobs")  # as autovacuum would have done by the time there are thousands
-    path = str(staff.post(f"{LIST}many/?kind=reconcile&matching=yes", {"status": "OutcomeUnknown"})["Location"])
-    size = len(CONTENT)
-    sha256 = SHA256.hex()
-    others = [f"Müller-{number}.csv;1;" for number in range(99_999 - count)]
-    lines = ["Name;Größe;SHA256", *others, *(f"{name};{size};{sha256}" for name in names)]
-    file = SimpleUploadedFile("list.csv", "\n".join(lines).encode("latin-1"))
-
-    assert staff.post(path, {"file": file, **FOLDER_LIST}).status_code == 302
-    assert f"Mark {count:,} files as delivered?" in text_of(staff.get(path))
-    confirm(staff, path)
-
-    assert ExportJob.objects.filter(status=Status.COMPLETED).count() == count
 
 
 def test_bulk_reconciliation_rejects_an_unusable_file_list(

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator
 from datetime import UTC, datetime
 from functools import partial
-from typing import Any, NamedTuple
+from typing import Any
 
 from exports.actions.recalls import close_recalls
 from exports.actions.review_rewind import drop_item
@@ -405,18 +405,11 @@ def bring_about(events: Events, tenant: Tenant) -> ExportJob:
     return job
 
 
-class Section(NamedTuple):
-    chapter: str
-    title: str
-    situation: Situation
-
-
-def bring_about_sections(tenant: Tenant) -> Iterator[Section]:
-    """Yield each situation as soon as it exists, long before its lease or its deadline ends."""
+def bring_about_chapters(tenant: Tenant) -> Iterator[tuple[str, dict[str, Situation]]]:
+    """Yield each chapter with its situations by title. Read them before asking for the next, which may change them."""
     set_heartbeats(*ALL_COMPONENTS, seconds_ago=-DAY_SECONDS)  # They stay fresh, however long this takes.
     for chapter, situations in CHAPTERS.items():
-        for title, events in situations.items():
-            yield Section(chapter, title, _load(bring_about(events, tenant)))
+        yield chapter, _load({title: bring_about(events, tenant) for title, events in situations.items()})
 
     # Last, because a restore changes what is known about every older export.
     jobs = {title: bring_about(events, tenant) for title, events in BEFORE_A_RESTORE.items()}
@@ -431,10 +424,9 @@ def bring_about_sections(tenant: Tenant) -> Iterator[Section]:
         for item in Review(rewind).undecided:
             if item.file:
                 drop_item(rewind, item, "user:alice")
-    for title, job in (jobs | ended | found).items():
-        yield Section("After a restore or failover", title, _load(job))
+    yield "After a restore or failover", _load(jobs | ended | found)
 
 
-def _load(job: ExportJob) -> Situation:
+def _load(jobs: dict[str, ExportJob]) -> dict[str, Situation]:
     with role("api"):
-        return load_situation(ExportJob.objects.get(id=job.id))
+        return {title: load_situation(ExportJob.objects.get(id=job.id)) for title, job in jobs.items()}

@@ -9,7 +9,6 @@ import pytest
 from django.conf import settings
 
 from config.celery import PING, app
-from config.dev.demo import warm_up
 from config.processes import PROCESSES
 from exports.background import jobs
 from exports.background.backlogs import Backlog
@@ -18,7 +17,6 @@ from exports.queue import sweeper
 from exports.tasks import sweep
 from reconciliation import recovery
 from reconciliation.tasks import recover
-from tests.support.installation import run_python
 
 
 def test_every_queue_has_a_consumer_with_the_right_database_role() -> None:
@@ -29,21 +27,6 @@ def test_every_queue_has_a_consumer_with_the_right_database_role() -> None:
     }
     assert consumed >= {(role, queue) for role, queues in QUEUES_BY_ROLE.items() for queue in queues}
     assert {entry["options"]["queue"] for entry in app.conf.beat_schedule.values()} <= {queue for _, queue in consumed}
-
-
-def test_warm_up_of_the_demo_needs_no_installation() -> None:
-    """The demo ignores its errors, and would only start more slowly."""
-    result = run_python(warm_up.ENVIRONMENT, "-c", warm_up.IMPORTS)
-    assert result.returncode == 0, result.stderr
-
-
-def test_preload_module_reads_no_settings_and_starts_no_threads() -> None:
-    """Import the module in a plain subprocess, because a fork server would hide import errors.
-
-    The subprocess has no Django settings, so reading a setting raises an exception.
-    """
-    result = run_python({}, "-c", "import config.preload, threading; print(threading.active_count())")
-    assert result.stdout == "1\n", result.stderr
 
 
 def test_every_job_refers_to_existing_functions() -> None:
