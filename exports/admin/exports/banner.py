@@ -59,6 +59,7 @@ BANNER_FORM: Final = "banner-form"
 COPY_EMAIL: Final = "Copy an email for them"
 TOO_LATE_NOW: Final = "The export can no longer be cancelled."
 MAY_BE_SENT_AGAIN: Final = "A request to cancel does not keep anyone from sending it again."
+NO_LONGER_PROVED: Final = "Our records no longer show that nothing was delivered."
 NOT_THE_REPLACEMENT: Final = "Cancelling this export does not stop its replacement."
 REPEAT_DELETED_CHANGES: Final = "If you ask them, record that on the export's page, so that its changes are repeated."
 REPLACE_LIST_PARAMETER: Final = "replace_list"
@@ -187,7 +188,7 @@ def _write_replace_banner(steps: NextSteps) -> Banner:
     if situation.is_rewound:
         why.append(_warn_of_restore(situation))
     elif not situation.unproved_deliveries:
-        why.append("Our records no longer show that nothing was delivered.")
+        why.append(NO_LONGER_PROVED)
     if situation.recall:  # Otherwise it is one of the circumstances.
         why.append(_say_who_tried_to_cancel(situation, situation.recall))
     why += _list_circumstances(situation)
@@ -338,7 +339,7 @@ def tell_story(situation: Situation, *, may_have_been_sent: bool = False) -> Sto
 
     match status := Status(situation.job.status):
         case Status.QUEUED | Status.RUNNING if situation.is_not_needed:
-            return _tell_not_needed(situation, "This replacement is not needed")
+            return _tell_not_needed(situation, "This replacement is not needed", may_have_been_sent=may_have_been_sent)
         case Status.QUEUED:
             return _tell_waiting(situation)
         case Status.RUNNING if situation.job.stop_request_id:
@@ -561,7 +562,7 @@ def _tell_failed(situation: Situation, *, may_have_been_sent: bool) -> Story:
             return _tell_not_delivered(history)
         case FailureReason.ORIGINAL_DELIVERED:
             heading = "It was stopped as a second copy" if may_have_been_sent else "No second copy was sent"
-            return _tell_not_needed(situation, heading)
+            return _tell_not_needed(situation, heading, may_have_been_sent=may_have_been_sent)
     assert_never(reason)
 
 
@@ -576,7 +577,7 @@ def _tell_not_delivered(history: History) -> Story:
     return Story(heading, (f"Their server refused the file with “{reply}”." if reply else refused.text,), heading)
 
 
-def _tell_not_needed(situation: Situation, heading: str) -> Story:
+def _tell_not_needed(situation: Situation, heading: str, *, may_have_been_sent: bool) -> Story:
     original = situation.original
     if original.job.status != Status.COMPLETED:
         why = "The first file was recorded as delivered, but that has been corrected since"
@@ -595,8 +596,10 @@ def _tell_not_needed(situation: Situation, heading: str) -> Story:
             format_actor(answer.observed_by),
             moment_tag(answer.observed_at),
         )
-    is_settled = not (original.is_disputed or original.recall)
     prospect = "That keeps this replacement from being sent." if situation.is_cancellable else ""
+    if may_have_been_sent:
+        return Story(heading, (why, prospect, _ask(situation.history, "to use only one, if they have two")), summary)
+    is_settled = not (original.is_disputed or original.recall)
     return Story(heading, (why, prospect, "There is nothing to do." if is_settled else ""), summary)
 
 
@@ -714,6 +717,8 @@ def _say_what_was_sent(situation: Situation) -> str:
             return ""
         case str() if situation.is_rewound:
             return ""  # A replacement may be lost, and a reader would stop at "Nothing was sent".
+        case FailureReason.NOT_DELIVERED if is_alone and situation.may_have_arrived and not situation.replacement:
+            return NO_LONGER_PROVED
         case FailureReason.NOT_DELIVERED | FailureReason.FINAL_NAME_OCCUPIED:
             return "This export delivered nothing."
     return NOTHING_SENT if is_alone else f"{subject} sent nothing."
@@ -842,7 +847,8 @@ def _write_todo(steps: NextSteps) -> Todo:  # noqa: C901, PLR0912 - one branch p
             opening = f"{situation.job.destination.name} has reported an earlier file, so"
             return Todo(_assign(steps, "cancel the replacement", opening), buttons)
         case Task.DOWNLOAD:
-            return Todo(f"Download the file, and pass it on to {situation.job.destination.name}.", buttons)
+            unless = "" if situation.status_badge is status_text.READY else ", unless you already have"
+            return Todo(f"Download the file, and pass it on to {situation.job.destination.name}{unless}.", buttons)
         case Task.RECONCILE | Task.ASK_ABOUT_FOUND_FILE:
             return _ask_and_pass_on(steps, history, advice.step)
         case Task.MARK_AS_DELIVERED:

@@ -180,6 +180,11 @@ def deliver_removal(partner: Destination, *, has_forgotten_removals: bool = Fals
     return job
 
 
+def queue_another(job: ExportJob) -> ExportJob:
+    histories.queued(job.destination)
+    return job
+
+
 def deliver_another(job: ExportJob) -> ExportJob:
     delivered(job.destination)
     return job
@@ -254,6 +259,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "It was dismissed": [histories.build_failed, dismiss],
         "A colleague has sent the same mailing": [sent_again],
         "It was dismissed after that": [sent_again, dismiss],
+        "A colleague's export of the mailing is waiting": [histories.build_failed, queue_another],
         "It was cancelled, and a colleague has sent the mailing": [histories.queued, cancel, deliver_another],
         "An earlier export of the mailing is unknown": [unknown, fail_another],
         "Its partner is disabled too": [unknown, fail_another, disable_partner],
@@ -262,6 +268,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "The outcome is unknown": [unknown],
         "They cannot tell": [unknown, save_cannot_tell],
         "A yes is saved": [unknown, save_yes],
+        "They have it, but not its control file": [unknown, partial(save_yes, lacks_control_files=True)],
         "They describe another file": [unknown, partial(save_yes, size=10)],
         "It was marked as delivered": [unknown, save_yes, mark_as_delivered],
         "It was marked as not delivered, on their word": [denied],
@@ -273,6 +280,11 @@ CHAPTERS: dict[str, dict[str, Events]] = {
     },
     "Replacements": {
         "A failure has a replacement": [histories.build_failed, add_replacement],
+        "An approver has started that replacement": [
+            histories.build_failed,
+            partial(add_replacement, created_by="user:ruth"),
+            its_replacement,
+        ],
         "That failure was then cancelled": [histories.build_failed, add_replacement, cancel],
         "That replacement was cancelled": [histories.build_failed, add_replacement, its_replacement, cancel],
         "That replacement failed, and was dismissed": [replacement_dismissed],
@@ -329,6 +341,11 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "It was reported as a mistake": [delivered, report_mistake],
         "They were asked to delete it": [delivered, report_mistake, ask_to_delete],
         "An unknown outcome was a mistake": [unknown, report_mistake],
+        "It was cancelled too late, and marked as not delivered without asking": [
+            unknown,
+            cancel,
+            mark_as_not_delivered,
+        ],
         "It was a mistake, and a replacement waits": [unknown, add_replacement, report_mistake],
     },
     "Files of changes": {
@@ -336,6 +353,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "One of its removals was erased": [partial(deliver_removal, has_forgotten_removals=True), report_mistake],
         "A file of changes failed": [partial(send_only_changes, failed=True)],
         "A later file has repeated them": [partial(send_only_changes, failed=True), deliver_another],
+        "The next file of changes is waiting": [partial(send_only_changes, failed=True), queue_another],
         "A file of changes was cancelled too late, and failed": [
             partial(send_only_changes, delivering=True),
             cancel,
