@@ -3,8 +3,10 @@
 import pytest
 
 from config.dev.partner import PartnerAccount
-from tests.support.console.pages import text_of
+from exports.models import AuditEntry, Tenant
+from tests.support.console.pages import sign_in_as, signed_in, text_of
 from tests.support.constants import ALIASES
+from tests.support.factories import TenantFactory, UserFactory
 from tests.support.letter_shop import ANN_AND_BOB, LetterShop, send_from_console
 from tests.support.privacy import download_disclosures
 from tests.support.worker import LocalWorker
@@ -18,6 +20,19 @@ def test_auditor_sees_who_started_an_export(partner: PartnerAccount, local_worke
     send_from_console(shop.sign_in_as("Export operators", username="olga"), shop.destination, local_worker)
 
     assert "olga Started export Letter shop" in text_of(shop.sign_in_as("Export auditors").get("/admin/audit-log/"))
+
+
+@pytest.mark.parametrize("is_active", [True, False])
+def test_global_audit_entries_require_access_to_all_tenants(tenant: Tenant, *, is_active: bool) -> None:
+    auditor = sign_in_as("Export auditors", tenant)
+    owner = signed_in(UserFactory.create(is_superuser=True))
+    AuditEntry.objects.record("user:root", "Deactivated user", UserFactory.create())
+    assert "Deactivated user" in text_of(auditor.get("/admin/audit-log/"))
+
+    TenantFactory.create(is_active=is_active)
+
+    assert "Deactivated user" not in text_of(auditor.get("/admin/audit-log/"))
+    assert "Deactivated user" in text_of(owner.get("/admin/audit-log/"))
 
 
 def test_privacy_officer_downloads_who_received_a_person(partner: PartnerAccount, local_worker: LocalWorker) -> None:

@@ -23,6 +23,7 @@ from tests.support.background import run_job
 from tests.support.console.pages import signed_in, submit_form, text_of
 from tests.support.factories import (
     ContractFactory,
+    DestinationFactory,
     ExportFactory,
     FeedEventFactory,
     MembershipFactory,
@@ -277,3 +278,34 @@ def test_returning_colleague_is_not_told_the_past(server: MailServer, destinatio
     User.objects.update(is_active=True)
 
     assert collect(server) == {}
+
+
+def test_users_receive_no_email_after_losing_access(server: MailServer, destination: Destination) -> None:
+    users = [add_user(destination.tenant, name, TEAM["viewer"]) for name in ("left", "moved", "demoted", "stays")]
+    for user in users:
+        SubscriptionFactory.create(tenant=destination.tenant, by_email=True, user=user)
+    left, moved, demoted, _stays = users
+    User.objects.filter(id=left.id).update(is_active=False)
+    moved.memberships.update(tenant=TenantFactory.create())
+    demoted.groups.clear()
+
+    histories.canceled(destination)
+
+    assert collect(server).keys() == {"stays"}
+
+
+def test_subscriber_hears_only_of_the_chosen_partner_and_kind(server: MailServer, destination: Destination) -> None:
+    tenant = destination.tenant
+    user = add_user(tenant, "viewer")
+    SubscriptionFactory.create(
+        tenant=tenant, by_email=True, user=user, destination=destination, kinds=[FeedKind.FAILED]
+    )
+
+    ExportFactory.create(destination=destination, failed=True, name="Export first")
+    ExportFactory.create(destination=destination, rejected=True, name="Export rejected")
+    ExportFactory.create(destination=DestinationFactory.create(tenant=tenant), failed=True, name="Export elsewhere")
+    ExportFactory.create(failed=True, name="Export foreign")
+    ExportFactory.create(destination=destination, failed=True, name="Export last")
+
+    content = collect(server)["viewer"].get_content()
+    assert re.findall(r"Export (first|rejected|elsewhere|foreign|last)", content) == ["first", "last"]

@@ -84,6 +84,8 @@ class TenantPages:
     job: ExportJob
     pause: Hold
     guard: Hold
+    schedule: Schedule
+    client: Client
 
     def action_url(self, name: str) -> str:
         return reverse(f"admin:exports_exportjob_{name}", args=[self.job.id])
@@ -98,9 +100,9 @@ class TenantPages:
             "destination": self.job.destination_id,
             "destinationcontract": self.job.destination.active_contract_id,
             "hold": self.pause.id,
-            "schedule": ScheduleFactory.create(destination=self.job.destination).id,
+            "schedule": self.schedule.id,
             "tenant": self.tenant.id,
-            "client": ApiTestClientFactory.create(tenants=[self.tenant]).client.id,
+            "client": self.client.id,
         }
 
 
@@ -111,7 +113,9 @@ def create_tenant_pages() -> TenantPages:
     run_as("worker", hold_for_review, waiting, [Finding(check=Check.NO_CONTACTS)], "worker-1")
     pause = HoldFactory.create(destination=destination)
     cancel(job)
-    return TenantPages(destination.tenant, job, pause, Hold.objects.get(job_id=waiting.id))
+    schedule = ScheduleFactory.create(destination=destination)
+    client = ApiTestClientFactory.create(tenants=[destination.tenant]).client
+    return TenantPages(destination.tenant, job, pause, Hold.objects.get(job_id=waiting.id), schedule, client)
 
 
 @pytest.fixture(scope="module")

@@ -13,7 +13,6 @@ from exports.models import Contact, ImportMode, Tenant
 from tests.support.contacts import import_text, read_values
 from tests.support.factories import ContactFieldFactory
 from tests.support.random_nights import NightlyCrm, compare_random_nights, complete, preview, spy_on_merge
-from tests.support.scale import SEED
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "auditor"])
 
@@ -25,8 +24,8 @@ def merge_spy() -> Iterator[MagicMock]:
 
 
 def test_random_nights_give_the_same_preview_and_contacts_as_parsing_whole_rows(tenant: Tenant) -> None:
-    """tests/integration/contacts/test_random_nights.py has further examples."""
-    compare_random_nights(tenant, NightlyCrm(SEED, is_json_lines=False, ignores_column=True), ImportMode.MERGE)
+    """The seed is fixed, because mutants rely on these nights. test_random_nights.py has further ones."""
+    compare_random_nights(tenant, NightlyCrm(seed=1, is_json_lines=False, ignores_column=True), ImportMode.MERGE)
 
 
 def test_recomputed_score_is_saved_without_parsing_its_row(tenant: Tenant, merge_spy: MagicMock) -> None:

@@ -21,7 +21,6 @@ from tests.support.console.pages import (
     markup_of,
     sign_in_as,
     sign_in_with_all_roles,
-    signed_in,
     submit_form,
     text_of,
 )
@@ -73,17 +72,6 @@ def test_audit_log_lists_the_newest_actions_first(approved_destination: Destinat
     assert list_actions(admin, end="2020-01-01") == []
     assert list_actions(sign_in_as("Export administrators", TenantFactory.create())) == []
     assert operator.get(LOG).status_code == 403
-
-
-def test_global_audit_entries_require_access_to_all_tenants(tenant: Tenant) -> None:
-    admin = sign_in_as("Export administrators", tenant)
-    AuditEntry.objects.record("user:root", "Deactivated user", UserFactory.create())
-    assert list_actions(admin) == ["Deactivated user"]
-
-    TenantFactory.create()
-
-    assert list_actions(admin) == []
-    assert list_actions(signed_in(UserFactory.create(is_superuser=True))) == ["Deactivated user"]
 
 
 def test_pagination_lists_each_audit_entry_once(tenant: Tenant, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -9,7 +9,9 @@ from tests.support.scale import SCALE, SEED
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api", "auditor"])
 
 
-@pytest.mark.parametrize("seed", [SEED, *(pytest.param(SEED + n, marks=pytest.mark.soak) for n in range(1, 4 * SCALE))])
+@pytest.mark.parametrize(
+    "seed", [SEED + 1, *(pytest.param(SEED + n, marks=pytest.mark.soak) for n in range(2, 1 + 4 * SCALE))]
+)
 @pytest.mark.parametrize(
     ("mode", "is_json_lines", "ignores_column"),
     [(ImportMode.FULL, False, False), (ImportMode.MERGE, False, True), (ImportMode.MERGE, True, False)],

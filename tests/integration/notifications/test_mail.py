@@ -21,7 +21,7 @@ from config.service_urls import mail_options
 from exports.choices import HoldCause
 from exports.feed_kinds import FeedKind
 from exports.imports.lifecycle import start_sync
-from exports.models import ContactImport, DestinationContract, FeedEvent, Membership, PrivacyNotice, Subscription
+from exports.models import ContactImport, DestinationContract, FeedEvent, PrivacyNotice, Subscription
 from exports.notifications import sending, watch
 from exports.notifications.subscribe import change_subscription
 from exports.privacy import processing
@@ -154,26 +154,6 @@ def test_email_is_retried_after_server_failure(
         make_due(subscription, failing_since=timezone.now() - timedelta(days=9))
         assert send_all() == 1
         assert len(good.mails) == 1, "email is retried indefinitely"
-
-
-def test_users_receive_no_email_after_losing_access(
-    server: MailServer, tenant: Tenant, destination: Destination
-) -> None:
-    left, moved, gone, stays = (
-        UserFactory.create(tenants=[tenant], role="Export viewers", email=f"{name}@example.org")
-        for name in ("left", "moved", "gone", "stays")
-    )
-    for user in (left, moved, gone, stays):
-        SubscriptionFactory.create(tenant=tenant, by_email=True, user=user)
-    left.is_active = False
-    left.save()
-    Membership.objects.filter(user=moved).delete()
-    gone.groups.clear()
-    cancel(ExportFactory.create(destination=destination))
-
-    send_all()
-
-    assert [mail["To"] for mail in server.mails] == ["stays@example.org"]
 
 
 def test_unsubscribe_link_requires_post(

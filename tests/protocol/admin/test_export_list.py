@@ -212,3 +212,15 @@ def test_export_event_and_outbox_lists_run_a_fixed_number_of_queries(
         assert not [query["sql"] for query in queries if "COUNT(" in query["sql"]]
 
     assert counts[0] == counts[1]
+
+
+@pytest.mark.parametrize("path", [EXPORTS, "/admin/attention/"])
+def test_page_refreshes_rarely_unless_an_own_export_is_in_progress(
+    viewer: RoleClient, destination: Destination, path: str
+) -> None:
+    ExportFactory.create()  # of another tenant
+    assert 'data-interval="30"' in viewer.get(path).text
+
+    ExportFactory.create(destination=destination)
+
+    assert "data-interval" not in viewer.get(path).text

@@ -7,9 +7,7 @@ from exports.models import Destination, ExportJob
 from exports.sql import execute
 from exports.states import Status
 from tests.support.console.bulk_reconciliation import SOURCE, confirm
-from tests.support.console.pages import (
-    text_of,
-)
+from tests.support.console.pages import text_of
 from tests.support.constants import ALIASES, CONTENT, SHA256
 from tests.support.factories import BatchState, ExportBatchFactory
 from tests.support.roles import RoleClient
