@@ -54,7 +54,7 @@ class VersionedJSONField(models.JSONField):
 
     def value_to_string(self, obj: models.Model) -> Any:
         """Give `dumpdata` the document with its version, so that a later release can upgrade it."""
-        return self.stored_format.stamp(self.value_from_object(obj))
+        return self.stored_format.stamp(getattr(obj, self.attname))
 
     def to_python(self, value: Any) -> Any:
         """Upgrade a document from `loaddata`. Model validation passes a current one, which has no version key."""

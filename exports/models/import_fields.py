@@ -70,7 +70,7 @@ class ImportSettingsField(VersionedJSONField):
         return super().get_db_prep_save(value, connection)
 
     def value_to_string(self, obj: models.Model) -> Any:
-        return self.stored_format.stamp(self.value_from_object(obj).as_json())
+        return self.stored_format.stamp(getattr(obj, self.attname).as_json())
 
     def to_python(self, value: Any) -> Any:
         if isinstance(value, dict):
