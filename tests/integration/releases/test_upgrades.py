@@ -77,9 +77,10 @@ FROM export_attempt_events
 UNION ALL SELECT id::text, concat_ws(' ', job_id, outcome, requested_by) FROM cancellation_requests
 UNION ALL SELECT attempt_id::text, concat_ws(' ', part, md5(members)) FROM exported_contacts
 """
-UNREPLACED_FAILURES = """
+FAILED_OR_STALLED = """
 SELECT id::text, status FROM export_jobs j
 WHERE status IN ('Failed', 'OutcomeUnknown') AND NOT EXISTS (SELECT FROM export_jobs WHERE replaces_job_id = j.id)
+   OR lease_expires_at < now()
 """
 
 
@@ -192,7 +193,7 @@ def test_released_database_is_upgraded_audited_and_delivers(stack: Stack, admin_
 def test_upgrade_adds_no_old_export_to_needs_attention(stack: Stack, admin_url: str, version: str) -> None:
     """These releases did not list a delivered export that someone had cancelled too late."""
     with dumps.restore_dump(admin_url, dumps.add_account(stack), dumps.RELEASES / f"{version}.sql") as database:
-        listed_before = {job_id for job_id, _status in fetch(UNREPLACED_FAILURES)}
+        listed_before = {job_id for job_id, _status in fetch(FAILED_OR_STALLED)}
         too_late = fetch("SELECT job_id::text, outcome FROM cancellation_requests WHERE outcome = 'TooLate'")
         assert {job_id for job_id, _outcome in too_late} - listed_before
 
