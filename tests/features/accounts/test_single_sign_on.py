@@ -48,6 +48,7 @@ def other_provider_url() -> Iterator[str]:
     users = [
         oidc_provider_mock.User(sub="first", claims=SUBJECTS["stranger"]),
         oidc_provider_mock.User(sub="second", claims=SUBJECTS["second"]),
+        oidc_provider_mock.User(sub="colleague", claims={"email": "cleo@example.com", "email_verified": True}),
     ]
     with oidc_provider_mock.run_server_in_thread(user_claims=users) as server:
         yield f"http://localhost:{server.server_port}"
@@ -123,6 +124,16 @@ def test_link_holds_only_at_its_own_issuer(settings: Any, administrator: User, o
 
     assert sign_in("second").client.session["_auth_user_id"] == str(administrator.id)
     assert SocialAccount.objects.get().uid == "second"
+
+
+@pytest.mark.usefixtures("administrator")
+def test_colleagues_link_at_a_new_issuer_revives_no_old_link(settings: Any, other_provider_url: str) -> None:
+    sign_in("first")
+    use_provider(other_provider_url, settings)
+    colleague = UserFactory.create(email="cleo@example.com")
+    assert sign_in("colleague").client.session["_auth_user_id"] == str(colleague.id)
+
+    assert_refused(sign_in("first"), "No active account matches")
 
 
 @pytest.mark.usefixtures("administrator")
