@@ -337,9 +337,9 @@ class ExportJobManager(StatementManager[Model]):
         """Return the given original exports and their replacements, which share their delivery keys."""
         return self.filter(models.Q(id__in=original_ids) | models.Q(replaces_job_id__in=original_ids))
 
-    def authorized_for_key(self, original_id: UUID) -> models.QuerySet[Model]:
-        """Return an original export and its replacements, omitting any never authorized for delivery."""
-        return self.originals_and_replacements([original_id]).filter(delivery_authorized_at__isnull=False)
+    def authorized_for_keys(self, original_ids: Collection[UUID]) -> models.QuerySet[Model]:
+        """Return the given original exports and their replacements, omitting any never authorized for delivery."""
+        return self.originals_and_replacements(original_ids).filter(delivery_authorized_at__isnull=False)
 
 
 class AttemptEventManager(StatementManager[Model]):

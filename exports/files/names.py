@@ -81,7 +81,7 @@ def reserve_name(job: ExportJob, attempt_id: UUID, contract: Contract, file_time
         BuildStoppedError: The attempt `attempt_id` no longer owns the export.
     """
     jobs = ExportJob.objects
-    if job.replaces_job_id and (earlier := jobs.authorized_for_key(job.original_id).first()):
+    if job.replaces_job_id and (earlier := jobs.authorized_for_keys([job.original_id]).first()):
         return str(earlier.expected_file_name)
     export_name = find_export_name(job, contract)
     if name_patterns.is_predictable(contract.file_name):

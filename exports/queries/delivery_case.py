@@ -139,7 +139,7 @@ def add_earlier_files(job: ExportJob, case: Case) -> Case:
     if job.replaces_job_id is None:
         return case
 
-    earlier_jobs = ExportJob.objects.authorized_for_key(job.original_id).order_by("delivery_authorized_at")
+    earlier_jobs = ExportJob.objects.authorized_for_keys([job.original_id]).order_by("delivery_authorized_at")
     evidence: list[Evidence] = []
     for earlier_job in earlier_jobs:
         evidence.extend(load_evidence(earlier_job))

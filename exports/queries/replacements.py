@@ -27,7 +27,7 @@ def find_proven_unsent(original_ids: Collection[UUID]) -> set[UUID]:
     """
     unsent = set(original_ids) - find_rewound(original_ids)
 
-    authorized = ExportJob.objects.originals_and_replacements(original_ids).filter(delivery_authorized_at__isnull=False)
+    authorized = ExportJob.objects.authorized_for_keys(original_ids)
     cases = load_cases([job for job in authorized if job.status == Status.FAILED])
     for job in authorized:
         if not _proves_unsent(cases.get(job.id)):

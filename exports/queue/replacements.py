@@ -44,7 +44,7 @@ def list_sent_contracts(original_ids: Collection[UUID]) -> dict[UUID, list[UUID]
     claims = ExportAttemptEvent.objects.filter(
         kind=EventKind.CLAIMED, job_id=OuterRef("id"), attempt_id=OuterRef("attempt_id")
     )
-    authorized = ExportJob.objects.originals_and_replacements(original_ids).filter(delivery_authorized_at__isnull=False)
+    authorized = ExportJob.objects.authorized_for_keys(original_ids)
     rows = authorized.values_list(Coalesce("replaces_job_id", "id"), Subquery(claims.values("contract_id")[:1]))
 
     versions: dict[UUID, list[UUID]] = {original_id: [] for original_id in original_ids}

@@ -6,8 +6,6 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 from uuid import UUID
 
-from django.db.models import Q
-
 from exports.actions.create_replacement import find_refusals
 from exports.actions.request_cancellation import IN_TIME, decide
 from exports.admin.exports.remedies import Remedy, find_remedies
@@ -407,7 +405,7 @@ def load_situations(jobs: Sequence[ExportJob]) -> list[Situation]:
     """Return the situation of each export, in a few queries. Their tenants and destinations should be loaded."""
     original_ids = {job.original_id for job in jobs}
     loaded_ids = {job.id for job in jobs}
-    same_keys = ExportJob.objects.filter(Q(id__in=original_ids - loaded_ids) | Q(replaces_job_id__in=original_ids))
+    same_keys = ExportJob.objects.originals_and_replacements(original_ids)
     relatives = same_keys.exclude(id__in=loaded_ids).select_related("tenant", "destination")
     histories = load_histories(sorted([*jobs, *relatives], key=lambda job: job.created_at))
     prefetch_attempts(histories.values())

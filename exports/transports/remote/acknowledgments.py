@@ -233,7 +233,7 @@ def _find_other_candidates(awaited: AwaitedResponse) -> QuerySet[ExportJob]:
     """
     job = awaited.job
     if not awaited.case.terms.has_reusable_name:
-        return ExportJob.objects.authorized_for_key(job.original_id).exclude(id=job.id)
+        return ExportJob.objects.authorized_for_keys([job.original_id]).exclude(id=job.id)
     candidates = Q(delivery_authorized_at__gt=job.delivery_authorized_at)
     if not awaited.file.disappears:
         candidates |= ~Q(has_response(binding=Binding.ATTEMPT))

@@ -89,7 +89,7 @@ def _was_sequential(contract_id: UUID) -> bool:
 
 
 def _find_attempts_for_key(attempt: AttemptContext) -> list[EarlierAttempt]:
-    jobs = ExportJob.objects.authorized_for_key(attempt.job.original_id)
+    jobs = ExportJob.objects.authorized_for_keys([attempt.job.original_id])
     return [_load_attempt(attempt, job, must_wait=True) for job in jobs]
 
 
