@@ -147,6 +147,8 @@ def test_page_refreshes_rarely_until_an_export_is_in_progress(
     assert page.evaluate("sent") == 0
     page.clock.run_for(1_000)
     expect(page.locator("[data-interval]")).to_have_count(0)
+    if path == "/admin/":
+        expect(page.locator("#numbers")).to_contain_text(re.compile(r"In progress\s*1"))
 
     page.clock.run_for(5_000)
     assert page.evaluate("sent") == 2

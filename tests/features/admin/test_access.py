@@ -6,7 +6,6 @@ records of `own` or `other`, because all share them.
 
 import uuid
 from dataclasses import dataclass
-from functools import cached_property
 from typing import Any
 
 import pytest
@@ -90,7 +89,7 @@ class TenantPages:
     def action_url(self, name: str) -> str:
         return reverse(f"admin:exports_exportjob_{name}", args=[self.job.id])
 
-    @cached_property
+    @property
     def records(self) -> dict[str, object]:
         """Map each model name to the primary key of a sample object that belongs to `self.tenant`."""
         return {
