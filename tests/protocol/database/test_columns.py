@@ -11,7 +11,7 @@ import pytest
 from exports.models import ExportJob
 from exports.states import TRANSITIONS, Role, Status
 from tests.support.database.guards import DENIED, FAILED_CONDITION, FORBIDDEN_COLUMN, NON_OWNER_ROLES, OK, Sandbox
-from tests.support.database.initial_states import Row, ago, changes_for, job, replacement, row_before
+from tests.support.database.initial_states import FUTURE, PAST, Row, changes_for, job, replacement, row_before
 
 OTHER_VALUE: Row = {
     "id": uuid.uuid4(),
@@ -21,14 +21,14 @@ OTHER_VALUE: Row = {
     "attempt_id": uuid.uuid4(),
     "attempt_count": 7,
     "claimed_by": "somebody",
-    "lease_expires_at": ago(hours=-3),
+    "lease_expires_at": FUTURE,
     "stop_request_id": uuid.uuid4(),
     "cancellation_request_id": uuid.uuid4(),
     "expected_file_name": "another",
     "expected_file_bytes": 77,
     "expected_file_sha256": b"another",
-    "delivery_authorized_at": ago(seconds=-2),
-    "woken_at": ago(hours=-3),
+    "delivery_authorized_at": FUTURE,
+    "woken_at": FUTURE,
     "failure_reason": "BuildFailed",
     "delivery_key": "another",
     "replaces_job_id": uuid.uuid4(),
@@ -36,7 +36,7 @@ OTHER_VALUE: Row = {
     "replacement_reason": "another",
     "overwrite_agreement_ref": "another",
     "sweep_count": 7,
-    "created_at": ago(hours=3),
+    "created_at": PAST,
 }
 IMMUTABLE = {
     "id",
@@ -111,11 +111,11 @@ def test_database_roles_have_no_privilege_to_update_immutable_columns(sandbox: S
 
 TERMS: list[tuple[str, dict[str, Any], str]] = [
     ("the version rises by one", {"version": 2}, OK),
-    ("it may lead to the same destination", {"version": 2, "woken_at": ago()}, OK),
+    ("it may lead to the same destination", {"version": 2, "woken_at": FUTURE}, OK),
     ("a destination without a version", {"destination_id": uuid.uuid4()}, FAILED_CONDITION),
     ("a version that jumps", {"destination_id": uuid.uuid4(), "version": 3}, FAILED_CONDITION),
     ("a version that falls", {"destination_id": uuid.uuid4(), "version": 0}, FAILED_CONDITION),
-    ("a wake-up alone", {"woken_at": ago()}, FAILED_CONDITION),
+    ("a wake-up alone", {"woken_at": FUTURE}, FAILED_CONDITION),
 ]
 
 
@@ -136,12 +136,12 @@ def test_database_rejects_changing_the_destination_of_a_replacement_export(sandb
 
 
 SWEEPS: list[tuple[str, dict[str, Any], str]] = [
-    ("woken and counted", {"woken_at": ago(), "sweep_count": 3}, OK),
-    ("woken alone", {"woken_at": ago()}, OK),
-    ("woken earlier", {"woken_at": ago(hours=2)}, FAILED_CONDITION),
+    ("woken and counted", {"woken_at": FUTURE, "sweep_count": 3}, OK),
+    ("woken alone", {"woken_at": FUTURE}, OK),
+    ("woken earlier", {"woken_at": PAST}, FAILED_CONDITION),
     ("counted alone", {"sweep_count": 3}, FAILED_CONDITION),
-    ("counted twice", {"woken_at": ago(), "sweep_count": 4}, FAILED_CONDITION),
-    ("counted back", {"woken_at": ago(), "sweep_count": 1}, FAILED_CONDITION),
+    ("counted twice", {"woken_at": FUTURE, "sweep_count": 4}, FAILED_CONDITION),
+    ("counted back", {"woken_at": FUTURE, "sweep_count": 1}, FAILED_CONDITION),
 ]
 
 

@@ -6,11 +6,17 @@ import pytest
 
 from exports.states import TRANSITIONS, FailureReason, Role, Status
 from tests.support.database.guards import CHECK_VIOLATED, FAILED_CONDITION, OK, Sandbox
-from tests.support.database.initial_states import EPOCH, EXPIRED, Row, ago, changes_for, job, replacement, row_before
-
-NOW = ago()
-LATER = ago(hours=-2)
-EARLIER = ago(hours=2)
+from tests.support.database.initial_states import (
+    EPOCH,
+    FUTURE,
+    PAST,
+    Row,
+    ago,
+    changes_for,
+    job,
+    replacement,
+    row_before,
+)
 
 # (source status, target status, overrides for the row, overrides for the update)
 BROKEN: list[tuple[Status, Status, Row, Row]] = [
@@ -20,33 +26,33 @@ BROKEN: list[tuple[Status, Status, Row, Row]] = [
     (Status.QUEUED, Status.RUNNING, {}, {"claimed_by": None}),
     (Status.QUEUED, Status.RUNNING, {}, {"lease_expires_at": None}),
     (Status.RUNNING, Status.DELIVERING, {"stop_request_id": uuid.uuid4()}, {}),
-    (Status.RUNNING, Status.DELIVERING, {"lease_expires_at": ago() + EXPIRED}, {}),
+    (Status.RUNNING, Status.DELIVERING, {"lease_expires_at": PAST}, {}),
     (Status.RUNNING, Status.DELIVERING, {"lease_expires_at": EPOCH}, {}),
     (Status.RUNNING, Status.DELIVERING, {}, {"delivery_authorized_at": None}),
-    (Status.RUNNING, Status.DELIVERING, {}, {"delivery_authorized_at": EARLIER}),
-    (Status.RUNNING, Status.DELIVERING, {}, {"delivery_authorized_at": LATER}),
+    (Status.RUNNING, Status.DELIVERING, {}, {"delivery_authorized_at": PAST}),
+    (Status.RUNNING, Status.DELIVERING, {}, {"delivery_authorized_at": FUTURE}),
     (Status.RUNNING, Status.DELIVERING, {}, {"expected_file_name": None}),
     (Status.RUNNING, Status.DELIVERING, {}, {"expected_file_bytes": None}),
     (Status.RUNNING, Status.DELIVERING, {}, {"expected_file_sha256": None}),
     (Status.RUNNING, Status.DELIVERING, {"expected_file_name": "another"}, {}),
-    (Status.RUNNING, Status.DELIVERING, {"delivery_authorized_at": EARLIER}, {}),
+    (Status.RUNNING, Status.DELIVERING, {"delivery_authorized_at": PAST}, {}),
     (Status.RUNNING, Status.STOPPED, {"stop_request_id": None}, {}),
-    (Status.RUNNING, Status.STOPPED, {}, {"lease_expires_at": NOW}),
-    (Status.RUNNING, Status.FAILED, {}, {"lease_expires_at": NOW}),
+    (Status.RUNNING, Status.STOPPED, {}, {"lease_expires_at": FUTURE}),
+    (Status.RUNNING, Status.FAILED, {}, {"lease_expires_at": FUTURE}),
     (Status.RUNNING, Status.FAILED, {}, {"failure_reason": FailureReason.NOT_DELIVERED}),
     (Status.RUNNING, Status.FAILED, {}, {"failure_reason": FailureReason.ORIGINAL_DELIVERED}),
     (Status.RUNNING, Status.FAILED, {}, {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED}),
     (
         Status.RUNNING,
         Status.FAILED,
-        {"lease_expires_at": ago() + EXPIRED, "stop_request_id": uuid.uuid4()},
+        {"lease_expires_at": PAST, "stop_request_id": uuid.uuid4()},
         {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED},
     ),
-    (Status.RUNNING, Status.QUEUED, {"lease_expires_at": LATER}, {}),
+    (Status.RUNNING, Status.QUEUED, {"lease_expires_at": FUTURE}, {}),
     (Status.RUNNING, Status.QUEUED, {"stop_request_id": uuid.uuid4()}, {}),
-    (Status.DELIVERING, Status.COMPLETED, {}, {"lease_expires_at": NOW}),
-    (Status.DELIVERING, Status.OUTCOME_UNKNOWN, {}, {"lease_expires_at": NOW}),
-    (Status.DELIVERING, Status.FAILED, {}, {"lease_expires_at": NOW}),
+    (Status.DELIVERING, Status.COMPLETED, {}, {"lease_expires_at": FUTURE}),
+    (Status.DELIVERING, Status.OUTCOME_UNKNOWN, {}, {"lease_expires_at": FUTURE}),
+    (Status.DELIVERING, Status.FAILED, {}, {"lease_expires_at": FUTURE}),
     (Status.DELIVERING, Status.FAILED, {}, {"failure_reason": FailureReason.BUILD_FAILED}),
     (Status.DELIVERING, Status.FAILED, {}, {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED}),
     (Status.DELIVERING, Status.FAILED, {}, {"failure_reason": FailureReason.ORIGINAL_DELIVERED}),
@@ -123,7 +129,7 @@ def test_completed_export_cannot_have_a_failure_reason(sandbox: Sandbox) -> None
 
 
 def test_worker_needs_no_lease_to_mark_an_exhausted_export_as_failed(sandbox: Sandbox) -> None:
-    row = job(Status.RUNNING, lease_expires_at=ago() + EXPIRED)
+    row = job(Status.RUNNING, lease_expires_at=PAST)
     sandbox.seed(row)
     changes = changes_for(Status.RUNNING, Status.FAILED) | {"failure_reason": FailureReason.ATTEMPTS_EXHAUSTED}
     assert sandbox.update(Role.WORKER, row, changes) == OK

@@ -10,7 +10,7 @@ from psycopg import sql
 
 from exports.states import Role, Status
 from tests.support.database.guards import DENIED, INVALID_CREATION, MISSING_PROOF, NON_OWNER_ROLES, OK, insert_wake_up
-from tests.support.database.initial_states import Row, ago, job, replacement
+from tests.support.database.initial_states import PAST, Row, job, replacement
 
 if TYPE_CHECKING:
     from tests.support.database.guards import Sandbox
@@ -21,13 +21,13 @@ ATTEMPT_COLUMNS: dict[str, Any] = {
     "sweep_count": 1,
     "attempt_id": uuid.uuid4(),
     "claimed_by": "worker",
-    "lease_expires_at": ago(),
+    "lease_expires_at": PAST,
     "stop_request_id": uuid.uuid4(),
     "cancellation_request_id": uuid.uuid4(),
     "expected_file_name": "f",
     "expected_file_bytes": 1,
     "expected_file_sha256": b"h",
-    "delivery_authorized_at": ago(),
+    "delivery_authorized_at": PAST,
 }
 NO_SUCH_ORIGINAL = "23503"
 

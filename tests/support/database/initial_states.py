@@ -23,6 +23,9 @@ Row = dict[str, Any]
 EXPIRED = timedelta(hours=-1)
 CURRENT = timedelta(hours=1)
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
+PAST = datetime(2001, 1, 1, tzinfo=UTC)
+FUTURE = datetime(2200, 1, 1, tzinfo=UTC)
+"""For tables of cases. They are built at collection, which can be hours before their tests, so `ago()` would drift."""
 NEVER_AUTHORIZED = {FailureReason.BUILD_FAILED, FailureReason.ATTEMPTS_EXHAUSTED}
 
 
