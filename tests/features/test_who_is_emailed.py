@@ -7,15 +7,16 @@ from email.message import EmailMessage
 from typing import Any
 
 import pytest
-from django.contrib.auth.models import Group, User
+from django.contrib.auth.models import Group, Permission, User
 from django.utils import timezone
 
 from config.dev.demo.receivers import MailServer
 from config.service_urls import mail_options
 from exports.admin.base.access import TENANT_FIELD
 from exports.feed_kinds import FeedKind
-from exports.models import Destination, FeedEvent, Subscription, Tenant
+from exports.models import Destination, FeedEvent, Interval, Subscription, Tenant
 from exports.notifications.messages import as_json, as_text, summarize_topics
+from exports.notifications.sending import MAX_MESSAGES_PER_HOUR, find_unreachable
 from exports.notifications.topics import list_topics
 from tests.support import situations
 from tests.support import valid_histories as histories
@@ -47,6 +48,7 @@ TEAM = {
     "viewer": "Export viewers",
     "administrator": "Export administrators",
 }
+SUBSCRIPTIONS = "/admin/exports/subscription/"
 FOR_A_COLLEAGUE = "This is for a colleague with the role"
 
 
@@ -193,7 +195,7 @@ def test_choice_stays_after_a_change_of_role(
     if choice == "unsubscribes":
         web_client.post(f"/unsubscribe/{own.unsubscribe_key}/")
     else:
-        submit_form(signed_in(user), f"/admin/exports/subscription/{own.id}/change/", kinds=[FeedKind.DISPUTED])
+        submit_form(signed_in(user), f"{SUBSCRIPTIONS}{own.id}/change/", kinds=[FeedKind.DISPUTED])
 
     user.groups.set(Group.objects.all())
     situations.unknown(approved_destination)
@@ -309,3 +311,216 @@ def test_subscriber_hears_only_of_the_chosen_partner_and_kind(server: MailServer
 
     content = collect(server)["viewer"].get_content()
     assert re.findall(r"Export (first|rejected|elsewhere|foreign|last)", content) == ["first", "last"]
+
+
+def test_subscriber_to_all_partners_hears_nothing_of_another_tenant(
+    server: MailServer, destination: Destination
+) -> None:
+    add_user(destination.tenant, "administrator")
+    foreign = DestinationFactory.create()
+
+    for partner in (destination, foreign, destination):
+        report(FeedKind.UNREACHABLE)(partner)
+
+    assert foreign.name not in collect(server)["administrator"].get_content()
+
+
+def test_nobody_hears_of_an_inactive_tenant(server: MailServer, destination: Destination) -> None:
+    SubscriptionFactory.create(tenant=destination.tenant, by_email=True)
+    Tenant.objects.update(is_active=False)
+
+    report(FeedKind.UNREACHABLE)(destination)
+
+    assert collect(server) == {}
+    Tenant.objects.update(is_active=True)
+    report(FeedKind.UNREACHABLE)(destination)
+    assert collect(server).keys() == {"vera"}
+
+
+def test_defaults_go_to_each_tenant_of_those_who_can_be_emailed(server: MailServer, tenant: Tenant) -> None:
+    second, _third = TenantFactory.create_batch(2)
+    custom = add_user(tenant, "viewer")
+    custom.user_permissions.add(Permission.objects.get(codename="correct_exportjob"))
+    MembershipFactory.create(user=custom, tenant=second)
+    SubscriptionFactory.create(tenant=tenant, by_email=True, user=custom)
+    UserFactory.create(tenants=[tenant], role=TEAM["clerk"], email="")
+    UserFactory.create(tenants=[tenant], role=TEAM["clerk"], email="former@example.org", is_active=False)
+
+    collect(server)
+
+    defaults = Subscription.objects.filter(is_default=True)
+    assert list(defaults.values_list("user", "tenant")) == [(custom.id, second.id)]
+
+
+def test_default_adds_nothing_to_a_choice_about_problems(server: MailServer, destination: Destination) -> None:
+    choices: dict[str, dict[str, object]] = {
+        "unsubscribed": {"kinds": [FeedKind.COMPLETED], "is_active": False},
+        "edited": {"kinds": [FeedKind.COMPLETED], "is_edited": True},
+        "chose": {"kinds": [FeedKind.COMPLETED, FeedKind.FAILED]},
+    }
+    for name, values in choices.items():
+        user = add_user(destination.tenant, name, TEAM["clerk"])
+        SubscriptionFactory.create(tenant=destination.tenant, by_email=True, user=user, **values)
+    add_user(destination.tenant, "clerk")
+
+    situations.unknown(destination)
+
+    assert collect(server).keys() == {"clerk"}
+
+
+def test_edited_default_adds_only_what_was_ticked(server: MailServer, destination: Destination) -> None:
+    clerk = signed_in(add_user(destination.tenant, "clerk"))
+    collect(server)
+    own = Subscription.objects.get()
+    path = f"{SUBSCRIPTIONS}{own.id}/change/"
+    submit_form(clerk, path, kinds=own.kinds)
+    assert Subscription.objects.get().follows_role, "Saving without a change is no choice."
+
+    submit_form(clerk, path, kinds=[*own.kinds, FeedKind.CANCELED])
+    situations.mark_as_delivered(situations.unknown(destination))  # A default leaves out what is settled.
+    histories.canceled(destination)
+
+    assert collect(server)["clerk"]["Subject"] == f"Cancelled before sending began: 1 export to {destination.name}"
+
+
+def test_changes_keep_what_is_due_but_bring_back_nothing_old(server: MailServer, destination: Destination) -> None:
+    tenant = destination.tenant
+    active, inactive = (
+        SubscriptionFactory.create(
+            tenant=tenant, by_email=True, user=add_user(tenant, name, TEAM["viewer"]), is_active=name == "active"
+        )
+        for name in ("active", "inactive")
+    )
+    report(FeedKind.UNREACHABLE)(destination)
+
+    for subscription in (inactive, active):
+        path = f"{SUBSCRIPTIONS}{subscription.id}/change/"
+        submit_form(signed_in(subscription.user), path, kinds=[FeedKind.UNREACHABLE], is_active="on")
+    assert collect(server).keys() == {"active"}
+
+    report(FeedKind.UNREACHABLE)(destination)
+    SubscriptionFactory.create(tenant=tenant, by_email=True, user=add_user(tenant, "new", TEAM["viewer"]))
+    let_an_hour_pass()
+    assert collect(server).keys() == {"active", "inactive"}
+
+
+def test_change_of_role_keeps_a_waiting_digest(server: MailServer, destination: Destination) -> None:
+    user = add_user(destination.tenant, "officer")
+    for _ in range(2):
+        report(FeedKind.NOTICE_UNSENT)(destination)
+        collect(server)
+
+    user.groups.add(Group.objects.get(name=TEAM["clerk"]))
+    let_an_hour_pass()
+
+    assert collect(server).keys() == {"officer"}
+
+
+def test_daily_digest_waits_unless_it_has_a_new_duty(server: MailServer, destination: Destination) -> None:
+    SubscriptionFactory.create(tenant=destination.tenant, by_email=True, interval_seconds=Interval.DAY)
+    hours = [
+        (FeedKind.FAILED, True),
+        (FeedKind.FAILED, False),
+        (FeedKind.CANCELED, False),
+        (FeedKind.PROPOSED, True),
+        (FeedKind.MISSED, True),
+        (FeedKind.SKIPPED, True),
+        (FeedKind.WAITING, True),  # The limit is for an hour, and not for the digest's day.
+    ]
+
+    for kind, is_sent in hours:
+        report(kind)(destination)
+        assert bool(collect(server)) == is_sent, kind
+        let_an_hour_pass()
+
+
+def test_email_outlasts_a_long_outage_of_the_mail_server(
+    server: MailServer, destination: Destination, settings: Any
+) -> None:
+    SubscriptionFactory.create(
+        tenant=destination.tenant, by_email=True, failing_since=timezone.now() - timedelta(days=9)
+    )
+    report(FeedKind.UNREACHABLE)(destination)
+    port, settings.EMAIL_PORT = settings.EMAIL_PORT, 9
+    for _ in range(MAX_MESSAGES_PER_HOUR):
+        assert collect(server) == {}
+        Subscription.objects.update(due_at=timezone.now())
+
+    settings.EMAIL_PORT = port
+    assert collect(server)["vera"]["Subject"] == f"Partner cannot be reached: {destination.name}"
+    report(FeedKind.FAILED)(destination)
+    assert collect(server), "Failed tries do not count as messages."
+
+
+def test_nobody_is_asked_about_what_was_settled_meanwhile(
+    server: MailServer, approved_destination: Destination
+) -> None:
+    partner = approved_destination
+    for name in ("clerk", "operator", "administrator"):
+        add_user(partner.tenant, name)
+    situations.dismiss(histories.build_failed(partner))
+    situations.cancel(situations.guard(histories.queued(partner)))
+    disputed = situations.save_no(situations.delivered(partner))
+    twice = situations.deliver_replacement(situations.save_yes(situations.unknown(partner)))
+    run_job("exports.report_late")
+
+    situations.dismiss(disputed)
+    situations.save_no(twice)
+
+    mails = collect(server)
+    assert mails.keys() == {"administrator"}
+    for headline in ("Failed", "Held by a safety check", "Disputed", "Sent twice"):
+        assert f"{headline}: 1 export" in mails["administrator"].get_content()
+
+
+def test_only_posting_its_own_link_ends_a_subscription(
+    server: MailServer, destination: Destination, web_client: RoleClient
+) -> None:
+    for name in ("scanned", "leaves"):
+        add_user(destination.tenant, name, TEAM["administrator"])
+    report(FeedKind.UNREACHABLE)(destination)
+    links = {name: re.findall(r"/unsubscribe/\S+", mail.get_content())[0] for name, mail in collect(server).items()}
+
+    web_client.get(links["scanned"])
+    web_client.head(links["scanned"])
+    web_client.post(links["leaves"])
+    report(FeedKind.MISSED)(destination)
+
+    assert collect(server).keys() == {"scanned"}
+
+
+def test_reader_subscribes_only_by_email_and_to_their_own_tenant(tenant: Tenant) -> None:
+    foreign = DestinationFactory.create()
+    auditor = signed_in(add_user(tenant, "auditor"))
+    form = {"tenant": tenant.id, "channel": "mail", "kinds": FeedKind.FAILED, "interval_seconds": Interval.HOUR}
+
+    for field, value in (("tenant", foreign.tenant_id), ("destination", foreign.id), ("channel", "slack")):
+        assert field in auditor.post(f"{SUBSCRIPTIONS}add/", form | {field: value}).context["form"].errors
+
+
+def test_only_administrators_open_webhooks_and_nobody_a_colleagues_emails(tenant: Tenant) -> None:
+    by_email = SubscriptionFactory.create(tenant=tenant, by_email=True)
+    webhook = SubscriptionFactory.create(tenant=tenant, url="https://example.org/")
+
+    for name, statuses in (("auditor", [404, 404]), ("administrator", [404, 200])):
+        user = signed_in(add_user(tenant, name))
+        assert [user.get(f"{SUBSCRIPTIONS}{each.id}/change/").status_code for each in (by_email, webhook)] == statuses
+
+
+@pytest.mark.usefixtures("server")
+def test_tenant_is_unreachable_unless_someone_would_hear_of_a_held_export() -> None:
+    def subscribe(**values: Any) -> Tenant:
+        return SubscriptionFactory.create(by_email=True, **values).tenant
+
+    unreachable = {
+        subscribe(is_active=False),
+        subscribe(kinds=[FeedKind.COMPLETED]),
+        subscribe(failing_since=timezone.now()),
+        subscribe(user=UserFactory.create(is_superuser=True, email="")),
+        add_user(TenantFactory.create(), "clerk").memberships.get().tenant,
+    }
+    subscribe()
+    add_user(TenantFactory.create(), "operator")
+    TenantFactory.create(is_active=False)
+
+    assert set(find_unreachable(Tenant.objects.all())) == unreachable

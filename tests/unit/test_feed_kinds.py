@@ -1,14 +1,16 @@
-"""Every kind of event can be turned into a message."""
+"""Every kind of event can be turned into a message, and has its readers."""
 
 from uuid import uuid4
 
 import pytest
 from django.urls import resolve
 
+from exports.access import GROUPS
 from exports.conf import get_settings
 from exports.feed_kinds import FeedKind
 from exports.models import FeedEvent
 from exports.notifications.messages import summarize_topics
+from exports.notifications.readers import Reader
 from exports.notifications.topics import Topic
 
 
@@ -22,3 +24,22 @@ def test_message_has_a_text_and_links_to_a_page(kind: FeedKind) -> None:
     assert summary.explanation.endswith(".")
     path = summary.url.removeprefix(get_settings().public_url).partition("?")[0]
     assert resolve(path).url_name
+
+
+ROUTINE = {FeedKind.COMPLETED, FeedKind.CANCELED, FeedKind.STOPPED}
+STARTER = {FeedKind.REJECTED, FeedKind.REJECTED_BY_PARTNER, FeedKind.SENT_TWICE}
+DEFAULT_KINDS = {
+    "Export administrators": set(FeedKind) - ROUTINE,
+    "Export operators": STARTER | {FeedKind.FAILED, FeedKind.GUARDED},
+    "Downloaders": STARTER,
+    "Export replacement approvers": {FeedKind.FAILED},
+    "Reconciliation staff": {FeedKind.OUTCOME_UNKNOWN, FeedKind.DISPUTED},
+    "Privacy officers": {FeedKind.NOTICE_UNSENT},
+}
+
+
+@pytest.mark.parametrize("role", GROUPS)
+def test_each_role_is_subscribed_to_its_own_duties(role: str) -> None:
+    reader = Reader(1, "user:ann", "ann@example.org", is_owner=False, tenant_ids=frozenset(), permissions=GROUPS[role])
+
+    assert set(reader.default_kinds) == DEFAULT_KINDS.get(role, set())

@@ -26,6 +26,7 @@ SUBJECTS: dict[str, dict[str, object]] = {
     "unverified": {"email": "ada@example.com", "email_verified": False},
     "entra": {"email": "ada@EXAMPLE.com"},
     "entra guest": {"email": "ada@example.com", "xms_edov": False},
+    "entra member": {"email": "ada@example.com", "xms_edov": "True"},
     "stranger": {"email": "eve@example.com", "email_verified": True},
 }
 
@@ -182,6 +183,7 @@ def test_sso_rejects_a_user_whose_invitation_was_not_emailed(administrator: User
     ("subject", "domains", "status"),
     [
         ("entra", ("Example.com",), 302),
+        ("entra member", ("example.com",), 302),
         ("entra", (), 403),
         ("entra", ("ample.com", "com"), 403),
         ("unverified", ("example.com",), 403),

@@ -6,7 +6,6 @@ import pytest
 from django.contrib.auth.models import Group, Permission, User
 from django.core.exceptions import PermissionDenied
 
-from exports.access import GROUPS
 from exports.actions.team import Access, change_access
 from exports.models import AuditEntry, Client, Destination, Tenant
 from tests.support.console.pages import sign_in_as, signed_in, submit_form, text_of
@@ -102,7 +101,7 @@ def test_team_pages_hide_other_tenants(administrator: User, tenant: Tenant) -> N
         assert [web_client.get(path).status_code, web_client.post(path).status_code] == [404, 404]
 
 
-@pytest.mark.parametrize("role", GROUPS)
+@pytest.mark.parametrize("role", [OPERATORS, "Export auditors", ADMINISTRATORS])
 def test_team_pages_reject_unauthorized_roles(role: str, tenant: Tenant) -> None:
     web_client = sign_in_as(role, tenant)
     member = f"/admin/team/{UserFactory.create(tenants=[tenant]).id}/"

@@ -111,10 +111,12 @@ def test_no_console_url_accepts_the_ids_of_another_tenant() -> None:
 
     assert {url: status for url in refused if (status := stranger.get(url).status_code) != 404} == {}
     assert {url: status for url in refused if (status := stranger.post(url).status_code) not in {404, 405}} == {}
+    their_ids = set(re.findall(r"[0-9a-f-]{36}", " ".join(urls))) - {str(theirs.destination.id)}
+    traces = {theirs.tenant.name, theirs.api_client.name, invitation.email, *their_ids}
     for name, url in by_name.items():
         if name in with_ids:  # The control: the same ID exists for a member of that tenant.
             assert member.get(url).status_code != 404, name
         else:
             page = stranger.get(url.partition("?")[0], {"destination": str(theirs.destination.id)}).getvalue().decode()
             assert not re.search(rf">\s*{re.escape(theirs.destination.name)}", page), name
-            assert theirs.tenant.name not in page, name
+            assert [trace for trace in traces if trace in page] == [], name
