@@ -18,10 +18,12 @@ from exports.delivery.evidence import (
     Found,
     FoundByReplacement,
     Interrupted,
+    LaterCheck,
     NameTaken,
     NotPublished,
     NotPublishedReason,
     Refusal,
+    Reply,
     StatResult,
 )
 from exports.files.safety import Check, Finding
@@ -56,9 +58,7 @@ def sent_again(partner: Destination) -> ExportJob:
 
 
 def partner_disabled(partner: Destination) -> ExportJob:
-    job = histories.build_failed(partner)
-    Destination.objects.filter(id=partner.id).update(is_enabled=False)
-    return job
+    return disable_partner(histories.build_failed(partner))
 
 
 def unproved_and_moved(partner: Destination) -> ExportJob:
@@ -122,6 +122,21 @@ def unknown(partner: Destination) -> ExportJob:
     return ExportFactory.create(destination=partner, publish_timed_out=True)
 
 
+def unknown_but_proved(partner: Destination) -> ExportJob:
+    job = ExportFactory.create(destination=partner, unknown=True)
+    transitions.append_evidence(job, transitions.published(job, Reply.NO_RESPONSE))
+    return job
+
+
+def unknown_after_we_saw_it(partner: Destination, size: int | None = None) -> ExportJob:
+    job = ExportFactory.create(destination=partner, delivering=True)
+    intent = transitions.about_to_publish(job).model_copy(update={"directly": True})
+    seen = LaterCheck(
+        files={str(job.expected_file_name): StatResult(found=Found.PRESENT, size=size or job.expected_file_bytes)}
+    )
+    return transitions.finish(job, Status.OUTCOME_UNKNOWN, evidence=[intent, seen])
+
+
 def denied(partner: Destination) -> ExportJob:
     """Create an export that was marked as not delivered, because the partner said so."""
     return mark_as_not_delivered(save_no(unknown(partner)))
@@ -132,9 +147,9 @@ def held(partner: Destination, cause: HoldCause, reason: str, **values: Any) -> 
     return histories.queued(partner)
 
 
-def refused(partner: Destination) -> ExportJob:
+def refused(partner: Destination, reply: str = "Quota exceeded", *, may_be_full: bool = True) -> ExportJob:
     job = histories.delivering(partner)
-    refusal = Refusal(reply="Quota exceeded", may_be_full=True)
+    refusal = Refusal(reply=reply, may_be_full=may_be_full)
     transitions.append_evidence(job, Interrupted(step="write", text="The write failed.", refusal=refusal))
     return job
 
@@ -169,6 +184,11 @@ def save_cannot_tell(job: ExportJob) -> ExportJob:
     return job
 
 
+def save_acknowledgment(job: ExportJob) -> ExportJob:
+    transitions.append_evidence(job, Acknowledged(binding=Binding.ATTEMPT))
+    return job
+
+
 def save_rejection(job: ExportJob) -> ExportJob:
     transitions.append_evidence(job, Acknowledged(binding=Binding.ATTEMPT, accepted=False, text="Bad header"))
     return job
@@ -199,8 +219,13 @@ def report_mistake(job: ExportJob) -> ExportJob:
     return job
 
 
-def dismiss(job: ExportJob) -> ExportJob:
-    dismiss_export(job.id, recorded_by="user:olga", reason="Sent by post.")
+def dismiss(job: ExportJob, *, undo: bool = False) -> ExportJob:
+    dismiss_export(job.id, recorded_by="user:olga", reason="Sent by post.", undo=undo)
+    return job
+
+
+def disable_partner(job: ExportJob) -> ExportJob:
+    Destination.objects.filter(id=job.destination_id).update(is_enabled=False)
     return job
 
 

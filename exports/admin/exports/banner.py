@@ -143,8 +143,7 @@ def write_status(steps: NextSteps, *, sent: str = "") -> Banner:
 def write_cancel_banner(steps: NextSteps) -> Banner:
     """Return the banner of "Cancel", which says what a request would achieve now."""
     history = steps.situation.history
-    replacement = steps.situation.stoppable_replacement
-    if replacement and replacement is not steps.situation and not replacement.is_not_needed:
+    if replacement := steps.situation.surviving_replacement:
         todo = _offer_to_cancel(steps, replacement, "cancel the replacement")
         return replace(write_status(steps), todo=todo._replace(sentence=f"{NOT_THE_REPLACEMENT} {todo.sentence}"))
 

@@ -4,6 +4,7 @@ from typing import NamedTuple
 
 from django.db.models import Q, QuerySet
 from django.http import HttpRequest
+from django.utils.html import format_html
 
 from exports.actions.request_cancellation import IN_TIME, decide
 from exports.admin.base.formats import counted
@@ -12,6 +13,7 @@ from exports.admin.exports.banner import CANNOT_TAKE_BACK, REPEAT_DELETED_CHANGE
 from exports.admin.exports.next_steps import list_next_steps
 from exports.admin.exports.partner_message import file_tag, find_contact, name_holder
 from exports.admin.exports.situations import Situation
+from exports.admin.exports.urls import export_url
 from exports.models import ExportJob
 from exports.states import CancellationOutcome, Status
 
@@ -28,6 +30,15 @@ class Row(NamedTuple):
 
     situation: Situation
     details: tuple[str, ...] = ()
+
+    @property
+    def notes(self) -> tuple[str, ...]:
+        replacement = self.situation.surviving_replacement
+        if replacement is None:
+            return self.details
+        url = export_url(replacement.job.id)
+        warning = format_html('<a href="{}">Its replacement</a> can still be sent, unless you cancel that too.', url)
+        return (*self.details, warning)
 
 
 class ProspectGroup(NamedTuple):

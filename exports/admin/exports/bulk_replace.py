@@ -130,6 +130,8 @@ def plan_replacements(selected: Sequence[NextSteps]) -> ReplacementPlan:
 
 
 def _find_omission(steps: NextSteps) -> Omission | None:
+    if steps.advice.task in {Task.ASK_BEFORE_SENDING, Task.DISMISS_CANCELLED, Task.DISMISS_FOUND}:
+        return _find_better_step(steps.situation)  # An obstacle's note would say to start a new export.
     if not is_replacement_advised(steps):
         return _find_obstacle(steps.situation) or _find_better_step(steps.situation)
     if steps.suggested is None:
@@ -155,12 +157,13 @@ def _find_obstacle(situation: Situation) -> Omission | None:
     elif status == Status.COMPLETED and not (situation.is_disputed or situation.job.destination.traits.stores_files):
         note = "It was delivered"
     else:
-        note = f"{tell_story(situation).heading}. It cannot be replaced."
+        # This heading stays true after a restore, which would take a query for each row to rule out.
+        note = f"{tell_story(situation, may_have_been_sent=True).heading}. It cannot be replaced."
     return Omission(bulk_action.NOT_REPLACEABLE, note)
 
 
 def _find_better_step(situation: Situation) -> Omission:
-    """Say why an export should not be replaced, although it could be."""
+    """Say why an export should not be sent again."""
     if situation.is_given_up:
         return Omission(bulk_action.GIVEN_UP, "It was dismissed")
     if situation.late_cancellation or situation.recall:

@@ -298,6 +298,14 @@ class Situation:
         return latest if latest.job.replaces_job_id and latest.is_cancellable else None
 
     @property
+    def surviving_replacement(self) -> "Situation | None":
+        """`stoppable_replacement`, if it would still be sent after this export is cancelled."""
+        replacement = self.stoppable_replacement
+        if replacement is None or replacement is self or replacement.is_not_needed:
+            return None
+        return replacement
+
+    @property
     def unwanted_replacement(self) -> "Situation | None":
         """`stoppable_replacement`, if an earlier file was reported, or cancelled too late, after it was created."""
         replacement = self.stoppable_replacement

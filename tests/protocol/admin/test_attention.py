@@ -16,7 +16,7 @@ from reconciliation.actions import add_evidence
 from tests.support import decisions, transitions
 from tests.support.console.pages import EXPORTS, list_export_ids, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
-from tests.support.factories import DestinationFactory, ExportFactory, HoldFactory
+from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, HoldFactory
 from tests.support.queries import get_attempt_id
 from tests.support.roles import RoleClient, run_as
 
@@ -197,3 +197,15 @@ def test_attention_page_lists_a_pause_even_if_no_export_waits(destination: Desti
     assert f"On hold Paused {destination.name} Server move" in text_of(response)
     assert "Not ours" not in text_of(response)
     assert f'/hold/{hold.id}/end/">Resume<' in response.content.decode()
+
+
+@pytest.mark.usefixtures("healthy_processes")
+def test_proposal_is_offered_only_to_an_approver_who_did_not_write_it(
+    viewer: RoleClient, destination: Destination
+) -> None:
+    author, second = (sign_in_as("Export administrators", destination.tenant, username=name) for name in ("al", "bea"))
+    ContractFactory.create(destination=destination, created_by="user:al")
+
+    pages = [user.get("/admin/attention/") for user in (author, second, viewer)]
+
+    assert [[item.action for item in page.context["items"]] for page in pages] == [["Open"], ["Review"], []]

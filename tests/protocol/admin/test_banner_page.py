@@ -1,8 +1,10 @@
-"""Generates docs/reference/banners.md, so that every change to the console's advice shows in a diff."""
+"""Generates docs/reference/banners.md and forms.txt, so that every change to the console's advice shows in a diff."""
 
 import os
 import re
 from collections.abc import Mapping
+from pathlib import Path
+from uuid import uuid4
 
 import pytest
 from django.http import HttpRequest
@@ -19,6 +21,7 @@ from tests.support.console.banners import read_banner
 from tests.support.console.pages import sign_in_with_all_roles
 from tests.support.docs.banner_situations import bring_about_chapters
 from tests.support.docs.banners import INTRODUCTION, TEAM, describe_situation, sign_in_team
+from tests.support.docs.forms import describe_forms
 from tests.support.docs.pages import DOCS
 from tests.support.factories import UserFactory
 from tests.support.roles import RoleClient, role
@@ -26,6 +29,7 @@ from tests.support.roles import RoleClient, role
 pytestmark = pytest.mark.django_db(transaction=True, databases="__all__")
 
 PAGE = DOCS / "reference/banners.md"
+FORMS = Path(__file__).with_name("forms.txt")
 UPDATE = "EXPORT_TEST_WRITE_BANNERS"
 
 
@@ -41,18 +45,21 @@ def test_page_of_banners_is_up_to_date(tenant: Tenant) -> None:
     requests = sign_in_team(tenant)
 
     parts = [INTRODUCTION]
+    forms: list[str] = []
     for chapter, by_title in bring_about_chapters(tenant):
         parts.append(f"## {chapter}\n")
         with role("api"):
             listed = find_undecided_exports(TenantScope(None))
+            assert find_undecided_exports(TenantScope(frozenset({uuid4()}))) == [], "Another tenant sees them."
             for title, situation in by_title.items():
                 assert_named_colleagues_can_act(title, situation, requests)
                 parts.append(describe_situation(title, situation, requests, is_listed=situation.job.id in listed))
+            forms += describe_forms(by_title, requests, listed)
 
-    page = "\n".join(parts)
-    if os.environ.get(UPDATE):
-        PAGE.write_text(page, encoding="utf-8")
-    assert page.splitlines() == PAGE.read_text(encoding="utf-8").splitlines(), f"Run this test with {UPDATE}=1."
+    for path, text in ((PAGE, "\n".join(parts)), (FORMS, "\n".join(forms))):
+        if os.environ.get(UPDATE):
+            path.write_text(text, encoding="utf-8")
+        assert text.splitlines() == path.read_text(encoding="utf-8").splitlines(), f"Run this test with {UPDATE}=1."
 
 
 def test_team_without_reconciliation_staff_is_told_the_way_out(

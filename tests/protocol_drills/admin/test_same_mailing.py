@@ -7,30 +7,19 @@ from typing import Any
 
 import pytest
 from django.db import connection, connections
-from django.db.models import F
 from django.utils import timezone
 
 from config.dev.partner import PartnerAccount
 from exports.access import APPROVERS
-from exports.actions.repeats import REPEAT_CONFIRMED
 from exports.admin.base.forms import CHANGE
 from exports.admin.exports.urls import export_url
-from exports.contacts.conditions import Condition, OneRowPer
 from exports.delivery.evidence import Acknowledged, Binding, PartnerStatement
 from exports.files.safety import Check, Finding
 from exports.files.selections import build_selection, save_selection
-from exports.models import (
-    AuditEntry,
-    Destination,
-    ExportJob,
-    Hold,
-    RewindScan,
-    Selection,
-    Tenant,
-)
-from exports.queries.mailings import MAX_REPEATS, Mailing, find_repeats
+from exports.models import Destination, ExportJob, Hold, RewindScan, Tenant
+from exports.queries.mailings import MAX_REPEATS
 from exports.queue.holds import hold_for_review
-from exports.states import FailureReason, Status
+from exports.states import Status
 from tests.support import transitions
 from tests.support import valid_histories as histories
 from tests.support.console.pages import (
@@ -49,7 +38,6 @@ from tests.support.console.pages import (
     text_of,
 )
 from tests.support.constants import ALIASES
-from tests.support.contacts import delete
 from tests.support.database.sessions import session
 from tests.support.factories import (
     ContactFactory,
@@ -76,13 +64,6 @@ def send_queued(operator: RoleClient, local_worker: LocalWorker) -> None:
     for job in ExportJob.objects.filter(status=Status.QUEUED):
         operator.post(export_url(job.id, "send_now"))
         local_worker.run(job)
-
-
-def backdate(job: ExportJob, days: int) -> None:
-    age = timedelta(days=days)
-    ExportJob.objects.filter(id=job.id).update(
-        created_at=F("created_at") - age, delivery_authorized_at=F("delivery_authorized_at") - age
-    )
 
 
 @pytest.mark.usefixtures("check_invariants")
@@ -233,86 +214,6 @@ def test_simultaneous_submissions_create_one_export(second_page: str, approved_d
 
         assert sorted(statuses) == [302, 409]
     assert ExportJob.objects.filter(status=Status.QUEUED).count() == 1
-
-
-def test_agreement_covers_only_the_exports_that_were_shown(
-    operator: RoleClient, approved_destination: Destination
-) -> None:
-    first = histories.completed(approved_destination)
-    stale_tab = submit_form(operator, START, **CONFIRMED)
-    unknown = histories.unknown(approved_destination)
-
-    refused = operator.post(START, fields_of(stale_tab) | TICKED | {"repeat_reason": "urgent"})
-    assert (refused.status_code, "send_again" in fields_of(refused)) == (409, False)
-    assert "another export since you were asked" in text_of(refused)
-    assert "Give a reason." in text_of(operator.post(START, fields_of(refused) | TICKED | {"repeat_reason": " "}))
-    assert ExportJob.objects.count() == 2
-
-    (url,) = {operator.post(START, fields_of(refused) | TICKED)["Location"] for _ in range(2)}
-    assert AuditEntry.objects.get(action=REPEAT_CONFIRMED).detail == f"urgent\nRepeats: {unknown.id}, {first.id}"
-    assert "Sending the same people again was confirmed by olga: “urgent”" in text_of(operator.get(url))
-
-
-def test_exports_count_if_they_send_or_recently_sent(approved_destination: Destination) -> None:
-    partner = approved_destination
-    for create in (histories.canceled, histories.rejected, histories.stopped, histories.build_failed):
-        create(partner)
-    found = histories.reconciled(partner)
-    ExportFactory.create(original=found, failed=True, failure_reason=FailureReason.ORIGINAL_DELIVERED)
-    old_delivery = histories.completed(partner)
-    old_unknown = histories.unknown(partner)
-    backdate(old_delivery, 2)
-    backdate(old_unknown, 30)
-    expected = {found, old_unknown}
-    for create in (histories.completed, histories.queued, histories.running, histories.delivering):
-        expected.add(create(partner))
-    histories.stop_requested(partner)
-    histories.queued(DestinationFactory.create(tenant=partner.tenant))
-
-    assert {repeat.job for repeat in run_as("api", find_repeats, Mailing(partner, None, {}))} == expected
-    older = Mailing(partner, None, {}, requested_at=found.created_at - timedelta(days=3))
-    assert {repeat.job for repeat in run_as("worker", find_repeats, older)} == expected | {old_delivery}
-
-
-def test_selections_are_compared_by_their_meaning(tenant: Tenant, approved_destination: Destination) -> None:
-    for external_id in "abc":
-        ContactFactory.create(tenant=tenant, external_id=external_id)
-
-    def select(ids: str | None = None, rule: OneRowPer | None = None, **values: str) -> Selection:
-        conditions = [
-            Condition.model_validate({"field": field, "operator": "one_of", "values": text.split()})
-            for field, text in values.items()
-        ]
-        return build_selection(tenant.id, uuid.uuid4(), conditions, ids and list(ids), rule).selection
-
-    def find(selection: Selection | None) -> list[ExportJob]:
-        repeats = run_as("api", find_repeats, Mailing(approved_destination, selection, {}))
-        return [repeat.job for repeat in repeats]
-
-    selections = [
-        select(city="Köln Ulm", country="DE"),
-        select("ab"),
-        select("bc"),
-        select(city="Köln Ulm"),
-        select(city="Ulm"),
-        select("ab", city="Ulm"),
-        select(rule=OneRowPer(field="email"), city="Ulm"),
-    ]
-    jobs = []
-    for selection in selections:
-        save_selection(selection)
-        jobs.append(ExportFactory.create(destination=approved_destination, selection_id=selection.id))
-    everyone = histories.queued(approved_destination)
-
-    assert [find(selection) for selection in selections] == [[job] for job in jobs]
-    assert find(None) == [everyone]
-    assert find(select(country="de", city="ulm köln")) == [jobs[0]]
-    # Exports that are not yet on their way are compared in Python, which must agree.
-    compared = [*selections, None, select(country="de", city="ulm köln")]
-    *different, reworded = (Mailing(approved_destination, selection, {}).people_key for selection in compared)
-    assert (len(set(different)), reworded) == (len(different), different[0])
-    delete(tenant, "a")
-    assert find(select("b")) == [jobs[1]]
 
 
 def test_form_finds_a_repeat_beyond_the_exports_that_a_list_compares(

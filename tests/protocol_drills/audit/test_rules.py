@@ -16,7 +16,7 @@ from exports.models import Destination, ExportJob
 from exports.operations.audit import RULES
 from exports.states import Status
 from tests.support import valid_histories
-from tests.support.audit import run_audit
+from tests.support.audit import ALL_INVARIANTS, run_audit
 from tests.support.database.guards import get_outcome_columns
 from tests.support.factories import DestinationFactory
 
@@ -475,7 +475,10 @@ def exports(shared_rows: None) -> dict[str, ExportJob]:  # noqa: ARG001 - commit
 
 
 def find_violations() -> set[tuple[str, str]]:
-    return {(finding.rule.name, finding.subject) for finding in run_audit() if finding.rule.is_violation}
+    found = {(finding.rule.name, finding.subject) for finding in run_audit() if finding.rule.is_violation}
+    # The fixture `check_invariants` relies on this.
+    assert {finding.subject for finding in run_audit(rules=[ALL_INVARIANTS])} == set(map(": ".join, found))
+    return found
 
 
 def test_valid_export_histories_pass_the_audit(exports: dict[str, ExportJob]) -> None:

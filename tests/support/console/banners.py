@@ -1,4 +1,4 @@
-"""Reads an export's banner, and the form in which the partner's answer is entered, as a clerk sees them."""
+"""Reads an export's page, and the form in which the partner's answer is entered, as a clerk sees them."""
 
 import re
 from html import unescape
@@ -6,6 +6,8 @@ from typing import Any, NamedTuple
 
 from django.utils.html import strip_tags
 
+from exports.admin.exports.urls import export_url
+from exports.models import ExportJob
 from tests.support.console.pages import fields_of, submit_form
 from tests.support.roles import RoleClient
 
@@ -22,6 +24,22 @@ def read_banner(response: Any) -> str:
     banner = response.text.partition('class="notice banner')[2].partition("</section>")[0]
     parts = re.findall(r"<(?:h2|p)\b[^>]*>(.*?)</(?:h2|p)>", banner, flags=re.DOTALL)
     return re.sub(r"\b(\d\d? \w{3} \d{4} )?\d\d:\d\d\b", "03:00", " | ".join(map(_read, parts)))
+
+
+def fetch_page(web_client: RoleClient, job: ExportJob) -> str:
+    response = web_client.get(export_url(job.id))
+    assert response.status_code == 200
+    return response.text
+
+
+def fetch_banner(web_client: RoleClient, job: ExportJob) -> str:
+    return read_banner(web_client.get(export_url(job.id)))
+
+
+def fetch_timeline(web_client: RoleClient, job: ExportJob) -> list[str]:
+    """Return the titles of its entries, oldest first."""
+    timeline = fetch_page(web_client, job).split('id="timeline"')[1]
+    return [_read(title) for title in reversed(re.findall(r"(?s)<div>\s*<p>(.*?)</p>", timeline))]
 
 
 class ShownChoice(NamedTuple):

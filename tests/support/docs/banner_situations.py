@@ -5,6 +5,8 @@ from datetime import UTC, datetime
 from functools import partial
 from typing import Any
 
+from django.db.models.functions import Now
+
 from exports.actions.recalls import close_recalls
 from exports.actions.review_rewind import drop_item
 from exports.admin.exports.situations import Situation, load_situation
@@ -13,7 +15,7 @@ from exports.delivery.evidence import Interrupted
 from exports.models import Destination, ExportJob, Hold, RecallState, StoredFile, Tenant
 from exports.queries.rewind_review import Review
 from exports.queue.holds import hold_for_sources
-from exports.states import FailureReason
+from exports.states import FailureReason, Status
 from exports.worker.rechecks import OVERTAKEN
 from tests.support import transitions
 from tests.support import valid_histories as histories
@@ -49,6 +51,7 @@ from tests.support.situations import (
     deliver_replacement,
     delivered,
     denied,
+    disable_partner,
     dismiss,
     found_by_replacement,
     give_up,
@@ -65,6 +68,7 @@ from tests.support.situations import (
     replacement_dismissed,
     replacement_disputed,
     report_mistake,
+    save_acknowledgment,
     save_cannot_tell,
     save_no,
     save_rejection,
@@ -72,10 +76,15 @@ from tests.support.situations import (
     selects_missing_field,
     sent_again,
     unknown,
+    unknown_after_we_saw_it,
+    unknown_but_proved,
     unproved_and_moved,
 )
 
 DAY_SECONDS = 86_400
+CAMPAIGN_CODE = {"columns": ["email", {"header": "Campaign", "format": "per_export"}]}
+CONTROL_FILE = {"control_files": [{"suffix": ".fin"}]}
+RECENT_BIRTHDAYS = {"filters": [{"field": "birthday", "operator": "within_days", "values": ["7"]}]}
 FAR_FUTURE = datetime(2200, 1, 1, tzinfo=UTC)
 
 Events = list[Callable[[Any], ExportJob]]
@@ -142,29 +151,27 @@ def stall(job: ExportJob) -> ExportJob:
     return job
 
 
-def disable_partner(job: ExportJob) -> ExportJob:
-    Destination.objects.filter(id=job.destination_id).update(is_enabled=False)
-    return job
-
-
-def fail_another(job: ExportJob) -> ExportJob:
-    return histories.build_failed(job.destination)
+def fail_another(job: ExportJob, **values: Any) -> ExportJob:
+    return start(job.destination, failed=True, **values)
 
 
 def stop_as_second_copy(job: ExportJob) -> ExportJob:
     return add_replacement(job, failed=True, failure_reason=FailureReason.ORIGINAL_DELIVERED)
 
 
+def start_under(partner: Destination, terms: dict[str, Any], **values: Any) -> ExportJob:
+    ContractFactory.create(destination=partner, active=True, terms=terms)
+    partner.refresh_from_db()
+    return start(partner, **values)
+
+
 def send_only_changes(partner: Destination, **state: bool) -> ExportJob:
-    ContractFactory.create(destination=partner, active=True, terms=DELTA_TERMS)
-    partner.refresh_from_db()
-    return ExportFactory.create(destination=partner, **state)
+    return start_under(partner, DELTA_TERMS, **state)
 
 
-def fail_direct_upload(partner: Destination) -> ExportJob:
-    ContractFactory.create(destination=partner, active=True, terms={"publishing": "direct"})
-    partner.refresh_from_db()
-    return histories.reconciled(partner)
+def change_columns(job: ExportJob) -> ExportJob:
+    ContractFactory.create(destination=job.destination, active=True, terms={"columns": ["email"]})
+    return job
 
 
 def object_to(job: ExportJob) -> ExportJob:
@@ -180,13 +187,13 @@ def deliver_removal(partner: Destination, *, has_forgotten_removals: bool = Fals
     return job
 
 
-def queue_another(job: ExportJob) -> ExportJob:
-    histories.queued(job.destination)
+def queue_another(job: ExportJob, **values: Any) -> ExportJob:
+    start(job.destination, **values)
     return job
 
 
-def deliver_another(job: ExportJob) -> ExportJob:
-    delivered(job.destination)
+def deliver_another(job: ExportJob, **values: Any) -> ExportJob:
+    start(job.destination, completed=True, **values)
     return job
 
 
@@ -251,31 +258,64 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "It failed, and was then cancelled": [histories.build_failed, cancel],
         "It failed, and its evidence is unreadable": [histories.delivering, damage_evidence, give_up],
         "Their disk stayed full": [refused, give_up],
+        "Their server kept refusing the file": [
+            partial(refused, reply="Permission denied", may_be_full=False),
+            give_up,
+        ],
         "Its name was taken": [name_occupied],
         "Its conditions name a deleted field": [partial(selects_missing_field, failed=True)],
         "Its partner is disabled": [partner_disabled],
         "Its partner is archived": [histories.build_failed, archive_partner],
         "It was cancelled when its partner was archived": [histories.queued, archive_partner],
         "It was dismissed": [histories.build_failed, dismiss],
+        "Its dismissal was undone": [histories.build_failed, dismiss, partial(dismiss, undo=True)],
         "A colleague has sent the same mailing": [sent_again],
         "It was dismissed after that": [sent_again, dismiss],
         "A colleague's export of the mailing is waiting": [histories.build_failed, queue_another],
         "It was cancelled, and a colleague has sent the mailing": [histories.queued, cancel, deliver_another],
+        "Another mailing has gone to the same people": [
+            histories.build_failed,
+            partial(deliver_another, name="Raffle"),
+        ],
+        "A later export has another campaign code": [
+            partial(start_under, terms=CAMPAIGN_CODE, failed=True, column_values={"Campaign": "April"}),
+            partial(deliver_another, column_values={"Campaign": "May"}),
+        ],
+        "A later export had other columns": [sent_again, change_columns],
+        "A later export was selected by date": [
+            partial(start_under, terms=RECENT_BIRTHDAYS, failed=True),
+            deliver_another,
+        ],
+        "The mailing was also delivered earlier": [delivered, fail_another],
+        "Another mailing to the same people is unknown": [unknown, partial(fail_another, name="Raffle")],
         "An earlier export of the mailing is unknown": [unknown, fail_another],
         "Its partner is disabled too": [unknown, fail_another, disable_partner],
     },
     "Unknown outcomes": {
         "The outcome is unknown": [unknown],
         "They cannot tell": [unknown, save_cannot_tell],
+        "We saw the file there": [unknown_after_we_saw_it],
+        "We saw a part of it there": [partial(unknown_after_we_saw_it, size=10)],
+        "A replacement saw a file of its size": [unknown, block_replacement],
+        "A later record proves the delivery": [unknown_but_proved],
+        "A yes was followed by a no": [unknown, save_yes, save_no],
+        "It needs a control file": [partial(start_under, terms=CONTROL_FILE, unknown=True)],
         "A yes is saved": [unknown, save_yes],
-        "They have it, but not its control file": [unknown, partial(save_yes, lacks_control_files=True)],
+        "They have it, but not its control file": [
+            partial(start_under, terms=CONTROL_FILE, unknown=True),
+            partial(save_yes, lacks_control_files=True),
+        ],
         "They describe another file": [unknown, partial(save_yes, size=10)],
         "It was marked as delivered": [unknown, save_yes, mark_as_delivered],
         "It was marked as not delivered, on their word": [denied],
         "It was marked as not delivered, without asking": [unknown, mark_as_not_delivered],
+        "It was marked as not delivered, against their yes": [unknown, save_yes, mark_as_not_delivered],
+        "They deny it, and the partner is disabled": [denied, disable_partner],
         "Their folder has moved since": [unproved_and_moved],
         "A field of its conditions was deleted since": [partial(selects_missing_field, reconciled_to_failed=True)],
         "They have it after all": [denied, save_yes],
+        "They have it after all, although it was dismissed": [denied, dismiss, save_yes],
+        "They have taken that yes back": [denied, save_yes, save_cannot_tell],
         "They have it after all, and it has been corrected before": [corrected_against_proof, save_yes],
     },
     "Replacements": {
@@ -288,14 +328,31 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "That failure was then cancelled": [histories.build_failed, add_replacement, cancel],
         "That replacement was cancelled": [histories.build_failed, add_replacement, its_replacement, cancel],
         "That replacement failed, and was dismissed": [replacement_dismissed],
+        "A dismissed failure has a cancelled replacement": [
+            histories.build_failed,
+            dismiss,
+            add_replacement,
+            its_replacement,
+            cancel,
+        ],
         "A build failed, and they confirm its disputed replacement": [replacement_disputed],
         "An unknown outcome has a replacement": [unknown, add_replacement, its_replacement, delay, its_original],
         "That replacement is being prepared": [unknown, partial(add_replacement, running=True)],
+        "That replacement is stopping": [
+            unknown,
+            partial(add_replacement, running=True),
+            its_replacement,
+            cancel,
+            its_original,
+        ],
         "That replacement is unknown too": [unknown, partial(add_replacement, publish_timed_out=True)],
         "The replacement of an unknown outcome is waiting": [unknown, add_replacement, its_replacement, delay],
         "The replacement of an unknown outcome was cancelled": [unknown, add_replacement, its_replacement, cancel],
         "A yes is saved, and a replacement waits": [unknown, add_replacement, save_yes],
         "That waiting replacement": [unknown, add_replacement, save_yes, its_replacement, delay],
+        "A no is saved, and a replacement waits": [unknown, add_replacement, save_no],
+        "A replacement was started despite a yes": [unknown, save_yes, add_replacement],
+        "Their server acknowledges it, and a replacement waits": [denied, add_replacement, save_acknowledgment],
         "They have it after all, and a replacement waits": [denied, add_replacement, save_yes],
         "That replacement was cancelled in time": [denied, add_replacement, save_yes, its_replacement, cancel],
         "A replacement was cancelled, and the original cannot be corrected": [
@@ -333,6 +390,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
             block_replacement,
         ],
         "A replacement found a file of another size": [denied, partial(block_replacement, size=10), its_replacement],
+        "They say yes, but that other file was seen": [denied, partial(block_replacement, size=10), save_yes],
     },
     "Mistakes": {
         "It was cancelled while it was being sent": [histories.delivering, cancel],
@@ -347,6 +405,17 @@ CHAPTERS: dict[str, dict[str, Events]] = {
             mark_as_not_delivered,
         ],
         "It was a mistake, and a replacement waits": [unknown, add_replacement, report_mistake],
+        "They also say that it arrived": [unknown, add_replacement, report_mistake, save_yes],
+        "It was cancelled too late, and has been replaced since": [refused, cancel, give_up, add_replacement],
+        "It was cancelled too late, and they deny it": [unknown, cancel, save_no, mark_as_not_delivered],
+        "It was cancelled too late, and their server acknowledges it": [
+            unknown,
+            cancel,
+            save_no,
+            mark_as_not_delivered,
+            save_acknowledgment,
+        ],
+        "It was a mistake, and its delivery is disputed": [delivered, report_mistake, save_no],
     },
     "Files of changes": {
         "A file of changes was a mistake": [deliver_removal, report_mistake],
@@ -354,6 +423,12 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "A file of changes failed": [partial(send_only_changes, failed=True)],
         "A later file has repeated them": [partial(send_only_changes, failed=True), deliver_another],
         "The next file of changes is waiting": [partial(send_only_changes, failed=True), queue_another],
+        "That file has another name": [partial(send_only_changes, failed=True), partial(queue_another, name="Tuesday")],
+        "A file of changes failed after an unknown one": [partial(send_only_changes, unknown=True), fail_another],
+        "A file of changes failed, and its partner is archived": [
+            partial(send_only_changes, failed=True),
+            archive_partner,
+        ],
         "A file of changes was cancelled too late, and failed": [
             partial(send_only_changes, delivering=True),
             cancel,
@@ -364,11 +439,18 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "A yes comes after the replacement": [denied, deliver_replacement, save_yes],
         "The replacement of that pair": [denied, deliver_replacement, save_yes, its_replacement],
         "A yes came before the replacement": [unknown, save_yes, deliver_replacement],
-        "Their yes describes another file": [denied, deliver_replacement, partial(save_yes, size=10)],
+        "Their yes describes another file": [unknown, partial(save_yes, size=10), deliver_replacement],
         "Both arrivals are proved": [denied, partial(deliver_replacement, sha256=bytes(32)), correct_to_delivered],
         "The replacement could overwrite": [unknown, save_yes, overwrite],
         "They ignore second copies": [denied, partial(deliver_replacement, partner_deduplicates=True), save_yes],
         "The replacement was cancelled too late": [denied, deliver_replacement, save_yes, its_replacement, cancel],
+        "They were asked to delete the first file": [unknown, save_yes, deliver_replacement, cancel, ask_to_delete],
+        "They deny the replacement": [unknown, save_yes, deliver_replacement, its_replacement, save_no],
+        "The replacement's arrival is not proved": [
+            unknown,
+            save_yes,
+            partial(add_replacement, unknown=True, reconciled_to=Status.COMPLETED),
+        ],
     },
     "Downloads": {
         "It is ready": [stored],
@@ -382,6 +464,8 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "It has expired": [stored, let_expire],
         "A download failed": [partial(download, failed=True)],
         "A download was a mistake": [stored, report_mistake],
+        "That file has expired unused": [stored, report_mistake, let_expire],
+        "That file has expired after its download": [stored, fetch, report_mistake, let_expire],
     },
     # This chapter is the last, because the processes stay down.
     "Outages": {"Our workers are down": [histories.queued, stop_all_processes]},
@@ -405,7 +489,13 @@ ENDED_AFTER_A_RESTORE: dict[str, Events] = {
 }
 """The last event of each comes after the restore."""
 FOUND_AFTER_A_RESTORE: dict[str, Events] = {
-    "Its upload had failed, and a file was found that may be incomplete": [fail_direct_upload],
+    "Its upload had failed, and a file was found that may be incomplete": [
+        partial(start_under, terms={"publishing": "direct"}, reconciled_to_failed=True)
+    ],
+    "Its upload had failed, and its file was found, which needs a control file": [
+        partial(start_under, terms=CONTROL_FILE, reconciled_to_failed=True)
+    ],
+    "Its upload had failed, and its file was found": [histories.reconciled],
     "It was waiting, and its file was found": [histories.queued],
     "It had failed, and a lost replacement's file was found": [histories.build_failed],
     "Its outcome was unknown, and its file was found": [unknown],
@@ -420,6 +510,8 @@ def bring_about(events: Events, tenant: Tenant) -> ExportJob:
     job = create(DestinationFactory.create(tenant=tenant, name=name, approved=True, terms=terms))
     for event in later_events:
         job = event(job)
+    # No attempt may look stalled merely because its chapter takes long.
+    ExportJob.objects.filter(lease_expires_at__gt=Now()).update(lease_expires_at=FAR_FUTURE)
     return job
 
 

@@ -21,7 +21,7 @@ from exports.admin.exports.banner import (
 from exports.admin.exports.detail import arrange_other_steps
 from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.situations import Situation
-from exports.models import Tenant
+from exports.models import ExportJob, Tenant
 from reconciliation.admin.correct import CorrectView, LateAnswerView
 from reconciliation.admin.reconcile import ReconcileView
 from tests.support.console.pages import sign_in_as
@@ -72,7 +72,7 @@ def describe_situation(
     attention = ", and it is under *Needs attention*" if is_listed else ""
     introduction = f"Its badge is *{situation.badge.label}*{attention}."
     if summary := tell_story(situation).summary:
-        introduction += f" A list says: {_read(summary)}"
+        introduction += f" A list says: {read_html(summary)}"
     lines = [f"### {title}", "", introduction, "", f"> {story}", ""]
     lines += ["| Reader | In the banner | Below it | Other buttons | In a list |", "| --- | --- | --- | --- | --- |"]
     for row, names in sorted(readers.items(), key=lambda item: BYSTANDER in item[1]):
@@ -81,9 +81,11 @@ def describe_situation(
     for form in _describe_forms(steps, story):
         lines += ["", form]
 
-    job = situation.job
-    text = "\n".join(lines).replace(job.destination.name, "Minster Print").replace(job.delivery_key[:8], "1f0c44d6")
-    return f"{text}\n"
+    return use_example_names("\n".join(lines), situation.job) + "\n"
+
+
+def use_example_names(text: str, job: ExportJob) -> str:
+    return text.replace(job.destination.name, "Minster Print").replace(job.delivery_key[:8], "1f0c44d6")
 
 
 def _format_row(steps: NextSteps, banner: Banner) -> str:
@@ -117,21 +119,21 @@ def _describe_forms(steps: Mapping[str, NextSteps], story: str) -> Iterator[str]
     if situation.history.cancellations:
         latest = max(situation.history.cancellations, key=lambda request: request.recorded_at)
         if notice := describe_cancellation(latest, steps["olga"]):
-            yield _read(f"Whoever cancelled it last is told: {notice.sentence} {' '.join(notice.notes)}")
+            yield read_html(f"Whoever cancelled it last is told: {notice.sentence} {' '.join(notice.notes)}")
 
 
 def _format_story(banner: Banner) -> str:
-    return _read(f"**{banner.heading}** ({banner.tone}). {' '.join(banner.why)}")
+    return read_html(f"**{banner.heading}** ({banner.tone}). {' '.join(banner.why)}")
 
 
 def _format_todo(todo: Todo) -> str:
-    return _read(f"{todo.sentence} {_format_buttons(todo.buttons)}")
+    return read_html(f"{todo.sentence} {_format_buttons(todo.buttons)}")
 
 
 def _format_buttons(buttons: Iterable[Button]) -> str:
     return ", ".join(f"*{button.label}*" for button in buttons)
 
 
-def _read(html: str) -> str:
+def read_html(html: str) -> str:
     text = re.sub(r"</?code>", "`", re.sub(r"(?s)<time\b.*?</time>", "03:00", html))
     return " ".join(unescape(strip_tags(text)).split())

@@ -18,7 +18,7 @@ from exports.background.heartbeats import MAX_AGE_SECONDS
 from exports.database import sessions
 from exports.models import Destination, Tenant
 from exports.support import failpoints
-from tests.support.audit import find_violations
+from tests.support.audit import ALL_INVARIANTS, run_audit
 from tests.support.factories import DestinationFactory, Recipient, RecipientFactory, TenantFactory
 from tests.support.faults.wire_proxy import WireProxy
 from tests.support.monitoring import set_heartbeats
@@ -94,7 +94,7 @@ def check_invariants(transactional_db: None) -> Iterator[None]:  # noqa: ARG001 
     """Check all invariants against the whole database after the test."""
     yield
     reset_session(connections["default"])
-    assert find_violations("default") == []
+    assert run_audit("default", [ALL_INVARIANTS]) == []
 
 
 @pytest.fixture

@@ -30,7 +30,7 @@ from tests.support.database.cleanup import empty_tables
 from tests.support.servers.template import TEST_DATABASE
 from tests.support.waiting import WAIT_TIMEOUT_SECONDS, other_sessions, wait_until
 
-REUSED_ALIASES = ("default", "api", "worker")
+REUSED_ALIASES = ("default", "api", "worker", "reconciliation")
 """Their sessions are reset instead of closed. Filling a new session's catalog caches takes a third of a short test."""
 
 _LINGERING_THREADS = {"tenant", "remote-file-check"}

@@ -1,0 +1,80 @@
+"""Advice about exports that differ from each other. forms.txt has the advice about each one alone."""
+
+import pytest
+
+from exports.admin.exports.banner import CANNOT_TAKE_BACK
+from exports.models import Destination
+from exports.support.dates import format_utc
+from tests.support import situations, transitions
+from tests.support.console.bulk_reconciliation import open_form
+from tests.support.console.pages import EXPORTS, text_of
+from tests.support.constants import ALIASES
+from tests.support.docs.banner_situations import CONTROL_FILE, let_expire, start_under, stored
+from tests.support.factories import ExportFactory
+from tests.support.queries import reload
+from tests.support.roles import RoleClient
+
+pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
+
+ATTENTION = "/admin/attention/"
+
+
+def test_row_gives_both_reasons_to_dismiss(operator: RoleClient, approved_destination: Destination) -> None:
+    ExportFactory.create_batch(2, destination=approved_destination, name="Nightly", failed=True)
+    ExportFactory.create(destination=approved_destination, name="Nightly", completed=True)
+    situations.give_up(situations.cancel(situations.refused(approved_destination)))
+
+    assert "Someone tried to cancel some of them. For the others, a later" in text_of(operator.get(ATTENTION))
+
+
+@pytest.mark.usefixtures("operator")
+def test_row_claims_no_cause_or_proof_for_all_that_only_some_have(
+    viewer: RoleClient, approved_destination: Destination
+) -> None:
+    ExportFactory.create_batch(2, destination=approved_destination, failed=True)
+    situations.give_up(situations.refused(approved_destination))
+    assert (
+        "They failed for different reasons. None was delivered. Those of the same mailing get one replacement. Ask olga"
+    ) in text_of(viewer.get(ATTENTION))
+
+    situations.denied(approved_destination)
+
+    text = text_of(viewer.get(ATTENTION))
+    assert "says that 1 of them never arrived. We know that the rest did not." in text
+    assert "Nobody in the team can replace them." in text
+
+
+def test_one_file_that_has_gone_is_enough_for_the_warning(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
+    def read_form() -> str:
+        return text_of(operator.post(f"{EXPORTS}many/?kind=cancel&matching=yes", follow=True))
+
+    let_expire(stored(approved_destination))
+    assert CANNOT_TAKE_BACK not in read_form()
+
+    situations.delivered(approved_destination)
+    assert CANNOT_TAKE_BACK in read_form()
+
+
+def test_request_for_the_log_covers_every_file(staff: RoleClient, approved_destination: Destination) -> None:
+    first = situations.unknown(approved_destination)
+    transitions.backdate_authorization(first, 7_200)
+    began_at = reload(first).delivery_authorized_at
+    assert began_at
+    second = start_under(approved_destination, CONTROL_FILE, unknown=True)
+
+    page = staff.get(open_form(staff, first, second)).text
+
+    assert f"from {format_utc(began_at)} until now" in page
+    assert "all our files and control files" in page
+
+
+def test_cancelling_several_warns_of_a_replacement_that_goes_on(
+    operator: RoleClient, approved_destination: Destination
+) -> None:
+    job = situations.add_replacement(ExportFactory.create(destination=approved_destination, failed=True))
+
+    page = operator.post(f"{EXPORTS}many/?kind=cancel", {"job": job.id}, follow=True)
+
+    assert f'{situations.its_replacement(job).id}/change/">Its replacement</a> can still be sent' in page.text

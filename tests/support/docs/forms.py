@@ -1,0 +1,126 @@
+"""Writes tests/protocol/admin/forms.txt: what follows each banner of docs/reference/banners.md.
+
+That is where its links lead, the emails that it offers, and what the forms for one export and for several would do.
+"""
+
+import re
+from collections.abc import Collection, Iterator, Mapping
+from unittest.mock import patch
+from uuid import UUID
+
+from django.http import HttpRequest
+from django.utils import timezone
+
+from exports.admin.base.buttons import CopyButton
+from exports.admin.base.views import AttentionItem
+from exports.admin.exports import attention_rows
+from exports.admin.exports.banner import write_banner
+from exports.admin.exports.bulk_cancel import group_by_prospect
+from exports.admin.exports.bulk_replace import BulkReplaceForm, plan_replacements
+from exports.admin.exports.next_steps import NextSteps
+from exports.admin.exports.partner_message import list_questions
+from exports.admin.exports.replace_form import build_form
+from exports.admin.exports.situations import Situation
+from exports.models import BulkAction, ExportJob
+from reconciliation.admin.answer_form import AnswerForm
+from reconciliation.case import AttemptCase, load_attempt_cases
+from reconciliation.partner_list import ListedFile, PartnerList
+from reconciliation.proposals import Category, PartnerReply, ReplyKind
+from tests.support.docs.banners import read_html, use_example_names
+
+ACTORS = ("olga", "dora", "ruth", "rosa", "alice")
+
+
+def describe_forms(
+    by_title: Mapping[str, Situation], requests: Mapping[str, HttpRequest], listed: Collection[UUID]
+) -> Iterator[str]:
+    """Yield a section for each situation. `listed` has the exports that need attention."""
+    jobs = [situation.job for situation in by_title.values()]
+    cases = {case.job.id: case for case in load_attempt_cases([job for job in jobs if job.delivery_authorized_at])}
+    prospects = _describe_prospects(requests["olga"], jobs)
+    rows = _find_shared_rows(requests["olga"], [job.id for job in jobs if job.id in listed])
+
+    for title, situation in by_title.items():
+        job = situation.job
+        steps = {name: NextSteps(requests[name], situation) for name in ACTORS}
+        lines = [line for own_steps in steps.values() for line in _describe_buttons(own_steps)]
+        if row := rows.get(job.id):
+            lines.append(f"In a row for several: {row.summary} [{row.action}]")
+        lines.append(f"Cancel several: {prospects[job.id]}")
+        lines += _describe_replacing(steps["ruth"])
+        if case := cases.get(job.id):
+            lines += _describe_answers(steps["rosa"], case)
+            lines += _describe_replies(case)
+        text = "".join(f"  {read_html(line)}\n" for line in dict.fromkeys(lines))
+        yield f"{title}\n{_mask(text, situation)}"
+
+
+def _describe_buttons(steps: NextSteps) -> Iterator[str]:
+    for button in write_banner(steps).todo.buttons:
+        if isinstance(button, CopyButton):
+            yield f"Email: {button.text}"
+        else:
+            yield f"[{button.label}] {button.url} {getattr(button, 'value', '')}"
+
+
+def _find_shared_rows(request: HttpRequest, job_ids: list[UUID]) -> dict[UUID, AttentionItem]:
+    with patch.object(attention_rows, "MIN_GROUPED", 1):
+        rows = attention_rows.list_export_rows(request, job_ids, len(job_ids))
+    return {export.id: row for row in rows for export in row.exports}
+
+
+def _describe_prospects(request: HttpRequest, jobs: list[ExportJob]) -> dict[UUID, str]:
+    selected = ExportJob.objects.filter(id__in=[job.id for job in jobs]).select_related("tenant", "destination")
+    prospects = {}
+    for group in group_by_prospect(request, selected):
+        for row in group.rows:
+            prospects[row.situation.job.id] = " · ".join((group.title, *row.notes))
+    return prospects
+
+
+def _describe_replacing(steps: NextSteps) -> Iterator[str]:
+    (card,) = BulkReplaceForm(None, plan_replacements([steps])).list_cards()
+    warnings = card.form.list_warnings() if card.form else ()
+    yield "Replace several: " + " · ".join((card.title, card.rows[0].note, *warnings))
+
+    if steps.is_offered("replace"):
+        form = build_form(None, steps.situation, {}, is_approver=True)
+        asked = [question.name for question in form.questions]
+        known = {name: answer.yes for name, answer in form.known.items()}
+        yield f"Replace asks {asked}, knows {known}, may overwrite: {form.may_overwrite}"
+
+
+def _describe_answers(steps: NextSteps, case: AttemptCase) -> Iterator[str]:
+    may_decide = steps.is_offered("reconcile") or steps.is_offered("correct")
+    if not (may_decide or steps.is_offered("answer")):
+        return
+    yield "Ask: " + " ".join(list_questions(case.history))
+    for answer, choice in AnswerForm(None, case=case, actor="user:rosa", may_decide=may_decide).choices.items():
+        if choice.label or choice.outcome:
+            yield f"Answer {answer}: [{choice.button}] {choice.consequence} {' '.join(choice.warnings)}"
+
+
+def _describe_replies(case: AttemptCase) -> Iterator[str]:
+    action = BulkAction(requested_by="user:rosa", created_at=timezone.now())
+    replies = {
+        "all arrived": (ReplyKind.ALL, PartnerList()),
+        "listed": (ReplyKind.FOLDER_LIST, PartnerList({case.sent.name: {ListedFile()}})),
+        "not in the folder": (ReplyKind.FOLDER_LIST, PartnerList()),
+        "not in the log": (ReplyKind.LOG_LIST, PartnerList()),
+        "none in the log": (ReplyKind.NONE_IN_LOG, PartnerList()),
+    }
+    for words, (kind, listing) in replies.items():
+        proposal = PartnerReply(action, kind, "Pia by email", listing).propose(case)
+        if proposal.category is not Category.UNAFFECTED:
+            yield f"Reconcile several, {words}: {proposal.category}, saves {proposal.answer}. {proposal.detail}"
+
+
+def _mask(text: str, situation: Situation) -> str:
+    """Replace what differs from run to run."""
+    text = text.replace(situation.job.delivery_key, "<key>")
+    for number, other in enumerate(situation.same_key):
+        text = text.replace(str(other.job.id), f"<replacement {number}>" if number else "<original>")
+    text = re.sub(r"[0-9a-f]{8}-[0-9a-f-]{27}", "<other>", text.replace("/admin/exports/", ""))
+    text = re.sub(r"(today|on \d+ \w+ \d{4}) at \d\d:\d\d", "<time>", text)
+    text = re.sub(r"\d+ \w+ \d{4} [\d:]+ UTC", "<time>", text)
+    return use_example_names(text, situation.job)
