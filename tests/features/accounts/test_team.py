@@ -6,10 +6,10 @@ import pytest
 from django.contrib.auth.models import Group, Permission, User
 from django.core.exceptions import PermissionDenied
 
-from exports.actions.team import Access, change_access
+from exports.actions.team import Access, change_access, invite
 from exports.models import AuditEntry, Client, Destination, Tenant
 from tests.support.console.pages import sign_in_as, signed_in, submit_form, text_of
-from tests.support.factories import ClientFactory, ExportFactory, TenantFactory, UserFactory
+from tests.support.factories import ClientFactory, ExportFactory, MembershipFactory, TenantFactory, UserFactory
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=["default", "api"])
 
@@ -86,11 +86,13 @@ def test_last_active_owner_cannot_be_demoted_or_deactivated(owner: User, tenant:
     assert User.objects.get(is_superuser=True, is_active=True) == owner
 
 
-def test_team_pages_hide_other_tenants(administrator: User, tenant: Tenant) -> None:
+def test_team_pages_hide_other_tenants(administrator: User, owner: User, tenant: Tenant) -> None:
     other = TenantFactory.create()
     web_client = signed_in(administrator)
     stranger = UserFactory.create(tenants=[other])
     shared = UserFactory.create(tenants=[tenant, other])
+    invite(owner, "both@example.com", Access([], [tenant, other]))
+    MembershipFactory.create(user=administrator)  # Otherwise, the pages name no tenant at all.
 
     text = text_of(web_client.get("/admin/team/")) + text_of(web_client.get(f"/admin/team/{shared.id}/"))
 

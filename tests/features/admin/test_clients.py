@@ -14,7 +14,7 @@ from django.utils import timezone
 
 from exports.access import APPROVERS
 from exports.admin.team.clients import TokenForm
-from exports.models import Client, ClientScope, ClientToken, Destination, Tenant
+from exports.models import AuditEntry, Client, ClientScope, ClientToken, Destination, Tenant
 from tests.support.console.pages import fields_of, sign_in_as, signed_in, submit_form, text_of
 from tests.support.factories import (
     ApiTestClient,
@@ -161,9 +161,13 @@ def test_api_requires_an_approver_token_to_replace_an_export(ada: RoleClient, de
 
 
 def test_administrator_has_limited_control_of_a_multi_tenant_api_client(ada: RoleClient, tenant: Tenant) -> None:
-    api_client = ApiTestClientFactory.create(tenants=[tenant, TenantFactory.create()])
+    other = TenantFactory.create()
+    api_client = ApiTestClientFactory.create(tenants=[tenant, other])
+    for action, where in (("Changed here", tenant), ("Changed elsewhere", other)):
+        AuditEntry.objects.record("user:eve", action, api_client.client, tenant_id=where.id)
 
-    assert ada.get(get_url(api_client)).status_code == 200
+    text = text_of(ada.get(get_url(api_client)))
+    assert ["Changed here" in text, "Changed elsewhere" in text, other.name in text] == [True, False, False]
     assert ada.post(get_url(api_client), {"scopes": ["view"]}).status_code == 403
     assert ada.post(get_url(api_client, "tokens/issue"), {"days": "7"}).status_code == 403
     assert submit_form(ada, get_url(api_client, f"tokens/{api_client.token[:8]}/revoke")).status_code == 302

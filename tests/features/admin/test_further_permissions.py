@@ -1,4 +1,4 @@
-"""The permissions that a page checks itself, because they depend on its record or on the pressed button."""
+"""The permissions that a page checks itself, because they depend on its records or on the pressed button."""
 
 import pytest
 from django.contrib.auth.models import Permission
@@ -21,6 +21,7 @@ from tests.support.factories import (
 )
 from tests.support.privacy import suppress
 from tests.support.roles import RoleClient
+from tests.support.stalls import CREATE_WORK
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -103,3 +104,14 @@ def test_step_for_all_tenants_needs_access_to_all(tenant: Tenant) -> None:
 
     TenantFactory.create()
     assert [administrator.post(url, {"reason": "Over"}).status_code for url in urls] == [403, 403]
+
+
+@pytest.mark.usefixtures("healthy_processes")
+def test_stalled_work_is_shown_only_to_its_tenant(tenant: Tenant, approved_destination: Destination) -> None:
+    for create in CREATE_WORK.values():
+        create(approved_destination, 600)
+
+    own, foreign = (sign_in_with_all_roles(each).get(get_url("attention")) for each in (tenant, TenantFactory.create()))
+
+    assert len(own.context["items"]) >= len(CREATE_WORK)
+    assert foreign.context["items"] == []

@@ -4,12 +4,15 @@ import pytest
 
 from config.dev.partner import PartnerAccount
 from exports.contacts.store import save_contacts
-from exports.models import PrivacyNotice, PrivacyRequest
+from exports.contracts.versions import load_versions, read_contract
+from exports.models import Destination, PrivacyNotice, PrivacyRequest
 from exports.models.base import ClockTimestamp
+from exports.privacy.notices import NoticeError, find_contract
 from exports.privacy.requests import dismiss_notice
 from exports.states import Status
 from tests.support import decisions
-from tests.support.factories import RecipientFactory
+from tests.support.contracts import approve, make_contract, propose
+from tests.support.factories import PrivacyNoticeFactory, RecipientFactory
 from tests.support.privacy import (
     ALIASES,
     OFFICER,
@@ -64,3 +67,24 @@ def test_privacy_notice_is_sent_again_after_an_outcome_is_corrected(
     decisions.correct_to_delivered(reload(job))
 
     assert [each["identifiers"] for each in collect_notices(recipient)] == [[{"email": "new@example.org"}]]
+
+
+def test_notice_goes_to_the_last_approved_address_of_the_account_that_has_the_files(destination: Destination) -> None:
+    def add_version(user: str, address: str) -> None:
+        approve(propose(destination, contract=make_contract(user=user, notices_to=address)))
+        destination.refresh_from_db()
+
+    add_version("first", "old@example.org")
+    contract = read_contract(destination.active_contract_id)
+    assert contract
+    notice = PrivacyNoticeFactory.build(destination=destination, account=contract.connection.account)
+    add_version("first", "new@example.org")
+    add_version("second", "stranger@example.org")
+    propose(destination, contract=make_contract(user="first", notices_to="unapproved@example.org"))
+    assert find_contract(notice, load_versions(destination)).notices_to == "new@example.org"
+
+    add_version("first", "")
+    add_version("second", "stranger@example.org")
+
+    with pytest.raises(NoticeError, match="had no address"):
+        find_contract(notice, load_versions(destination))

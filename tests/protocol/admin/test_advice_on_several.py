@@ -3,11 +3,11 @@
 import pytest
 
 from exports.admin.exports.banner import CANNOT_TAKE_BACK
-from exports.models import Destination
+from exports.models import Destination, Dismissal
 from exports.support.dates import format_utc
 from tests.support import situations, transitions
 from tests.support.console.bulk_reconciliation import open_form
-from tests.support.console.pages import EXPORTS, text_of
+from tests.support.console.pages import EXPORTS, run_bulk_actions, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.docs.banner_situations import CONTROL_FILE, let_expire, start_under, stored
 from tests.support.factories import ExportFactory
@@ -78,3 +78,13 @@ def test_cancelling_several_warns_of_a_replacement_that_goes_on(
     page = operator.post(f"{EXPORTS}many/?kind=cancel", {"job": job.id}, follow=True)
 
     assert f'{situations.its_replacement(job).id}/change/">Its replacement</a> can still be sent' in page.text
+
+
+def test_dismissing_several_leaves_a_dispute(operator: RoleClient, approved_destination: Destination) -> None:
+    failed = ExportFactory.create(destination=approved_destination, failed=True)
+    situations.save_yes(situations.denied(approved_destination))
+
+    submit_form(operator, operator.post(f"{EXPORTS}many/?kind=dismiss&matching=yes")["Location"], reason="Old")
+    run_bulk_actions()
+
+    assert Dismissal.objects.get().job_id == failed.id

@@ -7,14 +7,15 @@ import pytest
 from django.db import connections
 from django.test.utils import CaptureQueriesContext
 
+from exports.admin.exports.urls import export_url
 from exports.delivery import evidence as seen
 from exports.files.safety import Check, Finding
-from exports.models import Destination, ExportJob, Hold
+from exports.models import Destination, Dismissal, ExportJob, Hold
 from exports.queue.holds import hold_for_review
 from exports.states import Status
 from reconciliation.actions import add_evidence
 from tests.support import decisions, transitions
-from tests.support.console.pages import EXPORTS, list_export_ids, sign_in_as, submit_form, text_of
+from tests.support.console.pages import EXPORTS, fields_of, list_export_ids, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, HoldFactory
 from tests.support.queries import get_attempt_id
@@ -209,3 +210,13 @@ def test_proposal_is_offered_only_to_an_approver_who_did_not_write_it(
     pages = [user.get("/admin/attention/") for user in (author, second, viewer)]
 
     assert [[item.action for item in page.context["items"]] for page in pages] == [["Open"], ["Review"], []]
+
+
+def test_one_click_dismissal_needs_its_later_export(operator: RoleClient, approved_destination: Destination) -> None:
+    failed = ExportFactory.create(destination=approved_destination, failed=True)
+    later = ExportFactory.create(destination=approved_destination)
+    click = fields_of(operator.get(export_url(failed.id)), "dismiss-form")
+    transitions.cancel(later)
+
+    assert operator.post(export_url(failed.id, "dismiss"), click).status_code == 302
+    assert not Dismissal.objects.exists()

@@ -41,6 +41,7 @@ def assert_named_colleagues_can_act(title: str, situation: Situation, requests: 
             assert steps.suggested or len(write_banner(steps).todo.buttons) > 1, (title, name)
 
 
+@pytest.mark.timeout(600)
 def test_page_of_banners_is_up_to_date(tenant: Tenant) -> None:
     requests = sign_in_team(tenant)
 

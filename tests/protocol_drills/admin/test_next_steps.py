@@ -323,20 +323,6 @@ def test_dismissal_does_not_hide_a_later_dispute(
     assert list_export_ids(staff, "/admin/attention/") == []
 
 
-def test_one_click_dismisses_nothing_once_the_later_export_is_cancelled(
-    operator: RoleClient, approved_destination: Destination
-) -> None:
-    job = histories.build_failed(approved_destination)
-    later = histories.queued(approved_destination)
-    stale_tab = fields_of(operator.get(export_url(job.id)), "dismiss-form")
-    transitions.cancel(later)
-
-    page = operator.post(export_url(job.id, "dismiss"), stale_tab, follow=True)
-
-    assert "Nothing was dismissed" in text_of(page)
-    assert list(find_suggested(page)) == ["Replace"]
-
-
 def test_outage_does_not_blame_the_connection_details(
     partner: PartnerAccount, recipient: Recipient, local_worker: LocalWorker
 ) -> None:

@@ -9,9 +9,9 @@ from django.db.models.functions import Now
 
 from exports.actions.recalls import close_recalls
 from exports.actions.review_rewind import drop_item
-from exports.admin.exports.situations import Situation, load_situation
+from exports.admin.exports.situations import Situation, load_situation, load_situations
 from exports.choices import HoldCause
-from exports.delivery.evidence import Interrupted
+from exports.delivery.evidence import Found, Interrupted, NameTaken, StatResult
 from exports.models import Destination, ExportJob, Hold, RecallState, StoredFile, Tenant
 from exports.queries.rewind_review import Review
 from exports.queue.holds import hold_for_sources
@@ -174,6 +174,24 @@ def change_columns(job: ExportJob) -> ExportJob:
     return job
 
 
+def find_only_its_control_file(job: ExportJob) -> ExportJob:
+    replacement = ExportFactory.create(original=job, running=True)
+    name = str(job.expected_file_name)
+    seen = {name: StatResult(found=Found.ABSENT), f"{name}.fin": StatResult(found=Found.PRESENT, size=0)}
+    transitions.append_evidence(replacement, NameTaken(files=seen))
+    transitions.fail(replacement, FailureReason.FINAL_NAME_OCCUPIED)
+    return job
+
+
+def find_name_taken(job: ExportJob) -> ExportJob:
+    return add_replacement(job, failed=True, failure_reason=FailureReason.FINAL_NAME_OCCUPIED)
+
+
+def cancel_by_api(job: ExportJob) -> ExportJob:
+    transitions.cancel(job, "client:crm")
+    return job
+
+
 def object_to(job: ExportJob) -> ExportJob:
     contact = ContactFactory.create(tenant=job.tenant)
     ExportedContactsFactory.create(job=job, contact_id=contact.id)
@@ -194,6 +212,11 @@ def queue_another(job: ExportJob, **values: Any) -> ExportJob:
 
 def deliver_another(job: ExportJob, **values: Any) -> ExportJob:
     start(job.destination, completed=True, **values)
+    return job
+
+
+def dispute_another(job: ExportJob) -> ExportJob:
+    save_no(delivered(job.destination))
     return job
 
 
@@ -263,6 +286,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
             give_up,
         ],
         "Its name was taken": [name_occupied],
+        "It failed, and their server is down": [histories.build_failed, lose_server],
         "Its conditions name a deleted field": [partial(selects_missing_field, failed=True)],
         "Its partner is disabled": [partner_disabled],
         "Its partner is archived": [histories.build_failed, archive_partner],
@@ -282,6 +306,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
             partial(deliver_another, column_values={"Campaign": "May"}),
         ],
         "A later export had other columns": [sent_again, change_columns],
+        "A later export of the mailing is disputed": [histories.build_failed, dispute_another],
         "A later export was selected by date": [
             partial(start_under, terms=RECENT_BIRTHDAYS, failed=True),
             deliver_another,
@@ -307,6 +332,11 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         ],
         "They describe another file": [unknown, partial(save_yes, size=10)],
         "It was marked as delivered": [unknown, save_yes, mark_as_delivered],
+        "It was marked as delivered, although they describe another file": [
+            unknown,
+            partial(save_yes, size=10),
+            mark_as_delivered,
+        ],
         "It was marked as not delivered, on their word": [denied],
         "It was marked as not delivered, without asking": [unknown, mark_as_not_delivered],
         "It was marked as not delivered, against their yes": [unknown, save_yes, mark_as_not_delivered],
@@ -316,6 +346,13 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "They have it after all": [denied, save_yes],
         "They have it after all, although it was dismissed": [denied, dismiss, save_yes],
         "They have taken that yes back": [denied, save_yes, save_cannot_tell],
+        "They have it after all, and a later export too": [denied, save_yes, deliver_another],
+        "They have it, although our records rule that out": [refused, give_up, save_yes],
+        "They deny it, and a replacement failed to send": [
+            denied,
+            partial(add_replacement, failed=True, failure_reason=FailureReason.NOT_DELIVERED),
+            its_replacement,
+        ],
         "They have it after all, and it has been corrected before": [corrected_against_proof, save_yes],
     },
     "Replacements": {
@@ -351,6 +388,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "A yes is saved, and a replacement waits": [unknown, add_replacement, save_yes],
         "That waiting replacement": [unknown, add_replacement, save_yes, its_replacement, delay],
         "A no is saved, and a replacement waits": [unknown, add_replacement, save_no],
+        "They describe another file, and a replacement waits": [unknown, add_replacement, partial(save_yes, size=10)],
         "A replacement was started despite a yes": [unknown, save_yes, add_replacement],
         "Their server acknowledges it, and a replacement waits": [denied, add_replacement, save_acknowledgment],
         "They have it after all, and a replacement waits": [denied, add_replacement, save_yes],
@@ -377,6 +415,27 @@ CHAPTERS: dict[str, dict[str, Events]] = {
             guard,
         ],
         "A replacement was not needed": [unknown, stop_as_second_copy, save_yes, mark_as_delivered, its_replacement],
+        "It was not needed, but the first file was a mistake": [
+            unknown,
+            add_replacement,
+            mark_as_delivered,
+            report_mistake,
+            its_replacement,
+        ],
+        "It was not needed, but the first file is disputed": [
+            unknown,
+            add_replacement,
+            mark_as_delivered,
+            save_no,
+            its_replacement,
+        ],
+        "It was not needed, but the first file has been corrected since": [
+            unknown,
+            stop_as_second_copy,
+            mark_as_delivered,
+            lambda job: histories.correct(job, Status.FAILED),
+            its_replacement,
+        ],
         "A replacement found the file": [partial(found_by_replacement, denied)],
         "The replacement that found it": [partial(found_by_replacement, denied), its_replacement],
         "A replacement was delivered": [denied, deliver_replacement, its_replacement],
@@ -384,6 +443,15 @@ CHAPTERS: dict[str, dict[str, Events]] = {
     "Name conflicts": {
         "A replacement found a file of the original's size": [denied, block_replacement],
         "They have denied it again since": [denied, block_replacement, save_no],
+        "A replacement found only the control file": [
+            partial(start_under, terms=CONTROL_FILE, reconciled_to_failed=True),
+            find_only_its_control_file,
+        ],
+        "Nothing was sent, and a replacement found the name taken": [histories.build_failed, find_name_taken],
+        "The next replacement gets another number": [
+            partial(start_under, terms={"file_name": "list_{nnn}.csv"}, failed=True),
+            find_name_taken,
+        ],
         "An earlier replacement may have left the file": [
             denied,
             partial(add_replacement, reconciled_to_failed=True),
@@ -446,6 +514,8 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "The replacement was cancelled too late": [denied, deliver_replacement, save_yes, its_replacement, cancel],
         "They were asked to delete the first file": [unknown, save_yes, deliver_replacement, cancel, ask_to_delete],
         "They deny the replacement": [unknown, save_yes, deliver_replacement, its_replacement, save_no],
+        "An API client cancelled the first file too late": [unknown, save_yes, deliver_replacement, cancel_by_api],
+        "The first file was marked as delivered without an answer": [unknown, deliver_replacement, mark_as_delivered],
         "The replacement's arrival is not proved": [
             unknown,
             save_yes,
@@ -455,6 +525,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
     "Downloads": {
         "It is ready": [stored],
         "It was downloaded": [stored, fetch],
+        "It was downloaded, and has expired": [stored, fetch, let_expire],
         "The record of its download may be lost": [stored, partial(fetch, is_presumed=True)],
         "It is recorded as downloaded, without a file": [partial(download, completed=True)],
         "A download is waiting": [partial(download, counted_rows=396)],
@@ -538,5 +609,11 @@ def bring_about_chapters(tenant: Tenant) -> Iterator[tuple[str, dict[str, Situat
 
 
 def _load(jobs: dict[str, ExportJob]) -> dict[str, Situation]:
+    """Load them together, as a list does. Only a waiting export has more on its own page: the policy's verdict."""
     with role("api"):
-        return {title: load_situation(ExportJob.objects.get(id=job.id)) for title, job in jobs.items()}
+        current = ExportJob.objects.select_related("tenant", "destination").in_bulk([job.id for job in jobs.values()])
+        loaded = dict(zip(jobs, load_situations([current[job.id] for job in jobs.values()]), strict=True))
+        for title, situation in loaded.items():
+            if situation.job.status == Status.QUEUED:
+                loaded[title] = load_situation(situation.job)
+        return loaded

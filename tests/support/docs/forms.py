@@ -19,7 +19,7 @@ from exports.admin.exports.bulk_cancel import group_by_prospect
 from exports.admin.exports.bulk_replace import BulkReplaceForm, plan_replacements
 from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.partner_message import list_questions
-from exports.admin.exports.replace_form import build_form
+from exports.admin.exports.replace import ReplaceView
 from exports.admin.exports.situations import Situation
 from exports.models import BulkAction, ExportJob
 from reconciliation.admin.answer_form import AnswerForm
@@ -83,11 +83,18 @@ def _describe_replacing(steps: NextSteps) -> Iterator[str]:
     warnings = card.form.list_warnings() if card.form else ()
     yield "Replace several: " + " · ".join((card.title, card.rows[0].note, *warnings))
 
-    if steps.is_offered("replace"):
-        form = build_form(None, steps.situation, {}, is_approver=True)
-        asked = [question.name for question in form.questions]
-        known = {name: answer.yes for name, answer in form.known.items()}
-        yield f"Replace asks {asked}, knows {known}, may overwrite: {form.may_overwrite}"
+    if not steps.is_offered("replace"):
+        return
+    view = ReplaceView(record=steps.situation.job, situation=steps.situation, steps=steps)
+    view.setup(steps.request)
+    page = view.get_context_data()
+    form = page["form"]
+    asked = [question.name for question in form.questions]
+    known = {name: answer.yes for name, answer in form.known.items()}
+    yield f"Replace asks {asked}, knows {known}, may overwrite: {form.may_overwrite}, risky: {bool(page['is_risky'])}"
+    yield "Replace says: " + " · ".join(filter(None, (page["form_title"], *page["description"], page["wait"])))
+    if repeat := page["repeat"]:
+        yield f"Replace warns: {repeat.text} Needs a reason: {repeat.needs_reason}"
 
 
 def _describe_answers(steps: NextSteps, case: AttemptCase) -> Iterator[str]:
