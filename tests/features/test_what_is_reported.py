@@ -1,5 +1,6 @@
-"""Each problem that comes with time is reported once, to each tenant and for each partner that it concerns."""
+"""Each problem is reported once, to each tenant and for each partner that it concerns."""
 
+import uuid
 from collections import Counter
 from dataclasses import replace
 from datetime import UTC, datetime
@@ -8,15 +9,19 @@ from typing import Any
 import pytest
 from django.utils import timezone
 
+from exports.actions.holds import PauseRequest, open_hold
 from exports.choices import HoldCause
 from exports.feed_kinds import FeedKind
+from exports.files.safety import Check, Finding
 from exports.models import Destination, DestinationContract, FeedEvent, Tenant
 from exports.models.imports import StallCause
+from exports.queue.holds import hold_destination, hold_for_review
 from tests.support import situations
 from tests.support.background import run_job
 from tests.support.factories import (
     BackgroundJobFactory,
     ContactFactory,
+    ContractFactory,
     DestinationFactory,
     ExportFactory,
     HoldFactory,
@@ -26,6 +31,7 @@ from tests.support.factories import (
 )
 from tests.support.privacy import suppress
 from tests.support.rewinds import rewind_database
+from tests.support.roles import run_as
 from tests.support.stalls import ago
 from tests.support.transitions import backdate_wake_up
 
@@ -114,3 +120,25 @@ def test_reported_dispute_does_not_hide_a_later_duplicate(approved_destination: 
     situations.deliver_replacement(job)
 
     assert count_reports(FeedKind.SENT_TWICE, "job_id") == {job.id: 1}
+
+
+def test_new_problems_and_proposals_emit_events_but_routine_holds_do_not(destination: Destination) -> None:
+    job = ExportFactory.create(destination=destination)
+    for reason in ("no route to host", "no route to host, still"):
+        run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, reason, "worker:1")
+    run_as("worker", hold_destination, destination.id, HoldCause.FULL, "full", "worker:1")
+    run_as("worker", hold_for_review, job, [Finding(check=Check.NO_CONTACTS)], "worker:1")
+    run_as(
+        "api",
+        open_hold,
+        PauseRequest(id=uuid.uuid4(), created_by="user:ann", reason="lunch", destination_id=destination.id),
+    )
+    ContractFactory.create(destination=destination, reason="first")
+
+    found = FeedEvent.objects.order_by("id").values_list("kind", "destination_id", "detail")
+    assert list(found) == [
+        (FeedKind.UNREACHABLE, destination.id, "no route to host"),
+        (FeedKind.GUARDED, destination.id, "No contacts are selected."),
+        (FeedKind.PROPOSED, destination.id, "first"),
+    ]
+    assert set(FeedEvent.objects.values_list("tenant_id", flat=True)) == {destination.tenant_id}

@@ -22,6 +22,7 @@ from tests.support import situations
 from tests.support import valid_histories as histories
 from tests.support.background import run_job
 from tests.support.console.pages import signed_in, submit_form, text_of
+from tests.support.contracts import decline, propose
 from tests.support.factories import (
     ContractFactory,
     DestinationFactory,
@@ -96,6 +97,10 @@ def send_twice(partner: Destination) -> None:
     situations.save_yes(situations.deliver_replacement(situations.denied(partner)))
 
 
+def send_twice_without_a_dispute(partner: Destination) -> None:
+    situations.save_yes(situations.deliver_replacement(situations.unknown(partner)))
+
+
 @pytest.mark.parametrize(
     ("headline", "bring_about", "actors"),
     [
@@ -111,6 +116,7 @@ def send_twice(partner: Destination) -> None:
         ),
         ("Held by a safety check", lambda partner: situations.guard(histories.queued(partner)), {"operator"}),
         ("Sent twice", send_twice, {"operator", "downloader"}),
+        ("Sent twice", send_twice_without_a_dispute, {"operator", "downloader"}),
         ("Privacy notice not sent", report(FeedKind.NOTICE_UNSENT), {"officer"}),
         ("Import failed", report(FeedKind.IMPORT_FAILED), set()),
     ],
@@ -155,6 +161,14 @@ def test_proposal_goes_to_the_approvers_who_did_not_write_it(server: MailServer,
     assert mails.keys() == {"bea"}
     assert str(version.id) in find_path(mails["bea"])
     assert signed_in(second).get(find_path(mails["bea"])).status_code == 200
+
+
+def test_decided_proposal_goes_to_nobody(server: MailServer, destination: Destination) -> None:
+    add_user(destination.tenant, "administrator")
+
+    decline(propose(destination))
+
+    assert collect(server) == {}
 
 
 def test_dispute_is_reported_once_even_after_retention(server: MailServer, approved_destination: Destination) -> None:

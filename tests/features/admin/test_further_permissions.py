@@ -95,7 +95,7 @@ def test_officer_cannot_pick_a_contact_of_another_tenant(tenant: Tenant) -> None
 
 
 def test_step_for_all_tenants_needs_access_to_all(tenant: Tenant) -> None:
-    administrator = sign_in_as("Export administrators", tenant)
+    administrator = sign_in_as("Export administrators", tenant, TenantFactory.create())
     urls = [get_url("exports_hold_end", HoldFactory.create(frozen=True).id), get_url("rewind")]
     assert [administrator.get(url).status_code for url in urls] == [200, 200]
 
@@ -104,6 +104,7 @@ def test_step_for_all_tenants_needs_access_to_all(tenant: Tenant) -> None:
 
     TenantFactory.create()
     assert [administrator.post(url, {"reason": "Over"}).status_code for url in urls] == [403, 403]
+    assert administrator.get(get_url("exports_hold_freeze")).status_code == 403
 
 
 @pytest.mark.usefixtures("healthy_processes")

@@ -5,7 +5,6 @@ Each event must appear exactly once. A client that pages through the feed with a
 
 from __future__ import annotations
 
-import uuid
 from contextlib import closing
 from typing import TYPE_CHECKING, Any
 
@@ -13,20 +12,17 @@ import psycopg
 import pytest
 from django.db import connections, transaction
 
-from exports.actions.holds import PauseRequest, open_hold
-from exports.choices import HoldCause
 from exports.feed_kinds import FeedKind
 from exports.files.safety import Check, Finding
 from exports.models import ExportJob, FeedEvent
 from exports.notifications.feed import number_events, report_late_exports
-from exports.queue.holds import hold_destination, hold_for_review
+from exports.queue.holds import hold_for_review
 from exports.states import Status
 from tests.support import valid_histories
 from tests.support.constants import ALIASES
 from tests.support.factories import (
     ApiTestClient,
     ApiTestClientFactory,
-    ContractFactory,
     DestinationFactory,
     ExportFactory,
     HoldFactory,
@@ -63,28 +59,6 @@ def test_each_terminal_transition_emits_one_event(history: Any) -> None:
     has_ended = job.status not in {Status.QUEUED, Status.RUNNING, Status.DELIVERING}
     assert len(kinds) == (ends.get(history.__name__, 1) if has_ended else 0)
     assert not has_ended or kinds[-1] == f"export.{job.status}"
-
-
-def test_new_problems_and_proposals_emit_events_but_routine_holds_do_not(destination: Destination) -> None:
-    job = ExportFactory.create(destination=destination)
-    for reason in ("no route to host", "no route to host, still"):
-        run_as("worker", hold_destination, destination.id, HoldCause.UNREACHABLE, reason, "worker:1")
-    run_as("worker", hold_destination, destination.id, HoldCause.FULL, "full", "worker:1")
-    run_as("worker", hold_for_review, job, [Finding(check=Check.NO_CONTACTS)], "worker:1")
-    run_as(
-        "api",
-        open_hold,
-        PauseRequest(id=uuid.uuid4(), created_by="user:ann", reason="lunch", destination_id=destination.id),
-    )
-    ContractFactory.create(destination=destination, reason="first")
-
-    found = FeedEvent.objects.order_by("id").values_list("kind", "destination_id", "detail")
-    assert list(found) == [
-        (FeedKind.UNREACHABLE, destination.id, "no route to host"),
-        (FeedKind.GUARDED, destination.id, "No contacts are selected."),
-        (FeedKind.PROPOSED, destination.id, "first"),
-    ]
-    assert set(FeedEvent.objects.values_list("tenant_id", flat=True)) == {destination.tenant_id}
 
 
 def test_rolled_back_transition_emits_no_event(destination: Destination) -> None:

@@ -8,13 +8,14 @@ from django.db import connections
 from django.test.utils import CaptureQueriesContext
 
 from exports.admin.exports.urls import export_url
+from exports.choices import HoldCause
 from exports.delivery import evidence as seen
 from exports.files.safety import Check, Finding
-from exports.models import Destination, Dismissal, ExportJob, Hold
+from exports.models import Destination, Dismissal, ExportJob, Hold, Tenant
 from exports.queue.holds import hold_for_review
 from exports.states import Status
 from reconciliation.actions import add_evidence
-from tests.support import decisions, transitions
+from tests.support import decisions, situations, transitions
 from tests.support.console.pages import EXPORTS, fields_of, list_export_ids, sign_in_as, submit_form, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import ContractFactory, DestinationFactory, ExportFactory, HoldFactory
@@ -220,3 +221,25 @@ def test_one_click_dismissal_needs_its_later_export(operator: RoleClient, approv
 
     assert operator.post(export_url(failed.id, "dismiss"), click).status_code == 302
     assert not Dismissal.objects.exists()
+
+
+@pytest.mark.usefixtures("healthy_processes")
+def test_waiting_exports_lead_to_what_holds_them(tenant: Tenant) -> None:
+    stuck, paused, refused, down, planned = DestinationFactory.create_batch(5, tenant=tenant, approved=True)
+    for job in (
+        ExportFactory.create(destination=stuck),
+        situations.held(paused, HoldCause.PAUSED, "Shop closed"),
+        situations.held(refused, HoldCause.UNREACHABLE, "The password was refused."),
+        situations.held(down, HoldCause.UNREACHABLE, "The connection was refused.", is_outage=True),
+        situations.delayed(planned),
+    ):
+        transitions.backdate_creation(job, seconds=600)
+
+    items = sign_in_as("Export administrators", tenant).get("/admin/attention/").context["items"]
+
+    assert {item.subject: item.action for item in items} == {
+        stuck.name: "Check health",
+        paused.name: "Open partner",
+        refused.name: "Check connection details",
+        down.name: "Open partner",
+    }

@@ -16,6 +16,7 @@ from exports.models import Destination, ExportJob, Hold, RecallState, StoredFile
 from exports.queries.rewind_review import Review
 from exports.queue.holds import hold_for_sources
 from exports.states import FailureReason, Status
+from exports.transports.sftp.terms import ExistenceCheck
 from exports.worker.rechecks import OVERTAKEN
 from tests.support import transitions
 from tests.support import valid_histories as histories
@@ -83,6 +84,7 @@ from tests.support.situations import (
 
 DAY_SECONDS = 86_400
 CAMPAIGN_CODE = {"columns": ["email", {"header": "Campaign", "format": "per_export"}]}
+WRITE_ONLY = {"existence_check": ExistenceCheck.NOT_ALLOWED, "may_read": False, "accepted_is_delivered": True}
 CONTROL_FILE = {"control_files": [{"suffix": ".fin"}]}
 RECENT_BIRTHDAYS = {"filters": [{"field": "birthday", "operator": "within_days", "values": ["7"]}]}
 FAR_FUTURE = datetime(2200, 1, 1, tzinfo=UTC)
@@ -325,6 +327,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "A later record proves the delivery": [unknown_but_proved],
         "A yes was followed by a no": [unknown, save_yes, save_no],
         "It needs a control file": [partial(start_under, terms=CONTROL_FILE, unknown=True)],
+        "We cannot look into their folder": [partial(start_under, terms=WRITE_ONLY, unknown=True)],
         "A yes is saved": [unknown, save_yes],
         "They have it, but not its control file": [
             partial(start_under, terms=CONTROL_FILE, unknown=True),
@@ -340,6 +343,7 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "It was marked as not delivered, on their word": [denied],
         "It was marked as not delivered, without asking": [unknown, mark_as_not_delivered],
         "It was marked as not delivered, against their yes": [unknown, save_yes, mark_as_not_delivered],
+        "It was marked as not delivered, although they cannot tell": [unknown, save_cannot_tell, mark_as_not_delivered],
         "They deny it, and the partner is disabled": [denied, disable_partner],
         "Their folder has moved since": [unproved_and_moved],
         "A field of its conditions was deleted since": [partial(selects_missing_field, reconciled_to_failed=True)],
@@ -365,6 +369,12 @@ CHAPTERS: dict[str, dict[str, Events]] = {
         "That failure was then cancelled": [histories.build_failed, add_replacement, cancel],
         "That replacement was cancelled": [histories.build_failed, add_replacement, its_replacement, cancel],
         "That replacement failed, and was dismissed": [replacement_dismissed],
+        "Its replacements were cancelled, stopped and rejected": [
+            histories.build_failed,
+            partial(add_replacement, canceled=True),
+            partial(add_replacement, stopped=True),
+            partial(add_replacement, rejected=True),
+        ],
         "A dismissed failure has a cancelled replacement": [
             histories.build_failed,
             dismiss,
@@ -383,6 +393,11 @@ CHAPTERS: dict[str, dict[str, Events]] = {
             its_original,
         ],
         "That replacement is unknown too": [unknown, partial(add_replacement, publish_timed_out=True)],
+        "The replacement whose outcome is unknown too": [
+            unknown,
+            partial(add_replacement, unknown=True),
+            its_replacement,
+        ],
         "The replacement of an unknown outcome is waiting": [unknown, add_replacement, its_replacement, delay],
         "The replacement of an unknown outcome was cancelled": [unknown, add_replacement, its_replacement, cancel],
         "A yes is saved, and a replacement waits": [unknown, add_replacement, save_yes],

@@ -28,7 +28,8 @@ from reconciliation.partner_list import ListedFile, PartnerList
 from reconciliation.proposals import Category, PartnerReply, ReplyKind
 from tests.support.docs.banners import read_html, use_example_names
 
-ACTORS = ("olga", "dora", "ruth", "rosa", "alice")
+ACTORS = ("olga", "dora", "ruth", "rudi", "alice")
+"""rudi may correct what rosa has decided."""
 
 
 def describe_forms(
@@ -49,7 +50,7 @@ def describe_forms(
         lines.append(f"Cancel several: {prospects[job.id]}")
         lines += _describe_replacing(steps["ruth"])
         if case := cases.get(job.id):
-            lines += _describe_answers(steps["rosa"], case)
+            lines += _describe_answers(steps["rudi"], case)
             lines += _describe_replies(case)
         text = "".join(f"  {read_html(line)}\n" for line in dict.fromkeys(lines))
         yield f"{title}\n{_mask(text, situation)}"
@@ -102,13 +103,13 @@ def _describe_answers(steps: NextSteps, case: AttemptCase) -> Iterator[str]:
     if not (may_decide or steps.is_offered("answer")):
         return
     yield "Ask: " + " ".join(list_questions(case.history))
-    for answer, choice in AnswerForm(None, case=case, actor="user:rosa", may_decide=may_decide).choices.items():
+    for answer, choice in AnswerForm(None, case=case, actor="user:rudi", may_decide=may_decide).choices.items():
         if choice.label or choice.outcome:
             yield f"Answer {answer}: [{choice.button}] {choice.consequence} {' '.join(choice.warnings)}"
 
 
 def _describe_replies(case: AttemptCase) -> Iterator[str]:
-    action = BulkAction(requested_by="user:rosa", created_at=timezone.now())
+    action = BulkAction(requested_by="user:rudi", created_at=timezone.now())
     replies = {
         "all arrived": (ReplyKind.ALL, PartnerList()),
         "listed": (ReplyKind.FOLDER_LIST, PartnerList({case.sent.name: {ListedFile()}})),
