@@ -88,10 +88,14 @@ def test_contacts_are_hidden_without_the_permission(tenant: Tenant, approved_des
     assert "real@example.org" in text_of(sign_in_with_all_roles(tenant).get(preview))
 
 
-def test_officer_cannot_pick_a_contact_of_another_tenant(tenant: Tenant) -> None:
+def test_officer_cannot_pick_or_decide_a_contact_of_another_tenant(tenant: Tenant) -> None:
     officer = sign_in_as("Privacy officers", tenant)
+    contact = ContactFactory.create()
+    objection = suppress(contact.tenant, external_id=contact.external_id)
+    decision = {f"decision:{objection.id}:{contact.id}": "other"}
 
-    assert officer.post(get_url("privacy_search"), {"chosen": ContactFactory.create().id}).status_code == 404
+    assert officer.post(get_url("privacy_search"), {"chosen": contact.id}).status_code == 404
+    assert officer.post(get_url("privacy_decisions"), decision).status_code == 404
 
 
 def test_step_for_all_tenants_needs_access_to_all(tenant: Tenant) -> None:

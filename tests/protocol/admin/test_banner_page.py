@@ -18,7 +18,7 @@ from exports.models import Destination, Tenant
 from exports.queries.attention import find_undecided_exports
 from tests.support import situations
 from tests.support.console.banners import read_banner
-from tests.support.console.pages import sign_in_with_all_roles
+from tests.support.console.pages import find_suggested, sign_in_with_all_roles
 from tests.support.docs.banner_situations import bring_about_chapters
 from tests.support.docs.banners import INTRODUCTION, TEAM, describe_situation, sign_in_team
 from tests.support.docs.forms import describe_forms
@@ -79,6 +79,14 @@ def test_approver_who_also_reconciles_is_not_sent_to_a_colleague(approved_destin
     page = sign_in_with_all_roles(job.tenant).get(export_url(job.id, "replace"))
 
     assert "Then record their answer." in read_banner(page)
+
+
+def test_answer_is_recorded_for_the_file_that_they_have_not_denied(approved_destination: Destination) -> None:
+    job = situations.add_replacement(situations.denied(approved_destination), reconciled_to_failed=True)
+
+    page = sign_in_with_all_roles(job.tenant).get(export_url(job.id, "replace"))
+
+    assert list(find_suggested(page).values()) == [export_url(situations.its_replacement(job).id, "answer")]
 
 
 def test_process_that_cannot_correct_still_advises_a_correction(

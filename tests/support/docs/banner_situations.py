@@ -303,6 +303,11 @@ CHAPTERS: dict[str, dict[str, Events]] = {
             histories.build_failed,
             partial(deliver_another, name="Raffle"),
         ],
+        "An export of this mailing is waiting too": [
+            histories.build_failed,
+            queue_another,
+            partial(deliver_another, name="Raffle"),
+        ],
         "A later export has another campaign code": [
             partial(start_under, terms=CAMPAIGN_CODE, failed=True, column_values={"Campaign": "April"}),
             partial(deliver_another, column_values={"Campaign": "May"}),
@@ -356,6 +361,10 @@ CHAPTERS: dict[str, dict[str, Events]] = {
             denied,
             partial(add_replacement, failed=True, failure_reason=FailureReason.NOT_DELIVERED),
             its_replacement,
+        ],
+        "They deny it, and nobody has asked about its replacement": [
+            denied,
+            partial(add_replacement, reconciled_to_failed=True),
         ],
         "They have it after all, and it has been corrected before": [corrected_against_proof, save_yes],
     },

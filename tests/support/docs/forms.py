@@ -14,7 +14,7 @@ from django.utils import timezone
 from exports.admin.base.buttons import CopyButton
 from exports.admin.base.views import AttentionItem
 from exports.admin.exports import attention_rows
-from exports.admin.exports.banner import write_banner
+from exports.admin.exports.banner import Banner, write_banner
 from exports.admin.exports.bulk_cancel import group_by_prospect
 from exports.admin.exports.bulk_replace import BulkReplaceForm, plan_replacements
 from exports.admin.exports.next_steps import NextSteps
@@ -44,7 +44,7 @@ def describe_forms(
     for title, situation in by_title.items():
         job = situation.job
         steps = {name: NextSteps(requests[name], situation) for name in ACTORS}
-        lines = [line for own_steps in steps.values() for line in _describe_buttons(own_steps)]
+        lines = [line for own_steps in steps.values() for line in _describe_buttons(write_banner(own_steps))]
         if row := rows.get(job.id):
             lines.append(f"In a row for several: {row.summary} [{row.action}]")
         lines.append(f"Cancel several: {prospects[job.id]}")
@@ -56,8 +56,8 @@ def describe_forms(
         yield f"{title}\n{_mask(text, situation)}"
 
 
-def _describe_buttons(steps: NextSteps) -> Iterator[str]:
-    for button in write_banner(steps).todo.buttons:
+def _describe_buttons(banner: Banner) -> Iterator[str]:
+    for button in banner.todo.buttons:
         if isinstance(button, CopyButton):
             yield f"Email: {button.text}"
         else:
@@ -94,6 +94,7 @@ def _describe_replacing(steps: NextSteps) -> Iterator[str]:
     known = {name: answer.yes for name, answer in form.known.items()}
     yield f"Replace asks {asked}, knows {known}, may overwrite: {form.may_overwrite}, risky: {bool(page['is_risky'])}"
     yield "Replace says: " + " · ".join(filter(None, (page["form_title"], *page["description"], page["wait"])))
+    yield from _describe_buttons(page["banner"])
     if repeat := page["repeat"]:
         yield f"Replace warns: {repeat.text} Needs a reason: {repeat.needs_reason}"
 
