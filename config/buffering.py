@@ -219,13 +219,16 @@ class BufferingAdapter:
         digest = hashlib.sha256(repr(credentials).encode()).digest()
         if digest in self._valid_credentials:
             return True
-        if await self._find_sender(environ) is None:
+        return await asyncio.wrap_future(self._lookup_threads.submit(self._look_up_credentials, digest, environ))
+
+    def _look_up_credentials(self, digest: bytes, environ: WSGIEnvironment) -> bool:
+        # A burst from one sender is queued before its first lookup ends. Others must not wait for a lookup of each.
+        if digest in self._valid_credentials:
+            return True
+        if self._identify(environ) is None:
             return False
         self._valid_credentials.add(digest)
         return True
-
-    async def _find_sender(self, environ: WSGIEnvironment) -> Sender | None:
-        return await asyncio.wrap_future(self._lookup_threads.submit(self._identify, environ))
 
     async def _get_response(self, client: _Client, threads: ThreadPoolExecutor, environ: WSGIEnvironment) -> _Response:
         start = io.BytesIO()
@@ -249,7 +252,7 @@ class BufferingAdapter:
 
     async def _store_body(self, client: _Client, environ: WSGIEnvironment, start: bytes) -> IO[bytes]:
         """Return a temporary file with the whole body, of which `start` was already received."""
-        sender = await self._find_sender(environ)
+        sender = await asyncio.wrap_future(self._lookup_threads.submit(self._identify, environ))
         if sender is None:
             sender = Sender("visitors", self._small_body_bytes)
 

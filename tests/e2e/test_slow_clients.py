@@ -149,6 +149,8 @@ def test_uploads_of_a_crafted_workbook_do_not_delay_a_cancellation(web_port: int
         clients = [stack.enter_context(connect(web_port, upload)) for _ in range(CLIENTS)]
         path = f"{EXPORTS_URL}{job.id}/cancellation-requests/"
         cancellation = http.request("POST", path, json={"request_id": str(uuid.uuid4())}, headers=crm.headers)
+        # The uploads do wait for each other, and are answered in any order.
+        wait_until(lambda: len(list_answered(clients)) == CLIENTS, seconds=120)
         statuses = {client.recv(12)[-3:] for client in clients}
 
     assert (cancellation.status, reload(job).status) == (201, Status.CANCELED)

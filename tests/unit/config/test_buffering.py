@@ -1,14 +1,16 @@
 """Tests for the adapter's time limits and long responses. `tests/e2e/test_slow_clients.py` tests the real process."""
 
 import asyncio
+import threading
 from collections.abc import Iterator
 from typing import Any
+from unittest.mock import AsyncMock
 
 import pytest
 
 from config import buffering
-from config.buffering import BLOCK_BYTES, BufferingAdapter, Message, Sender
-from tests.support.waiting import wait_until
+from config.buffering import BLOCK_BYTES, LOOKUP_THREADS, BufferingAdapter, Message, Sender
+from tests.support.waiting import WAIT_TIMEOUT_SECONDS, wait_until
 
 SCOPE = {
     "type": "http",
@@ -91,6 +93,31 @@ def test_response_is_closed_if_the_client_stops_reading() -> None:
     serve(application, {}, b"", reads=False)
 
     wait_until(lambda: application.is_closed)
+
+
+def test_burst_from_one_sender_is_not_looked_up_for_each_request() -> None:
+    application = Application()
+    all_have_arrived = threading.Event()
+    lookups = []
+
+    def identify(environ: dict[str, Any]) -> Sender:
+        assert all_have_arrived.wait(WAIT_TIMEOUT_SECONDS)
+        lookups.append(environ)
+        return Sender("ann", 100)
+
+    async def run() -> None:
+        adapter = BufferingAdapter(application, identify, small_body_bytes=10)
+        scope = SCOPE | {"headers": [(b"cookie", b"sessionid=ann")]}
+        receive = AsyncMock(return_value={"type": "http.request"})
+        burst = asyncio.gather(*(adapter(scope, receive, AsyncMock()) for _ in range(20)))
+        await asyncio.sleep(0)  # Each request runs until it waits for its lookup.
+        all_have_arrived.set()
+        await burst
+
+    asyncio.run(run())
+
+    assert len(application.requests) == 20
+    assert 1 <= len(lookups) <= LOOKUP_THREADS
 
 
 def test_header_with_underscores_cannot_pose_as_one_of_the_proxy() -> None:
