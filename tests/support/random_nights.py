@@ -55,7 +55,6 @@ CELLS = IDENTIFYING | OTHERS
 BLANKS = ["", " ", "NULL"]
 KEYS = {"email 2": "email", "Area code": "area_code", "Phone": "phone", "id": "customer"}
 CONTACTS = 40
-NIGHTS = 6
 
 
 class NightlyCrm:
@@ -157,7 +156,7 @@ def read_contacts(tenant: Tenant) -> dict[str, dict[str, object]]:
     return contacts
 
 
-def compare_random_nights(tenant: Tenant, crm: NightlyCrm, mode: ImportMode) -> None:
+def compare_random_nights(tenant: Tenant, crm: NightlyCrm, mode: ImportMode, nights: int = 6) -> None:
     twin = TenantFactory.create()
     get_store(twin.id)
     ContactStore.objects.filter(tenant=twin).update(ciphertext=get_store(tenant.id).ciphertext)
@@ -167,7 +166,7 @@ def compare_random_nights(tenant: Tenant, crm: NightlyCrm, mode: ImportMode) -> 
             ContactFieldFactory.create(tenant=owner, key=key, type=field_type, **mark)
     parsed_rows = parsed_rows_without_shortcut = 0
 
-    for night in range(NIGHTS):
+    for night in range(nights):
         content = crm.make_file()
         values = {"mode": mode, "settings": crm.settings, "as_of": timezone.now()}
         if night % 3 == 2:  # A newer file overtakes this one.

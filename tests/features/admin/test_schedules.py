@@ -76,21 +76,18 @@ def test_overdue_run_is_kept_after_an_unrelated_edit(ann: RoleClient, destinatio
     assert "the schedule is disabled." in text_of(ann.get(get_url(schedule)))
 
 
-@pytest.mark.parametrize(
-    ("filled", "sentence"),
-    [
+def test_invalid_schedule_times_are_rejected(ann: RoleClient, destination: Destination) -> None:
+    opened = fields_of(ann.get(f"{LIST}add/")) | {"destination": str(destination.id), "days": "", "at": ""}
+
+    for filled, sentence in (
         ({"cron_line": "0 0 31 2 *"}, "“0 0 31 2 *” never runs. Enter minute, hour, day of the month"),
         ({"cron_line": "0 0 */31 2 MON#5"}, "“0 0 */31 2 MON#5” never runs."),
         ({"cron_line": "every night"}, "“every night” never runs."),
         ({"cron_line": "0 6 * * *", "at": "07:00"}, "Enter either days and a time, or a cron expression."),
         ({"days": "* * *"}, "Enter either days and a time, or a cron expression."),
-    ],
-)
-def test_invalid_schedule_times_are_rejected(
-    ann: RoleClient, destination: Destination, filled: dict[str, str], sentence: str
-) -> None:
-    response = submit_form(ann, f"{LIST}add/", destination=str(destination.id), **{"days": "", "at": "", **filled})
-    assert sentence in text_of(response)
+    ):
+        assert sentence in text_of(ann.post(f"{LIST}add/", opened | filled)), filled
+
     assert not Schedule.objects.exists()
 
 

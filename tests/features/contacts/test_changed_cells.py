@@ -9,6 +9,7 @@ from django.core.management import CommandError
 from exports.choices import FieldType
 from exports.contacts.store import MAX_CHANGED_VALUES
 from exports.import_settings import ImportSettings
+from exports.imports.uploads import find_problem_rows
 from exports.models import Contact, ImportMode, Tenant
 from tests.support.contacts import import_text, read_values
 from tests.support.factories import ContactFieldFactory
@@ -25,7 +26,8 @@ def merge_spy() -> Iterator[MagicMock]:
 
 def test_random_nights_give_the_same_preview_and_contacts_as_parsing_whole_rows(tenant: Tenant) -> None:
     """The seed is fixed, because mutants rely on these nights. test_random_nights.py has further ones."""
-    compare_random_nights(tenant, NightlyCrm(seed=1, is_json_lines=False, ignores_column=True), ImportMode.MERGE)
+    crm = NightlyCrm(seed=1, is_json_lines=False, ignores_column=True)
+    compare_random_nights(tenant, crm, ImportMode.MERGE, nights=3)
 
 
 def test_recomputed_score_is_saved_without_parsing_its_row(tenant: Tenant, merge_spy: MagicMock) -> None:
@@ -41,6 +43,15 @@ def test_recomputed_score_is_saved_without_parsing_its_row(tenant: Tenant, merge
     assert read_values(tenant, "family_name") == {"1": "Adler", "2": "Brandt", "3": "Conti"}
     assert "3 unchanged" in import_text(tenant, content)
     assert merge_spy.call_count == 1
+
+
+def test_score_that_becomes_invalid_is_reported_with_its_row(tenant: Tenant) -> None:
+    ContactFieldFactory.create(tenant=tenant, key="score", type=FieldType.NUMBER)
+    import_text(tenant, "id,family_name,score\n1,Adler,5\n2,Berg,5\n")
+
+    record = preview(tenant, "id,family_name,score\n1,Adler,6\n2,Berg,high\n", settings=ImportSettings(id_column="id"))
+
+    assert b"2,Berg,high" in bytes(find_problem_rows(record.id).get().data)
 
 
 def test_new_area_code_changes_the_phone_number_even_if_it_has_a_field_of_its_own(tenant: Tenant) -> None:

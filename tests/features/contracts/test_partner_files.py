@@ -143,9 +143,10 @@ def test_concurrent_requests_propose_one_version(api: Api) -> None:
     assert get_latest().version == 1
 
 
-@pytest.mark.parametrize(
-    ("old", "new", "message"),
-    [
+def test_file_with_a_mistake_leaves_nothing_behind(api: Api) -> None:
+    rows = count_rows()
+
+    for old, new, message in (
         ("delimiter", "delimter", "contract.delimter: Unknown field."),
         ('"email"', '"emial"', "emial"),
         ("user =", "usr =", "usr: Unknown field."),
@@ -157,16 +158,12 @@ def test_concurrent_requests_propose_one_version(api: Api) -> None:
         ("cron =", 'column_values = { Code = "A1" }\ncron =', "takes no value"),
         ("cron =", 'conditions = [{ field = "nope", values = ["x"] }]\ncron =', "schedules.0:"),
         ("Print shop", "Print\\u0000shop", "name:"),
-        pytest.param("delimiter", "a." * 2_000 + "a", "too long", id="dotted key"),
-    ],
-)
-def test_file_with_a_mistake_leaves_nothing_behind(api: Api, old: str, new: str, message: str) -> None:
-    rows = count_rows()
+        ("delimiter", "a." * 2_000 + "a", "too long"),
+    ):
+        response = api.apply(FILE.replace(old, new), credential=PASSWORD)
 
-    response = api.apply(FILE.replace(old, new), credential=PASSWORD)
-
-    assert (response.status_code, count_rows()) == (400, rows)
-    assert message in " ".join(response.json()["fields"]["file"])
+        assert (response.status_code, count_rows()) == (400, rows), message
+        assert message in " ".join(response.json()["fields"]["file"])
 
 
 def test_approval_changes_adds_and_disables_schedules_but_leaves_those_with_listed_contacts(api: Api) -> None:

@@ -8,9 +8,10 @@ import pytest
 from django.utils import timezone
 
 from exports.admin.exports import banner, next_steps
+from exports.admin.exports.situations import Situation
 from exports.models import Tenant
 from tests.support.docs.banner_situations import bring_about_chapters
-from tests.support.docs.banners import describe_situation, sign_in_team
+from tests.support.docs.banners import describe_situation, show_to_team, sign_in_team
 from tests.support.mutants.branches import Branch, BranchSwitch
 from tests.support.roles import role
 
@@ -57,12 +58,15 @@ def test_page_of_banners_notices_each_disabled_branch(tenant: Tenant, monkeypatc
         switch.instrument(module, monkeypatch)
     requests = sign_in_team(tenant)
 
+    def write_section(title: str, situation: Situation) -> str:
+        return describe_situation(title, show_to_team(situation, requests), is_listed=False)
+
     noticed: set[Branch] = set()
     for _chapter, by_title in bring_about_chapters(tenant):
         # No lease may end meanwhile.
         with role("api"), patch.object(timezone, "now", return_value=timezone.now()):
             for title, situation in by_title.items():
-                describe = partial(describe_situation, title, situation, requests, is_listed=False)
+                describe = partial(write_section, title, situation)
                 noticed |= find_noticed(switch, describe, skipped=noticed)
 
     unnoticed = [(branch.function, branch.condition) for branch in switch.branches if branch not in noticed]

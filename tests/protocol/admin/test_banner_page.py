@@ -2,17 +2,13 @@
 
 import os
 import re
-from collections.abc import Mapping
 from pathlib import Path
 from uuid import uuid4
 
 import pytest
-from django.http import HttpRequest
 
 from exports.access import TenantScope
-from exports.admin.exports.banner import write_banner
-from exports.admin.exports.next_steps import ACTIONS, NextSteps
-from exports.admin.exports.situations import Situation
+from exports.admin.exports.next_steps import ACTIONS
 from exports.admin.exports.urls import export_url
 from exports.models import Destination, Tenant
 from exports.queries.attention import find_undecided_exports
@@ -20,7 +16,15 @@ from tests.support import situations
 from tests.support.console.banners import read_banner
 from tests.support.console.pages import find_suggested, sign_in_with_all_roles
 from tests.support.docs.banner_situations import bring_about_chapters
-from tests.support.docs.banners import INTRODUCTION, TEAM, describe_situation, sign_in_team
+from tests.support.docs.banners import (
+    BYSTANDER,
+    INTRODUCTION,
+    TEAM,
+    TeamView,
+    describe_situation,
+    show_to_team,
+    sign_in_team,
+)
 from tests.support.docs.forms import describe_forms
 from tests.support.docs.pages import DOCS
 from tests.support.factories import UserFactory
@@ -33,12 +37,11 @@ FORMS = Path(__file__).with_name("forms.txt")
 UPDATE = "EXPORT_TEST_WRITE_BANNERS"
 
 
-def assert_named_colleagues_can_act(title: str, situation: Situation, requests: Mapping[str, HttpRequest]) -> None:
-    sentence = write_banner(NextSteps(requests["vera"], situation)).todo.sentence
+def assert_named_colleagues_can_act(title: str, view: TeamView) -> None:
+    sentence = view.banners[BYSTANDER].todo.sentence
     for names in re.findall(r"(?i)\b(?:ask|tell) ([a-z, ]+?)(?<! not)(?: to | when |, who )", sentence):
         for name in TEAM.keys() & re.findall(r"\w+", names):
-            steps = NextSteps(requests[name], situation)
-            assert steps.suggested or len(write_banner(steps).todo.buttons) > 1, (title, name)
+            assert view.steps[name].suggested or len(view.banners[name].todo.buttons) > 1, (title, name)
 
 
 @pytest.mark.timeout(600)
@@ -52,10 +55,11 @@ def test_page_of_banners_is_up_to_date(tenant: Tenant) -> None:
         with role("api"):
             listed = find_undecided_exports(TenantScope(None))
             assert find_undecided_exports(TenantScope(frozenset({uuid4()}))) == [], "Another tenant sees them."
-            for title, situation in by_title.items():
-                assert_named_colleagues_can_act(title, situation, requests)
-                parts.append(describe_situation(title, situation, requests, is_listed=situation.job.id in listed))
-            forms += describe_forms(by_title, requests, listed)
+            views = {title: show_to_team(situation, requests) for title, situation in by_title.items()}
+            for title, view in views.items():
+                assert_named_colleagues_can_act(title, view)
+                parts.append(describe_situation(title, view, is_listed=view.situation.job.id in listed))
+            forms += describe_forms(views, requests["olga"], listed)
 
     for path, text in ((PAGE, "\n".join(parts)), (FORMS, "\n".join(forms))):
         if os.environ.get(UPDATE):

@@ -7,11 +7,21 @@ from exports.access import APPROVERS
 from exports.actions.create_export import Created
 from exports.admin.exports.urls import export_url
 from exports.delivery.evidence import Document
-from exports.models import BulkAction, BulkActionItem, Destination, ExportAttemptEvent, ExportJob
+from exports.models import BulkAction, BulkActionItem, Destination, ExportAttemptEvent
 from exports.states import EventKind, Status
 from tests.support import decisions, transitions
 from tests.support.console.banners import read_banner
-from tests.support.console.bulk_reconciliation import SOURCE, confirm, list_folder, open_form, preview, preview_list
+from tests.support.console.bulk_reconciliation import (
+    FOLDER_LIST,
+    SOURCE,
+    confirm,
+    format_line,
+    list_folder,
+    open_form,
+    preview,
+    preview_list,
+    read_outcomes,
+)
 from tests.support.console.pages import (
     expire_reauthentication,
     fields_of,
@@ -31,16 +41,6 @@ from tests.support.worker import LocalWorker, broken_at
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
 LIST = "/admin/exports/exportjob/"
-FOLDER_LIST = {"statement": "list", "source": "folder", **SOURCE}
-
-
-def line(job: ExportJob, size: int | None = None) -> str:
-    return f"{job.expected_file_name},{size or job.expected_file_bytes},{bytes(job.expected_file_sha256 or b'').hex()}"
-
-
-def outcomes(*jobs: ExportJob) -> list[str]:
-    found = dict(BulkActionItem.objects.values_list("job_id", "outcome"))
-    return [str(found[job.id]) for job in jobs]
 
 
 def test_bulk_reconciliation_completes_exports_confirmed_by_the_partner(
@@ -50,7 +50,12 @@ def test_bulk_reconciliation_completes_exports_confirmed_by_the_partner(
         ExportFactory.create(destination=approved_destination, unknown=True) for _ in range(4)
     )
     path = open_form(staff, listed, named, missing, other)
-    lines = ["name,size,sha256", line(listed), f"{named.expected_file_name},,", line(other, size=9_999_999)]
+    lines = [
+        "name,size,sha256",
+        format_line(listed),
+        f"{named.expected_file_name},,",
+        format_line(other, size=9_999_999),
+    ]
 
     shown = preview_list(staff, path, "\n".join(lines))
 
@@ -82,7 +87,7 @@ def test_file_listed_with_zero_bytes_does_not_count_as_delivered(
     assert "has 0 bytes" in preview_list(staff, path, f"File Name,File Size\n{job.expected_file_name},0")
     confirm(staff, path)
 
-    assert (outcomes(job), reload(job).status) == (["StillUnknown"], Status.OUTCOME_UNKNOWN)
+    assert (read_outcomes(job), reload(job).status) == (["StillUnknown"], Status.OUTCOME_UNKNOWN)
 
 
 def test_bulk_reconciliation_requires_all_exports_to_have_the_same_partner(
@@ -95,7 +100,7 @@ def test_bulk_reconciliation_requires_all_exports_to_have_the_same_partner(
         for user in ("one", "two")
     ]
     jobs = [ExportFactory.create(destination=each, unknown=True) for each in destinations]
-    data = {"lines": f"name,size,sha256\n{line(jobs[0])}", **FOLDER_LIST}
+    data = {"lines": f"name,size,sha256\n{format_line(jobs[0])}", **FOLDER_LIST}
 
     assert "Select the exports of one partner" in text_of(staff.post(open_form(staff, *jobs), data, follow=True))
     assert not BulkActionItem.objects.exclude(proposal={}).exists()
@@ -112,10 +117,10 @@ def test_bulk_reconciliation_skips_exports_whose_files_are_indistinguishable(
     transitions.append_evidence(distinct, transitions.about_to_publish(distinct))
     path = open_form(staff, *twins, transitions.finish(distinct, Status.OUTCOME_UNKNOWN))
 
-    preview_list(staff, path, f"name,size,sha256\n{line(twins[0])}\n{line(distinct)}")
+    preview_list(staff, path, f"name,size,sha256\n{format_line(twins[0])}\n{format_line(distinct)}")
     confirm(staff, path)
 
-    assert outcomes(*twins, distinct) == ["Skipped", "Skipped", "Completed"]
+    assert read_outcomes(*twins, distinct) == ["Skipped", "Skipped", "Completed"]
 
 
 def test_file_that_was_picked_up_from_the_folder_is_not_sent_again(
@@ -184,58 +189,11 @@ def test_bulk_reconciliation_skips_an_export_that_changed_after_the_preview(
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     path = open_form(staff, job)
-    preview_list(staff, path, f"name,size,sha256\n{line(job)}")
+    preview_list(staff, path, f"name,size,sha256\n{format_line(job)}")
     transitions.append_evidence(job, Document(reference="x", observed_by="user:ann", observed_at=job.created_at))
     confirm(staff, path)
-    assert outcomes(job) == ["ChangedMeanwhile"]
+    assert read_outcomes(job) == ["ChangedMeanwhile"]
     assert reload(job).status == Status.OUTCOME_UNKNOWN
-
-
-@pytest.mark.parametrize("point", ["user_evidence.after", "decision.after", "bulk.item.after"])
-def test_bulk_reconciliation_resumes_after_worker_crash(
-    staff: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch, point: str
-) -> None:
-    job = ExportFactory.create(destination=approved_destination, unknown=True)
-    path = open_form(staff, job)
-    preview_list(staff, path, f"name,size,sha256\n{line(job)}")
-    submit_form(staff, path)
-
-    def crash(reached: str) -> None:
-        if reached == point:
-            raise KeyboardInterrupt
-
-    for module in ("exports.actions.bulk_action", "reconciliation.actions"):
-        monkeypatch.setattr(f"{module}.failpoint", crash)
-    with pytest.raises(KeyboardInterrupt):
-        run_bulk_actions()
-    monkeypatch.undo()
-    BulkAction.objects.update(lease_expires_at="2020-01-01T00:00Z")
-    run_bulk_actions()
-
-    assert outcomes(job) == ["Completed"]
-    events = ExportAttemptEvent.objects.filter(job_id=job.id, observed_by="user:rita").values_list("kind", flat=True)
-    assert sorted(events) == [EventKind.DELIVERY_EVIDENCE, EventKind.RECONCILED]
-
-
-def test_bulk_reconciliation_rejects_an_unusable_file_list(
-    staff: RoleClient, approved_destination: Destination
-) -> None:
-    job = ExportFactory.create(destination=approved_destination, unknown=True)
-    inaccessible = ExportFactory.create(unknown=True)
-    path = open_form(staff, job)
-    name = str(job.expected_file_name)
-    for entered, message in (
-        ({"source": "log", "lines": inaccessible.expected_file_name}, "The list names none of these files."),
-        ({"source": "log", "lines": ""}, "The list names none of these files."),
-        ({"source": "log", "lines": f"-rw-r--r-- 1 crm crm 12 Dec 21 06:00 {name}"}, "This list shows a folder"),
-        ({"source": "", "lines": name}, "Select where the list is from."),
-        ({"statement": "missing", "lines": name}, "You have entered a list."),
-        ({"lines": staff.get(path).context["email"]}, "Keep only the names of the files that they received."),
-        ({"lines": f"{name}\n" * 100_000}, "Upload a long list as a file."),
-    ):
-        refused = staff.post(path, {**FOLDER_LIST, **entered})
-        assert (refused.status_code, message in text_of(refused)) == (400, True)
-    assert not BulkActionItem.objects.exclude(proposal={}).exists()
 
 
 def test_bulk_reconciliation_is_denied_to_operators(operator: RoleClient, approved_destination: Destination) -> None:
@@ -253,7 +211,7 @@ def test_replacement_file_does_not_prove_that_the_original_arrived(
     created = decisions.request_replacement(lost)
     assert isinstance(created, Created)
     delivered = series.deliver(created.job)
-    listed = f"name,size,sha256\n{line(delivered)}" if has_hash else str(delivered.expected_file_name)
+    listed = f"name,size,sha256\n{format_line(delivered)}" if has_hash else str(delivered.expected_file_name)
     staff = sign_in_as("Reconciliation staff", series.recipient.tenant)
 
     assert "Another export used the same file name" in preview_list(staff, open_form(staff, lost), listed)
@@ -267,7 +225,7 @@ def test_listed_file_that_is_recorded_as_failed_is_shown_and_disputed(
     path = open_form(staff, unknown)
     expire_reauthentication(staff)
 
-    shown = preview_list(staff, path, f"name,size,sha256\n{line(unknown)}\n{line(failed)}")
+    shown = preview_list(staff, path, f"name,size,sha256\n{format_line(unknown)}\n{format_line(failed)}")
 
     disputed, _, delivered = shown.partition("On their list: we mark this one as delivered")
     assert failed.delivery_key[:8] in disputed.partition("Received, but recorded as not delivered")[2]
@@ -277,7 +235,7 @@ def test_listed_file_that_is_recorded_as_failed_is_shown_and_disputed(
     assert BulkAction.objects.get().confirmed_at is None
     staff.post(prompt, {"password": PASSWORD})
     run_bulk_actions()
-    assert outcomes(unknown, failed) == ["Completed", "AnswerSaved"]
+    assert read_outcomes(unknown, failed) == ["Completed", "AnswerSaved"]
     assert "Disputed" in text_of(staff.get(f"{LIST}{failed.id}/change/"))
 
 
@@ -286,7 +244,9 @@ def test_differing_files_are_saved_as_answers(staff: RoleClient, approved_destin
     failed = ExportFactory.create(destination=approved_destination, reconciled_to_failed=True)
     path = open_form(staff, unknown)
 
-    preview_list(staff, path, f"name,size,sha256\n{line(unknown, size=40_000)}\n{line(failed, size=40_000)}")
+    preview_list(
+        staff, path, f"name,size,sha256\n{format_line(unknown, size=40_000)}\n{format_line(failed, size=40_000)}"
+    )
     confirm(staff, path)
 
     for job in (unknown, failed):

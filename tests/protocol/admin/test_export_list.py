@@ -1,11 +1,10 @@
 """The export list: search, filters, pagination and CSV download."""
 
 import csv
-import uuid
 
 import pytest
 
-from exports.models import Destination, ExportJob, OutboxMessage, Tenant
+from exports.models import Destination, ExportJob, Tenant
 from tests.support import transitions
 from tests.support.console.pages import EXPORTS, fields_of, get_choices, list_export_ids, text_of
 from tests.support.constants import ALIASES, SHA256
@@ -13,29 +12,6 @@ from tests.support.factories import DestinationFactory, ExportFactory
 from tests.support.roles import RoleClient
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
-
-
-def test_search_finds_an_export_by_any_of_its_identifiers(
-    viewer: RoleClient, destination: Destination, tenant: Tenant
-) -> None:
-    ExportFactory.create(destination=destination)
-    request_id = uuid.uuid4()
-    export = ExportFactory.create(destination=destination, completed=True, web_request_id=str(request_id))
-    request = transitions.cancel(export)
-    message = OutboxMessage.objects.get(job_id=export.id)
-    named = [
-        str(export.id),
-        export.delivery_key,
-        str(export.expected_file_name),
-        str(request.id),
-        str(message.message_id),
-        str(request_id),
-    ]
-    inside = [f"  {export.id} ", f"/in/{tenant.slug}/{export.expected_file_name!s}", f'"request_id": "{request_id}"']
-
-    for text in (*named, *map(str.upper, named[:3]), *inside):
-        assert list_export_ids(viewer, q=text) == [str(export.id)], text
-    assert list_export_ids(viewer, q="nothing of the kind") == []
 
 
 def test_search_finds_exports_and_their_replacements_by_delivery_key(

@@ -118,14 +118,16 @@ def doubtful(failed: ExportJob) -> ExportJob:
     return failed
 
 
-@pytest.mark.parametrize("missing", REPLACEMENT_ANSWERS)
-def test_replacement_form_rejects_incomplete_answers(approver: RoleClient, doubtful: ExportJob, missing: str) -> None:
-    response = submit_form(approver, get_url(doubtful), **{**REPLACEMENT_ANSWERS, missing: ""})
+def test_replacement_form_rejects_incomplete_answers(approver: RoleClient, doubtful: ExportJob) -> None:
+    complete = fields_of(approver.get(get_url(doubtful))) | REPLACEMENT_ANSWERS
 
-    assert response.status_code == 400
-    anchor = f"id_{missing}_0" if REPLACEMENT_ANSWERS[missing] in {"yes", "no"} else f"id_{missing}"
-    assert f'href="#{anchor}"' in response.content.decode()
-    assert f'id="{anchor}"' in response.content.decode()
+    for missing, answer in REPLACEMENT_ANSWERS.items():
+        response = approver.post(get_url(doubtful), complete | {missing: ""})
+
+        assert response.status_code == 400, missing
+        anchor = f"id_{missing}_0" if answer in {"yes", "no"} else f"id_{missing}"
+        assert f'href="#{anchor}"' in response.text
+        assert f'id="{anchor}"' in response.text
 
 
 def test_risky_replacement_asks_three_conditions_and_one_reason(approver: RoleClient, doubtful: ExportJob) -> None:

@@ -269,16 +269,6 @@ def test_releasing_a_lease_does_not_use_up_an_attempt(destination: Destination) 
     assert (reload(job).status, reload(job).attempt_count) == (Status.QUEUED, 7)
 
 
-def test_export_fails_after_fifty_gracefully_interrupted_attempts(destination: Destination) -> None:
-    job = ExportFactory.create(destination=destination)
-    for _ in range(50):
-        attempt_id = claim(reload(job), destination)
-        ExportJob.objects.db_manager("worker").return_lease(job_id=job.id, attempt_id=attempt_id)
-        recover()
-
-    assert (reload(job).failure_reason, reload(job).attempt_count) == (FailureReason.ATTEMPTS_EXHAUSTED, 50)
-
-
 def test_superseded_attempt_can_add_evidence_without_changing_the_status(destination: Destination) -> None:
     job = ExportFactory.create(destination=destination, running=True)
     expire_lease(job)

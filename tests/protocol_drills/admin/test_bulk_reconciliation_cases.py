@@ -1,4 +1,4 @@
-"""Tests for reconciling several exports that have earlier answers, change meanwhile, or span an upgrade."""
+"""Further cases of reconciling several exports: earlier answers, changes meanwhile, bad lists, crashes, upgrades."""
 
 from typing import Any
 
@@ -12,8 +12,24 @@ from exports.states import EventKind, Status
 from reconciliation.actions import count_evidence
 from tests.support import transitions
 from tests.support.console.banners import read_banner
-from tests.support.console.bulk_reconciliation import SOURCE, confirm, open_form, preview, preview_list
-from tests.support.console.pages import fields_of, get_choices, run_bulk_actions, sign_in_as, submit_form, text_of
+from tests.support.console.bulk_reconciliation import (
+    FOLDER_LIST,
+    SOURCE,
+    confirm,
+    format_line,
+    open_form,
+    preview,
+    preview_list,
+    read_outcomes,
+)
+from tests.support.console.pages import (
+    fields_of,
+    get_choices,
+    run_bulk_actions,
+    sign_in_as,
+    submit_form,
+    text_of,
+)
 from tests.support.console.query_plans import capture_queries
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory
@@ -181,3 +197,50 @@ def test_denial_that_2_0_inferred_from_a_list_is_not_shown_as_the_partners_word(
         text = text_of(approver.get(export_url(job.id, page)))
         assert "never arrived" not in text
         assert "could not tell" in text
+
+
+@pytest.mark.parametrize("point", ["user_evidence.after", "decision.after", "bulk.item.after"])
+def test_bulk_reconciliation_resumes_after_worker_crash(
+    staff: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch, point: str
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
+    path = open_form(staff, job)
+    preview_list(staff, path, f"name,size,sha256\n{format_line(job)}")
+    submit_form(staff, path)
+
+    def crash(reached: str) -> None:
+        if reached == point:
+            raise KeyboardInterrupt
+
+    for module in ("exports.actions.bulk_action", "reconciliation.actions"):
+        monkeypatch.setattr(f"{module}.failpoint", crash)
+    with pytest.raises(KeyboardInterrupt):
+        run_bulk_actions()
+    monkeypatch.undo()
+    BulkAction.objects.update(lease_expires_at="2020-01-01T00:00Z")
+    run_bulk_actions()
+
+    assert read_outcomes(job) == ["Completed"]
+    events = ExportAttemptEvent.objects.filter(job_id=job.id, observed_by="user:rita").values_list("kind", flat=True)
+    assert sorted(events) == [EventKind.DELIVERY_EVIDENCE, EventKind.RECONCILED]
+
+
+def test_bulk_reconciliation_rejects_an_unusable_file_list(
+    staff: RoleClient, approved_destination: Destination
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
+    inaccessible = ExportFactory.create(unknown=True)
+    path = open_form(staff, job)
+    name = str(job.expected_file_name)
+    for entered, message in (
+        ({"source": "log", "lines": inaccessible.expected_file_name}, "The list names none of these files."),
+        ({"source": "log", "lines": ""}, "The list names none of these files."),
+        ({"source": "log", "lines": f"-rw-r--r-- 1 crm crm 12 Dec 21 06:00 {name}"}, "This list shows a folder"),
+        ({"source": "", "lines": name}, "Select where the list is from."),
+        ({"statement": "missing", "lines": name}, "You have entered a list."),
+        ({"lines": staff.get(path).context["email"]}, "Keep only the names of the files that they received."),
+        ({"lines": f"{name}\n" * 100_000}, "Upload a long list as a file."),
+    ):
+        refused = staff.post(path, {**FOLDER_LIST, **entered})
+        assert (refused.status_code, message in text_of(refused)) == (400, True)
+    assert not BulkActionItem.objects.exclude(proposal={}).exists()

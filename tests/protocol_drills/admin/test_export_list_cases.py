@@ -1,12 +1,14 @@
 """Further cases of the export list's pages, search and filters."""
 
 import re
+import uuid
 
 import pytest
 from django.db import connections
 from django.test.utils import CaptureQueriesContext
 
-from exports.models import Destination, ExportJob, Membership
+from exports.models import Destination, ExportJob, Membership, OutboxMessage, Tenant
+from tests.support import transitions
 from tests.support.console.pages import EXPORTS, fields_of, list_export_ids, text_of
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory, MembershipFactory, TenantFactory
@@ -107,3 +109,26 @@ def test_export_event_and_outbox_lists_run_a_fixed_number_of_queries(
         assert not [query["sql"] for query in queries if "COUNT(" in query["sql"]]
 
     assert counts[0] == counts[1]
+
+
+def test_search_finds_an_export_by_any_of_its_identifiers(
+    viewer: RoleClient, destination: Destination, tenant: Tenant
+) -> None:
+    ExportFactory.create(destination=destination)
+    request_id = uuid.uuid4()
+    export = ExportFactory.create(destination=destination, completed=True, web_request_id=str(request_id))
+    request = transitions.cancel(export)
+    message = OutboxMessage.objects.get(job_id=export.id)
+    named = [
+        str(export.id),
+        export.delivery_key,
+        str(export.expected_file_name),
+        str(request.id),
+        str(message.message_id),
+        str(request_id),
+    ]
+    inside = [f"  {export.id} ", f"/in/{tenant.slug}/{export.expected_file_name!s}", f'"request_id": "{request_id}"']
+
+    for text in (*named, *map(str.upper, named[:3]), *inside):
+        assert list_export_ids(viewer, q=text) == [str(export.id)], text
+    assert list_export_ids(viewer, q="nothing of the kind") == []

@@ -1,4 +1,4 @@
-"""Tests that one run of the recovery job handles a large backlog of expired attempts in every state."""
+"""Tests the recovery job with a large backlog of expired attempts, and with many attempts of one export."""
 
 import time
 from collections import Counter
@@ -8,11 +8,14 @@ import pytest
 
 from config.dev.partner import PartnerAccount
 from exports.models import Destination, ExportJob
+from exports.states import FailureReason
 from reconciliation import recovery
 from tests.support.audit import run_audit
 from tests.support.constants import ALIASES, CONTENT
-from tests.support.factories import BatchState, DestinationFactory, ExportBatchFactory
+from tests.support.factories import BatchState, DestinationFactory, ExportBatchFactory, ExportFactory
+from tests.support.queries import reload
 from tests.support.recovery import recover
+from tests.support.transitions import claim
 
 pytestmark = pytest.mark.django_db(transaction=True, databases=ALIASES)
 
@@ -55,3 +58,13 @@ def test_recovery_handles_all_expired_attempts_in_one_run(
         "OutcomeUnknown": 2 * tenth,
     }
     assert [str(finding) for finding in run_audit()] == []
+
+
+def test_export_fails_after_fifty_gracefully_interrupted_attempts(approved_destination: Destination) -> None:
+    job = ExportFactory.create(destination=approved_destination)
+    for _ in range(50):
+        attempt_id = claim(reload(job), approved_destination)
+        ExportJob.objects.db_manager("worker").return_lease(job_id=job.id, attempt_id=attempt_id)
+        recover()
+
+    assert (reload(job).failure_reason, reload(job).attempt_count) == (FailureReason.ATTEMPTS_EXHAUSTED, 50)

@@ -2,11 +2,12 @@
 
 from pathlib import Path
 
-from exports.models import ExportJob
+from exports.models import BulkActionItem, ExportJob
 from tests.support.console.pages import EXPORTS, run_bulk_actions, submit_form, text_of
 from tests.support.roles import RoleClient
 
 SOURCE = {"evidence_ref": "Pia by email"}
+FOLDER_LIST = {"statement": "list", "source": "folder", **SOURCE}
 
 
 def open_form(web_client: RoleClient, *jobs: ExportJob) -> str:
@@ -36,3 +37,12 @@ def list_folder(folder: Path) -> str:
     files = sorted(folder.glob("[!.]*"))
     lines = [f"-rw-r--r-- 1 crm crm {file.stat().st_size:5} Dec 21 06:00 {file.name}" for file in files]
     return "\n".join([f"total {4 * len(files)}", *lines])
+
+
+def format_line(job: ExportJob, size: int | None = None) -> str:
+    return f"{job.expected_file_name},{size or job.expected_file_bytes},{bytes(job.expected_file_sha256 or b'').hex()}"
+
+
+def read_outcomes(*jobs: ExportJob) -> list[str]:
+    found = dict(BulkActionItem.objects.values_list("job_id", "outcome"))
+    return [str(found[job.id]) for job in jobs]

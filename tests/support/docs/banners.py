@@ -3,6 +3,7 @@
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
 from html import unescape
 
 from django.http import HttpRequest
@@ -57,12 +58,23 @@ def sign_in_team(tenant: Tenant) -> dict[str, HttpRequest]:
     return {name: client.get("/admin/exports/hold/").wsgi_request for name, client in clients.items()}
 
 
-def describe_situation(
-    title: str, situation: Situation, requests: Mapping[str, HttpRequest], *, is_listed: bool
-) -> str:
-    """Return one section. `requests` has a request of each member of `TEAM`."""
+@dataclass(frozen=True)
+class TeamView:
+    """What each member of `TEAM` is offered and told in one situation, by name."""
+
+    situation: Situation
+    steps: dict[str, NextSteps]
+    banners: dict[str, Banner]
+
+
+def show_to_team(situation: Situation, requests: Mapping[str, HttpRequest]) -> TeamView:
     steps = {name: NextSteps(request, situation) for name, request in requests.items()}
-    banners = {name: write_banner(own_steps) for name, own_steps in steps.items()}
+    return TeamView(situation, steps, {name: write_banner(own_steps) for name, own_steps in steps.items()})
+
+
+def describe_situation(title: str, view: TeamView, *, is_listed: bool) -> str:
+    """Return one section."""
+    situation, steps, banners = view.situation, view.steps, view.banners
     (story,) = {_format_story(banner) for banner in banners.values()}
 
     readers = defaultdict(list)

@@ -14,7 +14,7 @@ from django.utils import timezone
 from exports.admin.base.buttons import CopyButton
 from exports.admin.base.views import AttentionItem
 from exports.admin.exports import attention_rows
-from exports.admin.exports.banner import Banner, write_banner
+from exports.admin.exports.banner import Banner
 from exports.admin.exports.bulk_cancel import group_by_prospect
 from exports.admin.exports.bulk_replace import BulkReplaceForm, plan_replacements
 from exports.admin.exports.next_steps import NextSteps
@@ -26,34 +26,31 @@ from reconciliation.admin.answer_form import AnswerForm
 from reconciliation.case import AttemptCase, load_attempt_cases
 from reconciliation.partner_list import ListedFile, PartnerList
 from reconciliation.proposals import Category, PartnerReply, ReplyKind
-from tests.support.docs.banners import read_html, use_example_names
+from tests.support.docs.banners import TeamView, read_html, use_example_names
 
 ACTORS = ("olga", "dora", "ruth", "rudi", "alice")
 """rudi may correct what rosa has decided."""
 
 
-def describe_forms(
-    by_title: Mapping[str, Situation], requests: Mapping[str, HttpRequest], listed: Collection[UUID]
-) -> Iterator[str]:
+def describe_forms(by_title: Mapping[str, TeamView], operator: HttpRequest, listed: Collection[UUID]) -> Iterator[str]:
     """Yield a section for each situation. `listed` has the exports that need attention."""
-    jobs = [situation.job for situation in by_title.values()]
+    jobs = [view.situation.job for view in by_title.values()]
     cases = {case.job.id: case for case in load_attempt_cases([job for job in jobs if job.delivery_authorized_at])}
-    prospects = _describe_prospects(requests["olga"], jobs)
-    rows = _find_shared_rows(requests["olga"], [job.id for job in jobs if job.id in listed])
+    prospects = _describe_prospects(operator, jobs)
+    rows = _find_shared_rows(operator, [job.id for job in jobs if job.id in listed])
 
-    for title, situation in by_title.items():
-        job = situation.job
-        steps = {name: NextSteps(requests[name], situation) for name in ACTORS}
-        lines = [line for own_steps in steps.values() for line in _describe_buttons(write_banner(own_steps))]
+    for title, view in by_title.items():
+        job = view.situation.job
+        lines = [line for name in ACTORS for line in _describe_buttons(view.banners[name])]
         if row := rows.get(job.id):
             lines.append(f"In a row for several: {row.summary} [{row.action}]")
         lines.append(f"Cancel several: {prospects[job.id]}")
-        lines += _describe_replacing(steps["ruth"])
+        lines += _describe_replacing(view.steps["ruth"])
         if case := cases.get(job.id):
-            lines += _describe_answers(steps["rudi"], case)
+            lines += _describe_answers(view.steps["rudi"], case)
             lines += _describe_replies(case)
         text = "".join(f"  {read_html(line)}\n" for line in dict.fromkeys(lines))
-        yield f"{title}\n{_mask(text, situation)}"
+        yield f"{title}\n{_mask(text, view.situation)}"
 
 
 def _describe_buttons(banner: Banner) -> Iterator[str]:
