@@ -114,8 +114,10 @@ def test_no_console_url_accepts_the_ids_of_another_tenant() -> None:
     their_ids = set(re.findall(r"[0-9a-f-]{36}", " ".join(urls))) - {str(theirs.destination.id)}
     traces = {theirs.tenant.name, theirs.api_client.name, invitation.email, *their_ids}
     for name, url in by_name.items():
-        if name in with_ids:  # The control: the same ID exists for a member. OPTIONS loads it, but renders no page.
-            assert member.options(url).status_code != 404, name
+        if name in with_ids:  # The control: the same IDs exist for a member of that tenant.
+            # OPTIONS renders no page, but loads only the first record.
+            has_second_id = len(resolve(url.partition("?")[0]).kwargs) > 1
+            assert member.generic("GET" if has_second_id else "OPTIONS", url).status_code != 404, name
         else:
             page = stranger.get(url.partition("?")[0], {"destination": str(theirs.destination.id)}).getvalue().decode()
             assert not re.search(rf">\s*{re.escape(theirs.destination.name)}", page), name

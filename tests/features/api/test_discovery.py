@@ -1,11 +1,13 @@
 """Tests for the API's destination list, export summaries and reference page."""
 
+import re
 from datetime import datetime
 from typing import Any
 
 import pytest
 
 from exports.models import AuthorizedFile, Destination, ExportAttemptEvent, ExportJob, ExportRejection, Tenant
+from tests.support.console.pages import text_of
 from tests.support.factories import (
     ApiTestClient,
     ApiTestClientFactory,
@@ -58,3 +60,16 @@ def test_export_response_includes_the_summary_fields(api_client: ApiTestClient, 
         for body in (listed[str(job.id)], api_client.get(f"{job.id}/").json()):
             assert (body["contact_count"], body["ended_at"] and datetime.fromisoformat(body["ended_at"])) == summary
             assert body["destination_name"] == destination.name
+
+
+def test_api_reference_lists_every_operation(web_client: RoleClient) -> None:
+    page = web_client.get("/api/v1/docs/")
+    document = web_client.get("/api/v1/schema/?format=json").json()
+    html = page.content.decode()
+    text = text_of(page)
+
+    for path, methods in document["paths"].items():
+        assert all(f"{method.upper()} {path}" in text for method in methods)
+    assert "not_before date-time The earliest start." in text
+    assert set(re.findall(r'href="#([^"]+)"', html)) <= set(re.findall(r'id="([^"]+)"', html))
+    assert not re.search(r'(src|href)="(https?:)?//', html)

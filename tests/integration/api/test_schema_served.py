@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-import re
 from typing import TYPE_CHECKING
 
 import pytest
 from django.core.management import call_command
-
-from tests.support.console.pages import text_of
-from tests.support.roles import RoleClient
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -32,16 +28,3 @@ def test_schema_is_valid_openapi(tmp_path: Path) -> None:
     call_command("spectacular", "--validate", "--fail-on-warn", "--file", str(written))
 
     assert written.read_text().startswith("openapi: 3")
-
-
-def test_api_reference_lists_every_operation(web_client: RoleClient) -> None:
-    page = web_client.get("/api/v1/docs/")
-    document = web_client.get("/api/v1/schema/?format=json").json()
-    html = page.content.decode()
-    text = text_of(page)
-
-    for path, methods in document["paths"].items():
-        assert all(f"{method.upper()} {path}" in text for method in methods)
-    assert "not_before date-time The earliest start." in text
-    assert set(re.findall(r'href="#([^"]+)"', html)) <= set(re.findall(r'id="([^"]+)"', html))
-    assert not re.search(r'(src|href)="(https?:)?//', html)

@@ -2,24 +2,31 @@
 
 from __future__ import annotations
 
+import signal
+from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 
 import pytest
 
+from exports.delivery.evidence import PartnerStatement
+from exports.models import Destination
 from exports.states import FailureReason, Status
 from reconciliation.actions import DecisionResult
+from reconciliation.polling import poll_destination
 from tests.support.constants import ALIASES
 from tests.support.decisions import reconcile
-from tests.support.factories import ExportFactory, Recipient
+from tests.support.factories import ExportFactory, Recipient, RecipientFactory
 from tests.support.faults.child_processes import run_in_child
 from tests.support.queries import get_evidence, get_transitions, reload
 from tests.support.recovery import recover
-from tests.support.transitions import expire_lease
+from tests.support.roles import run_as
+from tests.support.transitions import append_evidence, expire_lease
 from tests.support.worker import LocalWorker
 
 if TYPE_CHECKING:
     from pathlib import Path
 
+    from config.dev.partner import PartnerAccount
 
 pytestmark = [
     pytest.mark.usefixtures("check_invariants"),
@@ -27,6 +34,13 @@ pytestmark = [
 ]
 
 TAKEN_OVER = ["Claimed", "DeliveryAuthorized", "ResolvedByRecovery"]
+MARKER_MISSING = PartnerStatement(
+    received=True,
+    lacks_control_files=True,
+    reference="ticket 1",
+    observed_by="user:ann",
+    observed_at=datetime(2026, 5, 3, tzinfo=UTC),
+)
 
 
 @pytest.mark.parametrize("point", ["acknowledge.after", "build.after", "authorize.before"])
@@ -124,3 +138,35 @@ def test_resumed_worker_does_not_publish_a_replaced_export(recipient: Recipient,
 
     assert recipient.list_files() == []
     assert reload(original).status == Status.OUTCOME_UNKNOWN
+
+
+@pytest.mark.parametrize(("publishing", "content"), [("rename", "checksum"), ("direct", "empty")])
+def test_polling_uploads_a_missing_marker_file_exactly_once(
+    partner: PartnerAccount, publishing: str, content: str
+) -> None:
+    recipient = RecipientFactory.create(
+        account=partner, terms={"control_files": [{"suffix": ".done", "content": content}], "publishing": publishing}
+    )
+    job = ExportFactory.create(destination=recipient.destination)
+    with run_in_child("deliver", job.id, "delivery.before_publish=kill:2") as worker:
+        assert worker.wait() == -signal.SIGKILL
+    expire_lease(job)
+
+    assert recover().outcome_unknown == 1
+
+    assert recover().outcome_unknown == 0
+    assert get_transitions(job) == TAKEN_OVER
+    assert recipient.has_authorized_file(job)
+    marker = recipient.file_path(job).with_name(f"{recipient.file_path(job).name}.done")
+    sent = recipient.file_path(job).stat()
+    run_as("acknowledger", poll_destination, job.destination_id)
+    assert not marker.exists()
+
+    for _ in range(2):  # Repeating the statement must not deliver a second marker.
+        append_evidence(reload(job), MARKER_MISSING)
+        Destination.objects.update(polled_at=None)
+        run_as("acknowledger", poll_destination, job.destination_id)
+        assert marker.read_text().endswith(f"  {recipient.file_path(job).name}\n" if content == "checksum" else "")
+        assert (marker.stat().st_size > 0) is (content == "checksum")
+    assert (recipient.file_path(job).stat(), "".join(get_evidence(job)).count('"kind":"published"')) == (sent, 1)
+    assert reconcile(reload(job), justification="") is DecisionResult.RECORDED

@@ -22,14 +22,7 @@ from tests.support.console.bulk_reconciliation import (
     preview_list,
     read_outcomes,
 )
-from tests.support.console.pages import (
-    fields_of,
-    get_choices,
-    run_bulk_actions,
-    sign_in_as,
-    submit_form,
-    text_of,
-)
+from tests.support.console.pages import fields_of, get_choices, run_bulk_actions, sign_in_as, submit_form, text_of
 from tests.support.console.query_plans import capture_queries
 from tests.support.constants import ALIASES
 from tests.support.factories import DestinationFactory, ExportFactory

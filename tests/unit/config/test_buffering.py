@@ -1,4 +1,4 @@
-"""Tests for the adapter's time limits and long responses. `tests/e2e/test_slow_clients.py` tests the real process."""
+"""The adapter's time limits, lookups and long responses. `tests/e2e/test_slow_clients.py` tests the real process."""
 
 import asyncio
 import threading
