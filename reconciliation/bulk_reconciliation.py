@@ -9,10 +9,11 @@ from typing import Final
 from django.db.models import Q, QuerySet
 
 from exports.actions.bulk_action import BUSY
+from exports.delivery.evidence import PartnerStatement
 from exports.models import BulkAction, BulkActionItem, ExportJob
 from exports.states import UNFINISHED, EventKind, FailureReason, Status
 from reconciliation.actions import Decision, DecisionResult, append_record, reconcile_outcome
-from reconciliation.answers import ANSWER_REFERENCE, NO_ANSWER, ArrivalAnswer, choose_outcome
+from reconciliation.answers import ANSWER_REFERENCE, ArrivalAnswer, choose_outcome
 from reconciliation.case import AttemptCase, load_attempt_cases
 from reconciliation.proposals import PartnerReply, Proposal, decode_proposal, encode_proposal, may_be_another_exports
 
@@ -23,10 +24,11 @@ SKIPPED: Final = "Skipped"
 STILL_UNKNOWN: Final = "StillUnknown"
 NOW_DISPUTED: Final = "AnswerSaved"
 CHANGED: Final = "ChangedMeanwhile"
+BEFORE_UPGRADE: Final = "BeforeUpgrade"
 
 
 def find_other_exports_at_risk(action: BulkAction) -> QuerySet[ExportJob]:
-    """Return the partner's exports that were not chosen, and that could be sent again although its list has them."""
+    """Return the partner's exports that were not chosen, and that could be sent again although it says it has them."""
     is_failed = Q(status=Status.FAILED, failure_reason=FailureReason.NOT_DELIVERED)
     replacements = ExportJob.objects.filter(status__in=UNFINISHED, replaces_job_id__isnull=False)
     is_being_replaced = Q(status=Status.OUTCOME_UNKNOWN, id__in=replacements.values("replaces_job_id"))
@@ -34,15 +36,15 @@ def find_other_exports_at_risk(action: BulkAction) -> QuerySet[ExportJob]:
     return exports.filter(is_failed | is_being_replaced).exclude(id__in=action.items.values("job_id"))
 
 
-def store_proposals(reply: PartnerReply, chosen: Sequence[AttemptCase]) -> None:
+def store_proposals(action: BulkAction, reply: PartnerReply, chosen: Sequence[AttemptCase]) -> None:
     """Store a proposal for each export of an unconfirmed action.
 
-    Those of `find_other_exports_at_risk()` that the partner has listed are added to it.
+    Those of `find_other_exports_at_risk()` that the partner has received are added to it.
     """
-    listed = find_other_exports_at_risk(reply.action).filter(expected_file_name__in=reply.listing.files)
-    added = load_attempt_cases(list(listed.select_related("destination").order_by("created_at")))
+    received = find_other_exports_at_risk(action).filter(expected_file_name__in=reply.received)
+    added = load_attempt_cases(list(received.select_related("destination").order_by("created_at")))
     items = [
-        BulkActionItem(action=reply.action, job=case.job, proposal=encode_proposal(reply.propose(case)))
+        BulkActionItem(action=action, job=case.job, proposal=encode_proposal(reply.propose(case)))
         for case in (*chosen, *added)
     ]
     BulkActionItem.objects.bulk_create(
@@ -56,30 +58,32 @@ def reconcile_item(item: BulkActionItem) -> str:
     Return the export's new status, or the reason why the status was not changed.
     """
     proposal = decode_proposal(item.proposal)
-    if proposal.answer is None and proposal.outcome is None:
+    if proposal is None:
+        return BEFORE_UPGRADE
+    statement = proposal.statement
+    if statement is None:
         return SKIPPED
 
     job = ExportJob.objects.select_related("destination").get(id=item.job_id)
     (case,) = load_attempt_cases([job])
-    records = proposal.list_records(item.action, job)
-    unsaved = [record for record in records if record not in case.evidence]
-    answered = case.with_records(unsaved)
+    is_saved = statement in case.evidence
+    answered = case if is_saved else case.with_records([statement])
 
     decision = case.history.find_event(EventKind.RECONCILED)
     is_ours = decision is not None and decision.observed_by == item.action.requested_by
-    if is_ours and not unsaved and job.status == proposal.outcome:  # An earlier run crashed before saving its result.
+    if is_ours and is_saved and job.status == proposal.outcome:  # An earlier run crashed before saving its result.
         return str(job.status)
 
-    # Whatever has happened since the preview, their yes must keep a failed export from being sent again.
-    is_disputed = job.status == Status.FAILED and proposal.answer is ArrivalAnswer.RECEIVED
-    has_news = len(answered.evidence) != proposal.evidence_count + len(records)
-    is_outdated = not is_disputed and (has_news or not _still_applies(proposal, answered))
-    if is_outdated and not _speaks_against_replacement(proposal, case):
+    # Whatever has happened since the preview, their yes must keep an export from being sent again.
+    is_disputed = statement.received and job.status == Status.FAILED
+    warns_of_replacement = statement.received and _is_being_replaced(case)
+    has_news = len(answered.evidence) != proposal.evidence_count + 1
+    is_outdated = not is_disputed and (has_news or not _still_applies(proposal, statement, answered))
+    if is_outdated and not warns_of_replacement:
         return CHANGED
 
-    for record in unsaved:
-        if not append_record(job.id, job.get_attempt_id(), record):
-            return CHANGED
+    if not is_saved and not append_record(job.id, job.get_attempt_id(), statement):
+        return CHANGED
     if is_outdated:
         return CHANGED
     if proposal.outcome is None or is_disputed:
@@ -87,19 +91,19 @@ def reconcile_item(item: BulkActionItem) -> str:
     return _record_outcome(item.action, answered, proposal.outcome, proposal.reference)
 
 
-def _speaks_against_replacement(proposal: Proposal, case: AttemptCase) -> bool:
-    """Return whether the answer is a yes, while a replacement is under way. Once saved, it puts a warning on both."""
+def _is_being_replaced(case: AttemptCase) -> bool:
     replacement = case.history.replacement
-    return proposal.answer is ArrivalAnswer.RECEIVED and replacement is not None and replacement.status in UNFINISHED
+    return replacement is not None and replacement.status in UNFINISHED
 
 
-def _still_applies(proposal: Proposal, answered: AttemptCase) -> bool:
+def _still_applies(proposal: Proposal, statement: PartnerStatement, answered: AttemptCase) -> bool:
     """Check again, because a replacement can send or see a file without adding to this export's evidence."""
     if (answered.job.status, answered.job.attempt_id) != (Status.OUTCOME_UNKNOWN, proposal.attempt_id):
         return False
-    if proposal.answer is ArrivalAnswer.RECEIVED and may_be_another_exports(answered):
+    if statement.received and may_be_another_exports(answered):
         return False
-    return proposal.outcome in {None, choose_outcome(proposal.answer or NO_ANSWER, answered)}
+    answer = ArrivalAnswer.RECEIVED if statement.received else ArrivalAnswer.MISSING
+    return proposal.outcome in {None, choose_outcome(answer, answered)}
 
 
 def _record_outcome(action: BulkAction, answered: AttemptCase, status: Status, reference: str) -> str:

@@ -1,163 +1,107 @@
-"""Turns a partner's reply about several files into an answer about each one, and proposes what to record.
+"""Proposes what to record for each export, from what the partner has said about the files that it named.
 
-Every outcome comes from `choose_outcome()`, as on the form for one export. This module only withholds outcomes: where
-that form would show a warning or ask a further question, the export is left to it.
+Silence about a file decides and saves nothing, because a reply can be old or incomplete. Every outcome comes from
+`choose_outcome()`, as on the form for one export. This module only withholds outcomes: where that form would show a
+warning or ask a further question, the export is left to it.
 """
 
-import re
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import datetime
 from enum import StrEnum
-from typing import Any, Final
+from functools import cached_property
+from typing import Any, Final, NamedTuple
 from uuid import UUID
 
+from django.utils import timezone
 from pydantic import TypeAdapter
 
-from exports.delivery.evidence import Document, PartnerStatement
+from exports.delivery.evidence import PartnerStatement
 from exports.delivery.statements import describe_differences, find_current_statement
-from exports.models import BulkAction, ExportJob
-from exports.queries.evidence_text import SHOWN_KEY_LENGTH
 from exports.states import FailureReason, Status
-from reconciliation.actions import UserEvidence
 from reconciliation.answers import ArrivalAnswer, choose_outcome, is_denial_premature
 from reconciliation.case import AttemptCase
 from reconciliation.corrections import is_confirmed
-from reconciliation.partner_list import ListedFile, PartnerList
 
 SHARED_NAME: Final = "Another export used the same file name, and their answer does not say which one they have."
-
-
-class ReplyKind(StrEnum):
-    ALL = "all"
-    FOLDER_LIST = "folder"
-    LOG_LIST = "log"
-    NONE_IN_LOG = "none"
-    UNSURE = "unsure"
-
-    @property
-    def is_list(self) -> bool:
-        return self in {ReplyKind.FOLDER_LIST, ReplyKind.LOG_LIST}
-
-    @property
-    def is_from_log(self) -> bool:
-        """Only the log denies what it omits. A folder also lacks the files that the partner has picked up."""
-        return self in {ReplyKind.LOG_LIST, ReplyKind.NONE_IN_LOG}
 
 
 class Category(StrEnum):
     """What a reply means for one export, in the order in which pages show it.
 
     Attributes:
-        DISPUTED: It is listed, but recorded as not delivered. Only a correction changes that.
-        MENTIONED: Its name occurs only inside other text.
-        MAY_STILL_ARRIVE: The log omits it, but nothing shows that its sending has ended.
+        DISPUTED: They received it, but it is recorded as not delivered. Only a correction changes that.
+        MAY_STILL_ARRIVE: They never received it, but nothing shows that its sending has ended.
+        NEEDS_TICK: Its name was pasted as never received, but that may be about another export's file.
         DOUBTFUL: It needs the form for one export, for the reason in `Proposal.detail`.
         UNAFFECTED: Its outcome is not unknown.
     """
 
     DISPUTED = "disputed"
     CONFIRMED = "confirmed"
-    PROVED_DELIVERED = "proved_delivered"
     DENIED = "denied"
-    PROVED_UNDELIVERED = "proved_undelivered"
-    UNDECIDED = "undecided"
-    MENTIONED = "mentioned"
     MAY_STILL_ARRIVE = "may_still_arrive"
+    NEEDS_TICK = "needs_tick"
     DOUBTFUL = "doubtful"
+    UNANSWERED = "unanswered"
     UNAFFECTED = "unaffected"
 
 
-OUTCOMES: Final = {
-    Category.CONFIRMED: Status.COMPLETED,
-    Category.PROVED_DELIVERED: Status.COMPLETED,
-    Category.DENIED: Status.FAILED,
-    Category.PROVED_UNDELIVERED: Status.FAILED,
-}
+OUTCOMES: Final = {Category.CONFIRMED: Status.COMPLETED, Category.DENIED: Status.FAILED}
+
+
+class PastedFile(NamedTuple):
+    """A pasted name without its folder, and the size in bytes or the SHA-256 hex digest if its line has one."""
+
+    name: str
+    size: int | None = None
+    sha256: str | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class Proposal:
-    """What to record for one export. It is stored as JSON, with the attempt and the evidence that were judged.
+    """What to record for one export. It is stored as JSON, with the status, attempt and evidence that were judged.
 
     Attributes:
-        answer: The answer to save, if any.
-        size: The size that the list gives, as `sha256` is its hash.
+        reference: Who told the user.
+        tick: What was ticked in the export's row, so that the form can show it again.
+        statement: The answer to save, if any.
     """
 
-    reply: ReplyKind
     reference: str
+    tick: ArrivalAnswer | None
+    status: Status
     attempt_id: UUID | None
     evidence_count: int
+    may_be_replaced: bool
     category: Category = Category.UNAFFECTED
     detail: str = ""
-    answer: ArrivalAnswer | None = None
-    size: int | None = None
-    sha256: str | None = None
+    statement: PartnerStatement | None = None
 
     @property
     def outcome(self) -> Status | None:
         return OUTCOMES.get(self.category)
 
-    def list_records(self, action: BulkAction, job: ExportJob) -> list[UserEvidence]:
-        """Return the answer as evidence. It is the same on every call, so a retry can tell that it is saved."""
-        source = {"reference": self.reference, "observed_by": action.requested_by, "observed_at": action.created_at}
-        match self.answer:
-            case ArrivalAnswer.RECEIVED:
-                file = {"name": job.expected_file_name, "size": self.size, "sha256": self.sha256}
-                return [PartnerStatement.model_validate({"received": True, **file, **source})]
-            case ArrivalAnswer.MISSING:
-                return [PartnerStatement.model_validate({"received": False, **source})]
-            case ArrivalAnswer.UNSURE:
-                return [Document.model_validate({"is_partner_answer": True, **source})]
-            case _:
-                return []
-
 
 _PROPOSAL: Final = TypeAdapter(Proposal)
-_OLD_GROUPS: Final = {
-    "disputed": (Category.DISPUTED, ArrivalAnswer.RECEIVED),
-    "different": (Category.DOUBTFUL, ArrivalAnswer.RECEIVED),
-    "named": (Category.CONFIRMED, ArrivalAnswer.RECEIVED),
-    "delivered": (Category.PROVED_DELIVERED, None),
-    "not_delivered": (Category.PROVED_UNDELIVERED, None),
-    "missing": (Category.UNDECIDED, ArrivalAnswer.UNSURE),
-}
-"""The groups of releases up to 2.0. Those did not ask where a list was from, so it counts as a folder's."""
 
 
 def encode_proposal(proposal: Proposal) -> Any:
     return _PROPOSAL.dump_python(proposal, mode="json")
 
 
-def decode_proposal(stored: dict[str, Any]) -> Proposal:
-    if "group" in stored:  # The action was confirmed before an upgrade.
-        category, answer = _OLD_GROUPS[stored["group"]]
-        if stored["size"] is not None or stored["sha256"]:
-            answer = ArrivalAnswer.RECEIVED
-        stored = stored | {"reply": ReplyKind.FOLDER_LIST, "category": category, "answer": answer}
-    return _PROPOSAL.validate_python(stored)
+def decode_proposal(stored: dict[str, Any]) -> Proposal | None:
+    """Return None if no answer has been entered, or if a release up to 2.1 has guessed it from a list."""
+    return _PROPOSAL.validate_python(stored) if "statement" in stored else None
 
 
 def list_names(case: AttemptCase) -> set[str]:
-    """Return the names under which a list can have the export's files."""
-    return {*_list_data_names(case), *_list_control_names(case)}
+    """Return the names under which the partner can know the export's files."""
+    return {*_list_data_names(case), *case.history.control_file_names}
 
 
 def _list_data_names(case: AttemptCase) -> set[str]:
     return set(filter(None, (case.job.expected_file_name, case.history.name_at_partner)))
-
-
-def _list_control_names(case: AttemptCase) -> list[str]:
-    return [file.name for file in case.delivery.files[1:]] if case.delivery else []
-
-
-def is_mentioned(case: AttemptCase, listing: PartnerList) -> bool:
-    """Return whether a list has any trace of the file: also renamed, shortened, or under its temporary name."""
-    if list_names(case) & listing.files.keys():
-        return True
-    name = case.sent.name
-    key = case.job.delivery_key
-    telling_part = key[:SHOWN_KEY_LENGTH] if key in name else re.sub(r"(?<=.)(\.[A-Za-z]\w*)+$", "", name)
-    return listing.mentions(telling_part) or listing.mentions(str(case.job.attempt_id))
 
 
 def may_be_another_exports(answered: AttemptCase) -> bool:
@@ -173,113 +117,152 @@ def may_be_another_exports(answered: AttemptCase) -> bool:
     return is_identical or bool(answered.differences) or answered.job.status == Status.FAILED
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, kw_only=True)
 class PartnerReply:
-    """What a partner has said about the exports of `action`. `listing` is empty unless the reply is a list."""
+    """What a user has entered on the form for several exports.
 
-    action: BulkAction
-    kind: ReplyKind
+    Attributes:
+        ticks: `RECEIVED` or `MISSING`, by export ID.
+        received: The lines that were pasted as received, by name.
+        denied: The names that were pasted as never received.
+        shared_names: The result of `find_shared_names()`.
+    """
+
     reference: str
-    listing: PartnerList
+    entered_by: str
+    entered_at: datetime = field(default_factory=timezone.now)
+    ticks: Mapping[UUID, ArrivalAnswer] = field(default_factory=dict)
+    received: Mapping[str, Sequence[PastedFile]] = field(default_factory=dict)
+    denied: Collection[str] = frozenset()
+    shared_names: Collection[str] = frozenset()
+
+    def says_received(self, case: AttemptCase) -> bool:
+        is_pasted = any(name in self.received for name in _list_data_names(case))
+        return is_pasted or self.ticks.get(case.job.id) is ArrivalAnswer.RECEIVED
+
+    def says_never_received(self, case: AttemptCase) -> bool:
+        is_pasted = any(name in self.denied for name in _list_data_names(case))
+        return is_pasted or self.ticks.get(case.job.id) is ArrivalAnswer.MISSING
 
     def propose(self, case: AttemptCase) -> Proposal:
         job = case.job
         blank = Proposal(
-            reply=self.kind, reference=self.reference, attempt_id=job.attempt_id, evidence_count=len(case.evidence)
+            reference=self.reference,
+            tick=self.ticks.get(job.id),
+            status=Status(job.status),
+            attempt_id=job.attempt_id,
+            evidence_count=len(case.evidence),
+            may_be_replaced=case.may_be_replaced,
         )
         is_unknown = job.status == Status.OUTCOME_UNKNOWN
-        if not is_unknown and job.failure_reason != FailureReason.NOT_DELIVERED:
-            return blank
-        if case.delivery is None:
-            return _leave(blank, "Its contract cannot be read.") if is_unknown else blank
+        if self.says_received(case) and (is_unknown or job.failure_reason == FailureReason.NOT_DELIVERED):
+            return self._judge_yes(case, blank)
+        if self.says_never_received(case) and is_unknown:
+            return self._judge_denial(case, blank)
+        if self.says_never_received(case) and job.status == Status.COMPLETED:
+            return _leave(blank, "They say that they never received it, but it is recorded as delivered.")
+        return replace(blank, category=Category.UNANSWERED) if is_unknown else blank
 
-        entries = {ListedFile()} if is_unknown and self.kind is ReplyKind.ALL else self._find_entries(case)
-        if len(entries) > 1:
+    def _build_statement(self, **content: Any) -> PartnerStatement:
+        source = {"reference": self.reference, "observed_by": self.entered_by, "observed_at": self.entered_at}
+        return PartnerStatement.model_validate(content | source)
+
+    def _judge_yes(self, case: AttemptCase, blank: Proposal) -> Proposal:
+        files = self._find_pasted_files(case)
+        sizes = {file.size for file in files} - {None}
+        hashes = {file.sha256 for file in files} - {None}
+        if len(sizes) > 1 or len(hashes) > 1:
             return _leave(blank, "Their list has this name twice, with different sizes or content.")
-        if entries:
-            (file,) = entries
-            return self._judge_yes(
-                case, replace(blank, answer=ArrivalAnswer.RECEIVED, size=file.size, sha256=file.sha256)
-            )
-        return self._judge_omission(case, blank) if is_unknown else blank
 
-    def _find_entries(self, case: AttemptCase) -> set[ListedFile]:
-        entries = {file for name in _list_data_names(case) for file in self.listing.files.get(name, ())}
-        if case.delivery and case.delivery.namesakes:  # A reused name is listed once for each delivery.
-            sent = case.sent
-            ours = {file for file in entries if file.size in {None, sent.size} and file.sha256 in {None, sent.sha256}}
-            return ours or entries
-        return entries
+        statement = self._build_statement(
+            received=True,
+            lacks_control_files=any(name in self.denied for name in case.history.control_file_names),
+            name=case.sent.name,
+            size=next(iter(sizes), None),
+            sha256=next(iter(hashes), None),
+        )
+        answered = case.with_records([statement])
+        if objection := self._find_objection(case, answered, statement):
+            return _leave(blank, objection)
 
-    def _with_answer(self, case: AttemptCase, proposal: Proposal) -> AttemptCase:
-        return case.with_records(proposal.list_records(self.action, case.job))
-
-    def _judge_yes(self, case: AttemptCase, yes: Proposal) -> Proposal:
-        answered = self._with_answer(case, yes)
-        if may_be_another_exports(answered):
-            return _leave(replace(yes, answer=None), SHARED_NAME)
-        if objection := self._find_saved_objection(case, yes):
-            return _leave(replace(yes, answer=None), objection)
-
-        differences = " ".join(difference.text for difference in answered.differences)
+        yes = replace(blank, statement=statement)
+        differences = describe_differences(statement, case.sent)
         if case.job.status == Status.FAILED:
             return replace(yes, category=Category.DISPUTED, detail=differences)
         if choose_outcome(ArrivalAnswer.RECEIVED, answered) is not Status.COMPLETED:
             return _leave(yes, differences or answered.verdict.reason)
-        if doubt := self._find_doubt(answered, yes):
+        if blank.tick is None and not self._names_control_files(case):
+            return _leave(yes, "Their list has the file, but not its control file. Ask whether they received that too.")
+        if doubt := _find_doubt(answered, statement):
             return _leave(yes, doubt)
         return replace(yes, category=Category.CONFIRMED)
 
-    def _find_saved_objection(self, case: AttemptCase, yes: Proposal) -> str:
-        """Return what a saved answer says is wrong with the delivery, if this reply is too vague to take it back."""
+    def _find_pasted_files(self, case: AttemptCase) -> list[PastedFile]:
+        files = [file for name in _list_data_names(case) for file in self.received.get(name, ())]
+        if case.delivery and case.delivery.namesakes:  # A reused name is listed once for each delivery.
+            sent = case.sent
+            ours = [file for file in files if file.size in {None, sent.size} and file.sha256 in {None, sent.sha256}]
+            return ours or files
+        return files
+
+    def _names_control_files(self, case: AttemptCase) -> bool:
+        return all(name in self.received for name in case.history.control_file_names)
+
+    def _find_objection(self, case: AttemptCase, answered: AttemptCase, yes: PartnerStatement) -> str:
+        """Return why their yes must not even be saved from here, or an empty string."""
+        if case.delivery is None:
+            return "Its contract cannot be read."
+        if may_be_another_exports(answered):
+            return SHARED_NAME
+        # Saving that would have the control file delivered, which only the form for one export explains.
+        if yes.lacks_control_files and case.job.status == Status.OUTCOME_UNKNOWN:
+            return "They received the file, but not its control file."
+
+        # A vaguer yes must not take back what a saved answer says is wrong with the delivery.
         saved = case.open_answer
         if saved is None:
             return ""
-        if saved.lacks_control_files and self._omits_control_file(case):
+        if saved.lacks_control_files and not self._names_control_files(case):
             return "They said earlier that its control file is missing."
-        if any(getattr(yes, difference.attribute, None) is None for difference in case.differences):
+        if any(getattr(yes, difference.attribute) is None for difference in case.differences):
             return f"They described another file earlier. {describe_differences(saved, case.sent)}"
         return ""
 
-    def _omits_control_file(self, case: AttemptCase) -> bool:
-        return any(name not in self.listing.files for name in _list_control_names(case))
-
-    def _find_doubt(self, answered: AttemptCase, yes: Proposal) -> str:
-        if self.kind.is_list and self._omits_control_file(answered):
-            return "Their list has the file, but not its control file. Ask whether they received that too."
-        if answered.proven_status is Status.COMPLETED:
-            return ""
-        if not is_confirmed(answered.evidence, answered.sent, answered.other_files):
-            return "We saw another file under this name, or an incomplete one."
-        # If not even the right checksum would be proof, something on record speaks against their yes.
-        at_best = self._with_answer(answered, replace(yes, sha256=answered.sent.sha256))
-        return "" if at_best.proven_status is Status.COMPLETED else at_best.verdict.reason
-
-    def _judge_omission(self, case: AttemptCase, blank: Proposal) -> Proposal:
+    def _judge_denial(self, case: AttemptCase, blank: Proposal) -> Proposal:
+        if case.delivery is None:
+            return _leave(blank, "Its contract cannot be read.")
+        # An old email about the original would otherwise deny its replacement.
+        if blank.tick is None and case.sent.name in self.shared_names:
+            return replace(blank, category=Category.NEEDS_TICK)
+        if any(name.casefold() in self._received_names for name in list_names(case)):
+            return _leave(blank, "They received a file of a similar name. It may be this one, or its control file.")
         saved = find_current_statement(case.evidence)
         if saved and saved.received:  # This reply may be the older one, so it must not take that answer back.
             return _leave(blank, "They said earlier that they have a file of this name.")
 
-        unsure = replace(blank, answer=ArrivalAnswer.UNSURE)
-        has_trace = is_mentioned(case, self.listing)
-        if self.kind.is_from_log and not has_trace:
-            return self._judge_denial(case, replace(blank, answer=ArrivalAnswer.MISSING))
-        match choose_outcome(ArrivalAnswer.UNSURE, self._with_answer(case, unsure)):
-            case Status.COMPLETED:
-                return replace(unsure, category=Category.PROVED_DELIVERED, detail=case.verdict.reason)
-            case Status.FAILED if not has_trace:
-                return replace(unsure, category=Category.PROVED_UNDELIVERED, detail=case.verdict.reason)
-            case _:
-                return replace(unsure, category=Category.MENTIONED if has_trace else Category.UNDECIDED)
-
-    def _judge_denial(self, case: AttemptCase, denial: Proposal) -> Proposal:
-        answered = self._with_answer(case, denial)
-        is_premature = is_denial_premature(answered)
-        if is_premature:
-            denial = replace(denial, answer=ArrivalAnswer.UNSURE)
+        statement = self._build_statement(received=False)
+        answered = case.with_records([statement])
+        denial = replace(blank, statement=statement)
         if choose_outcome(ArrivalAnswer.MISSING, answered) is not Status.FAILED:
-            return _leave(denial, "It is not in their log, but it was reported or seen there earlier.")
-        return replace(denial, category=Category.MAY_STILL_ARRIVE if is_premature else Category.DENIED)
+            return _leave(denial, "They say that they never received it, but it was reported or seen there earlier.")
+        if is_denial_premature(answered):
+            return replace(blank, category=Category.MAY_STILL_ARRIVE)
+        return replace(denial, category=Category.DENIED)
+
+    @cached_property
+    def _received_names(self) -> str:
+        """One text in which to find a file that their system has renamed, such as "a.csv" to "20261230_A.CSV"."""
+        return "\n".join(self.received).casefold()
+
+
+def _find_doubt(answered: AttemptCase, yes: PartnerStatement) -> str:
+    if answered.proven_status is Status.COMPLETED:
+        return ""
+    if not is_confirmed(answered.evidence, answered.sent, answered.other_files):
+        return "We saw another file under this name, or an incomplete one."
+    # If not even the right checksum would be proof, something on record speaks against their yes.
+    at_best = answered.with_records([yes.model_copy(update={"sha256": answered.sent.sha256})])
+    return "" if at_best.proven_status is Status.COMPLETED else at_best.verdict.reason
 
 
 def _leave(proposal: Proposal, doubt: str) -> Proposal:

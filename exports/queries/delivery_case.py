@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from uuid import UUID
 
-from django.db.models import QuerySet
+from django.db.models import Count, QuerySet
 
 from exports.contracts.connection import ProofTerms
 from exports.contracts.contract import Contract
@@ -109,6 +109,21 @@ def find_same_name_exports(job: ExportJob, location: str) -> QuerySet[ExportJob]
     sharing = DestinationContract.objects.filter(location=location)
     jobs = ExportJob.objects.filter(destination_id__in=sharing.values("destination_id"))
     return jobs.filter(expected_file_name=job.expected_file_name).exclude(id=job.id)
+
+
+def find_shared_names(jobs: Sequence[ExportJob]) -> set[str]:
+    """Return those file names of `jobs` under which several exports were authorized to deliver.
+
+    The search covers every destination that has ever used the same location as one of theirs.
+    """
+    own = DestinationContract.objects.filter(destination_id__in={job.destination_id for job in jobs})
+    sharing = DestinationContract.objects.filter(location__in=own.values("location"))
+    same_name = ExportJob.objects.filter(
+        destination_id__in=sharing.values("destination_id"),
+        expected_file_name__in={job.expected_file_name for job in jobs},
+    )
+    counted = same_name.values("expected_file_name").annotate(count=Count("id"))
+    return set(counted.filter(count__gt=1).values_list("expected_file_name", flat=True))
 
 
 def build_case(job: ExportJob, terms: ProofTerms, file: ExpectedFile, evidence: tuple[Evidence, ...] = ()) -> Case:

@@ -181,6 +181,14 @@ class History:
         return self.job.expected_file_name
 
     @property
+    def control_file_names(self) -> list[str]:
+        contract = self.contract
+        name = self.job.expected_file_name
+        if contract is None or name is None:
+            return []
+        return [control_file.get_name(name) for control_file in contract.proof.control_files]
+
+    @property
     def replacement(self) -> ExportJob | None:
         """The replacement in `related` that prevents another one, or None."""
         return next((job for job in self.related if job.prevents_replacement), None)

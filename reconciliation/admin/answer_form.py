@@ -1,5 +1,6 @@
 """The one form of "Reconcile" and "Correct". It asks what the partner said, and records what follows from that."""
 
+import re
 from functools import cached_property
 from typing import Any, Final, NamedTuple
 
@@ -24,11 +25,13 @@ from reconciliation.admin.choices import (
     explain_needed_proof,
     list_answers,
 )
+from reconciliation.admin.pasted_names import get_base_name
 from reconciliation.answers import ANSWER_REFERENCE, NO_ANSWER, ArrivalAnswer, is_denial_premature
 from reconciliation.case import AttemptCase
-from reconciliation.partner_list import get_base_name, parse_size
 
 COMPARED: Final = ("name", "size", "sha256")
+SIZE: Final = re.compile(r"\d{1,18}|\d{1,3}([\s.,']\d{3}){1,5}")
+"""A number of bytes, with or without thousands separators."""
 SAME: Final = Badge("green", "Same", mark="✓")
 DIFFERS: Final = Badge("red", "Differs", mark="✕")
 NEW_EVIDENCE: Final = "Nothing was recorded, because there is news about this file. Read it below, and click again."
@@ -344,10 +347,11 @@ class AnswerForm(ActionForm):
 
     def clean_size(self) -> int | None:
         text = self.cleaned_data["size"].lower().removesuffix("bytes").strip()
-        size = parse_size(text)
-        if text and size is None:
+        if not text:
+            return None
+        if not SIZE.fullmatch(text):
             raise forms.ValidationError("Enter the exact number of bytes, such as 81,550.")
-        return size
+        return int(re.sub(r"\D", "", text))
 
     def clean_sha256(self) -> str | None:
         return self.cleaned_data["sha256"].lower() or None

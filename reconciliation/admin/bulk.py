@@ -1,8 +1,8 @@
 """The pages that reconcile several exports: the partner's reply, a preview, and the result."""
 
 from collections import Counter
-from collections.abc import Sequence
-from typing import Final
+from collections.abc import Collection, Mapping, Sequence
+from uuid import UUID
 
 from django.contrib import messages
 from django.db import transaction
@@ -30,6 +30,7 @@ from reconciliation.admin.bulk_cards import (
 from reconciliation.admin.choices import SAVE
 from reconciliation.admin.reply_form import ReplyForm
 from reconciliation.bulk_reconciliation import (
+    BEFORE_UPGRADE,
     CHANGED,
     NOW_DISPUTED,
     SKIPPED,
@@ -38,15 +39,7 @@ from reconciliation.bulk_reconciliation import (
     store_proposals,
 )
 from reconciliation.case import load_attempt_cases
-from reconciliation.proposals import Category, Proposal, ReplyKind, decode_proposal
-
-REPLIES: Final = {
-    ReplyKind.ALL: "says that they received all of the files",
-    ReplyKind.FOLDER_LIST: "sent a list that may show only their folder",
-    ReplyKind.LOG_LIST: "sent a list from their server's log",
-    ReplyKind.NONE_IN_LOG: "checked the server's log, and received none of the files",
-    ReplyKind.UNSURE: "cannot tell whether the files arrived",
-}
+from reconciliation.proposals import Category, Proposal, decode_proposal
 
 
 def plan_reconciliation(request: HttpRequest, page: BulkView) -> HttpResponse:
@@ -56,17 +49,21 @@ def plan_reconciliation(request: HttpRequest, page: BulkView) -> HttpResponse:
         messages.error(request, "These exports went to different partners. Select the exports of one partner.")
         return HttpResponseRedirect(page.get_back_url())
 
-    if _has_reply(action):
-        if CONFIRMED in request.POST:
-            return _confirm(request, action)
-        if request.method != "POST" and "again" not in request.GET:
-            return _render_preview(request, page)
-    return _ask_for_reply(request, page)
+    proposals = _load_proposals(action)
+    if CONFIRMED in request.POST:
+        return _confirm(request, action, proposals)
+    if proposals and request.method != "POST" and "again" not in request.GET:
+        return _render_preview(request, page, proposals)
+    return _ask_for_reply(request, page, proposals)
 
 
-def _has_reply(action: BulkAction) -> bool:
-    """Return False also for the proposals of releases up to 2.0, which did not ask where a list was from."""
-    return action.items.filter(proposal__has_key="reply").exists()
+def _load_proposals(action: BulkAction) -> dict[UUID, Proposal]:
+    """Return the proposals by export ID. There are none until an answer has been entered."""
+    proposals = {}
+    for job_id, stored in action.items.order_by("job_id").values_list("job_id", "proposal"):
+        if proposal := decode_proposal(stored):
+            proposals[job_id] = proposal
+    return proposals
 
 
 def _list_jobs(page: BulkView) -> list[ExportJob]:
@@ -78,38 +75,35 @@ def _lock_unconfirmed(action: BulkAction) -> bool:
     return BulkAction.objects.select_for_update().filter(id=action.id, confirmed_at=None).exists()
 
 
-def _ask_for_reply(request: HttpRequest, page: BulkView) -> HttpResponse:
+def _ask_for_reply(request: HttpRequest, page: BulkView, entered: Mapping[UUID, Proposal]) -> HttpResponse:
     action = page.record
     cases = load_attempt_cases(_list_jobs(page))
-    form = ReplyForm(posted_data(request), request.FILES or None, action=action, cases=cases)
-    histories = form.histories
-    prefetch_requests(histories)
-    if obstacle := _find_obstacle(histories):
+    prefetch_requests([case.history for case in cases])
+    form = ReplyForm(posted_data(request), action=action, cases=cases, entered=entered)
+    asked = form.asked
+    if obstacle := _find_obstacle(asked):
         return page.render_notice(obstacle)
 
-    # "All" and "none" must not cover an export that was still being sent when the partner was asked.
-    asked_about = [history.job.id for history in histories]
-    if is_stale(request, asked_about):
-        return refuse_stale_form(request, f"{bulk_url(action.id)}?again")
     if form.is_valid():
+        if other_names := form.describe_other_names():
+            messages.warning(request, other_names)
         with transaction.atomic():
             if _lock_unconfirmed(action):
-                store_proposals(form.reply, cases)
+                store_proposals(action, form.reply, cases)
         return HttpResponseRedirect(bulk_url(action.id))
 
-    partner = histories[0].job.destination.name
-    contact = partner_message.find_contact(histories[0].job)
+    partner = asked[0].job.destination.name
+    contact = partner_message.find_contact(asked[0].job)
     return page.render_template(
         "admin/reconciliation/bulk/reply.html",
         status=400 if form.errors else 200,
-        title=f"Did {counted(len(histories), 'file')} reach {partner}?",
+        title=f"Did {counted(len(asked), 'file')} reach {partner}?",
         ask_title=f"Ask {partner}: {contact}" if contact else f"Ask {partner}",
-        email=partner_message.write_log_email(histories),
-        total=len(histories),
-        rows=[describe_file(history) for history in histories[:MAX_ROWS]],
-        left_out=len(cases) - len(histories),
+        email=partner_message.write_log_email(asked),
+        has_control_files=any(history.control_file_names for history in asked),
+        left_out=len(cases) - len(asked),
+        is_outdated=not entered and action.items.exclude(proposal={}).exists(),
         form=form,
-        shown_state=get_shown_digest(request, asked_about),
     )
 
 
@@ -123,41 +117,32 @@ def _find_obstacle(unknown: Sequence[History]) -> Notice | None:
     return None
 
 
-def _load_exports(page: BulkView) -> list[ProposedExport]:
-    items = {item.job_id: item for item in page.record.items.all()}
-    histories = load_histories(job for job in _list_jobs(page) if job.id in items)
+def _load_exports(page: BulkView, proposals: Mapping[UUID, Proposal]) -> list[ProposedExport]:
+    results = dict(page.record.items.values_list("job_id", "outcome"))
+    histories = load_histories(job for job in _list_jobs(page) if job.id in proposals)
     prefetch_requests(histories.values())
     prefetch_decisions(histories.values())
-    return [
-        ProposedExport(history, decode_proposal(items[job_id].proposal), items[job_id].outcome)
-        for job_id, history in histories.items()
-    ]
+    return [ProposedExport(history, proposals[job_id], results[job_id]) for job_id, history in histories.items()]
 
 
 def _describe_reply(export: ProposedExport) -> str:
-    proposal = export.proposal
-    return f"{export.history.job.destination.name} {REPLIES[proposal.reply]} (“{proposal.reference}”)."
+    return f"This is what {export.history.job.destination.name} said (“{export.proposal.reference}”)."
 
 
-def _list_proposals(action: BulkAction) -> list[Proposal]:
-    return [decode_proposal(stored) for stored in action.items.order_by("job_id").values_list("proposal", flat=True)]
-
-
-def _render_preview(request: HttpRequest, page: BulkView) -> HttpResponse:
-    exports = _load_exports(page)
-    proposals = [export.proposal for export in sorted(exports, key=lambda export: export.history.job.id)]
-    title, button = _name_decision(proposals)
+def _render_preview(request: HttpRequest, page: BulkView, proposals: Mapping[UUID, Proposal]) -> HttpResponse:
+    exports = _load_exports(page, proposals)
+    title, button = _name_decision(proposals.values())
     return page.render_template(
         "admin/reconciliation/bulk/preview.html",
         title=title,
         button=button,
         reply=_describe_reply(exports[0]),
-        cards=list_preview_cards(exports),
+        cards=list_preview_cards(request, exports),
         shown_state=get_shown_digest(request, proposals),
     )
 
 
-def _name_decision(proposals: Sequence[Proposal]) -> tuple[str, str]:
+def _name_decision(proposals: Collection[Proposal]) -> tuple[str, str]:
     """Return the preview's title, and the label of its button, which is empty if there is nothing to record."""
     counts = Counter(proposal.outcome for proposal in proposals)
     total = sum(proposal.category is not Category.UNAFFECTED for proposal in proposals)
@@ -169,26 +154,28 @@ def _name_decision(proposals: Sequence[Proposal]) -> tuple[str, str]:
         case [outcome]:
             share = files if counts[outcome] == total else f"{counts[outcome]:,} of {files}"
             return f"Mark {share} as {name_outcome(outcome)}?", f"Mark {counts[outcome]:,} as {name_outcome(outcome)}"
-        case _ if any(proposal.answer for proposal in proposals):
-            return f"Save their answer about {files}?", SAVE
+        case _ if answers := sum(proposal.statement is not None for proposal in proposals):
+            return f"Save their answer about {counted(answers, 'file')}?", SAVE
         case _:
             return "This answer settles nothing", ""
 
 
-def _confirm(request: HttpRequest, action: BulkAction) -> HttpResponse:
-    if any(proposal.outcome for proposal in _list_proposals(action)):
+def _confirm(request: HttpRequest, action: BulkAction, proposals: Mapping[UUID, Proposal]) -> HttpResponse:
+    if not proposals:  # The preview was opened before an upgrade.
+        return HttpResponseRedirect(bulk_url(action.id))
+    if any(proposal.outcome for proposal in proposals.values()):
         require_reauthentication(request)
     with transaction.atomic():
         if _lock_unconfirmed(action):
-            proposals = _list_proposals(action)
-            if is_stale(request, proposals):  # Another tab has changed the partner's reply.
+            locked = _load_proposals(action)
+            if is_stale(request, locked):  # Another tab has changed the partner's reply.
                 return refuse_stale_form(request, bulk_url(action.id))
-            bulk_action.confirm(action, proposals[0].reference)
+            bulk_action.confirm(action, next(iter(locked.values())).reference)
     return HttpResponseRedirect(bulk_url(action.id))
 
 
 def show_result(request: HttpRequest, page: BulkView) -> HttpResponse | None:
-    exports = _load_exports(page) if _has_reply(page.record) else []
+    exports = _load_exports(page, _load_proposals(page.record))
     if not exports:
         return None
     return page.render_template(
@@ -212,6 +199,7 @@ def register_bulk_action() -> None:
             NOW_DISPUTED: "Recorded as failed, but the partner has it. Correct it under Needs attention",
             SKIPPED: "Skipped. No answer was saved",
             CHANGED: "Skipped because it has changed meanwhile. Review it individually",
+            BEFORE_UPGRADE: "Skipped, because an upgrade came first. Reconcile it again, with an answer that names it",
             # Only releases up to 2.0 stored this result.
             "DifferenceSaved": "The partner's file differs. The answer is saved. Review it individually",
         }

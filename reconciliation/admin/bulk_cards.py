@@ -8,8 +8,8 @@ from uuid import UUID
 
 from django.http import HttpRequest
 
-from exports.admin.base.access import tenant_scope
-from exports.admin.base.colleagues import advise
+from exports.admin.base.access import may, tenant_scope
+from exports.admin.base.colleagues import advise, name_colleagues
 from exports.admin.exports import partner_message
 from exports.admin.exports.bulk_replace import is_replacement_advised
 from exports.admin.exports.next_steps import list_next_steps
@@ -26,16 +26,13 @@ MAX_ROWS: Final = 200
 CAUSES: Final = {
     Category.DISPUTED: "Received, but recorded as not delivered",
     Category.CONFIRMED: "Received",
-    Category.PROVED_DELIVERED: "Proved by our records",
-    Category.DENIED: "Not in their server's log",
-    Category.PROVED_UNDELIVERED: "Proved by our records",
-    Category.UNDECIDED: "They cannot tell",
-    Category.MENTIONED: "Named only inside other text",
-    Category.MAY_STILL_ARRIVE: "Not in their log, but could still arrive",
+    Category.DENIED: "Never received",
+    Category.MAY_STILL_ARRIVE: "Never received, but could still arrive",
+    Category.NEEDS_TICK: "Pasted as never received, but another export has the same name",
     Category.DOUBTFUL: "In doubt",
+    Category.UNANSWERED: "They didn't say",
     Category.UNAFFECTED: "Nothing to reconcile",
 }
-LIST_CAUSES: Final = CAUSES | {Category.CONFIRMED: "On their list", Category.UNDECIDED: "Not on their list"}
 
 
 class ProposedExport(NamedTuple):
@@ -89,11 +86,17 @@ def describe_file(history: History, detail: str = "", page: str = "change") -> F
     return FileRow(history.name or "Export", export_url(job.id, page), sent, partner_message.file_tag(history), detail)
 
 
-def list_preview_cards(exports: Sequence[ProposedExport]) -> list[FileCard]:
+def list_preview_cards(request: HttpRequest, exports: Sequence[ProposedExport]) -> list[FileCard]:
     by_category = defaultdict(list)
     for export in exports:
         by_category[export.proposal.category].append(export)
-    return [_build_card(category, by_category[category], "mark") for category in Category if category in by_category]
+
+    cards = []
+    for category in Category:
+        if members := by_category[category]:
+            card = _build_card(category, members, "mark")
+            cards.append(_warn_of_denial(request, card, members) if category is Category.DENIED else card)
+    return cards
 
 
 def list_result_cards(request: HttpRequest, exports: Sequence[ProposedExport]) -> list[FileCard]:
@@ -115,7 +118,7 @@ def list_result_cards(request: HttpRequest, exports: Sequence[ProposedExport]) -
             if category in OUTCOMES:
                 card = _advise_on_decided(request, card, members, undecided)
             elif card.email:
-                card = replace(card, step=f"{card.step} Then enter their answer under “Needs attention”.")
+                card = replace(card, step=f"{card.step} Enter their answer under “Needs attention”.")
             cards.append(card)
     return cards
 
@@ -125,8 +128,9 @@ def _find_present_category(export: ProposedExport) -> Category | None:
     status = export.history.job.status
     if export.result == NOW_DISPUTED and status == Status.FAILED:
         return Category.DISPUTED
-    is_still_unknown = export.result == STILL_UNKNOWN and status == Status.OUTCOME_UNKNOWN
-    return export.proposal.category if is_still_unknown or export.result in {status, SKIPPED} else None
+    if export.result in {STILL_UNKNOWN, SKIPPED} and export.proposal.status == status:
+        return export.proposal.category
+    return export.proposal.category if export.result == status else None
 
 
 def _name_count(count: int) -> str:
@@ -134,7 +138,6 @@ def _name_count(count: int) -> str:
 
 
 def _build_card(category: Category, exports: Sequence[ProposedExport], mark: str) -> FileCard:
-    reply = exports[0].proposal.reply
     histories = [export.history for export in exports]
     these = _name_count(len(exports))
     if outcome := OUTCOMES.get(category):
@@ -143,9 +146,8 @@ def _build_card(category: Category, exports: Sequence[ProposedExport], mark: str
         is_unknown = all(history.job.status == Status.OUTCOME_UNKNOWN for history in histories)
         effect = f"{these} {'stays' if len(exports) == 1 else 'stay'} {'unknown' if is_unknown else 'as recorded'}"
 
-    cause = (LIST_CAUSES if reply.is_list else CAUSES)[category]
     rows = [_describe_export(category, export) for export in exports[:MAX_ROWS]]
-    return _advise(FileCard(f"{cause}: {effect}", len(exports), rows), category, histories)
+    return _advise(FileCard(f"{CAUSES[category]}: {effect}", len(exports), rows), category, histories)
 
 
 def _describe_export(category: Category, export: ProposedExport) -> FileRow:
@@ -165,13 +167,12 @@ def _advise(card: FileCard, category: Category, histories: Sequence[History]) ->
     whom = partner_message.name_contact(histories[0].job)
     explanation = step = email = ""
     match category:
-        case Category.UNDECIDED:
-            explanation = f"Their system may have picked {'it' if card.total == 1 else 'these'} up."
-            step = f"Ask {whom} to have the server's log checked."
+        case Category.UNANSWERED:
+            step = f"Ask {whom} to look {'it' if card.total == 1 else 'each one'} up in the server's log."
             email = partner_message.write_log_email(histories)
-        case Category.MENTIONED:
-            explanation = "A name in quotes, in a longer name or in a line of a log does not say that the file arrived."
-            step = f"Ask {whom} for only the names of the files that they received."
+        case Category.NEEDS_TICK:
+            explanation = "Their answer may be about that export's file."
+            step = f"Ask {whom} about the file that was sent at the time shown here, and then tick its row."
             email = partner_message.write_log_email(histories)
         case Category.MAY_STILL_ARRIVE:
             explanation = "Our sending was interrupted, and nothing shows that it has ended."
@@ -181,11 +182,26 @@ def _advise(card: FileCard, category: Category, histories: Sequence[History]) ->
         case Category.DISPUTED:
             explanation = "Their answer puts the record in dispute. Do not send such a file again."
             step = "Once the answer is saved, open each one: its page says who can correct it."
-        case Category.DENIED:
-            explanation = "They may get no privacy notices about a file that is marked as not delivered."
-            latest = partner_message.describe_sending_time(histories[-1].job)  # They are in the order of sending.
-            step = f"The latest was sent {latest}. If they checked their log before then, ask them again first."
     return replace(card, explanation=explanation, step=step, email=email)
+
+
+def _warn_of_denial(request: HttpRequest, card: FileCard, exports: Sequence[ProposedExport]) -> FileCard:
+    latest = exports[-1].history.job  # They are in the order of sending.
+    them, last = ("it", "it") if card.total == 1 else ("them", "the last of these")
+    step = (
+        f"Go on only if they checked their log after we sent {last}, {partner_message.describe_sending_time(latest)}. "
+        "Otherwise people could be contacted twice, or after they have opted out."
+    )
+    if not any(export.proposal.may_be_replaced for export in exports):
+        return replace(card, step=step)
+
+    if may(request, "replace_exportjob"):
+        next_step = f"Next, you decide whether to send {them} again."
+    elif names := name_colleagues(request, latest.tenant_id, "replace_exportjob"):
+        next_step = f"Next, {names} decides whether to send {them} again."
+    else:
+        next_step = advise(request, latest.tenant_id, "replace_exportjob", f"send {them} again")
+    return replace(card, explanation=f"Nothing is sent again by itself. {next_step}", step=step)
 
 
 def _advise_on_decided(

@@ -1,152 +1,165 @@
-"""The form that asks what a partner said about several files."""
+"""The form that asks what a partner said about each of several files."""
 
-from collections.abc import Sequence
-from typing import Any, Final, NamedTuple
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from functools import cached_property
+from typing import Final, NamedTuple
+from uuid import UUID
 
 from django import forms
-from django.forms.boundfield import BoundWidget
+from django.http import QueryDict
 from django.utils import timezone
+from django.utils.text import get_text_list
 
-from exports.admin.base.forms import ActionForm, conditional, radio_choice
-from exports.admin.exports.partner_message import find_first_sending, has_control_files
+from exports.admin.base.forms import ActionForm, radio_choice
+from exports.admin.exports.partner_message import NEVER_RECEIVED, RECEIVED, find_first_sending
 from exports.models import BulkAction
+from exports.queries.delivery_case import find_shared_names
 from exports.states import Status
 from exports.support.dates import format_day
+from exports.support.printable import make_printable
 from reconciliation.admin.answer_form import ask_who_told
+from reconciliation.admin.bulk_cards import MAX_ROWS, FileRow, describe_file
+from reconciliation.admin.pasted_names import MAX_QUOTED_LENGTH, PasteError, read_pasted_files
 from reconciliation.answers import ArrivalAnswer
 from reconciliation.bulk_reconciliation import find_other_exports_at_risk
 from reconciliation.case import AttemptCase
-from reconciliation.partner_list import PartnerList, PartnerListError, read_partner_list
-from reconciliation.proposals import PartnerReply, ReplyKind, is_mentioned, list_names
+from reconciliation.proposals import PartnerReply, PastedFile, Proposal, list_names
 
-MAX_UPLOAD_BYTES: Final = 20 * 1024 * 1024
-LIST: Final = "list"
-SAME_FOR_ALL: Final[dict[str, ReplyKind]] = {
-    ArrivalAnswer.RECEIVED: ReplyKind.ALL,
-    ArrivalAnswer.MISSING: ReplyKind.NONE_IN_LOG,
-    ArrivalAnswer.UNSURE: ReplyKind.UNSURE,
-}
-NOT_A_LOG: Final = (
-    "This list shows a folder, so it lacks the files that their system has picked up. "
-    "Select “Their folder”, or ask for the names in the server's log."
-)
-NAMES_NONE: Final = (
-    "The list names none of these files. Is it the right partner's? "
-    "If their log has none of them, select that answer instead."
+MAX_QUOTED_NAMES: Final = 10
+TICKS: Final = (
+    (ArrivalAnswer.RECEIVED, RECEIVED),
+    (ArrivalAnswer.MISSING, NEVER_RECEIVED),
+    ("", "They didn't say"),
 )
 
 
-class ReplyOption(NamedTuple):
-    radio: BoundWidget
-    label: str
-    consequence: str
-    takes_list: bool = False
+class AnswerRow(NamedTuple):
+    file: FileRow
+    field: forms.BoundField
+
+
+def _paste_box(label: str) -> forms.CharField:
+    return forms.CharField(label=label, required=False, widget=forms.Textarea({"rows": 4, "spellcheck": "false"}))
 
 
 class ReplyForm(ActionForm):
-    """Asks about those of `cases` whose outcome is unknown."""
+    """Takes an answer about each of `cases`, by a tick in its row or by its pasted name.
 
-    statement = radio_choice(
-        "What did they say?",
-        [(value, value) for value in (ArrivalAnswer.RECEIVED, LIST, ArrivalAnswer.MISSING, ArrivalAnswer.UNSURE)],
-        error_messages={"required": "Select what they said."},
-    )
-    lines = conditional(forms.CharField(label="Paste the names", widget=forms.Textarea({"rows": 4, "cols": 60})))
-    file = conditional(forms.FileField(label="Or choose a file", allow_empty_file=True))
-    source = conditional(
-        radio_choice("Where is the list from?", [(kind, kind) for kind in ReplyKind if kind.is_list]),
-    )
+    The form is never stale, because each answer names its file. A row that was shown still counts after a colleague
+    has decided its export, so that a yes can dispute that decision.
+
+    Args:
+        cases: In the order of sending.
+        entered: The proposals of the answer that is being changed, by export ID.
+    """
+
+    received = _paste_box(RECEIVED)
+    never_received = _paste_box(NEVER_RECEIVED)
     evidence_ref = ask_who_told()
 
-    def __init__(self, *args: Any, action: BulkAction, cases: Sequence[AttemptCase]) -> None:
-        super().__init__(*args)
+    def __init__(
+        self,
+        data: QueryDict | None,
+        *,
+        action: BulkAction,
+        cases: Sequence[AttemptCase],
+        entered: Mapping[UUID, Proposal],
+    ) -> None:
+        super().__init__(data)
         self.action = action
         self.cases = cases
-        self.unknown = [case for case in cases if case.job.status == Status.OUTCOME_UNKNOWN]
-        self.histories = [case.history for case in self.unknown]
-        self.listing = PartnerList()
+        for job_id, proposal in entered.items():
+            self.initial.update({_name_field(job_id): proposal.tick, "evidence_ref": proposal.reference})
+
+        shown = {case.job.id for case in cases if case.job.delivery_authorized_at and self._was_shown(case)}
+        self.asked = [
+            case.history for case in cases if case.job.status == Status.OUTCOME_UNKNOWN or case.job.id in shown
+        ]
+        self.rows: dict[UUID, AnswerRow] = {}
+        for position, history in enumerate(self.asked):
+            if position < MAX_ROWS or history.job.id in shown:
+                file = describe_file(history)
+                name = _name_field(history.job.id)
+                self.fields[name] = radio_choice(f"{file.name}, {file.sent}", TICKS, required=False)
+                self.rows[history.job.id] = AnswerRow(file, self[name])
+
+    def _was_shown(self, case: AttemptCase) -> bool:
+        return _name_field(case.job.id) in self.data
 
     @property
     def since(self) -> str:
         """The start of the period that the log must cover, such as "06:00 today"."""
-        start = timezone.localtime(find_first_sending(self.histories))
+        start = timezone.localtime(find_first_sending(self.asked))
         day = "today" if start.date() == timezone.localdate() else f"on {format_day(start)}"
         return f"{start:%H:%M} {day}"
 
     @property
-    def options(self) -> list[ReplyOption]:
-        received, listed, missing, unsure = self["statement"]
-        everything = f"all {len(self.unknown):,}" if len(self.unknown) > 1 else "all of them"
-        if has_control_files(self.histories):
-            everything += ", with their control files"
-        return [
-            ReplyOption(received, f"They received {everything}", "We mark them as delivered."),
-            ReplyOption(listed, "They sent a list of files", "We mark the listed files as delivered.", takes_list=True),
-            ReplyOption(missing, "They checked the server's log, and received none", self._describe_denial("them")),
-            ReplyOption(
-                unsure,
-                "None is in their folder, or they are not sure",
-                "We save the answer. Come back when their IT has checked the log.",
-            ),
-        ]
+    def latest_row(self) -> AnswerRow:
+        return list(self.rows.values())[-1]
 
-    @property
-    def sources(self) -> list[ReplyOption]:
-        folder, log = self["source"]
-        denial = self._describe_denial("the other files")
-        return [
-            ReplyOption(folder, "Their folder, or they did not say", "The other files stay unknown."),
-            ReplyOption(log, f"Their server's log, from {self.since} until now", denial),
-        ]
-
-    def _describe_denial(self, files: str) -> str:
-        late = [case.may_arrive_late for case in self.unknown]
-        if all(late):
-            return f"Our sending was interrupted, so a file could still arrive. You then decide {files} one by one."
-        if any(late):
-            return f"We mark {files} as not delivered, except those that could still arrive."
-        if all(case.may_be_replaced for case in self.unknown):
-            return f"We mark {files} as not delivered. They can then be replaced."
-        return f"We mark {files} as not delivered."
-
-    @property
+    @cached_property
     def reply(self) -> PartnerReply:
         values = self.cleaned_data
-        kind = SAME_FOR_ALL.get(values["statement"]) or ReplyKind(values["source"])
-        return PartnerReply(self.action, kind, values["evidence_ref"], self.listing)
+        ticks = {job_id: values[row.field.name] for job_id, row in self.rows.items()}
+        received = defaultdict(list)
+        for file in values["received"]:
+            received[file.name].append(file)
+        return PartnerReply(
+            reference=values["evidence_ref"],
+            entered_by=self.action.requested_by,
+            ticks={job_id: ArrivalAnswer(tick) for job_id, tick in ticks.items() if tick},
+            received=dict(received),
+            denied={file.name for file in values["never_received"]},
+            shared_names=find_shared_names([history.job for history in self.asked]),
+        )
+
+    def describe_other_names(self) -> str:
+        """Say which pasted names count for no export. Return an empty string if there are none."""
+        others = (self.reply.received.keys() - self._names_at_risk).union(self.reply.denied) - self._chosen_names
+        return f"Not among these files, so nothing is recorded about: {_quote_names(others)}." if others else ""
+
+    @cached_property
+    def _chosen_names(self) -> set[str]:
+        return {name for case in self.cases for name in list_names(case)}
+
+    @cached_property
+    def _names_at_risk(self) -> set[str]:
+        return set(filter(None, find_other_exports_at_risk(self.action).values_list("expected_file_name", flat=True)))
+
+    def clean_received(self) -> list[PastedFile]:
+        return self._read_box("received", RECEIVED)
+
+    def clean_never_received(self) -> list[PastedFile]:
+        return self._read_box("never_received", NEVER_RECEIVED)
+
+    def _read_box(self, name: str, heading: str) -> list[PastedFile]:
+        try:
+            return read_pasted_files(self.cleaned_data[name], heading, self._chosen_names | self._names_at_risk)
+        except PasteError as error:
+            raise forms.ValidationError(str(error)) from error
 
     def clean(self) -> None:
-        values = self.cleaned_data
-        file = values.get("file")
-        lines = values.get("lines", "")
-        if values.get("statement") != LIST:
-            if file or lines:
-                self.add_error("statement", "You have entered a list. Select that they sent one, or clear it.")
-        elif file and lines:
-            self.add_error("file", "Paste the names or choose a file, but not both.")
-        elif file and file.size > MAX_UPLOAD_BYTES:
-            self.add_error("file", "This file is larger than 20 MB. Ask for only the names of our files.")
-        else:
-            self._read_list("file" if file else "lines", file.read() if file else lines.encode())
-
-        # A browser forgets the file, and the next submission would pass for an empty folder.
-        if file and self.errors and "file" not in self.errors:
-            self.add_error("file", "Choose the file again.")
-
-    def _read_list(self, field: str, content: bytes) -> None:
-        names = {name for case in self.cases for name in list_names(case)}
-        names.update(filter(None, find_other_exports_at_risk(self.action).values_list("expected_file_name", flat=True)))
-        try:
-            self.listing = read_partner_list(content, names)
-        except PartnerListError as error:
-            self.add_error(field, str(error))
+        if self.errors:
             return
+        reply = self.reply
+        conflicts = reply.received.keys() & reply.denied
+        for case in self.cases:
+            if reply.says_received(case) and reply.says_never_received(case):
+                conflicts.add(case.sent.name)
+        if conflicts:
+            raise forms.ValidationError(
+                f"Entered both as “{RECEIVED}” and as “{NEVER_RECEIVED}”: {_quote_names(conflicts)}. "
+                "Check the rows and the boxes. If they said both, ask them which is right."
+            )
 
-        source = self.cleaned_data.get("source")
-        if not source:
-            self.add_error("source", "Select where the list is from.")
-        elif source == ReplyKind.LOG_LIST:
-            if self.listing.is_folder_listing:
-                self.add_error("source", NOT_A_LOG)
-            elif not self.listing.files and not any(is_mentioned(case, self.listing) for case in self.unknown):
-                self.add_error(field, NAMES_NONE)
+
+def _name_field(job_id: UUID) -> str:
+    return f"answer-{job_id}"
+
+
+def _quote_names(names: set[str]) -> str:
+    quoted = [make_printable(name, MAX_QUOTED_LENGTH) for name in sorted(names)[:MAX_QUOTED_NAMES]]
+    if len(names) > MAX_QUOTED_NAMES:
+        quoted.append(f"{len(names) - MAX_QUOTED_NAMES:,} more")
+    return str(get_text_list(quoted, "and"))

@@ -11,12 +11,15 @@ from django.utils.safestring import SafeString
 from exports.admin.base.emails import REPLACE_YOUR_LIST, write_email
 from exports.contracts.versions import read_contract
 from exports.models import ExportJob
+from exports.queries.delivery_case import find_shared_names
 from exports.queries.deltas import ListRepair
 from exports.queries.duplicates import Duplicate
 from exports.queries.evidence_text import format_actor, shorten_name
 from exports.queries.history import History
-from exports.support.dates import format_day, format_utc
+from exports.support.dates import format_day, format_utc, format_zoned
 
+RECEIVED: Final = "Received"
+NEVER_RECEIVED: Final = "Never received"
 OTHER_COPY: Final = (
     "We may also have sent a file of the same name at another time. "
     "Please tell us whether you have that one, and wait for our answer before you use or delete it."
@@ -71,10 +74,6 @@ def find_first_sending(histories: Sequence[History]) -> datetime:
     return min(filter(None, (history.job.delivery_authorized_at for history in histories)))
 
 
-def has_control_files(histories: Sequence[History]) -> bool:
-    return any(history.contract and history.contract.proof.control_files for history in histories)
-
-
 def list_questions(history: History) -> list[str]:
     """Return what to say on the telephone, to learn whether the file arrived."""
     when = describe_sending_time(history.job)
@@ -96,18 +95,28 @@ def write_arrival_email(history: History) -> str:
 
 
 def write_log_email(histories: Sequence[History]) -> str:
-    """Ask about several files. It asks for all that arrived, because whatever the reply omits counts as denied."""
+    """Ask about several files. It ends with the headings of the boxes into which a user pastes the reply."""
     contracts = filter(None, (history.contract for history in histories))
     targets = " and ".join(sorted({contract.connection.upload_target for contract in contracts}))
-    files = "files and control files" if has_control_files(histories) else "files"
+    since = format_utc(find_first_sending(histories))
+    shared_names = find_shared_names([history.job for history in histories])
+    lines = []
+    for history in histories:
+        # A line with a time cannot be pasted. The user ticks the row instead, which shows the same local time.
+        sent_at = timezone.localtime(history.job.delivery_authorized_at)
+        is_shared = history.job.expected_file_name in shared_names
+        when = f" (the one sent at {format_zoned(sent_at)})" if is_shared else ""
+        lines += [f"{name}{when}" for name in (history.name_at_partner, *history.control_file_names)]
+
     return write_email(
         f"We cannot tell whether these files reached {targets or 'you'}:",
-        "\n".join(str(history.name_at_partner) for history in histories),
-        f"Can your IT check the server's log, from {format_utc(find_first_sending(histories))} until now? "
+        "\n".join(lines),
+        f"Can your IT look up each one in the server's log, from {since} until now? "
         "Looking in the folder is not enough, because your system may have picked the files up.",
-        f"Please send us the names of all our {files} that you received in that time, one on each line. "
-        "We do not need the log itself.",
         *sorted(set(filter(None, map(describe_lookalike, histories)))),
+        "Please copy each line of the list under one of these two headings. Leave out any of which you are not sure.",
+        f"{RECEIVED}:",
+        f"{NEVER_RECEIVED}:",
     )
 
 

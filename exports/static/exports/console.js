@@ -15,6 +15,7 @@
    data-replacements  Have this button count that many replacements, plus the data-adds of each ticked box.
    data-copy          Copy the attribute's value.
    data-print         Print the page.
+   data-tick-all      Select every radio button in this form that has the given value.
    data-select-all    Toggle all checkboxes with the given name. */
 
 "use strict";
@@ -259,6 +260,9 @@
 
     document.addEventListener("click", async ({ target }) => {
         if (target.matches("[data-print]")) print();
+        if (target.matches("[data-tick-all]")) {
+            for (const radio of target.form.querySelectorAll(`[type="radio"][value="${target.dataset.tickAll}"]`)) radio.checked = true;
+        }
         if (!target.matches("[data-copy]")) return;
         try {
             await navigator.clipboard.writeText(target.dataset.copy);

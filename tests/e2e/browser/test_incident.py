@@ -21,6 +21,7 @@ from tests.support.browser.tab import BrowserTab, run_in_thread
 from tests.support.console.bulk_reconciliation import list_folder
 from tests.support.console.pages import EXPORTS, run_bulk_actions
 from tests.support.factories import ExportFactory, UserFactory
+from tests.support.queries import reload
 from tests.support.sftp.troubles import TroubledServer, run_troubled_server
 from tests.support.worker import LocalWorker
 
@@ -31,7 +32,9 @@ pytestmark = [
 
 TOTAL = 20
 LOST = 7
-MAX_ACTIONS = 15
+MAX_ACTIONS_BY_EMAIL = 8
+MAX_ACTIONS_BY_PHONE = 14
+MAX_ACTIONS_TO_REPLACE = 7
 ATTENTION = "/admin/attention/"
 OpenTab = Callable[..., BrowserTab]
 
@@ -51,13 +54,21 @@ class Colleague:
         self.actions += 1
         press(self.tab, button)
 
+    def click(self, text: str) -> None:
+        self.actions += 1
+        self.tab.page.get_by_text(text).click()
+
+    def tick(self, export: str, answer: str) -> None:
+        self.actions += 1
+        self.tab.page.get_by_role("group", name=export).get_by_label(answer, exact=True).check()
+
     def check(self, label: str) -> None:
         self.actions += 1
         self.tab.page.get_by_label(re.compile(rf"^\s*{label}")).check()
 
     def fill(self, label: str, text: str) -> None:
         self.actions += 1
-        self.tab.page.get_by_label(label).fill(text)
+        self.tab.page.get_by_role("textbox", name=re.compile(rf"^{re.escape(label)}")).fill(text)
 
 
 @pytest.fixture
@@ -87,12 +98,17 @@ def run_background_work(worker: LocalWorker) -> None:
         assert worker.start(job).result(timeout=60)
 
 
-def enter_list(clerk: Colleague, lines: str, source: str) -> None:
+def open_reconciliation(clerk: Colleague) -> None:
+    clerk.actions = 0
     clerk.open(ATTENTION)
     clerk.press(f"Reconcile {TOTAL} exports")
-    clerk.check("They sent a list of files")
-    clerk.fill("Paste the names", lines)
-    clerk.check(source)
+
+
+def paste_reply(clerk: Colleague, received: str, never_received: str) -> None:
+    open_reconciliation(clerk)
+    clerk.click("Paste the names")
+    clerk.fill("Received", received)
+    clerk.fill("Never received", never_received)
     clerk.fill("Who told you?", "Pia by email")
     clerk.press("Preview")
 
@@ -120,16 +136,16 @@ def test_partner_gets_each_of_twenty_files_once(
     names = [str(job.expected_file_name) for job in ExportJob.objects.order_by("created_at")]
 
     # The folder is empty, which says nothing. Not even an approver who selects everything can send a file again.
-    enter_list(clerk, list_folder(server.server.root), "Their folder")
-    clerk.press("Save the answer")
-    run_background_work(local_worker)
+    paste_reply(clerk, list_folder(server.server.root), "")
+    look(clerk.tab, "several-unanswered", "This answer settles nothing", f"They didn't say: these {TOTAL} stay unknown")
     select_all_to_replace(approver)
     look(approver.tab, "several-none-to-replace", f"Left out ({TOTAL})", "It may have arrived.")
     expect(approver.tab.page.locator("#action-form").get_by_role("button")).to_have_count(0)
     assert count_received(server) == Counter(names[LOST:])
 
-    clerk.actions = approver.actions = 0
-    enter_list(clerk, "\n".join(count_received(server)), "Their server's log")
+    approver.actions = 0
+    paste_reply(clerk, "\n".join(count_received(server)), "\n".join(names[:LOST]))
+    look(clerk.tab, "several-preview", "Next, tom decides whether to send them again.")
     clerk.press(f"Mark {TOTAL - LOST} as delivered and {LOST} as not delivered")
     run_background_work(local_worker)
     approver.open(ATTENTION)
@@ -141,7 +157,8 @@ def test_partner_gets_each_of_twenty_files_once(
     approver.press(f"Send {LOST} replacements")
     run_background_work(local_worker)
 
-    assert clerk.actions + approver.actions <= MAX_ACTIONS
+    assert clerk.actions <= MAX_ACTIONS_BY_EMAIL
+    assert approver.actions <= MAX_ACTIONS_TO_REPLACE
     assert count_received(server) == Counter(names)
     assert ExportJob.objects.exclude(replaces_job_id=None).count() == LOST
     clerk.open(ATTENTION)
@@ -149,6 +166,24 @@ def test_partner_gets_each_of_twenty_files_once(
     report = io.StringIO()
     run_in_thread(lambda: call_command("audit_exports", stdout=report))
     assert report.getvalue() == "violations: 0\n"
+
+
+def test_clerk_enters_twenty_answers_during_a_call(clerk: Colleague, printer: Destination) -> None:
+    names = [f"Branch {number + 1:02} overdue" for number in range(TOTAL)]
+    jobs = [ExportFactory.create(destination=printer, name=name, unknown=True) for name in names]
+
+    open_reconciliation(clerk)
+    look(clerk.tab, "several-reconcile", "What did they say about each file?", "An empty folder is not Never received.")
+    clerk.click(f"Tick “Received” for all {TOTAL}")
+    for name in names[:LOST]:
+        clerk.tick(name, "Never received")
+    clerk.fill("Who told you?", "Pia by phone")
+    clerk.press("Preview")
+    clerk.press(f"Mark {TOTAL - LOST} as delivered and {LOST} as not delivered")
+    run_in_thread(run_bulk_actions)
+
+    assert clerk.actions <= MAX_ACTIONS_BY_PHONE
+    assert [reload(job).status for job in jobs] == [Status.FAILED] * LOST + [Status.COMPLETED] * (TOTAL - LOST)
 
 
 def test_tick_unfolds_its_questions_and_changes_the_count(

@@ -67,7 +67,10 @@ def test_request_for_the_log_covers_every_file(staff: RoleClient, approved_desti
     page = staff.get(open_form(staff, first, second)).text
 
     assert f"from {format_utc(began_at)} until now" in page
-    assert "all our files and control files" in page
+    assert (
+        f"{second.expected_file_name}\n{second.expected_file_name}{CONTROL_FILE['control_files'][0]['suffix']}\n"
+        in page
+    )
 
 
 def test_cancelling_several_warns_of_a_replacement_that_goes_on(

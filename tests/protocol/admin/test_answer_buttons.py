@@ -38,7 +38,7 @@ def test_denial_of_several_does_not_cover_a_file_that_could_still_arrive(
     job = unknown_after_a_crash(approved_destination)
     path = bulk_reconciliation.open_form(staff, job)
 
-    bulk_reconciliation.preview(staff, path, "missing")
+    bulk_reconciliation.preview(staff, path, **bulk_reconciliation.tick("missing", job))
 
     assert "Open each one, and say why it can no longer arrive." in bulk_reconciliation.confirm(staff, path)
     assert reload(job).status == Status.OUTCOME_UNKNOWN

@@ -1,4 +1,4 @@
-"""Tests for bulk reconciliation, which resolves unknown outcomes using a partner's list of received files."""
+"""Tests for bulk reconciliation, in which each file has its own answer, by a tick or by its pasted name."""
 
 import pytest
 
@@ -12,19 +12,20 @@ from exports.states import EventKind, Status
 from tests.support import decisions, transitions
 from tests.support.console.banners import read_banner
 from tests.support.console.bulk_reconciliation import (
-    FOLDER_LIST,
     SOURCE,
     confirm,
-    format_line,
+    enter,
+    format_ls,
+    format_sha256sum,
     list_folder,
+    list_names,
     open_form,
     preview,
-    preview_list,
     read_outcomes,
+    tick,
 )
 from tests.support.console.pages import (
     expire_reauthentication,
-    fields_of,
     get_choices,
     run_bulk_actions,
     sign_in_as,
@@ -50,18 +51,13 @@ def test_bulk_reconciliation_completes_exports_confirmed_by_the_partner(
         ExportFactory.create(destination=approved_destination, unknown=True) for _ in range(4)
     )
     path = open_form(staff, listed, named, missing, other)
-    lines = [
-        "name,size,sha256",
-        format_line(listed),
-        f"{named.expected_file_name},,",
-        format_line(other, size=9_999_999),
-    ]
+    lines = [format_sha256sum(listed), list_names(named), format_ls(other, size=9_999_999)]
 
-    shown = preview_list(staff, path, "\n".join(lines))
+    shown = preview(staff, path, received="\n".join(lines))
 
     assert "Mark 2 of 4 files as delivered?" in shown
-    assert "On their list: we mark these 2 as delivered" in shown
-    assert "Not on their list: this one stays unknown" in shown
+    assert "Received: we mark these 2 as delivered" in shown
+    assert "They didn't say: this one stays unknown" in shown
     assert "The partner's file has 9,999,999 bytes" in shown
     assert ExportAttemptEvent.objects.filter(kind=EventKind.RECONCILED).count() == 0
     results = confirm(staff, path)
@@ -84,7 +80,7 @@ def test_file_listed_with_zero_bytes_does_not_count_as_delivered(
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     path = open_form(staff, job)
 
-    assert "has 0 bytes" in preview_list(staff, path, f"File Name,File Size\n{job.expected_file_name},0")
+    assert "has 0 bytes" in preview(staff, path, received=format_ls(job, size=0))
     confirm(staff, path)
 
     assert (read_outcomes(job), reload(job).status) == (["StillUnknown"], Status.OUTCOME_UNKNOWN)
@@ -100,7 +96,7 @@ def test_bulk_reconciliation_requires_all_exports_to_have_the_same_partner(
         for user in ("one", "two")
     ]
     jobs = [ExportFactory.create(destination=each, unknown=True) for each in destinations]
-    data = {"lines": f"name,size,sha256\n{format_line(jobs[0])}", **FOLDER_LIST}
+    data = {"received": format_sha256sum(jobs[0]), **SOURCE}
 
     assert "Select the exports of one partner" in text_of(staff.post(open_form(staff, *jobs), data, follow=True))
     assert not BulkActionItem.objects.exclude(proposal={}).exists()
@@ -117,7 +113,7 @@ def test_bulk_reconciliation_skips_exports_whose_files_are_indistinguishable(
     transitions.append_evidence(distinct, transitions.about_to_publish(distinct))
     path = open_form(staff, *twins, transitions.finish(distinct, Status.OUTCOME_UNKNOWN))
 
-    preview_list(staff, path, f"name,size,sha256\n{format_line(twins[0])}\n{format_line(distinct)}")
+    preview(staff, path, received=f"{format_sha256sum(twins[0])}\n{format_sha256sum(distinct)}")
     confirm(staff, path)
 
     assert read_outcomes(*twins, distinct) == ["Skipped", "Skipped", "Completed"]
@@ -134,54 +130,100 @@ def test_file_that_was_picked_up_from_the_folder_is_not_sent_again(
     approver = sign_in_as(APPROVERS, series.recipient.tenant)
     path = open_form(staff, collected, waiting)
 
-    preview_list(staff, path, list_folder(partner.directory))
+    preview(staff, path, received=list_folder(partner.directory))
     result = confirm(staff, path)
 
     assert (reload(collected).status, reload(waiting).status) == (Status.OUTCOME_UNKNOWN, Status.COMPLETED)
-    assert "to have the server's log checked." in result
-    assert "could not tell whether it arrived" in read_banner(approver.get(export_url(collected.id)))
+    assert "to look it up in the server's log." in result
     replace = approver.post(f"{LIST}many/?kind=replace", {"job": [collected.id, waiting.id]}, follow=True)
     assert "No replacement can be sent from here" in text_of(replace)
 
 
-def test_log_denies_what_it_omits_and_the_result_names_who_replaces_it(
+def test_ticks_decide_their_own_rows_and_both_pages_name_who_replaces(
     staff: RoleClient, approved_destination: Destination
 ) -> None:
     approver = UserFactory.create(tenants=[approved_destination.tenant], role=APPROVERS)
-    listed, omitted = ExportFactory.create_batch(2, destination=approved_destination, unknown=True, own_contact=True)
-    path = open_form(staff, listed, omitted)
+    jobs = ExportFactory.create_batch(3, destination=approved_destination, unknown=True, own_contact=True)
+    received, denied, _unanswered = jobs
+    path = open_form(staff, *jobs)
 
-    shown = preview_list(staff, path, listed.expected_file_name, "log")
+    shown = preview(staff, path, **tick("received", received), **tick("missing", denied))
     result = confirm(staff, path)
 
     assert "Mark 1 as delivered and 1 as not delivered" in shown
-    assert (reload(listed).status, reload(omitted).status) == (Status.COMPLETED, Status.FAILED)
+    assert f"Next, {approver.username} decides whether to send it again. Go on only if they checked their log" in shown
+    assert [reload(job).status for job in jobs] == [Status.COMPLETED, Status.FAILED, Status.OUTCOME_UNKNOWN]
     assert f"Nothing is sent again by itself. Ask {approver.username} to replace this one" in result
 
 
-def test_name_inside_other_text_of_a_log_is_no_denial(staff: RoleClient, approved_destination: Destination) -> None:
-    jobs = quoted, longer, shortened = ExportFactory.create_batch(3, destination=approved_destination, unknown=True)
-    lines = [f"'{quoted.expected_file_name}'", f"{longer.expected_file_name}.part", f"{shortened.delivery_key[:8]}…"]
-    path = open_form(staff, *jobs)
+def test_silence_about_a_file_decides_and_saves_nothing(staff: RoleClient, approved_destination: Destination) -> None:
+    named, unnamed = ExportFactory.create_batch(2, destination=approved_destination, unknown=True)
+    before = ExportAttemptEvent.objects.filter(job=unnamed).count()
+    path = open_form(staff, named, unnamed)
 
-    preview_list(staff, path, "\n".join(lines), "log")
+    preview(staff, path, never_received=list_names(named))
+    confirm(staff, path)
 
-    assert "Named only inside other text: these 3 stay unknown" in confirm(staff, path)
-    assert all("could not tell" in read_banner(staff.get(export_url(job.id))) for job in jobs)
-
-
-def test_list_of_a_folder_may_be_empty(staff: RoleClient, approved_destination: Destination) -> None:
-    path = open_form(staff, ExportFactory.create(destination=approved_destination, unknown=True))
-
-    assert "Not on their list: this one stays unknown" in preview_list(staff, path, "")
+    assert reload(named).status == Status.FAILED
+    assert ExportAttemptEvent.objects.filter(job=unnamed).count() == before
 
 
-def test_form_for_several_preselects_nothing(staff: RoleClient, approved_destination: Destination) -> None:
-    page = staff.get(open_form(staff, ExportFactory.create(destination=approved_destination, unknown=True)))
+def test_form_for_several_preselects_no_answer(staff: RoleClient, approved_destination: Destination) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
+    path = open_form(staff, job)
 
-    for name in ("statement", "source"):
-        assert get_choices(page, name)
-        assert name not in fields_of(page)
+    assert get_choices(staff.get(path), f"answer-{job.id}") == ["received", "missing", ""]
+    assert "This answer settles nothing" in preview(staff, path)
+
+
+def test_line_that_is_no_name_refuses_the_paste(staff: RoleClient, approved_destination: Destination) -> None:
+    arrived, lost = ExportFactory.create_batch(2, destination=approved_destination, unknown=True)
+
+    page = enter(staff, open_form(staff, arrived, lost), received=f"{list_names(arrived)}\nMissing\n{list_names(lost)}")
+
+    assert page.status_code == 400
+    assert "We cannot tell what “Missing” means. Do not just delete it" in text_of(page)
+    assert not BulkActionItem.objects.exclude(proposal={}).exists()
+
+
+@pytest.mark.parametrize(("yes", "no"), [("box", "box"), ("box", "row"), ("row", "box")])
+def test_two_answers_about_one_file_are_refused(
+    staff: RoleClient, approved_destination: Destination, yes: str, no: str
+) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
+    yeses = {"box": {"received": list_names(job)}, "row": tick("received", job)}
+    noes = {"box": {"never_received": list_names(job)}, "row": tick("missing", job)}
+
+    page = enter(staff, open_form(staff, job), **yeses[yes], **noes[no])
+
+    assert page.status_code == 400
+    assert f"Entered both as “Received” and as “Never received”: {job.expected_file_name}." in text_of(page)
+
+
+def test_denied_name_inside_a_received_one_stays_unknown(staff: RoleClient, approved_destination: Destination) -> None:
+    job = ExportFactory.create(destination=approved_destination, unknown=True)
+    renamed = f"20261230_{list_names(job).upper()}"
+
+    shown = preview(staff, open_form(staff, job), received=renamed, never_received=list_names(job))
+
+    assert "This answer settles nothing" in shown
+    assert f"Not among these files, so nothing is recorded about: {renamed}." in shown
+
+
+def test_old_email_about_the_original_does_not_deny_its_replacement(
+    partner: PartnerAccount, local_worker: LocalWorker
+) -> None:
+    series = ExportSeries(partner, local_worker)
+    staff = sign_in_as("Reconciliation staff", series.recipient.tenant)
+    lost = series.run_and_lose_file()
+    decisions.reconcile(lost, Status.FAILED)
+    replacement = ExportFactory.create(original=reload(lost), unknown=True)
+    assert replacement.expected_file_name == lost.expected_file_name
+    path = open_form(staff, replacement)
+    assert f"{replacement.expected_file_name} (the one sent at " in staff.get(path).context["email"]
+
+    assert "This answer settles nothing" in preview(staff, path, never_received=list_names(lost))
+    assert "Mark 1 file as not delivered?" in preview(staff, path, **tick("missing", replacement))
 
 
 def test_bulk_reconciliation_skips_an_export_that_changed_after_the_preview(
@@ -189,7 +231,7 @@ def test_bulk_reconciliation_skips_an_export_that_changed_after_the_preview(
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     path = open_form(staff, job)
-    preview_list(staff, path, f"name,size,sha256\n{format_line(job)}")
+    preview(staff, path, received=format_sha256sum(job))
     transitions.append_evidence(job, Document(reference="x", observed_by="user:ann", observed_at=job.created_at))
     confirm(staff, path)
     assert read_outcomes(job) == ["ChangedMeanwhile"]
@@ -211,10 +253,10 @@ def test_replacement_file_does_not_prove_that_the_original_arrived(
     created = decisions.request_replacement(lost)
     assert isinstance(created, Created)
     delivered = series.deliver(created.job)
-    listed = f"name,size,sha256\n{format_line(delivered)}" if has_hash else str(delivered.expected_file_name)
+    listed = format_sha256sum(delivered) if has_hash else list_names(delivered)
     staff = sign_in_as("Reconciliation staff", series.recipient.tenant)
 
-    assert "Another export used the same file name" in preview_list(staff, open_form(staff, lost), listed)
+    assert "Another export used the same file name" in preview(staff, open_form(staff, lost), received=listed)
 
 
 def test_listed_file_that_is_recorded_as_failed_is_shown_and_disputed(
@@ -225,9 +267,9 @@ def test_listed_file_that_is_recorded_as_failed_is_shown_and_disputed(
     path = open_form(staff, unknown)
     expire_reauthentication(staff)
 
-    shown = preview_list(staff, path, f"name,size,sha256\n{format_line(unknown)}\n{format_line(failed)}")
+    shown = preview(staff, path, received=list_names(unknown, failed))
 
-    disputed, _, delivered = shown.partition("On their list: we mark this one as delivered")
+    disputed, _, delivered = shown.partition("Received: we mark this one as delivered")
     assert failed.delivery_key[:8] in disputed.partition("Received, but recorded as not delivered")[2]
     assert unknown.delivery_key[:8] in delivered
     assert unlisted.delivery_key[:8] not in shown
@@ -244,9 +286,7 @@ def test_differing_files_are_saved_as_answers(staff: RoleClient, approved_destin
     failed = ExportFactory.create(destination=approved_destination, reconciled_to_failed=True)
     path = open_form(staff, unknown)
 
-    preview_list(
-        staff, path, f"name,size,sha256\n{format_line(unknown, size=40_000)}\n{format_line(failed, size=40_000)}"
-    )
+    preview(staff, path, received=f"{format_ls(unknown, size=40_000)}\n{format_ls(failed, size=40_000)}")
     confirm(staff, path)
 
     for job in (unknown, failed):
@@ -261,7 +301,7 @@ def test_saved_checksum_of_a_file_that_was_sent_twice_proves_nothing(
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     transitions.append_evidence(job, decisions.build_partner_statement(job).model_copy(update={"name": None}))
 
-    assert "This answer settles nothing" in preview(staff, open_form(staff, job), "missing")
+    assert "This answer settles nothing" in preview(staff, open_form(staff, job), **tick("missing", job))
 
 
 def test_list_stops_the_replacement_of_a_file_that_was_not_selected(
@@ -271,7 +311,7 @@ def test_list_stops_the_replacement_of_a_file_that_was_not_selected(
     replacement = ExportFactory.create(original=replaced)
     path = open_form(staff, selected)
 
-    assert "That stops its replacement" in preview_list(staff, path, str(replaced.expected_file_name))
+    assert "That stops its replacement" in preview(staff, path, received=list_names(replaced))
     confirm(staff, path)
 
     assert read_banner(staff.get(export_url(replacement.id))).startswith("This replacement is not needed")
@@ -283,7 +323,7 @@ def test_yes_that_news_has_overtaken_still_warns_of_the_replacement(
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     ExportFactory.create(original=job)
     path = open_form(staff, job)
-    preview_list(staff, path, str(job.expected_file_name))
+    preview(staff, path, received=list_names(job))
     transitions.append_evidence(job, transitions.INCONCLUSIVE_EVIDENCE)
 
     confirm(staff, path)

@@ -76,14 +76,14 @@ def test_button_records_what_it_names(staff: RoleClient, approved_destination: D
         assert reload(job).status == RESULTS.get(button, job.status), answer
 
 
-@pytest.mark.parametrize("answer", ANSWERS)
+@pytest.mark.parametrize("answer", ["received", "missing"])
 def test_form_for_several_decides_no_more_than_the_button_for_one(
     staff: RoleClient, approved_destination: Destination, answer: str
 ) -> None:
     jobs = {case: make(approved_destination) for case, (make, _page, _buttons) in CASES.items()}
     path = bulk_reconciliation.open_form(staff, *jobs.values())
 
-    bulk_reconciliation.preview(staff, path, answer)
+    bulk_reconciliation.preview(staff, path, **bulk_reconciliation.tick(answer, *jobs.values()))
     bulk_reconciliation.confirm(staff, path)
 
     for case, (_make, page, buttons) in CASES.items():

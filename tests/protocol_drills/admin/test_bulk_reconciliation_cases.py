@@ -1,4 +1,4 @@
-"""Further cases of reconciling several exports: earlier answers, changes meanwhile, bad lists, crashes, upgrades."""
+"""Further cases of reconciling several exports: control files, earlier answers, changes, crashes and upgrades."""
 
 from typing import Any
 
@@ -7,20 +7,23 @@ from django.utils import timezone
 
 from exports.access import APPROVERS
 from exports.admin.exports.urls import export_url
+from exports.delivery.evidence import PartnerStatement
 from exports.models import BulkAction, BulkActionItem, Destination, ExportAttemptEvent, ExportJob, Tenant
+from exports.queries.delivery_case import load_evidence
 from exports.states import EventKind, Status
 from reconciliation.actions import count_evidence
 from tests.support import transitions
 from tests.support.console.banners import read_banner
 from tests.support.console.bulk_reconciliation import (
-    FOLDER_LIST,
     SOURCE,
     confirm,
-    format_line,
+    format_ls,
+    format_sha256sum,
+    list_names,
     open_form,
     preview,
-    preview_list,
     read_outcomes,
+    tick,
 )
 from tests.support.console.pages import fields_of, get_choices, run_bulk_actions, sign_in_as, submit_form, text_of
 from tests.support.console.query_plans import capture_queries
@@ -44,51 +47,174 @@ def answer_alone(staff: RoleClient, job: ExportJob, statement: str, **values: An
     assert sent.status_code == 302
 
 
-def propose_as_in_2_0(job: ExportJob, group: str) -> None:
-    proposal = {
-        "group": group,
-        "reason": OLD_REASON,
-        "reference": "ticket 7",
-        "attempt_id": str(job.attempt_id),
-        "evidence_count": count_evidence(job.id, job.attempt_id),
-        "size": None,
-        "sha256": None,
+def propose_as_in(release: str, job: ExportJob) -> None:
+    """Store what that release proposed for a file that a list omitted."""
+    judged = {"attempt_id": str(job.attempt_id), "evidence_count": count_evidence(job.id, job.attempt_id)}
+    guessed = {
+        "2.0": {"group": "missing", "reason": OLD_REASON},
+        "2.1": {"reply": "log", "category": "denied", "detail": "", "answer": "missing"},
     }
+    proposal = {"reference": "ticket 7", "size": None, "sha256": None, **judged, **guessed[release]}
     BulkActionItem.objects.filter(job=job).update(proposal=proposal)
 
 
-def test_list_without_the_control_file_decides_nothing(staff: RoleClient, tenant: Tenant) -> None:
-    destination = DestinationFactory.create(approved=True, tenant=tenant, terms={"control_files": [{"suffix": ".fin"}]})
-    whole, half = ExportFactory.create_batch(2, destination=destination, unknown=True)
-    path = open_form(staff, whole, half)
-
-    preview_list(staff, path, f"{whole.expected_file_name}\n{whole.expected_file_name}.fin\n{half.expected_file_name}")
-
-    assert "Their list has the file, but not its control file." in confirm(staff, path)
-    assert (reload(whole).status, reload(half).status) == (Status.COMPLETED, Status.OUTCOME_UNKNOWN)
+@pytest.fixture
+def with_control_file(tenant: Tenant) -> ExportJob:
+    terms = {"file_name": "{key}.csv", "control_files": [{"suffix": ".fin", "replaces_extension": True}]}
+    destination = DestinationFactory.create(approved=True, tenant=tenant, terms=terms)
+    return ExportFactory.create(destination=destination, unknown=True)
 
 
-def test_yes_to_all_does_not_take_back_a_differing_size(staff: RoleClient, job: ExportJob) -> None:
+@pytest.mark.parametrize(
+    ("row", "received", "never_received", "outcome", "sentence"),
+    [
+        ("received", "", "", "Completed", "we mark this one as delivered"),
+        ("", "{}.csv\n{}.fin", "", "Completed", "we mark this one as delivered"),
+        ("", "{}.csv", "", "StillUnknown", "Their list has the file, but not its control file."),
+        ("", "{}.csv", "{}.fin", "Skipped", "They received the file, but not its control file."),
+        ("received", "", "{}.fin", "Skipped", "They received the file, but not its control file."),
+        ("", "{}.fin", "{}.csv", "Skipped", "It may be this one, or its control file."),
+        ("", "{}.fin", "", "Skipped", "They didn't say"),
+        ("", "", "{}.fin", "Skipped", "They didn't say"),
+        ("", "", "{}.csv", "Failed", "we mark this one as not delivered"),
+    ],
+)
+def test_yes_needs_the_control_file_too(  # noqa: PLR0917 - the columns of the table
+    staff: RoleClient,
+    with_control_file: ExportJob,
+    row: str,
+    received: str,
+    never_received: str,
+    outcome: str,
+    sentence: str,
+) -> None:
+    job = with_control_file
+    boxes = {"received": received, "never_received": never_received}
+    path = open_form(staff, job)
+
+    shown = preview(
+        staff, path, **tick(row, job), **{box: text.replace("{}", job.delivery_key) for box, text in boxes.items()}
+    )
+    confirm(staff, path)
+
+    assert sentence in shown
+    assert read_outcomes(job) == [outcome]
+
+
+def test_yes_whose_control_file_is_denied_links_to_the_form_for_one(
+    staff: RoleClient, with_control_file: ExportJob
+) -> None:
+    job = with_control_file
+    path = open_form(staff, job)
+
+    preview(staff, path, received=list_names(job), never_received=f"{job.delivery_key}.fin")
+
+    assert f'href="{export_url(job.id, "reconcile")}"' in staff.get(path).text
+
+
+def test_yes_whose_control_file_is_denied_still_disputes_a_failure(
+    staff: RoleClient, with_control_file: ExportJob
+) -> None:
+    failed = ExportFactory.create(destination=with_control_file.destination, reconciled_to_failed=True)
+    path = open_form(staff, with_control_file, failed)
+
+    preview(staff, path, received=list_names(failed), never_received=f"{failed.delivery_key}.fin")
+    confirm(staff, path)
+
+    assert "Disputed" in text_of(staff.get(export_url(failed.id)))
+
+
+def test_tick_does_not_take_back_a_differing_size(staff: RoleClient, job: ExportJob) -> None:
     answer_alone(staff, job, "received", size="1", save="yes")
 
-    assert "This answer settles nothing" in preview(staff, open_form(staff, job), "received")
+    assert "This answer settles nothing" in preview(staff, open_form(staff, job), **tick("received", job))
 
 
-def test_denial_of_all_does_not_cover_an_export_that_was_still_being_sent(staff: RoleClient, job: ExportJob) -> None:
+def test_pasted_size_counts_beside_a_tick(staff: RoleClient, job: ExportJob) -> None:
+    shown = preview(staff, open_form(staff, job), received=format_ls(job, size=7), **tick("received", job))
+
+    assert "In doubt: this one stays unknown" in shown
+
+
+def test_size_and_checksum_on_separate_lines_describe_one_file(staff: RoleClient, job: ExportJob) -> None:
+    shown = preview(staff, open_form(staff, job), received=f"{format_ls(job)}\n{format_sha256sum(job)}")
+
+    assert "Mark 1 file as delivered?" in shown
+
+
+def test_name_with_two_sizes_decides_nothing(staff: RoleClient, job: ExportJob) -> None:
+    shown = preview(staff, open_form(staff, job), received=f"{format_ls(job)}\n{format_ls(job, size=7)}")
+
+    assert "This answer settles nothing" in shown
+
+
+def test_names_of_other_files_are_shown_and_decide_nothing(staff: RoleClient, job: ExportJob) -> None:
+    unselected = ExportFactory.create(destination=job.destination, unknown=True)
+    of_another_tenant = ExportFactory.create(reconciled_to_failed=True)
+
+    shown = preview(
+        staff, open_form(staff, job), received=list_names(of_another_tenant), never_received=list_names(unselected)
+    )
+
+    assert "This answer settles nothing" in shown
+    assert list_names(of_another_tenant) in shown
+    assert list_names(unselected) in shown
+    assert BulkActionItem.objects.get().job == job
+
+
+def test_colleagues_decision_about_one_file_discards_no_tick(staff: RoleClient, job: ExportJob) -> None:
+    marked_failed, marked_delivered = ExportFactory.create_batch(2, destination=job.destination, unknown=True)
+    path = open_form(staff, job, marked_failed, marked_delivered)
+    old_tab = fields_of(staff.get(path)) | tick("received", job, marked_failed) | tick("missing", marked_delivered)
+    answer_alone(staff, marked_failed, "missing")
+    answer_alone(staff, marked_delivered, "received")
+
+    shown = text_of(staff.post(path, old_tab | SOURCE, follow=True))
+    confirm(staff, path)
+
+    assert "They say that they never received it, but it is recorded as delivered." in shown
+    assert read_outcomes(job, marked_failed, marked_delivered) == ["Completed", "AnswerSaved", "Skipped"]
+
+
+def test_ticks_do_not_cover_an_export_that_was_still_being_sent(staff: RoleClient, job: ExportJob) -> None:
     sending = ExportFactory.create(destination=job.destination, delivering=True)
     path = open_form(staff, job, sending)
-    old_tab = fields_of(staff.get(path)) | {"statement": "missing", **SOURCE}
+    page = staff.get(path)
+    old_tab = {name: "missing" for name in fields_of(page) if get_choices(page, name)}
     transitions.finish(sending, Status.OUTCOME_UNKNOWN, evidence=[transitions.about_to_publish(sending)])
 
-    page = text_of(staff.post(path, old_tab, follow=True))
+    staff.post(path, old_tab | SOURCE)
+    confirm(staff, path)
 
-    assert "The form was not applied" in page
-    assert "Did 2 files reach" in page
+    assert (reload(job).status, reload(sending).status) == (Status.FAILED, Status.OUTCOME_UNKNOWN)
+
+
+def test_changing_the_answer_keeps_the_ticks_and_turns_no_name_into_one(staff: RoleClient, job: ExportJob) -> None:
+    pasted = ExportFactory.create(destination=job.destination, unknown=True)
+    path = open_form(staff, job, pasted)
+    preview(staff, path, never_received=list_names(pasted), **tick("missing", job))
+
+    entered = {name: value for name, value in fields_of(staff.get(f"{path}?again")).items() if value}
+
+    assert entered == tick("missing", job) | SOURCE
+
+
+def test_answer_has_the_time_at_which_it_was_entered(staff: RoleClient, job: ExportJob) -> None:
+    path = open_form(staff, job)
+    entered_after = timezone.now()
+    preview(staff, path, **tick("received", job))
+    entered_before = timezone.now()
+
+    confirm(staff, path)
+
+    answer = load_evidence(job)[-1]
+    assert isinstance(answer, PartnerStatement)
+    assert entered_after < answer.observed_at < entered_before
 
 
 def test_reply_that_is_submitted_twice_confirms_nothing(staff: RoleClient, job: ExportJob) -> None:
     path = open_form(staff, job)
-    reply = fields_of(staff.get(path)) | {"statement": "missing", **SOURCE}
+    reply = fields_of(staff.get(path)) | tick("missing", job) | SOURCE
 
     assert [staff.post(path, reply).status_code for _ in range(2)] == [302, 302]
 
@@ -97,7 +223,7 @@ def test_reply_that_is_submitted_twice_confirms_nothing(staff: RoleClient, job: 
 
 def test_yes_disputes_a_failure_that_was_recorded_after_the_preview(staff: RoleClient, job: ExportJob) -> None:
     path = open_form(staff, job)
-    preview(staff, path, "received")
+    preview(staff, path, **tick("received", job))
     answer_alone(staff, job, "missing")
 
     assert "Received, but recorded as not delivered" in confirm(staff, path)
@@ -106,7 +232,7 @@ def test_yes_disputes_a_failure_that_was_recorded_after_the_preview(staff: RoleC
 
 def test_yes_decides_nothing_if_a_replacement_was_sent_after_the_preview(staff: RoleClient, job: ExportJob) -> None:
     path = open_form(staff, job)
-    preview(staff, path, "received")
+    preview(staff, path, **tick("received", job))
     ExportFactory.create(original=job, completed=True)
 
     assert "Changed since the preview (1)" in confirm(staff, path)
@@ -115,7 +241,7 @@ def test_yes_decides_nothing_if_a_replacement_was_sent_after_the_preview(staff: 
 
 def test_result_stops_asking_for_a_replacement_once_there_is_one(staff: RoleClient, job: ExportJob) -> None:
     path = open_form(staff, job)
-    preview(staff, path, "missing")
+    preview(staff, path, **tick("missing", job))
     assert "replace this one" in confirm(staff, path)
 
     ExportFactory.create(original=reload(job))
@@ -128,7 +254,7 @@ def test_result_does_not_suggest_replacing_an_export_that_someone_tried_to_cance
 ) -> None:
     submit_form(operator, export_url(job.id, "cancel"), reason="Wrong people")
     path = open_form(staff, job)
-    preview(staff, path, "missing")
+    preview(staff, path, **tick("missing", job))
 
     result = confirm(staff, path)
 
@@ -141,40 +267,41 @@ def test_pages_take_no_more_queries_for_more_exports(staff: RoleClient, approved
         jobs = ExportFactory.create_batch(size, destination=approved_destination, unknown=True)
         path = open_form(staff, *jobs)
         with capture_queries(*ALIASES) as before:
-            preview_list(staff, path, "\n".join(str(job.expected_file_name) for job in jobs[::2]), "log")
+            preview(staff, path, received=list_names(*jobs[::3]), never_received=list_names(*jobs[1::3]))
         confirm(staff, path)
         with capture_queries(*ALIASES) as after:
             staff.get(path)
         return len(before) + len(after)
 
-    assert 0 < count_queries(2) >= count_queries(12)
+    assert 0 < count_queries(3) >= count_queries(12)
 
 
-def test_preview_from_before_an_upgrade_asks_for_the_answer_again(staff: RoleClient, job: ExportJob) -> None:
+@pytest.mark.parametrize("release", ["2.0", "2.1"])
+def test_preview_from_before_an_upgrade_asks_for_the_answer_again(
+    staff: RoleClient, job: ExportJob, release: str
+) -> None:
     path = open_form(staff, job)
-    propose_as_in_2_0(job, "missing")
+    propose_as_in(release, job)
 
-    page = staff.post(path, {"missing": "on", "reason": "Their list"})
+    page = staff.post(path, {"confirmed": "yes"}, follow=True)
 
-    assert get_choices(page, "source")
+    assert "The answer that you entered before the upgrade was not recorded." in text_of(page)
     assert BulkAction.objects.get().confirmed_at is None
 
 
-def test_action_that_was_confirmed_before_an_upgrade_keeps_its_yeses_and_denies_nothing(
-    staff: RoleClient, job: ExportJob
+@pytest.mark.parametrize("release", ["2.0", "2.1"])
+def test_action_that_was_confirmed_before_an_upgrade_records_nothing_more(
+    staff: RoleClient, job: ExportJob, release: str
 ) -> None:
-    listed = ExportFactory.create(destination=job.destination, unknown=True)
-    failed = ExportFactory.create(destination=job.destination, reconciled_to_failed=True)
-    path = open_form(staff, job, listed, failed)
-    for export, group in ((job, "missing"), (listed, "named"), (failed, "disputed")):
-        propose_as_in_2_0(export, group)
+    path = open_form(staff, job)
+    propose_as_in(release, job)
     BulkAction.objects.update(confirmed_at=timezone.now(), reason="Their list")
+    before = ExportAttemptEvent.objects.count()
 
     run_bulk_actions()
 
-    assert (reload(job).status, reload(listed).status) == (Status.OUTCOME_UNKNOWN, Status.COMPLETED)
-    assert "says that it arrived" in read_banner(staff.get(export_url(failed.id)))
-    assert "The outcome stays unknown" in text_of(staff.get(path))
+    assert ExportAttemptEvent.objects.count() == before
+    assert "Skipped, because an upgrade came first." in text_of(staff.get(path))
 
 
 def test_denial_that_2_0_inferred_from_a_list_is_not_shown_as_the_partners_word(
@@ -198,7 +325,7 @@ def test_bulk_reconciliation_resumes_after_worker_crash(
 ) -> None:
     job = ExportFactory.create(destination=approved_destination, unknown=True)
     path = open_form(staff, job)
-    preview_list(staff, path, f"name,size,sha256\n{format_line(job)}")
+    preview(staff, path, received=format_sha256sum(job))
     submit_form(staff, path)
 
     def crash(reached: str) -> None:
@@ -216,24 +343,3 @@ def test_bulk_reconciliation_resumes_after_worker_crash(
     assert read_outcomes(job) == ["Completed"]
     events = ExportAttemptEvent.objects.filter(job_id=job.id, observed_by="user:rita").values_list("kind", flat=True)
     assert sorted(events) == [EventKind.DELIVERY_EVIDENCE, EventKind.RECONCILED]
-
-
-def test_bulk_reconciliation_rejects_an_unusable_file_list(
-    staff: RoleClient, approved_destination: Destination
-) -> None:
-    job = ExportFactory.create(destination=approved_destination, unknown=True)
-    inaccessible = ExportFactory.create(unknown=True)
-    path = open_form(staff, job)
-    name = str(job.expected_file_name)
-    for entered, message in (
-        ({"source": "log", "lines": inaccessible.expected_file_name}, "The list names none of these files."),
-        ({"source": "log", "lines": ""}, "The list names none of these files."),
-        ({"source": "log", "lines": f"-rw-r--r-- 1 crm crm 12 Dec 21 06:00 {name}"}, "This list shows a folder"),
-        ({"source": "", "lines": name}, "Select where the list is from."),
-        ({"statement": "missing", "lines": name}, "You have entered a list."),
-        ({"lines": staff.get(path).context["email"]}, "Keep only the names of the files that they received."),
-        ({"lines": f"{name}\n" * 100_000}, "Upload a long list as a file."),
-    ):
-        refused = staff.post(path, {**FOLDER_LIST, **entered})
-        assert (refused.status_code, message in text_of(refused)) == (400, True)
-    assert not BulkActionItem.objects.exclude(proposal={}).exists()

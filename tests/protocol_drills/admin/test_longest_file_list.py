@@ -1,14 +1,13 @@
-"""Reconciling several exports with a partner's list of 100,000 lines."""
+"""Reconciling several exports with more pasted names than the form has rows."""
 
 import pytest
-from django.core.files.uploadedfile import SimpleUploadedFile
 
 from exports.models import Destination, ExportJob
 from exports.sql import execute
 from exports.states import Status
-from tests.support.console.bulk_reconciliation import SOURCE, confirm
-from tests.support.console.pages import text_of
-from tests.support.constants import ALIASES, CONTENT, SHA256
+from reconciliation.admin import reply_form
+from tests.support.console.bulk_reconciliation import confirm, preview
+from tests.support.constants import ALIASES, SHA256
 from tests.support.factories import BatchState, ExportBatchFactory
 from tests.support.roles import RoleClient
 
@@ -18,9 +17,10 @@ LIST = "/admin/exports/exportjob/"
 
 
 @pytest.mark.parametrize("count", [50, pytest.param(5_000, marks=pytest.mark.soak)])
-def test_bulk_reconciliation_accepts_the_longest_allowed_file_list(
-    staff: RoleClient, approved_destination: Destination, count: int
+def test_bulk_reconciliation_takes_pasted_names_of_files_without_a_row(
+    staff: RoleClient, approved_destination: Destination, monkeypatch: pytest.MonkeyPatch, count: int
 ) -> None:
+    monkeypatch.setattr(reply_form, "MAX_ROWS", count // 25)
     names = [
         name
         for _, name in ExportBatchFactory.create(
@@ -30,14 +30,10 @@ def test_bulk_reconciliation_accepts_the_longest_allowed_file_list(
     ExportJob.objects.update(status=Status.OUTCOME_UNKNOWN, lease_expires_at=None)
     execute("ANALYZE export_jobs")  # as autovacuum would have done by the time there are thousands
     path = str(staff.post(f"{LIST}many/?kind=reconcile&matching=yes", {"status": "OutcomeUnknown"})["Location"])
-    size = len(CONTENT)
-    sha256 = SHA256.hex()
-    others = [f"Müller-{number}.csv;1;" for number in range(99_999 - count)]
-    lines = ["Name;Größe;SHA256", *others, *(f"{name};{size};{sha256}" for name in names)]
-    file = SimpleUploadedFile("list.csv", "\n".join(lines).encode("latin-1"))
+    lines = [f"{SHA256.hex()}  /srv/sftp/crm/inbox/{name}" for name in names]
+    assert f"Only the first {count // 25} files have a row." in staff.get(path).text
 
-    assert staff.post(path, {"file": file, "statement": "list", "source": "folder", **SOURCE}).status_code == 302
-    assert f"Mark {count:,} files as delivered?" in text_of(staff.get(path))
+    assert f"Mark {count:,} files as delivered?" in preview(staff, path, received="\r\n".join(lines))
     confirm(staff, path)
 
     assert ExportJob.objects.filter(status=Status.COMPLETED).count() == count

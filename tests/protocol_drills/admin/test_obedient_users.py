@@ -9,8 +9,8 @@ from config.dev.stack import Stack
 from exports.actions.bulk_action import REPLACED
 from exports.models import BulkActionItem
 from exports.states import Status
-from reconciliation.bulk_reconciliation import STILL_UNKNOWN
-from reconciliation.proposals import ReplyKind
+from reconciliation.bulk_reconciliation import SKIPPED
+from reconciliation.proposals import PartnerReply
 from tests.support.faults.wire_proxy import WireProxy
 from tests.support.obedient_users.screen import Screen
 from tests.support.obedient_users.simulation import CAMPAIGNS, LATE_CANCELLATIONS, Fault, Servers, simulate
@@ -101,18 +101,27 @@ def test_forms_for_several_send_nothing_twice_if_the_partner_looks_only_in_the_f
     )
 
     outcomes = set(BulkActionItem.objects.values_list("outcome", flat=True))
-    assert outcomes >= {STILL_UNKNOWN, Status.COMPLETED, Status.FAILED, REPLACED}, "The forms for several were not used"
+    assert outcomes >= {SKIPPED, Status.COMPLETED, Status.FAILED, REPLACED}, "The forms for several were not used"
 
 
 def test_forms_for_several_lead_to_the_end_after_crashes(servers: Servers) -> None:
     simulate_outage(servers, [Fault.DIES_BEFORE_PUBLISHING, Fault.DIES_UPLOADING])
 
 
-def test_simulation_finds_a_folder_that_is_taken_for_the_log(servers: Servers, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(ReplyKind, "is_from_log", True)
+def simulate_late_answer(servers: Servers) -> None:
+    faults = [Fault.BREAKS_AFTER_PUBLISHING, Fault.BREAKS_AFTER_PUBLISHING]
+    simulate(servers, SEED, faults, campaigns=CAMPAIGNS[:2], answers_late=True, works_in_bulk=True)
+
+
+def test_forms_for_several_send_nothing_twice_if_the_partner_answers_late(servers: Servers) -> None:
+    simulate_late_answer(servers)
+
+
+def test_simulation_finds_silence_that_is_taken_for_a_denial(servers: Servers, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(PartnerReply, "says_never_received", lambda reply, case: not reply.says_received(case))
 
     with pytest.raises(AssertionError, match="False outcome"):
-        simulate_outage(servers, [Fault.BREAKS_AFTER_PUBLISHING])
+        simulate_late_answer(servers)
 
 
 def test_simulation_finds_an_open_page_that_still_says_that_the_replacement_waits(
@@ -143,5 +152,6 @@ def test_obedient_users_send_every_mailing_exactly_once_in_a_long_run(servers: S
             "may_read": rng.random() < 0.5,
             "looks_only_in_folder": rng.random() < 0.5,
             "works_in_bulk": rng.random() < 0.5,
+            "answers_late": rng.random() < 0.5,
         }
         simulate(servers, seed, faults, campaigns=campaigns, **habits)

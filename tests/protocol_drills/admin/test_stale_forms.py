@@ -34,7 +34,7 @@ from exports.models import (
 from exports.states import Status
 from tests.support import decisions, transitions
 from tests.support import valid_histories as histories
-from tests.support.console.bulk_reconciliation import preview, preview_list
+from tests.support.console.bulk_reconciliation import list_names, preview, tick
 from tests.support.console.crawler import list_pages, resolve_url
 from tests.support.console.page_data import PageData
 from tests.support.console.pages import (
@@ -297,9 +297,9 @@ def test_bulk_reconciliation_records_only_the_preview_that_was_shown(
 ) -> None:
     listed, unlisted = ExportFactory.create_batch(2, destination=approved_destination, unknown=True)
     url = plan_bulk_action(staff, "reconcile", listed, unlisted)
-    preview_list(staff, url, listed.expected_file_name, "log")
+    preview(staff, url, received=list_names(listed))
     old_tab = fields_of(staff.get(url))
-    preview(staff, url, "missing")
+    preview(staff, url, **tick("missing", listed, unlisted))
 
     assert_refused(staff, url, old_tab)
 
@@ -307,13 +307,11 @@ def test_bulk_reconciliation_records_only_the_preview_that_was_shown(
     assert reload(listed).status == Status.OUTCOME_UNKNOWN
 
 
-def test_partners_list_does_not_override_a_saved_answer_by_omission(
-    staff: RoleClient, approved_destination: Destination
-) -> None:
+def test_denial_of_several_does_not_override_a_saved_yes(staff: RoleClient, approved_destination: Destination) -> None:
     answered, listed, unlisted = ExportFactory.create_batch(3, destination=approved_destination, unknown=True)
     submit_form(staff, export_url(answered.id, "reconcile"), statement="received", evidence_ref="Call", save="yes")
     url = plan_bulk_action(staff, "reconcile", answered, listed, unlisted)
-    preview_list(staff, url, listed.expected_file_name, "log")
+    preview(staff, url, received=list_names(listed), never_received=list_names(answered, unlisted))
 
     submit_form(staff, url)
     run_bulk_actions()

@@ -5,11 +5,11 @@ That is where its links lead, the emails that it offers, and what the forms for 
 
 import re
 from collections.abc import Collection, Iterator, Mapping
+from functools import partial
 from unittest.mock import patch
 from uuid import UUID
 
 from django.http import HttpRequest
-from django.utils import timezone
 
 from exports.admin.base.buttons import CopyButton
 from exports.admin.base.views import AttentionItem
@@ -21,11 +21,12 @@ from exports.admin.exports.next_steps import NextSteps
 from exports.admin.exports.partner_message import list_questions
 from exports.admin.exports.replace import ReplaceView
 from exports.admin.exports.situations import Situation
-from exports.models import BulkAction, ExportJob
+from exports.models import ExportJob
+from exports.queries.delivery_case import find_shared_names
 from reconciliation.admin.answer_form import AnswerForm
+from reconciliation.answers import ArrivalAnswer
 from reconciliation.case import AttemptCase, load_attempt_cases
-from reconciliation.partner_list import ListedFile, PartnerList
-from reconciliation.proposals import Category, PartnerReply, ReplyKind
+from reconciliation.proposals import Category, PartnerReply, PastedFile
 from tests.support.docs.banners import TeamView, read_html, use_example_names
 
 ACTORS = ("olga", "dora", "ruth", "rudi", "alice")
@@ -107,18 +108,19 @@ def _describe_answers(steps: NextSteps, case: AttemptCase) -> Iterator[str]:
 
 
 def _describe_replies(case: AttemptCase) -> Iterator[str]:
-    action = BulkAction(requested_by="user:rudi", created_at=timezone.now())
+    name = case.sent.name
+    enter = partial(PartnerReply, reference="Pia", entered_by="user:rudi", shared_names=find_shared_names([case.job]))
     replies = {
-        "all arrived": (ReplyKind.ALL, PartnerList()),
-        "listed": (ReplyKind.FOLDER_LIST, PartnerList({case.sent.name: {ListedFile()}})),
-        "not in the folder": (ReplyKind.FOLDER_LIST, PartnerList()),
-        "not in the log": (ReplyKind.LOG_LIST, PartnerList()),
-        "none in the log": (ReplyKind.NONE_IN_LOG, PartnerList()),
+        "ticked as received": enter(ticks={case.job.id: ArrivalAnswer.RECEIVED}),
+        "pasted as received": enter(received={name: [PastedFile(name)]}),
+        "ticked as never received": enter(ticks={case.job.id: ArrivalAnswer.MISSING}),
+        "pasted as never received": enter(denied={name}),
     }
-    for words, (kind, listing) in replies.items():
-        proposal = PartnerReply(action, kind, "Pia by email", listing).propose(case)
+    for words, reply in replies.items():
+        proposal = reply.propose(case)
         if proposal.category is not Category.UNAFFECTED:
-            yield f"Reconcile several, {words}: {proposal.category}, saves {proposal.answer}. {proposal.detail}"
+            saved = "the answer" if proposal.statement else "nothing"
+            yield f"Reconcile several, {words}: {proposal.category}, saves {saved}. {proposal.detail}"
 
 
 def _mask(text: str, situation: Situation) -> str:

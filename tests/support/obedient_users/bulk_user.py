@@ -5,7 +5,8 @@ from http import HTTPStatus
 from typing import Final
 
 from exports.states import Status
-from tests.support.console.pages import EXPORTS
+from tests.support.console.bulk_reconciliation import SOURCE, tick
+from tests.support.console.pages import EXPORTS, fields_of
 from tests.support.obedient_users.screen import Screen
 from tests.support.obedient_users.truth import find_export
 from tests.support.obedient_users.user import TRUE_ANSWERS, User
@@ -43,16 +44,22 @@ class BulkUser(User):
     def _complete(self, screen: Screen) -> None:
         if not screen.url.startswith(BULK_PAGES):
             super()._complete(screen)
-        elif "statement" in screen.choices:
+        elif "never_received" in fields_of(screen.response):
             self._enter_reply(screen)
         else:
             self._confirm(screen)
 
     def _enter_reply(self, screen: Screen) -> None:
-        self.truth.asked.update(job.delivery_key for job in map(find_export, screen.links) if job)
+        jobs = list(filter(None, map(find_export, screen.links)))
+        self.truth.asked.update(job.delivery_key for job in jobs)
         reply = self.partner.answer_about_several(screen.email)
         self.log(f"the partner says {reply}")
-        preview = self._send(screen, reply | {"evidence_ref": "Pia by email"})
+        if "tick the rows" in self._press(screen, screen.main_button, reply | SOURCE).text:
+            denied = [job for job in jobs if str(job.expected_file_name) in reply["never_received"]]
+            self._send(screen, tick("missing", *denied) | SOURCE)
+
+        preview = self.load(screen.url)
+        assert "Change the answer" in preview.text, f"A suggested step must fail: {preview.text}"
         if preview.has_main_button:
             self.tabs.append(preview)
         else:

@@ -22,6 +22,7 @@ class Partner:
         moves_files: Whether it empties its folder. Neither recovery nor a replacement can then see what arrived.
         describes_files: Whether it gives a file's name, size and checksum without being pressed for them.
         looks_only_in_folder: Whether it answers from its folder. That ends when a page sends a user back for the log.
+        answers_late: Whether its first reply about several files is from the time when it had only one.
         damaged: Files that it got only in part, and cannot use.
         overlooked: The name of a file that it has, but denies for now.
         left_in_folder: The names of files that it does not move, even if it moves the others.
@@ -33,6 +34,7 @@ class Partner:
     moves_files: bool
     describes_files: bool
     looks_only_in_folder: bool
+    answers_late: bool
     mailed: list[ReceivedFile] = field(default_factory=list)
     damaged: list[ReceivedFile] = field(default_factory=list)
     overlooked: str = ""
@@ -81,19 +83,25 @@ class Partner:
         return _say("missing")
 
     def answer_about_several(self, email: str) -> dict[str, str]:
-        """Return the partner's reply to an email with several file names, as the values of the console's form."""
+        """Return the partner's reply to an email with several file names, as the values of the console's two boxes."""
         if self.looks_only_in_folder:
             lines = list_folder(self.recipient.inbox).splitlines()
-            ours = [line for line in lines if not line.endswith(tuple(self.strangers))]
-            return {"statement": "list", "source": "folder", "lines": "\n".join(ours)}
+            return {"received": "\n".join(line for line in lines if not line.endswith(tuple(self.strangers)))}
 
         received = [file for file in (*self.mailed, *self.damaged) if file.name != self.overlooked]
-        if not any(file.name in email for file in received):
-            return {"statement": "missing"}
-        lines = [file.name for file in received]
+        is_late = self.answers_late
+        self.answers_late = False
+        if is_late:
+            return {"received": "\n".join(map(self._list, received[:1]))}
+
+        asked = [line for line in email.splitlines() if line.startswith("mailing-")]
+        missing = [line for line in asked if not any(file.name in line for file in received)]
+        return {"received": "\n".join(map(self._list, received)), "never_received": "\n".join(missing)}
+
+    def _list(self, file: ReceivedFile) -> str:
         if self.describes_files or self.damaged:
-            lines = ["name,size,sha256", *("{name},{size},{sha256}".format_map(_describe(file)) for file in received)]
-        return {"statement": "list", "source": "log", "lines": "\n".join(lines)}
+            return "{sha256}  {name}".format_map(_describe(file))
+        return file.name
 
 
 def _is_called(file: ReceivedFile, name: str) -> bool:

@@ -445,6 +445,7 @@ def simulate(
     describes_files: bool = True,
     may_read: bool = True,
     looks_only_in_folder: bool = False,
+    answers_late: bool = False,
     works_in_bulk: bool = False,
 ) -> Truth:
     """Run one history for a new organization. A failure tells the history, and gives its seed."""
@@ -454,7 +455,7 @@ def simulate(
     # The check of default file names would report the right replacement of a truncated file as a second write.
     terms = {"console_cancellation_seconds": 0, "file_name": "mailing-{export}-{key}.csv", "may_read": may_read}
     recipient = RecipientFactory.create(account=account, contacts=3, terms=terms)
-    partner = Partner(recipient, moves_files, describes_files, looks_only_in_folder)
+    partner = Partner(recipient, moves_files, describes_files, looks_only_in_folder, answers_late)
     truth = Truth(recipient.inbox)
 
     users = []
