@@ -15,13 +15,19 @@ concurrency:
 
 jobs:
   test:
-    name: Python ${{ matrix.python }}
+    name: ${{ matrix.step }} on Python ${{ matrix.python }}
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: ${{ matrix.minutes }}
     strategy:
       fail-fast: false
       matrix:
-        python: ["3.11", "3.12", "3.13", "3.14"]
+        include:
+          - { step: test, python: "3.11", minutes: 30 }
+          - { step: test, python: "3.12", minutes: 30 }
+          - { step: test, python: "3.13", minutes: 30 }
+          - { step: test, python: "3.14", minutes: 30 }
+          - { step: checks, python: "3.11", minutes: 30 }
+          - { step: slow, python: "3.11", minutes: 90 }
     container:
       image: python:${{ matrix.python }}-bookworm
       # The tests create network namespaces, and need an init process to reap killed workers.
@@ -34,7 +40,7 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.step }}
         env:
           BASE_PYTHON: /usr/local/bin/python3
 
