@@ -190,6 +190,7 @@ def upgrade_postgres(servers: Stack, programs: Path) -> None:
     servers.postgres.start()
 
 
+@pytest.mark.soak
 def test_documented_steps_after_pg_upgrade_from_15_end_with_a_delivery() -> None:
     # Both come from one source, because pg_upgrade can fail if the old version has the more recent minor release.
     old_programs = require_conda_postgres(15)

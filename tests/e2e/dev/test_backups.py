@@ -186,6 +186,7 @@ def test_neither_a_restore_nor_a_copied_directory_sends_anything_twice(
     assert count_publications(stack, partner) == {first: 1, second: 1, third: 1}
 
 
+@pytest.mark.soak
 def test_documented_commands_move_an_installation_to_a_newer_postgres(partner: PartnerAccount, root: Path) -> None:
     if not (OLD_PROGRAMS / "postgres").exists():
         skip_or_fail("PostgreSQL 15 is not installed")
@@ -239,6 +240,7 @@ def find_printed_commands(output: str) -> str:
     return "\n".join(re.findall(r"^    (.+)$", output, re.MULTILINE))
 
 
+@pytest.mark.soak
 def test_printed_commands_recover_lost_settings_and_passwords(stopped: Path, root: Path) -> None:
     (archive,) = stopped.glob("backups/*")
     for name in ("settings.env", "passwords-and-ports.json"):

@@ -5,16 +5,22 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+import psycopg
 import pytest
-from django.db import connection
+from django.conf import settings
+from django.db import connection, connections
 from django.db.migrations.recorder import MigrationRecorder
 from django.test import Client
 
+from config import startup
 from config.dev.stack import Stack
 from config.embedded.directory import find_free_port
 from config.embedded.processes import PROJECT
-from config.processes import EXIT_MISCONFIGURED, PROCESSES
+from config.processes import EXIT_MISCONFIGURED
 from exports import __version__
+from exports.compat.connection_params import get_connection_params
+from exports.database.schema import find_mismatch
+from manage import load_application
 from tests.support.constants import ALIASES
 from tests.support.factories import UserFactory
 from tests.support.installation import manage, run_python
@@ -49,20 +55,38 @@ def environment(stack: Stack, spool: Path) -> dict[str, str]:
     return variables
 
 
-COMMANDS = [
-    *(f"serve {name}" for name, process in PROCESSES.items() if process.roles),
-    *("audit_exports", "remove_expired --once", "import_objections x --tenant x", "createsuperuser"),
-]
-
-
-@pytest.mark.parametrize("command", COMMANDS)
+@pytest.mark.parametrize("command", ["serve worker", "serve web", "audit_exports"])
 def test_process_refuses_a_newer_schema(environment: dict[str, str], command: str) -> None:
+    """Every process starts in one of these three ways: through Celery, gunicorn or manage.py."""
     with migrations(added="exports.9000_future"):
         result = run_python(environment, "manage.py", *command.split())
 
     assert result.returncode == EXIT_MISCONFIGURED, result.stderr
     assert f"exports.9000_future, which version {__version__} does not know. {NEWER}" in result.stderr
     assert "Traceback" not in result.stderr
+
+
+@pytest.mark.parametrize("command", ["dispatch_outbox", "remove_expired", "import_objections", "createsuperuser"])
+def test_command_runs_the_startup_checks(monkeypatch: pytest.MonkeyPatch, command: str) -> None:
+    checked: list[str] = []
+    monkeypatch.setattr(startup, "check", checked.append)
+    monkeypatch.setattr("django.setup", lambda: None)
+    monkeypatch.setattr(os, "environ", os.environ.copy())
+
+    load_application(command)
+
+    assert checked == [command]
+
+
+def read_mismatch(alias: str) -> str | None:
+    with psycopg.connect(**get_connection_params(connections[alias]), autocommit=True) as session:
+        return find_mismatch(session)
+
+
+@pytest.mark.parametrize("alias", settings.DATABASES)
+def test_each_role_notices_a_newer_schema(alias: str) -> None:
+    with migrations(added="exports.9000_future"):
+        assert NEWER in str(read_mismatch(alias))
 
 
 @pytest.mark.parametrize(
@@ -73,12 +97,9 @@ def test_process_refuses_a_newer_schema(environment: dict[str, str], command: st
         ({"added": "exports.0022_draft", "removed": f"exports.{LATEST}"}, "comes from an unreleased version"),
     ],
 )
-def test_process_refuses_an_older_schema(environment: dict[str, str], changes: dict[str, str], advice: str) -> None:
+def test_older_schema_is_a_mismatch(changes: dict[str, str], advice: str) -> None:
     with migrations(**changes):
-        result = run_python(environment, "manage.py", "dispatch_outbox", "--once")
-
-    assert result.returncode == EXIT_MISCONFIGURED, result.stderr
-    assert advice in result.stderr
+        assert advice in str(read_mismatch("dispatcher"))
 
 
 @pytest.mark.parametrize("command", ["provision_roles", "migrate", "reencrypt_credentials"])

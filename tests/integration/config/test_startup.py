@@ -14,7 +14,7 @@ from config import startup
 from config.dev.stack import Stack
 from config.embedded.directory import find_free_port
 from config.env import URL_VARIABLE, read_environment
-from config.processes import EXIT_MISCONFIGURED, PROCESSES
+from config.processes import EXIT_MISCONFIGURED
 from tests.support.installation import run_python, run_service, wait_for
 from tests.support.processes import worker_environment
 from tests.support.servers.tls import make_certificate, terminate_tls
@@ -38,12 +38,23 @@ def test_all_invalid_settings_are_reported_together() -> None:
     assert "MAIL_URL" in result.stderr
 
 
-@pytest.mark.parametrize(
-    "command", [*(f"serve {name}" for name, process in PROCESSES.items() if process.roles), "audit_exports"]
-)
-def test_process_refuses_to_run_as_the_table_owner(command: str) -> None:
+def test_process_refuses_to_run_as_the_table_owner() -> None:
     as_owner = dict.fromkeys(URL_VARIABLE.values(), os.environ["MIGRATION_DATABASE_URL"])
-    assert_refused(command, "not as exports_owner", **as_owner)
+    assert_refused("serve worker", "not as exports_owner", **as_owner)
+
+
+@pytest.mark.parametrize("role", sorted(URL_VARIABLE.keys() - {"owner"}))
+def test_each_role_refuses_the_table_owners_credentials(
+    settings: Any, capfd: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, role: str
+) -> None:
+    settings.EXPORT_ROLE = role
+    for alias in ("default", "reconciliation"):
+        monkeypatch.setitem(settings.DATABASES[alias], "USER", "exports_owner")
+
+    with pytest.raises(SystemExit):
+        startup.check("audit_exports")
+
+    assert f"must log in as exports_{role}, not as exports_owner" in capfd.readouterr().err
 
 
 def test_celery_worker_refuses_to_run_under_the_owner_role() -> None:

@@ -150,7 +150,7 @@ def draw_write(chance: random.Random, people: list[str], contacts: Rows) -> Writ
 
 @pytest.mark.parametrize(
     "number",
-    [number if number < 4 else pytest.param(number, marks=pytest.mark.soak) for number in range(24 * SCALE)],
+    [number if number == 0 else pytest.param(number, marks=pytest.mark.soak) for number in range(24 * SCALE)],
 )
 def test_delayed_and_repeated_writes_give_the_result_of_their_order_in_time(
     number: int, partner: PartnerAccount, local_worker: LocalWorker

@@ -13,7 +13,7 @@ from reconciliation.bulk_reconciliation import SKIPPED
 from reconciliation.proposals import PartnerReply
 from tests.support.faults.wire_proxy import WireProxy
 from tests.support.obedient_users.screen import Screen
-from tests.support.obedient_users.simulation import CAMPAIGNS, LATE_CANCELLATIONS, Fault, Servers, simulate
+from tests.support.obedient_users.simulation import CAMPAIGNS, Fault, Servers, simulate
 from tests.support.obedient_users.truth import ASKING, CANCELLING, OWNERSHIP, REPLACING, SENDING, STARTING
 from tests.support.scale import SCALE, SEED
 from tests.support.worker import LocalWorker
@@ -24,6 +24,14 @@ pytestmark = [
 ]
 
 
+def name_histories(first: list[Fault], *further: list[Fault]) -> list[Any]:
+    """Return a scenario's histories as parameters. They are slow, so only `make soak` runs the further ones."""
+    return [
+        pytest.param(faults, id=faults[0].name.lower(), marks=[] if faults is first else pytest.mark.soak)
+        for faults in (first, *further)
+    ]
+
+
 @pytest.fixture
 def servers(stack: Stack, local_worker: LocalWorker, proxy: WireProxy, proxied_worker: str) -> Servers:
     return Servers(stack, local_worker, proxy, proxied_worker)
@@ -31,15 +39,14 @@ def servers(stack: Stack, local_worker: LocalWorker, proxy: WireProxy, proxied_w
 
 @pytest.mark.parametrize(
     "faults",
-    [
-        [Fault.BUILD_FAILS, Fault.DIES_AFTER_PUBLISHING],
+    name_histories(
         [Fault.DIES_BEFORE_PUBLISHING, Fault.DIES_AFTER_PUBLISHING],
+        [Fault.BUILD_FAILS, Fault.DIES_AFTER_PUBLISHING],
         [Fault.DIES_PREPARING, Fault.DIES_AFTER_PUBLISHING],
         [Fault.FILE_TRUNCATED, Fault.DIES_UPLOADING, Fault.RESPONSE_LOST],
         [Fault.CANCELLED, Fault.HELD, Fault.FILE_OVERLOOKED],
         [Fault.HELD, Fault.BUILD_FAILS, Fault.CANCELLED],
-    ],
-    ids=lambda faults: faults[0].name.lower(),
+    ),
 )
 def test_obedient_users_send_a_mailing_exactly_once(servers: Servers, faults: list[Fault]) -> None:
     simulate(servers, SEED, faults)
@@ -47,8 +54,7 @@ def test_obedient_users_send_a_mailing_exactly_once(servers: Servers, faults: li
 
 @pytest.mark.parametrize(
     "faults",
-    [[Fault.BUILD_FAILS] * 4, [Fault.CANCELLED, Fault.DIES_BEFORE_PUBLISHING, Fault.HELD]],
-    ids=lambda faults: faults[0].name.lower(),
+    name_histories([Fault.CANCELLED, Fault.DIES_BEFORE_PUBLISHING, Fault.HELD], [Fault.BUILD_FAILS] * 4),
 )
 def test_obedient_users_send_each_campaign_for_one_audience_exactly_once(servers: Servers, faults: list[Fault]) -> None:
     simulate(servers, SEED, faults, campaigns=CAMPAIGNS)
@@ -76,8 +82,12 @@ def test_obedient_users_read_nothing_false_and_need_only_a_plain_yes(
 
 @pytest.mark.parametrize(
     "faults",
-    [*([fault] for fault in LATE_CANCELLATIONS), [Fault.BUILD_FAILS, Fault.CANCELLED_WHILE_UPLOADING]],
-    ids=lambda faults: faults[0].name.lower(),
+    name_histories(
+        [Fault.CANCELLED_WHILE_PUBLISHING],
+        [Fault.CANCELLED_TOO_LATE],
+        [Fault.CANCELLED_WHILE_UPLOADING],
+        [Fault.BUILD_FAILS, Fault.CANCELLED_WHILE_UPLOADING],
+    ),
 )
 def test_obedient_users_have_a_file_deleted_that_was_cancelled_too_late_and_send_no_other(
     servers: Servers, faults: list[Fault]
@@ -104,6 +114,7 @@ def test_forms_for_several_send_nothing_twice_if_the_partner_looks_only_in_the_f
     assert outcomes >= {SKIPPED, Status.COMPLETED, Status.FAILED, REPLACED}, "The forms for several were not used"
 
 
+@pytest.mark.soak
 def test_forms_for_several_lead_to_the_end_after_crashes(servers: Servers) -> None:
     simulate_outage(servers, [Fault.DIES_BEFORE_PUBLISHING, Fault.DIES_UPLOADING])
 

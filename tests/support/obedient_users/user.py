@@ -212,9 +212,7 @@ class User:
 
     def _have_log_checked(self, screen: Screen) -> None:
         """Insist on the log after an answer that has settled nothing, if the page says so."""
-        if re.search(
-            r"up in the server's log|log checked|in your folder, can your IT check", screen.text
-        ):
+        if re.search(r"up in the server's log|log checked|in your folder, can your IT check", screen.text):
             self.log(f"{self.name} has the partner check its log")
             self.partner.looks_only_in_folder = False
 
