@@ -21,6 +21,9 @@ class ArrivalAnswer(StrEnum):
 NO_ANSWER: Final = "none"
 ANSWER_REFERENCE: Final = "the partner's answer"
 """What a decision cites if it rests on the partner's word."""
+SHARED_NAME: Final = (
+    "Another export used the same file name. Ask when they got their copy, to be sure that it is this one."
+)
 
 
 def choose_outcome(answer: str, case: AttemptCase) -> Status | None:

@@ -100,7 +100,7 @@ def _still_applies(proposal: Proposal, statement: PartnerStatement, answered: At
     """Check again, because a replacement can send or see a file without adding to this export's evidence."""
     if (answered.job.status, answered.job.attempt_id) != (Status.OUTCOME_UNKNOWN, proposal.attempt_id):
         return False
-    if statement.received and may_be_another_exports(answered):
+    if proposal.outcome is Status.COMPLETED and may_be_another_exports(answered):
         return False
     answer = ArrivalAnswer.RECEIVED if statement.received else ArrivalAnswer.MISSING
     return proposal.outcome in {None, choose_outcome(answer, answered)}

@@ -19,11 +19,9 @@ from pydantic import TypeAdapter
 from exports.delivery.evidence import PartnerStatement
 from exports.delivery.statements import describe_differences, find_current_statement
 from exports.states import FailureReason, Status
-from reconciliation.answers import ArrivalAnswer, choose_outcome, is_denial_premature
+from reconciliation.answers import SHARED_NAME, ArrivalAnswer, choose_outcome, is_denial_premature
 from reconciliation.case import AttemptCase
 from reconciliation.corrections import is_confirmed
-
-SHARED_NAME: Final = "Another export used the same file name, and their answer does not say which one they have."
 
 
 class Category(StrEnum):
@@ -64,12 +62,10 @@ class Proposal:
 
     Attributes:
         reference: Who told the user.
-        tick: What was ticked in the export's row, so that the form can show it again.
         statement: The answer to save, if any.
     """
 
     reference: str
-    tick: ArrivalAnswer | None
     status: Status
     attempt_id: UUID | None
     evidence_count: int
@@ -148,7 +144,6 @@ class PartnerReply:
         job = case.job
         blank = Proposal(
             reference=self.reference,
-            tick=self.ticks.get(job.id),
             status=Status(job.status),
             attempt_id=job.attempt_id,
             evidence_count=len(case.evidence),
@@ -191,7 +186,7 @@ class PartnerReply:
             return replace(yes, category=Category.DISPUTED, detail=differences)
         if choose_outcome(ArrivalAnswer.RECEIVED, answered) is not Status.COMPLETED:
             return _leave(yes, differences or answered.verdict.reason)
-        if blank.tick is None and not self._names_control_files(case):
+        if case.job.id not in self.ticks and not self._names_control_files(case):
             return _leave(yes, "Their list has the file, but not its control file. Ask whether they received that too.")
         if doubt := _find_doubt(answered, statement):
             return _leave(yes, doubt)
@@ -208,12 +203,17 @@ class PartnerReply:
     def _names_control_files(self, case: AttemptCase) -> bool:
         return all(name in self.received for name in case.history.control_file_names)
 
+    def _is_name_ambiguous(self, answered: AttemptCase) -> bool:
+        # An old email about the original must not mark its replacement as delivered. It may still open a dispute.
+        would_decide = answered.job.status == Status.OUTCOME_UNKNOWN and answered.proven_status is None
+        return may_be_another_exports(answered) or (would_decide and answered.sent.name in self.shared_names)
+
     def _find_objection(self, case: AttemptCase, answered: AttemptCase, yes: PartnerStatement) -> str:
         """Return why their yes must not even be saved from here, or an empty string."""
         if case.delivery is None:
             return "Its contract cannot be read."
-        if may_be_another_exports(answered):
-            return SHARED_NAME
+        if case.job.id not in self.ticks and self._is_name_ambiguous(answered):
+            return "Another export used the same file name, and their answer does not say which one they have."
         # Saving that would have the control file delivered, which only the form for one export explains.
         if yes.lacks_control_files and case.job.status == Status.OUTCOME_UNKNOWN:
             return "They received the file, but not its control file."
@@ -232,7 +232,7 @@ class PartnerReply:
         if case.delivery is None:
             return _leave(blank, "Its contract cannot be read.")
         # An old email about the original would otherwise deny its replacement.
-        if blank.tick is None and case.sent.name in self.shared_names:
+        if case.job.id not in self.ticks and case.sent.name in self.shared_names:
             return replace(blank, category=Category.NEEDS_TICK)
         if any(name.casefold() in self._received_names for name in list_names(case)):
             return _leave(blank, "They received a file of a similar name. It may be this one, or its control file.")
@@ -258,6 +258,8 @@ class PartnerReply:
 def _find_doubt(answered: AttemptCase, yes: PartnerStatement) -> str:
     if answered.proven_status is Status.COMPLETED:
         return ""
+    if may_be_another_exports(answered):
+        return SHARED_NAME
     if not is_confirmed(answered.evidence, answered.sent, answered.other_files):
         return "We saw another file under this name, or an incomplete one."
     # If not even the right checksum would be proof, something on record speaks against their yes.

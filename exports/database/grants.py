@@ -171,9 +171,10 @@ GRANTS: dict[Role, dict[str, Privileges]] = {
         "duplicate_closures": insert("job_id state closed_by closed_at"),
         # Created in the console and run by the bulk worker, which uses the same role.
         "bulk_actions": insert(
-            "id kind user_id requested_by chosen_by reason created_at confirmed_at finished_at lease_expires_at"
+            "id kind user_id requested_by chosen_by form_values reason created_at confirmed_at finished_at "
+            "lease_expires_at"
         )
-        | update("reason confirmed_at finished_at lease_expires_at"),
+        | update("form_values reason confirmed_at finished_at lease_expires_at"),
         "bulk_action_items": insert("action_id job_id proposal outcome") | update("proposal outcome"),
         "schedules": insert(f"id destination_id {SCHEDULE}") | update(SCHEDULE),
         "schedule_runs": insert("schedule_id due_at outcome job_id recorded_at"),

@@ -125,6 +125,8 @@ class BulkAction(models.Model):
 
     `chosen_by` lists the filters that selected the exports. It is None if the user selected the exports
     individually. After `lease_expires_at`, another worker may take over the action.
+
+    `form_values` has what the user entered before a preview, by field name, so that they can change it.
     """
 
     id = models.UUIDField(primary_key=True, default=uuid.uuid4, editable=False)
@@ -132,6 +134,7 @@ class BulkAction(models.Model):
     user = models.ForeignKey(settings.AUTH_USER_MODEL, on_delete=models.PROTECT, related_name="+")
     requested_by = models.TextField()
     chosen_by = models.JSONField(null=True)
+    form_values = models.JSONField(null=True)
     reason = models.TextField(default="")
     created_at = models.DateTimeField(db_default=ClockTimestamp())
     confirmed_at = models.DateTimeField(null=True)

@@ -54,7 +54,7 @@ def plan_reconciliation(request: HttpRequest, page: BulkView) -> HttpResponse:
         return _confirm(request, action, proposals)
     if proposals and request.method != "POST" and "again" not in request.GET:
         return _render_preview(request, page, proposals)
-    return _ask_for_reply(request, page, proposals)
+    return _ask_for_reply(request, page)
 
 
 def _load_proposals(action: BulkAction) -> dict[UUID, Proposal]:
@@ -75,11 +75,11 @@ def _lock_unconfirmed(action: BulkAction) -> bool:
     return BulkAction.objects.select_for_update().filter(id=action.id, confirmed_at=None).exists()
 
 
-def _ask_for_reply(request: HttpRequest, page: BulkView, entered: Mapping[UUID, Proposal]) -> HttpResponse:
+def _ask_for_reply(request: HttpRequest, page: BulkView) -> HttpResponse:
     action = page.record
     cases = load_attempt_cases(_list_jobs(page))
     prefetch_requests([case.history for case in cases])
-    form = ReplyForm(posted_data(request), action=action, cases=cases, entered=entered)
+    form = ReplyForm(posted_data(request), action=action, cases=cases)
     asked = form.asked
     if obstacle := _find_obstacle(asked):
         return page.render_notice(obstacle)
@@ -89,6 +89,7 @@ def _ask_for_reply(request: HttpRequest, page: BulkView, entered: Mapping[UUID, 
             messages.warning(request, other_names)
         with transaction.atomic():
             if _lock_unconfirmed(action):
+                BulkAction.objects.filter(id=action.id).update(form_values=form.entered_values)
                 store_proposals(action, form.reply, cases)
         return HttpResponseRedirect(bulk_url(action.id))
 
@@ -102,7 +103,7 @@ def _ask_for_reply(request: HttpRequest, page: BulkView, entered: Mapping[UUID, 
         email=partner_message.write_log_email(asked),
         has_control_files=any(history.control_file_names for history in asked),
         left_out=len(cases) - len(asked),
-        is_outdated=not entered and action.items.exclude(proposal={}).exists(),
+        is_outdated=action.form_values is None and action.items.exclude(proposal={}).exists(),
         form=form,
     )
 

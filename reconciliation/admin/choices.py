@@ -8,7 +8,7 @@ from exports.delivery.proof_rules import UNPROVEN
 from exports.delivery.statements import find_current_statement
 from exports.queries.evidence_text import name_outcome
 from exports.states import UNFINISHED, Status
-from reconciliation.answers import ArrivalAnswer, choose_outcome
+from reconciliation.answers import SHARED_NAME, ArrivalAnswer, choose_outcome
 from reconciliation.case import AttemptCase, describe_needed_proof
 from reconciliation.corrections import is_confirmed
 
@@ -26,9 +26,6 @@ DOWNLOAD_LABELS: Final[dict[str, str]] = {
 }
 BUTTONS: Final = {Status.COMPLETED: "Mark as delivered", Status.FAILED: "Mark as not delivered"}
 SAVE: Final = "Save the answer"
-SHARED_NAME: Final = (
-    "Another export used the same file name. Ask when they got their copy, to be sure that it is this one."
-)
 
 
 class Choice(NamedTuple):

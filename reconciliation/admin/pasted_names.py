@@ -50,7 +50,8 @@ def read_pasted_files(text: str, heading: str, our_names: Collection[str]) -> li
             raise PasteError(
                 f"We cannot tell what “{make_printable(line, MAX_QUOTED_LENGTH)}” means. "
                 "Do not just delete it, because it may change what the names mean. "
-                "Clear both boxes, and tick the rows instead."
+                "Clear both boxes, and tick the rows instead. "
+                "If they name a file of ours that has no row, enter their answer on that export's own page."
             )
         files.append(file)
     return files

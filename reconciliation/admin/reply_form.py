@@ -1,7 +1,7 @@
 """The form that asks what a partner said about each of several files."""
 
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from functools import cached_property
 from typing import Final, NamedTuple
 from uuid import UUID
@@ -24,7 +24,7 @@ from reconciliation.admin.pasted_names import MAX_QUOTED_LENGTH, PasteError, rea
 from reconciliation.answers import ArrivalAnswer
 from reconciliation.bulk_reconciliation import find_other_exports_at_risk
 from reconciliation.case import AttemptCase
-from reconciliation.proposals import PartnerReply, PastedFile, Proposal, list_names
+from reconciliation.proposals import PartnerReply, PastedFile, list_names
 
 MAX_QUOTED_NAMES: Final = 10
 TICKS: Final = (
@@ -48,29 +48,17 @@ class ReplyForm(ActionForm):
 
     The form is never stale, because each answer names its file. A row that was shown still counts after a colleague
     has decided its export, so that a yes can dispute that decision.
-
-    Args:
-        cases: In the order of sending.
-        entered: The proposals of the answer that is being changed, by export ID.
+    `cases` are in the order of sending.
     """
 
     received = _paste_box(RECEIVED)
     never_received = _paste_box(NEVER_RECEIVED)
     evidence_ref = ask_who_told()
 
-    def __init__(
-        self,
-        data: QueryDict | None,
-        *,
-        action: BulkAction,
-        cases: Sequence[AttemptCase],
-        entered: Mapping[UUID, Proposal],
-    ) -> None:
-        super().__init__(data)
+    def __init__(self, data: QueryDict | None, *, action: BulkAction, cases: Sequence[AttemptCase]) -> None:
+        super().__init__(data, initial=action.form_values)
         self.action = action
         self.cases = cases
-        for job_id, proposal in entered.items():
-            self.initial.update({_name_field(job_id): proposal.tick, "evidence_ref": proposal.reference})
 
         shown = {case.job.id for case in cases if case.job.delivery_authorized_at and self._was_shown(case)}
         self.asked = [
@@ -85,7 +73,12 @@ class ReplyForm(ActionForm):
                 self.rows[history.job.id] = AnswerRow(file, self[name])
 
     def _was_shown(self, case: AttemptCase) -> bool:
-        return _name_field(case.job.id) in self.data
+        name = _name_field(case.job.id)
+        return name in self.data or name in self.initial
+
+    @property
+    def entered_values(self) -> dict[str, str]:
+        return {field.name: field.data for field in self if field.data}
 
     @property
     def since(self) -> str:

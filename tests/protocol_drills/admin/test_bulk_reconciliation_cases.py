@@ -189,14 +189,38 @@ def test_ticks_do_not_cover_an_export_that_was_still_being_sent(staff: RoleClien
     assert (reload(job).status, reload(sending).status) == (Status.FAILED, Status.OUTCOME_UNKNOWN)
 
 
-def test_changing_the_answer_keeps_the_ticks_and_turns_no_name_into_one(staff: RoleClient, job: ExportJob) -> None:
-    pasted = ExportFactory.create(destination=job.destination, unknown=True)
-    path = open_form(staff, job, pasted)
-    preview(staff, path, never_received=list_names(pasted), **tick("missing", job))
+def test_changing_the_answer_loses_no_yes(staff: RoleClient, job: ExportJob) -> None:
+    added = ExportFactory.create(destination=job.destination, unknown=True)
+    pasted = ExportFactory.create(destination=job.destination, reconciled_to_failed=True)
+    path = open_form(staff, job, added)
+    preview(staff, path, received=list_names(pasted), **tick("received", job))
+    answer_alone(staff, job, "missing")
 
-    entered = {name: value for name, value in fields_of(staff.get(f"{path}?again")).items() if value}
+    preview(staff, path, **tick("received", added))
+    confirm(staff, path)
 
-    assert entered == tick("missing", job) | SOURCE
+    assert read_outcomes(job, pasted, added) == ["AnswerSaved", "AnswerSaved", "Completed"]
+
+
+def test_pasted_name_does_not_mark_a_replacement_as_delivered(staff: RoleClient, job: ExportJob) -> None:
+    replacement = ExportFactory.create(original=job, unknown=True, sha256=bytes(32))
+
+    assert "This answer settles nothing" in preview(staff, open_form(staff, job, replacement), received=list_names(job))
+
+
+def test_ticked_yes_about_a_shared_name_is_saved_and_left_to_the_form_for_one(
+    staff: RoleClient, job: ExportJob
+) -> None:
+    replacement = ExportFactory.create(original=job, unknown=True, sha256=bytes(32))
+    path = open_form(staff, job, replacement)
+
+    assert "Ask when they got their copy" in preview(
+        staff, path, **tick("received", job), **tick("missing", replacement)
+    )
+    confirm(staff, path)
+
+    assert read_outcomes(job, replacement) == ["StillUnknown", "Failed"]
+    assert "says that it arrived" in read_banner(staff.get(export_url(job.id)))
 
 
 def test_answer_has_the_time_at_which_it_was_entered(staff: RoleClient, job: ExportJob) -> None:
