@@ -18,7 +18,7 @@ from pydantic import Field, ValidationError, create_model, field_validator, mode
 from pydantic.fields import FieldInfo
 from pydantic_settings import BaseSettings, PydanticBaseSettingsSource, SettingsConfigDict
 
-from config.service_urls import mail_options, parse_broker_url, parse_database_url, parse_public_url
+from config.service_urls import mail_options, parse_broker_url, parse_database_url, parse_public_url, parse_sender
 from exports.conf import ExportSettings
 from exports.support.proxy import parse_proxy
 
@@ -136,7 +136,7 @@ class Environment(_Settings):
     The application greets the server with the host of `PUBLIC_URL`.
     """
     mail_from: str = "contact-exports@localhost"
-    """The "From" address of outgoing email."""
+    """The sender of all email: an address, or a name and an address, as in `Harbour Trust <exports@example.org>`."""
     oidc_url: str = ""
     """Issuer URL of your OpenID Connect provider."""
     oidc_client_id: str = ""
@@ -206,6 +206,11 @@ class Environment(_Settings):
     def _validate_mail_url(cls, url: str) -> str:
         mail_options(url)
         return url
+
+    @field_validator("mail_from")
+    @classmethod
+    def _validate_mail_from(cls, sender: str) -> str:
+        return parse_sender(sender)
 
     @model_validator(mode="after")
     def _validate_combinations(self) -> Self:

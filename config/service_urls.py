@@ -6,6 +6,10 @@ connection errors quote those.
 """
 
 import re
+from email.errors import HeaderParseError
+from email.headerregistry import Address
+from email.utils import formataddr
+from email.utils import unquote as unquote_name
 from typing import Any
 from urllib.parse import parse_qsl, unquote, urlencode, urlsplit
 
@@ -126,6 +130,19 @@ def mail_options(url: str) -> dict[str, Any]:
         "EMAIL_USE_SSL": parts.scheme in {"smtps", "smtp+ssl"},
         "EMAIL_USE_TLS": parts.scheme == "smtp+tls",
     }
+
+
+def parse_sender(sender: str) -> str:
+    """Return `address` or `name <address>` as a "From" header needs it, with the name quoted or encoded."""
+    name, address = "", sender.strip()
+    if match := re.fullmatch(r'(".*"|[^<>\r\n]*?) *<(.*)>', address):
+        name, address = match.groups()
+    try:
+        mailbox = Address(unquote_name(name), addr_spec=address)
+        ascii_mailbox = Address(username=mailbox.username, domain=mailbox.domain.encode("idna").decode())
+        return formataddr((mailbox.display_name, ascii_mailbox.addr_spec))
+    except (ValueError, HeaderParseError, IndexError, AttributeError):  # The parser raises each of these.
+        raise ValueError("expected one address, as in exports@example.org or Name <exports@example.org>") from None
 
 
 def parse_public_url(url: str) -> str:

@@ -3,10 +3,12 @@
 An invitation cannot grant more access than the inviter has.
 """
 
+import os
 import re
 import socket
 from dataclasses import replace
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 from django.contrib.auth.models import Group, User
@@ -14,6 +16,7 @@ from django.core.mail import DNS_NAME
 from django.utils import timezone
 
 from config.dev.demo.receivers import MailServer
+from config.env import Environment
 from exports.models import AuditEntry, ContractDecision, Destination, Invitation, Tenant
 from tests.support.console.pages import sign_in_as, signed_in, submit_form, text_of
 from tests.support.constants import PASSWORD
@@ -64,6 +67,21 @@ def test_invitation_link_can_be_copied_when_mail_fails(administrator: User, tena
     assert "The email could not be sent" in text_of(page)
     assert "Connection refused" in text_of(page)
     assert accept(page.context["link"]).status_code == 302
+
+
+@pytest.mark.parametrize(
+    "name", ["Harbour Trust, Inc.", '"Harbour Trust, Inc."', "Exports: crm@harbour", "Müller, Söhne"]
+)
+def test_sender_can_have_any_name(
+    administrator: User, tenant: Tenant, mail_server: MailServer, settings: Any, name: str
+) -> None:
+    with patch.dict(os.environ, {"MAIL_FROM": f"{name} <exports@example.org>"}, clear=True):
+        settings.DEFAULT_FROM_EMAIL = Environment().mail_from
+
+    invite(administrator, tenant, send_email="on")
+
+    (sender,) = mail_server.mails[0]["From"].addresses
+    assert (sender.display_name, sender.addr_spec) == (name.strip('"'), "exports@example.org")
 
 
 @pytest.fixture

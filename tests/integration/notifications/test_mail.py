@@ -141,7 +141,7 @@ def test_email_is_retried_after_server_failure(
     destination: Destination,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr("exports.compat.smtp_timeout.TIMEOUT_SECONDS", 0.6)
+    monkeypatch.setattr("exports.support.smtp.TIMEOUT_SECONDS", 0.6)
     subscription = SubscriptionFactory.create(tenant=tenant, by_email=True)
     cancel(ExportFactory.create(destination=destination))
     with MailServer(handler) as bad:

@@ -1,0 +1,73 @@
+"""SMTP clients that have a total timeout, and greet the server with a name that it accepts.
+
+`EMAIL_TIMEOUT` applies to each socket operation separately, so a server that responds slowly could otherwise block
+a worker forever.
+"""
+
+import smtplib
+import socket
+import threading
+from ipaddress import IPv6Address, ip_address
+from typing import Any, Final
+from urllib.parse import urlsplit
+
+from django.conf import settings
+
+from exports.support.network import shut_down
+
+TIMEOUT_SECONDS: Final = 15.0
+"""The total time for connecting and handing over the message."""
+ANSWER_TIMEOUT_SECONDS: Final = 45.0
+"""The further time for the answer to the finished message.
+
+The server may scan the message first. It keeps it even if we stop waiting, so each retry would deliver another copy.
+"""
+_START_MAIL_INPUT: Final = 354
+
+
+def _get_greeting_name() -> str | None:
+    """Return the host of PUBLIC_URL as EHLO expects it: a full domain name, or an address in brackets (RFC 5321).
+
+    Django would send the machine's name, which in a container has no domain, and strict servers refuse that. If the
+    host has none either, return None: smtplib then uses the machine's full name, or else its address.
+    """
+    host = urlsplit(settings.EXPORTS.public_url).hostname or ""
+    try:
+        address = ip_address(host)
+    except ValueError:
+        return host.encode("idna").decode() if "." in host else None
+    return f"[IPv6:{address}]" if isinstance(address, IPv6Address) else f"[{address}]"
+
+
+class Client(smtplib.SMTP):
+    sock: socket.socket | None = None
+    _last_code: int | None = None
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        self._start_timer(TIMEOUT_SECONDS)
+        kwargs["local_hostname"] = _get_greeting_name()
+        super().__init__(*args, **kwargs)
+
+    def _start_timer(self, seconds: float) -> None:
+        self._timer = threading.Timer(seconds, lambda: shut_down(self.sock))
+        self._timer.daemon = True
+        self._timer.start()
+
+    def getreply(self) -> tuple[int, bytes]:
+        # smtplib's `data()` sends the message and reads the answer in one call, so only the previous reply tells.
+        if self.sock and self._last_code == _START_MAIL_INPUT:
+            self._timer.cancel()
+            self._start_timer(ANSWER_TIMEOUT_SECONDS)
+            self.sock.settimeout(ANSWER_TIMEOUT_SECONDS)
+        elif self.sock:
+            self.sock.settimeout(self.timeout)
+        self._last_code, text = super().getreply()
+        return self._last_code, text
+
+    def close(self) -> None:
+        self._timer.cancel()
+        super().close()
+
+
+class TLSClient(Client, smtplib.SMTP_SSL):
+    pass
